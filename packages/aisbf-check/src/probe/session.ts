@@ -38,17 +38,17 @@ import { RedisProbe } from './transports/stores/redis-probe.js';
 import { secretsOf, Tokens } from './transports/tokens.js';
 import { Trace } from './transports/trace.js';
 
-/** Converts a request such as `GET /api/u/{username}/models` to a pattern for its paths. */
-function pathsOf(request: string): RegExp {
+/** Converts a request template such as `GET /api/u/{username}/models` to a pattern that matches the path with any username. */
+function pathPatternOf(request: string): RegExp {
   const literalParts = request.replace(/^GET\s+/, '').split('{username}');
   const escapedParts = literalParts.map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
   return new RegExp(`^${escapedParts.join('[^/]*')}$`);
 }
 
-/** Whether a `consistency` item of the cluster file reads a path. Such an item may read any field of the response. */
+/** Returns a predicate: does a `consistency` item of the cluster file read this path? Such an item may read any field of the response. */
 function declaredPathsIn({ consistency }: Pick<Cluster, 'consistency'>): (path: string) => boolean {
-  const declared = consistency.map(({ request }) => pathsOf(request));
-  return memoize((path: string) => declared.some((paths) => paths.test(path)));
+  const patterns = consistency.map(({ request }) => pathPatternOf(request));
+  return memoize((path: string) => patterns.some((pattern) => pattern.test(path)));
 }
 
 /** Returns true if aborting the run may have left this outcome incomplete. */
@@ -65,7 +65,7 @@ export interface SentProbe {
   readonly traceparent?: string | undefined;
   /** When its outcome was known, in milliseconds since the run began. The default is now. */
   readonly doneMs?: number;
-  /** What it took to get the request accepted: another User-Agent, or waiting for a rate limit. */
+  /** Set if the request was accepted only with another User-Agent, or only after waiting for a rate limit. */
   readonly admission?: Admission | undefined;
   /** The trivial request that was sent beside a slow chat, to test whether the whole node was blocked. */
   readonly sideProbe?: SideProbe | undefined;
@@ -92,13 +92,13 @@ export class Session {
   readonly trace = new Trace();
   readonly http: HttpProbe;
   readonly rateLimits: RateLimits;
-  readonly userAgents = new UserAgents((control, userAgent) => this.#sendControl(control, userAgent));
+  readonly userAgents = new UserAgents((control, userAgent) => this.#sendUnrecorded(control, userAgent));
   readonly tls: TlsProbe;
   readonly mysql: MysqlProbe;
   readonly redis: RedisProbe;
   /** Set once the run knows which AISBF release it tests. No chat is sent before that. */
   context: CheckContext | undefined;
-  /** Recorded with each observation. It rises when probes start after all of the previous round have ended. */
+  /** The current wave of probes, which is recorded with each observation. A new round starts after all probes of the last round have ended. */
   round = 0;
   /** Aborts the requests in flight. */
   readonly signal: AbortSignal;
@@ -106,11 +106,12 @@ export class Session {
   readonly uninterruptible = new Set<string>();
   onTestData: ((event: TestDataEvent) => void) | undefined;
   readonly specWrites = new SpecWrites((event) => this.trackTestData(event));
+  /** Test data that this run wrote and has not removed. */
   readonly #leftovers = new Leftovers();
-  readonly #unfinished = new Set<Promise<unknown>>();
+  readonly #workToFinishBeforeClose = new Set<Promise<unknown>>();
   readonly #earlyEnd = new AbortController();
   readonly #problems = new Set<string>();
-  readonly #started = performance.now();
+  readonly #startedMs = performance.now();
   readonly loadMonitor = new LoadMonitor(() => this.now());
   readonly queueTimes = new QueueTimes(() => this.now());
 
@@ -141,19 +142,20 @@ export class Session {
     this.listings = new ListingReducer(isDeclared, hasOwnChecks);
     const tokens = new Tokens(cluster, this.redactor);
     const wasStarvedFor = (lastMs: number): boolean => this.loadMonitor.wasStarvedFor(lastMs);
-    this.http = new HttpProbe(cluster, tokens, userAgent, signal, wasStarvedFor, (path) => hasOwnChecks || isDeclared(path));
+    const needsWholeBody = (path: string): boolean => hasOwnChecks || isDeclared(path);
+    this.http = new HttpProbe(cluster, tokens, userAgent, signal, wasStarvedFor, needsWholeBody);
     this.rateLimits = new RateLimits(() => this.now(), signal);
     this.tls = new TlsProbe(cluster);
     this.mysql = new MysqlProbe(cluster, tokens);
     this.redis = new RedisProbe(cluster, signal, (event) => this.trackTestData(event));
   }
 
-  /** Sends a request that the runner needs for its own decisions. It counts against the budget, but is not recorded. */
-  async #sendControl(request: HttpRequest, userAgent: string | undefined): Promise<Outcome> {
+  /** Sends a request that no check asked for, such as a test of the User-Agent. It counts against the budget, but is not recorded. */
+  async #sendUnrecorded(request: HttpRequest, userAgent: string | undefined): Promise<Outcome> {
     const shortfall = this.budget.charge(request);
-    return shortfall === undefined
-      ? (await this.http.send(request, this.trace.next(), { userAgent })).outcome
-      : withheldOutcome('budget', shortfall);
+    if (shortfall !== undefined) return withheldOutcome('budget', shortfall);
+    const { outcome } = await this.http.send(request, this.trace.next(), { userAgent });
+    return outcome;
   }
 
   /** Sends `GET /` to a node unless `confirmStart` returns false. Returns true if the node responded. */
@@ -163,7 +165,9 @@ export class Session {
     const request = getRequest(this.context, { to: toNode(node), bearer: asNobody, path, fresh: true });
     const releaseSlot = await this.concurrency.acquire(node);
     try {
-      return confirmStart() && (await this.#sendControl(request, this.userAgents.userAgentFor(request))).kind === 'answered';
+      if (!confirmStart()) return false;
+      const outcome = await this.#sendUnrecorded(request, this.userAgents.userAgentFor(request));
+      return outcome.kind === 'answered';
     } finally {
       releaseSlot();
     }
@@ -171,16 +175,16 @@ export class Session {
 
   /** Milliseconds since the run began. */
   now(): number {
-    return Math.round(performance.now() - this.#started);
+    return Math.round(performance.now() - this.#startedMs);
   }
 
-  /** Redacts and records the outcome of a probe, and emits it to the reader of the run. */
-  observe(request: ProbeRequest, raw: Outcome, fromMs: number, sent: SentProbe = { attempt: 1 }): Observation {
-    const outcome = redactOutcome(hideSecretCaptures(request, raw, this.redactor), this.redactor);
+  /** Redacts the outcome of a probe, records it, and emits an `observed` event. */
+  observe(request: ProbeRequest, rawOutcome: Outcome, sentMs: number, sent: SentProbe = { attempt: 1 }): Observation {
+    const outcome = redactOutcome(hideSecretCaptures(request, rawOutcome, this.redactor), this.redactor);
     const { attempt, traceparent, admission, sideProbe, doneMs = this.now() } = sent;
-    const at = new Date(Date.now() - (this.now() - fromMs)).toISOString();
+    const at = new Date(Date.now() - (this.now() - sentMs)).toISOString();
     const traced = traceparent === undefined ? {} : { traceparent };
-    const waited = this.queueTimes.take(request, fromMs);
+    const waited = this.queueTimes.take(request, sentMs);
     const observation = {
       question: request,
       outcome,
@@ -189,8 +193,8 @@ export class Session {
       ...omitUndefined({ waited, admission, sideProbe }),
       round: this.round,
       at,
-      atMs: fromMs,
-      durationMs: doneMs - fromMs,
+      atMs: sentMs,
+      durationMs: doneMs - sentMs,
     };
     // If the repeat of a probe was skipped, its earlier outcome stands.
     const earlierKind = this.seen.get(request.key)?.outcome.kind;
@@ -205,12 +209,12 @@ export class Session {
     return recorded ?? observation;
   }
 
-  /** Ends the run on purpose. Probes that this aborts say nothing about the cluster or this machine, so they are not recorded. */
+  /** Ends the run on purpose. The aborted probes are not recorded, because they say nothing about the cluster or this machine. */
   endEarly(reason: string): void {
     this.#earlyEnd.abort(new Error(reason));
   }
 
-  /** Reports a failure of this tool, once per text. The run continues. */
+  /** Reports a failure of this tool. Duplicate messages are dropped, and the run continues. */
   problem(text: string): void {
     this.#problems.add(this.redactor.text(text));
   }
@@ -226,16 +230,16 @@ export class Session {
     this.onTestData?.(redacted);
   }
 
-  /** Keeps the connections open until `work` has ended with its teardown, also if the run fails meanwhile. */
+  /** Makes `close` wait until `work` has ended, so that the work can clean up even if the run fails. */
   finishBeforeClose(work: Promise<void>): Promise<void> {
-    this.#unfinished.add(work);
-    return work.finally(() => this.#unfinished.delete(work));
+    this.#workToFinishBeforeClose.add(work);
+    return work.finally(() => this.#workToFinishBeforeClose.delete(work));
   }
 
   async close(): Promise<void> {
-    if (this.#unfinished.size > 0) {
+    if (this.#workToFinishBeforeClose.size > 0) {
       this.endEarly('the run failed');
-      await Promise.allSettled(this.#unfinished);
+      await Promise.allSettled(this.#workToFinishBeforeClose);
     }
     this.specWrites.reportLeftovers();
     for (const observation of this.listings.takeDeferred()) this.emit({ type: 'observed', observation });

@@ -15,7 +15,7 @@ export interface ShardOf {
 /** The provider and model that the chats of a route go to. */
 interface RouteTarget {
   readonly provider: string;
-  /** Routes to one model send the same chats. */
+  /** Identifies the model. Two routes to the same model send the same chats. */
   readonly model: string;
 }
 
@@ -27,7 +27,7 @@ const targetsByRoute = ({ cluster, contract }: CheckContext): ReadonlyMap<string
     }),
   );
 
-/** `casesWithOneUsageRow` labels its test cases with the id of a check, which is not needed here. */
+/** `casesWithOneUsageRow` lists the test cases that count usage rows. It labels them with a check id, which is not needed here. */
 const NO_CHECK_ID = '';
 /** The name of the group for all test cases that cannot be split off. */
 const SHARED_GROUP = '';
@@ -41,7 +41,7 @@ const splittableRoutes = memoizePerObject((ctx: CheckContext) => {
   return new Map([...targets].filter(([, { provider }]) => !countedProviders.has(provider)));
 });
 
-/** Test cases that must run on one machine, because they are compared or share chats. */
+/** Test cases that must run on one machine, because their results are compared or they use the same chats. */
 interface Group {
   readonly provider: string;
   /** The indexes of the test cases in the plan. */
@@ -49,18 +49,21 @@ interface Group {
   requests: number;
 }
 
-/** The test cases to divide (`cells`), and the most that each can send. */
-interface Divisible {
+/** The part of a run's plan that the split needs. */
+interface PlanToSplit {
+  /** The test cases. */
   readonly cells: readonly { readonly cell: TestCase }[];
+  /** The maximum number of requests of each test case, in the order of `cells`. */
   readonly costs: readonly { readonly requests: number }[];
 }
 
 /**
- * Groups the test cases. The chats of one model form a group, because a chat through the balancer is compared with those on all nodes.
- * Each user-written test (spec) that only reads forms a group. All other test cases share one group, because they compare nodes or change
- * shared state. In the result, the groups of one provider are adjacent.
+ * Groups the test cases. In the result, the groups of one provider are adjacent.
+ * - The chats of one model form a group, because a chat through the balancer is compared with the direct chats to all nodes.
+ * - Each user-written test (spec) that only reads forms a group.
+ * - All other test cases share one group, because they compare nodes or change shared state.
  */
-function groupsIn(ctx: CheckContext, { cells, costs }: Divisible): readonly Group[] {
+function groupsIn(ctx: CheckContext, { cells, costs }: PlanToSplit): readonly Group[] {
   const groups = new Map<string, Group>();
   const routes = splittableRoutes(ctx);
   for (const [index, { cell: testCase }] of cells.entries()) {
@@ -80,7 +83,7 @@ function groupsIn(ctx: CheckContext, { cells, costs }: Divisible): readonly Grou
 }
 
 /** Returns the largest number of shards that a plan can be split into. */
-export const maxShardCount = (ctx: CheckContext, plan: Divisible): number => groupsIn(ctx, plan).length;
+export const maxShardCount = (ctx: CheckContext, plan: PlanToSplit): number => groupsIn(ctx, plan).length;
 
 /** Splits the groups, in order, into shards that send about equally many requests. No shard is empty if there are enough groups. */
 function splitEvenly(groups: readonly Group[], shardCount: number): readonly (readonly Group[])[] {
@@ -91,9 +94,11 @@ function splitEvenly(groups: readonly Group[], shardCount: number): readonly (re
     const shard = shards.at(-1) ?? [];
     const laterShards = shardCount - shards.length;
     const fairShare = (unassignedRequests + shardRequests) / (laterShards + 1);
+    // A group still fits if at least half of its requests are within the fair share.
     const wouldExceedShare = shardRequests + group.requests / 2 > fairShare;
-    const doLaterShardsNeedRest = groups.length - index <= laterShards;
-    const isFull = wouldExceedShare || doLaterShardsNeedRest;
+    const remainingGroups = groups.length - index;
+    const laterShardsNeedAllRemainingGroups = remainingGroups <= laterShards;
+    const isFull = wouldExceedShare || laterShardsNeedAllRemainingGroups;
     if (shard.length > 0 && laterShards > 0 && isFull) {
       shards.push([group]);
       shardRequests = 0;
@@ -108,7 +113,7 @@ function splitEvenly(groups: readonly Group[], shardCount: number): readonly (re
  * Returns the sorted indexes of one shard's test cases. Every machine computes the same split from the same plan. Each provider is kept on
  * as few shards as possible, because one shard cannot see that the provider has failed on another.
  */
-export function caseIndexesOfShard(ctx: CheckContext, plan: Divisible, { index, of: shardCount }: ShardOf): readonly number[] {
+export function caseIndexesOfShard(ctx: CheckContext, plan: PlanToSplit, { index, of: shardCount }: ShardOf): readonly number[] {
   const groups = splitEvenly(groupsIn(ctx, plan), shardCount)[index - 1] ?? [];
   return groups.flatMap(({ caseIndexes }) => caseIndexes).sort((a, b) => a - b);
 }

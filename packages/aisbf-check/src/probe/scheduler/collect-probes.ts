@@ -14,8 +14,8 @@ export interface PlannedCase {
 }
 
 /**
- * Resumes the test cases with the responses so far, and returns the probes that they still wait for, one per key.
- * @param onlyNew true returns only probes that are new since the last call; use it when all earlier ones are in flight
+ * Resumes the test cases with the responses so far. Returns the probes that the test cases still wait for, without duplicates.
+ * @param onlyNew true leaves out the probes that an earlier call returned; use it when all of those probes are in flight
  */
 export type CollectProbes = (onlyNew?: boolean) => readonly ProbeRequest[];
 
@@ -48,7 +48,6 @@ export function startTestCases(
   const onError = (generator: Judging<unknown>, error: unknown): void => reportDefect(checksByGenerator.get(generator), error);
   return (onlyNew = false) => {
     const responsesSoFar = session.seen.currentView();
-    // Both methods resume the generators. `advanceMeanwhile` leaves out the probes that an earlier call has returned.
     return onlyNew ? driver.advanceWhileInFlight(responsesSoFar, onError) : driver.advance(responsesSoFar, onError);
   };
 }

@@ -19,8 +19,8 @@ export class ConcurrencyLimit {
   }
 
   /**
-   * Runs `work` for each item within the limits, round-robin by target. A fixed number of workers take the items from a queue. One promise
-   * for each item would be simpler, but promises that wait for long hold their memory until a full garbage collection.
+   * Runs `work` for each item within the limits, taking turns between targets. A fixed number of workers take the items from a queue.
+   * One promise per item would be simpler, but a long-waiting promise holds its memory until a full garbage collection.
    */
   async forEach<T>(items: readonly T[], targetOf: (item: T) => string, work: (item: T) => Promise<unknown>): Promise<void> {
     const itemsByTarget = new Map<string, T[]>();
@@ -32,8 +32,10 @@ export class ConcurrencyLimit {
     }
     const queues = [...itemsByTarget].map(([target, queued]) => ({ target, length: queued.length, queue: queued.values() }));
     const workers: Promise<void>[] = [];
-    for (let slot = 0; slot < this.maxPerTarget; slot++) {
-      for (const { target, length, queue } of queues) if (slot < length) workers.push(this.#drain(target, queue, work));
+    for (let workerIndex = 0; workerIndex < this.maxPerTarget; workerIndex++) {
+      for (const { target, length, queue } of queues) {
+        if (workerIndex < length) workers.push(this.#drain(target, queue, work));
+      }
     }
     await Promise.all(workers);
   }
@@ -41,8 +43,8 @@ export class ConcurrencyLimit {
   /** One worker: it processes items from the target's queue until the queue is empty. */
   async #drain<T>(target: string, queue: Iterator<T>, work: (item: T) => Promise<unknown>): Promise<void> {
     for (let next = queue.next(); next.done !== true; next = queue.next()) {
-      const slot = this.#acquireSlot(target);
-      if (slot) await slot;
+      const slotWait = this.#acquireSlot(target);
+      if (slotWait) await slotWait;
       try {
         await work(next.value);
       } finally {
@@ -53,8 +55,8 @@ export class ConcurrencyLimit {
 
   /** Returns undefined if a slot is free, otherwise a promise to await. */
   #acquireSlot(target: string): Promise<void> | undefined {
-    const targetSlot = this.#semaphoreOf(target).acquireSlot();
-    return targetSlot === undefined ? this.#total.acquireSlot() : targetSlot.then(() => this.#total.acquireSlot());
+    const targetSlotWait = this.#semaphoreOf(target).acquireSlot();
+    return targetSlotWait === undefined ? this.#total.acquireSlot() : targetSlotWait.then(() => this.#total.acquireSlot());
   }
 
   #releaseSlot(target: string): void {
@@ -63,8 +65,8 @@ export class ConcurrencyLimit {
   }
 
   #semaphoreOf(target: string): Semaphore {
-    const known = this.#targets.get(target);
-    if (known) return known;
+    const existing = this.#targets.get(target);
+    if (existing) return existing;
     const semaphore = new Semaphore(this.maxPerTarget);
     this.#targets.set(target, semaphore);
     return semaphore;

@@ -2,8 +2,8 @@ import { destinationName } from '../../model/key.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { lowestPhase, PHASE, phaseOf } from './phase.js';
 
-// The rules for which probes may run at the same time. Every probe belongs to a phase, and the phases are numbered from harmless to
-// disruptive: reads, writes, direct chats, rotations, and so on. A spec is a test that the user wrote, with one or more steps.
+// The rules for which probes may run at the same time. Every probe belongs to a phase. The phases are numbered from harmless to
+// disruptive: reads, writes, direct chats (which name one provider), chats to routes with several providers, and so on.
 
 type Probes = readonly ProbeRequest[];
 
@@ -11,18 +11,18 @@ type Probes = readonly ProbeRequest[];
 export interface Activity {
   /** True if no probe is pending. */
   readonly isIdle: boolean;
-  /** The pending probes that others have to wait for. Overdue reads are left out, so that a hanging target does not stall the run. */
+  /** The pending probes that new probes may have to wait for. Overdue reads are left out, so that a hanging target does not stall the run. */
   readonly awaited: Probes;
-  /** Targets that must get no new probe for now: they may be hanging, or the order of their requests is being measured. */
+  /** Targets that must get no new probe for now. Such a target may be hanging, or is receiving requests whose order matters. */
   readonly blockedTargets: ReadonlySet<string>;
 }
 
-/** Returns those of the candidates that this constraint allows to start. */
+/** Returns the candidates that this constraint allows to start. */
 type Constraint = (candidates: Probes, activity: Activity) => Probes;
 
-/** Decides which of the probes that test cases want may start now. Use one instance for each pass over the test cases. */
+/** Decides which of the wanted probes may start now. It has state, so each run of the scheduler's loop needs a new instance. */
 export class Constraints {
-  /** Each constraint narrows what the one before it has left. */
+  /** The constraints filter the candidates one after the other. */
   readonly #constraints: readonly Constraint[] = [
     cheapProbesFirst(),
     chatsBeforePacedProbes,
@@ -30,18 +30,18 @@ export class Constraints {
     avoidBlockedTargets,
     disruptivePhasesRunAlone,
     earliestPhaseFirst,
-    oneWritingSpecAtATime,
+    oneExclusiveTestAtATime,
   ];
 
   startable(wanted: Probes, activity: Activity): Probes {
-    // The later steps of a spec bypass all constraints, because their time limit starts when the step before ends.
+    // A follow-up is a later step of a user-written test. It bypasses all constraints, because its time limit is already running.
     const followUps = wanted.filter(({ step }) => step?.isFollowUp === true);
     if (followUps.length > 0) return followUps;
     return this.#constraints.reduce((candidates, constraint) => constraint(candidates, activity), wanted);
   }
 }
 
-/** A run begins with small reads, test rows and direct chats. They reach every component, so most causes are known after them. */
+/** A run begins with small reads, test rows and direct chats. These probes reach every component, so they reveal most problems early. */
 function cheapProbesFirst(): Constraint {
   let areCheapProbesDone = false;
   return (candidates, { awaited }) => {
@@ -52,7 +52,7 @@ function cheapProbesFirst(): Constraint {
   };
 }
 
-/** A paced probe is one of a series with pauses, which takes seconds and blocks new chats. So all ordinary chats go first. */
+/** A paced probe pauses before it is sent. Paced probes take seconds and block new chats, so all ordinary chats go first. */
 function chatsBeforePacedProbes(candidates: Probes, { awaited }: Activity): Probes {
   const hasChats = candidates.some(isOrdinaryChat) || awaited.some(isOrdinaryChat);
   return hasChats ? candidates.filter((probe) => !isPaced(probe)) : candidates;
@@ -67,8 +67,8 @@ function chatsAfterReadsAndWrites(candidates: Probes, { awaited }: Activity): Pr
 }
 
 /**
- * Holds a probe back if its target is blocked, or if it is already pending as a part of another probe. The phases after the direct chats
- * build on earlier results, so they also wait for every probe of an earlier phase that is held back.
+ * Holds a probe back if its target is blocked, or if a pending probe already sends the same request. The phases after the direct chats
+ * build on earlier results. So a probe of such a phase also waits while any probe of an earlier phase is held back.
  */
 function avoidBlockedTargets(candidates: Probes, { isIdle, awaited, blockedTargets }: Activity): Probes {
   if (isIdle) return candidates;
@@ -93,25 +93,26 @@ function earliestPhaseFirst(candidates: Probes, { awaited }: Activity): Probes {
   return awaited.length === 0 ? lowestPhase(candidates) : candidates;
 }
 
-/** The tests of specs that change the cluster run after the other probes of their phase, one test at a time. */
-function oneWritingSpecAtATime(candidates: Probes): Probes {
-  const others = candidates.filter(({ step }) => step?.exclusiveTest === undefined);
-  if (others.length > 0) return others;
+/** A user-written test that changes the cluster has `exclusiveTest` set. Such tests run after all other candidates, one test at a time. */
+function oneExclusiveTestAtATime(candidates: Probes): Probes {
+  const nonExclusive = candidates.filter(({ step }) => step?.exclusiveTest === undefined);
+  if (nonExclusive.length > 0) return nonExclusive;
   const firstTest = candidates[0]?.step?.exclusiveTest;
   return candidates.filter(({ step }) => step?.exclusiveTest === firstTest);
 }
 
 /**
- * Large bodies and streams are not cheap, because they take long and test one property each. A chat through the balancer locks its provider
- * on every node, and a rotation mostly repeats what direct chats show.
+ * Large bodies and streams are not cheap, because they take long and reveal little. A chat through the balancer is not cheap, because it
+ * locks its provider on every node. A chat to a route with several providers mostly repeats what the direct chats show.
  */
 function isCheap(probe: ProbeRequest): boolean {
   if (phaseOf(probe) > PHASE.directChats) return false;
   // A bracket is a probe that reads a store before and after some HTTP requests, its stimuli.
   if (probe.kind === 'bracket') return probe.stimuli.every(isCheap);
   if (probe.kind !== 'http') return true;
-  const { chat, to, bodyBytes } = probe;
-  return chat === undefined ? bodyBytes === undefined : chat.stream === undefined && to.kind !== 'balancer';
+  const { chat, to, bodyBytes: paddedBodyBytes } = probe;
+  if (chat === undefined) return paddedBodyBytes === undefined;
+  return chat.stream === undefined && to.kind !== 'balancer';
 }
 
 /** These phases change what other probes would see, need the nodes to themselves, or use up a limit. */

@@ -92,8 +92,8 @@ export class Locks {
   }
 
   #lock(key: string): GroupLock {
-    const known = this.#locks.get(key);
-    if (known) return known;
+    const existing = this.#locks.get(key);
+    if (existing) return existing;
     const lock = new GroupLock();
     this.#locks.set(key, lock);
     return lock;

@@ -10,14 +10,14 @@ const OVERDUE_CHECK_MS = 100;
 
 /**
  * Tracks the probes that the scheduler has started. Probes that start together form a batch, and several batches may run at once.
- * A round lasts until all probes that were pending at its start have an outcome. `session.seen` holds the outcomes by probe key.
+ * `session.seen` holds the outcomes by probe key.
  */
 export class PendingProbes {
   readonly #batches = new Map<Promise<unknown>, readonly ProbeRequest[]>();
   /** The keys of all probes in running batches. */
-  readonly #keys = new Set<string>();
+  readonly #keysInBatches = new Set<string>();
   readonly #errors: unknown[] = [];
-  /** The probes that were pending when the current round began. */
+  /** The probes that were pending when the current round began. The round ends when all of these probes have an outcome. */
   #roundProbes: readonly ProbeRequest[] = [];
 
   constructor(readonly session: Session) {}
@@ -33,7 +33,8 @@ export class PendingProbes {
   }
 
   get hasRoundEnded(): boolean {
-    return this.#roundProbes.every(({ key }) => !this.#keys.has(key) || this.session.seen.has(key));
+    const isFinished = ({ key }: ProbeRequest): boolean => !this.#keysInBatches.has(key) || this.session.seen.has(key);
+    return this.#roundProbes.every(isFinished);
   }
 
   start(probes: readonly ProbeRequest[]): void {
@@ -42,18 +43,19 @@ export class PendingProbes {
       .catch((error: unknown) => void this.#errors.push(error))
       .then(() => {
         this.#batches.delete(batch);
-        for (const { key } of probes) this.#keys.delete(key);
+        for (const { key } of probes) this.#keysInBatches.delete(key);
       });
     this.#batches.set(batch, probes);
-    for (const { key } of probes) this.#keys.add(key);
+    for (const { key } of probes) this.#keysInBatches.add(key);
     if (isNewRound) this.#roundProbes = this.#withoutOutcome();
   }
 
-  /** Returns the probes that are in no running batch. */
+  /** Removes the probes that are already part of a running batch. */
   exclude(probes: readonly ProbeRequest[]): readonly ProbeRequest[] {
-    return this.isEmpty ? probes : probes.filter(({ key }) => !this.#keys.has(key));
+    return this.isEmpty ? probes : probes.filter(({ key }) => !this.#keysInBatches.has(key));
   }
 
+  /** Summarizes the pending probes for the rules that decide which probes may start next. */
   activity(): Activity {
     const { inFlight, health } = this.session;
     const pending = this.#withoutOutcome();
@@ -61,7 +63,7 @@ export class PendingProbes {
     // A chat never counts as overdue. Its outcome decides whether further chats are safe for its provider.
     const isOverdue = (probe: ProbeRequest): boolean =>
       probe.kind === 'http' && probe.chat === undefined && overdueTargets.has(destinationName(probe.to));
-    // A target is blocked only until its first time-out. After that its requests get short time-outs, and may start.
+    // A target is blocked only until its first time-out. Later requests to that target get short time-outs, so they may start.
     const possiblyHanging = [...overdueTargets].filter((target) => !health.hasTimedOut(target));
     return {
       isIdle: pending.length === 0,
@@ -74,7 +76,7 @@ export class PendingProbes {
    * Waits until a batch ends, a probe gets its outcome, or a request is overdue.
    *
    * @param minWaitMs the least time to wait, unless a batch ends
-   * @param shouldWake ends the wait although nothing has changed
+   * @param shouldWake is polled; true ends the wait even if nothing has changed
    * @throws the error of a batch that failed
    */
   async waitForChange(minWaitMs: number, shouldWake: () => boolean): Promise<void> {

@@ -7,7 +7,7 @@ import type { BracketRequest, ConvergenceRequest, ProbeRequest } from '../../mod
 /** Returns the outcome of a probe that was skipped ("withheld") instead of sent. */
 export const withheldOutcome = (because: WithheldBecause, detail: string): Outcome => ({ kind: 'withheld', because, detail });
 
-/** A convergence probe makes changes, and its watchers poll the nodes until they show each change. */
+/** A convergence probe changes the cluster. For each change, watchers poll the nodes until the nodes show that change. */
 function stepsOfConvergence({ setup, changes, teardown, afterwards }: ConvergenceRequest): readonly ProbeRequest[] {
   const changeSteps = changes.flatMap(({ make: write, watchers }) => {
     const pollSteps = watchers.flatMap(({ first: preparation = [], ask: poll }) => [...preparation, poll]);

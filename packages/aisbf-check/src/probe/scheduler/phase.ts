@@ -3,14 +3,17 @@ import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
 /** The order in which the scheduler prefers probes, from harmless to disruptive. Phases may overlap where constraints.ts allows it. */
 export const PHASE = {
   reads: 0,
-  /** Test rows, configuration changes, and user-written tests (specs) that write. */
+  /** Test rows, configuration changes, and user-written tests that write. */
   writes: 1,
+  /** Chats that name one provider. */
   directChats: 2,
+  /** Chats to a route that rotates among several providers. */
   rotations: 3,
+  /** Chats to a route that chooses the model itself. */
   autoselects: 4,
-  /** Chats of several identities that must overlap on a node. */
+  /** Chats of several users that must overlap on a node. */
   concurrentChats: 5,
-  /** Requests of specs that may fail at a provider on purpose. */
+  /** Requests of user-written tests that may deliberately make a provider fail. */
   providerFailures: 6,
   /** Requests that exhaust a rate limit or are meant to be rejected. A firewall may block this client after them. */
   rejections: 7,
@@ -24,12 +27,13 @@ function httpPhase(request: HttpRequest): Phase {
   if (request.step?.mayFailProvider === true) return PHASE.providerFailures;
   if (request.chat) return request.chat.atOnce ? PHASE.concurrentChats : CHAT_PHASES[request.chat.kind];
   // `afterChats` marks a request that must go last, because it could get later chats rejected.
-  if (request.afterChats === true || request.bearer.kind === 'wrong') return PHASE.rejections;
+  const hasWrongToken = request.bearer.kind === 'wrong';
+  if (request.afterChats === true || hasWrongToken) return PHASE.rejections;
   if (request.effect === 'read') return PHASE.reads;
   return request.effect === 'mutates' ? PHASE.writes : PHASE.rejections;
 }
 
-/** A bracket is a probe that reads a store before and after some HTTP requests. It belongs to the latest phase of any of its parts. */
+/** A bracket is a probe that reads MySQL or Redis before and after some HTTP requests. It gets the latest phase that any step needs. */
 function bracketPhase({ effect, setup, stimuli: httpRequests }: Extract<ProbeRequest, { kind: 'bracket' }>): Phase {
   const storePhase = effect === 'mutates' || setup.length > 0 ? PHASE.writes : PHASE.reads;
   const spendsTokens = effect === 'spends';
@@ -38,7 +42,7 @@ function bracketPhase({ effect, setup, stimuli: httpRequests }: Extract<ProbeReq
 }
 
 export function phaseOf(request: ProbeRequest): Phase {
-  // Both a spec that must run alone and a convergence probe, which times how a change spreads, change the cluster.
+  // Both probes change the cluster. An exclusive test is a user-written test that writes. A convergence probe times how a change spreads.
   if (request.step?.exclusiveTest !== undefined || request.kind === 'convergence') return PHASE.writes;
   if (request.kind === 'http') return httpPhase(request);
   if (request.kind === 'bracket') return bracketPhase(request);
@@ -48,7 +52,7 @@ export function phaseOf(request: ProbeRequest): Phase {
 const lowestPhaseNumber = (requests: readonly ProbeRequest[]): number =>
   requests.reduce((lowest, request) => Math.min(lowest, phaseOf(request)), Number.POSITIVE_INFINITY);
 
-/** Returns the probes of the earliest phase among them. */
+/** Returns only the requests of the earliest phase that occurs in the list. */
 export function lowestPhase(requests: readonly ProbeRequest[]): readonly ProbeRequest[] {
   const lowest = lowestPhaseNumber(requests);
   return requests.filter((request) => phaseOf(request) === lowest);

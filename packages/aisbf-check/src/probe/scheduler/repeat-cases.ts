@@ -9,16 +9,16 @@ import type { PlannedCase } from './collect-probes.js';
 import { sendAll } from './scheduler.js';
 
 /**
- * Chooses the test cases to run again, from the record so far. An empty list ends the repeats.
+ * Chooses the test cases to run again, based on the run record so far. An empty list ends the repeats.
  * @param results the first result of every test case
- * @param mostRequests how many requests the chosen test cases may send in total
+ * @param maxRequests how many requests the chosen test cases may send in total
  */
-export type ChooseRepeats = (soFar: RunRecord, results: ReadonlyMap<CaseId, TestResult>, mostRequests: number) => readonly CaseId[];
+export type ChooseRepeats = (recordSoFar: RunRecord, results: ReadonlyMap<CaseId, TestResult>, maxRequests: number) => readonly CaseId[];
 
 /**
- * Runs test cases again when their results fit several causes, until `choose` returns none or the request limit is used up.
+ * Runs test cases again when their results could have several causes. Stops when `choose` returns no test case or the request limit is used up.
  *
- * @param events the run's first events
+ * @param events the events that open the run record
  * @returns why the run ended early, if it did
  */
 export async function repeatCases(
@@ -26,7 +26,7 @@ export async function repeatCases(
   planned: readonly PlannedCase[],
   ctx: CheckContext,
   events: Pick<RunRecord, 'started' | 'decided' | 'planned'>,
-  choose: (soFar: RunRecord, mostRequests: number) => readonly CaseId[],
+  choose: (recordSoFar: RunRecord, maxRequests: number) => readonly CaseId[],
 ): Promise<string | undefined> {
   const repeated: Repeated[] = [];
   let remainingRequests = MAX_REPEATED_REQUESTS;
@@ -47,8 +47,8 @@ export async function repeatCases(
       remainingRequests -= Math.max(1, check.worstCase(testCase, repeatContext).requests);
     }
     const rerunTestCase = ({ check, cell: testCase }: PlannedCase) => judgeAgain(check, testCase, repeatContext, attempt);
-    const stopped = await sendAll(session, cases, rerunTestCase);
-    if (stopped !== undefined) return stopped;
+    const stopReason = await sendAll(session, cases, rerunTestCase);
+    if (stopReason !== undefined) return stopReason;
   }
   return undefined;
 }

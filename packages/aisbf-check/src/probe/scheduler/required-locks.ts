@@ -3,9 +3,8 @@ import { destinationName } from '../../model/key.js';
 import type { BracketRequest, HttpRequest } from '../../model/probe-request.js';
 import type { LockRequest } from './locks.js';
 
-// Lists the locks that a request must hold. Locks are acquired in alphabetical order, so the prefixes `a` to `d` of their keys fix the
-// order. Holders with the same `group` share a lock, and a lock without a group is exclusive.
-// A bracket is a probe that reads MySQL or Redis before and after some HTTP requests, its stimuli.
+// Lists the locks that a request must hold. Locks are acquired in alphabetical order of their keys. The prefixes `a`, `aa`, `b`, `c` and
+// `d` exist only to fix that order. Holders with the same `group` share a lock. A lock without a group is exclusive.
 
 /** Returns the targets that may serve a request. Through the balancer that is every node that is not draining. */
 export function possibleTargetsOf(request: HttpRequest, cluster: Cluster): readonly string[] {
@@ -19,15 +18,15 @@ export const bearerKey = (request: HttpRequest): string => `a bearer ${JSON.stri
 /**
  * Returns the locks that a chat holds until it has ended, so that each provider gets one chat at a time from each node.
  *
- * @param bearerHeld true if the chat is part of a bracket that already holds the lock on its token
+ * @param isTokenLocked true if the caller already holds the lock on the chat's token
  */
-export function chatLocks(request: HttpRequest, cluster: Cluster, bearerHeld: boolean): readonly LockRequest[] {
+export function chatLocks(request: HttpRequest, cluster: Cluster, isTokenLocked: boolean): readonly LockRequest[] {
   if (!request.chat) return [];
   const { sentinel: routeWithUnknownProviders, providers = [] } = request.chat;
   const locks: LockRequest[] = [];
   // A route with unknown providers gets one chat at a time in the whole cluster.
   if (routeWithUnknownProviders !== undefined) locks.push({ key: `aa group ${routeWithUnknownProviders}` });
-  if (!bearerHeld) locks.push({ key: bearerKey(request), group: 'completion' });
+  if (!isTokenLocked) locks.push({ key: bearerKey(request), group: 'completion' });
   for (const target of possibleTargetsOf(request, cluster)) {
     for (const provider of providers) locks.push({ key: `b provider ${provider} on ${target}` });
   }
@@ -35,8 +34,8 @@ export function chatLocks(request: HttpRequest, cluster: Cluster, bearerHeld: bo
 }
 
 /**
- * Returns the locks that a request holds while it is in flight. A chat can block its whole node, so chats never overlap there with health
- * requests or other timed requests.
+ * Returns the node locks that a request holds while it is in flight. A chat can block its whole node. So on one node, chats never overlap
+ * with health requests or other timed requests.
  *
  * @param alone true locks the nodes exclusively, so that no other chat can delay this one
  */
@@ -44,15 +43,19 @@ export function nodeLocks(request: HttpRequest, cluster: Cluster, alone: boolean
   const needsLock = request.chat || request.health || request.step?.isTimed;
   if (!needsLock) return [];
   const group = request.chat ? 'completion' : 'health';
-  return possibleTargetsOf(request, cluster).map((target) => ({ key: `c node ${target}`, ...(alone ? {} : { group }) }));
+  const sharing = alone ? {} : { group };
+  return possibleTargetsOf(request, cluster).map((target) => ({ key: `c node ${target}`, ...sharing }));
 }
 
 /** Returns the lock under which requests go to a target one by one, for checks that depend on the order of arrival. */
 export const orderLock = ({ to }: HttpRequest): LockRequest => ({ key: `d order ${destinationName(to)}` });
 
-/** Returns the token locks of brackets that count a rise in usage. No other chat with those tokens may be in flight meanwhile. */
+/**
+ * Returns the token locks of brackets. A bracket is a probe that reads a store before and after some HTTP requests (`stimuli`).
+ * While a bracket measures how much a usage counter rises, no other chat may use the bracket's tokens.
+ */
 export function tokenLocks(brackets: readonly BracketRequest[]): readonly LockRequest[] {
-  return brackets
-    .filter((bracket) => bracket.after.some((step) => step.until.kind === 'risen-by'))
-    .flatMap((bracket) => bracket.stimuli.filter((stimulus) => stimulus.chat).map((stimulus) => ({ key: bearerKey(stimulus) })));
+  const measuresUsage = (bracket: BracketRequest): boolean => bracket.after.some((step) => step.until.kind === 'risen-by');
+  const chats = brackets.filter(measuresUsage).flatMap((bracket) => bracket.stimuli.filter((request) => request.chat));
+  return chats.map((chat) => ({ key: bearerKey(chat) }));
 }

@@ -9,13 +9,13 @@ import { PendingProbes } from './pending-probes.js';
 
 /** A round is one wave of probes and their responses. No check needs nearly this many, so the limit only stops a defective check. */
 const MAX_ROUNDS = 250;
-/** After each pass the scheduler rests this many times as long as the pass took, which caps its share of the CPU. */
-const REST_FACTOR = 10;
+/** After each pass of its loop, the scheduler sleeps this many times as long as the pass took. That caps its share of the CPU. */
+const SLEEP_FACTOR = 10;
 
-/** Inspects a run before it ends. `isIdle` is true if no probe is pending. */
+/** Examines the results of a run in progress, and may end the run early. `isIdle` is true if no probe is pending. */
 export interface Inspector {
   isDue(isIdle: boolean): boolean;
-  /** Returns a reason if the run should end here. The inspector has then already aborted the pending probes. */
+  /** Returns a reason if the run should end now. In that case the inspector has already aborted the pending probes. */
   inspect(isIdle: boolean): string | undefined;
 }
 
@@ -45,39 +45,40 @@ export async function sendAll(
   // After an interruption all probes start at once, and are recorded as skipped.
   const startable = (wanted: readonly ProbeRequest[]): readonly ProbeRequest[] =>
     wanted.length === 0 || session.signal.aborted ? wanted : constraints.startable(wanted, pending.activity());
-  let wasAnyHeldBack = false;
+  // False while every probe that was collected so far has been started.
+  let mustCollectAll = false;
   let maxRounds = MAX_ROUNDS;
   for (;;) {
     const passStartMs = performance.now();
-    // If every earlier probe has been started, only newly requested probes need to be collected.
-    const onlyNew = !pending.isEmpty && !wasAnyHeldBack;
+    const onlyNew = !pending.isEmpty && !mustCollectAll;
     const wanted = pending.exclude(collect(onlyNew));
     if (wanted.length === 0 && pending.isEmpty) return undefined;
     session.queueTimes.want(wanted);
-    if (isInspectionDue() && (wanted.length > 0 || !pending.isIdle)) {
+    const isWorkLeft = (): boolean => wanted.length > 0 || !pending.isIdle;
+    if (isInspectionDue() && isWorkLeft()) {
       const reason = inspector?.inspect(pending.isIdle);
       if (reason !== undefined) {
         await pending.waitForAll();
         return reason;
       }
-      // Connections that were closed during the inspection must leave the pool first.
+      // A server may have closed connections during the inspection. The event loop must run to remove them from the pool.
       await yieldToEventLoop();
       // Responses may have arrived meanwhile, so the next pass collects everything again.
-      wasAnyHeldBack = true;
+      mustCollectAll = true;
       continue;
     }
-    const next = startable(wanted);
-    wasAnyHeldBack = next.length < wanted.length;
-    if (next.length > 0) {
+    const probesToStart = startable(wanted);
+    mustCollectAll = probesToStart.length < wanted.length;
+    if (probesToStart.length > 0) {
       if (pending.hasRoundEnded) {
         // A user-written test has a fixed number of steps, so rounds with such a step do not count towards the limit.
-        if (next.some(({ step }) => step !== undefined)) maxRounds++;
+        if (probesToStart.some(({ step }) => step !== undefined)) maxRounds++;
         if (session.round === maxRounds) return `checks still wanted more probes after ${MAX_ROUNDS} rounds`;
         session.round++;
       }
-      session.queueTimes.begin(next);
-      pending.start(next);
+      session.queueTimes.begin(probesToStart);
+      pending.start(probesToStart);
     }
-    await pending.waitForChange(REST_FACTOR * (performance.now() - passStartMs), isInspectionDue);
+    await pending.waitForChange(SLEEP_FACTOR * (performance.now() - passStartMs), isInspectionDue);
   }
 }

@@ -14,8 +14,9 @@ import { isSpecWrite, sendSpecWrite } from '../transports/sequences/send-spec-wr
 import { skipIfEffectForbidden } from './permissions.js';
 
 /**
- * A probe that is one request. The other two kinds are sequences: a bracket reads a store before and after some HTTP requests (its
- * stimuli), and a convergence makes a change and polls the nodes until they show it.
+ * A probe that is one request. The other two kinds of probe are sequences of requests:
+ * - A bracket reads MySQL or Redis before and after some HTTP requests (`stimuli`).
+ * - A convergence makes a change and polls the nodes until they show it.
  */
 type SingleRequest = Exclude<ProbeRequest, BracketRequest | ConvergenceRequest>;
 
@@ -40,12 +41,12 @@ function interleave<T>(items: readonly T[], targetOf: (item: T) => string): read
 const isConcurrentChat = (request: SingleRequest): boolean => request.kind === 'http' && request.chat?.atOnce === true;
 
 /**
- * Orders requests round-robin by target, so that no target delays the others. Chats that must overlap on their node stay together:
- * under the concurrency limit, chats to other nodes would otherwise separate them.
+ * Orders requests round-robin by target, so that no target delays the others. Chats that must overlap on one node stay next to each other.
+ * Otherwise chats to other nodes could take the free concurrency slots between them.
  */
 export function inSendingOrder(requests: readonly SingleRequest[]): readonly SingleRequest[] {
-  const [concurrentChats, others] = partition(requests, isConcurrentChat);
-  return [...interleave(others, targetName), ...Object.values(groupBy(concurrentChats, targetName)).flat()];
+  const [concurrentChats, ordinaryRequests] = partition(requests, isConcurrentChat);
+  return [...interleave(ordinaryRequests, targetName), ...Object.values(groupBy(concurrentChats, targetName)).flat()];
 }
 
 async function sendOne(session: Session, request: SingleRequest): Promise<void> {
@@ -73,20 +74,20 @@ function needsNoLock(request: SingleRequest): request is HttpRequest {
 }
 
 /**
- * Sends probes concurrently, as far as locks and limits allow, and records their outcomes. If a bracket of the batch contains one of the
- * requests as a stimulus, only the bracket sends it. Should the bracket be skipped, the scheduler starts that request later.
+ * Sends probes concurrently, as far as locks and limits allow, and records their outcomes. A request that is also part of a bracket in
+ * this batch is sent only by the bracket. If the bracket is skipped, the scheduler starts that request later.
  */
 export async function sendBatch(session: Session, requests: readonly ProbeRequest[]): Promise<void> {
   const brackets = requests.filter(isBracket);
-  const stimuli = new Set(brackets.flatMap((bracket) => bracket.stimuli.map(({ key }) => key)));
-  const singleRequests = requests.filter(isSingleRequest).filter((request) => !stimuli.has(request.key));
+  const keysSentByBrackets = new Set(brackets.flatMap((bracket) => bracket.stimuli.map(({ key }) => key)));
+  const singleRequests = requests.filter(isSingleRequest).filter((request) => !keysSentByBrackets.has(request.key));
   const lockFree = singleRequests.filter(needsNoLock);
-  const others = singleRequests.filter((request) => !needsNoLock(request));
+  const mayWait = singleRequests.filter((request) => !needsNoLock(request));
   await Promise.all([
     ...bracketGroups(brackets).map((group) => session.finishBeforeClose(runBrackets(session, group))),
     ...requests.filter(isConvergence).map((request) => session.finishBeforeClose(runConvergence(session, request))),
-    // These all start at once, because a request that waits for a lock must not delay those behind it.
-    ...inSendingOrder(others).map((request) => sendOne(session, request)),
+    // These requests all start at once, so that a request that waits for a lock does not delay the following requests.
+    ...inSendingOrder(mayWait).map((request) => sendOne(session, request)),
     session.concurrency.forEach(lockFree, targetName, (request) => sendLockFree(session, request)),
   ]);
   await session.deferredWork.flush();

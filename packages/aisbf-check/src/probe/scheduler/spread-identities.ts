@@ -9,17 +9,20 @@ import type { PlannedCase } from './collect-probes.js';
 /** With at most this many nodes, identities and routes, no chat is dropped, whatever the budget is. */
 const SMALL_CLUSTER = { node: 3, identity: 3, route: 6 } as const;
 
-/** In a healthy run, the tests of routes send about half of all completions. */
-const SHARE_OF_ROUTES = 0.5;
+/** In a healthy run, the chats that test routes use about half of all completions. */
+const ROUTE_CHAT_SHARE = 0.5;
 
 const chatKey = ({ node = '', identity = '', route = '' }: TestCase): string => [node, identity, route].join(' ');
 
-const isSmall = (chats: readonly TestCase[]): boolean =>
-  (['node', 'identity', 'route'] as const).every((name) => uniqBy(chats, (chat) => chat[name]).length <= SMALL_CLUSTER[name]);
+const isSmallCluster = (chats: readonly TestCase[]): boolean =>
+  (['node', 'identity', 'route'] as const).every((dimension) => {
+    const distinctValues = uniqBy(chats, (chat) => chat[dimension]).length;
+    return distinctValues <= SMALL_CLUSTER[dimension];
+  });
 
 /**
- * Picks one identity for each pair of node and route: the one that has called this route least often, and on a tie the one that has called
- * this node least often. With enough pairs, each identity thus calls each of its routes and each node.
+ * Picks one identity for each pair of node and route. It picks the identity that has called the route least often. On a tie, it picks the
+ * identity that has called the node least often. With enough pairs, each identity thus calls each of its routes and each node.
  */
 export function oneIdentityEach<T extends TestCase>(chats: readonly T[]): readonly T[] {
   const calls = new Map<string, number>();
@@ -34,7 +37,7 @@ export function oneIdentityEach<T extends TestCase>(chats: readonly T[]): readon
   });
 }
 
-interface Spread {
+interface ReducedPlan {
   /** The test cases that remain. */
   readonly cells: readonly PlannedCase[];
   /** The completion budget at which no test case is dropped. */
@@ -42,19 +45,20 @@ interface Spread {
 }
 
 /**
- * Drops chats if the completion budget cannot cover all of them. Each route is still called on each node, but by one identity instead of
- * all. Through the balancer every identity still calls its routes. Returns undefined if nothing needs to be dropped.
+ * Drops chats if the completion budget cannot cover all of them. Each route is still called on each node, but by only one identity.
+ * Chats through the balancer are all kept. Returns undefined if nothing needs to be dropped.
  */
-export function spreadIdentities(planned: readonly PlannedCase[], { allow, budget }: Cluster): Spread | undefined {
+export function spreadIdentities(planned: readonly PlannedCase[], { allow, budget }: Cluster): ReducedPlan | undefined {
   const maxCompletions = budget?.completions;
-  if (maxCompletions === undefined || !allow.includes('spends')) return undefined;
+  const maySpendTokens = allow.includes('spends');
+  if (maxCompletions === undefined || !maySpendTokens) return undefined;
   // `isChatOfEach` marks the checks that send one chat for each combination.
   const chatCases = planned.filter(({ check }) => check.isChatOfEach === true).map(({ cell: testCase }) => testCase);
   const chats = uniqBy(chatCases, chatKey);
-  const direct = chats.filter(({ node }) => node !== undefined);
-  const completionsForAll = Math.ceil(chats.length / SHARE_OF_ROUTES);
-  if (completionsForAll <= maxCompletions || isSmall(direct)) return undefined;
-  const kept = new Set(oneIdentityEach(direct).map(chatKey));
+  const directChats = chats.filter(({ node }) => node !== undefined);
+  const completionsForAll = Math.ceil(chats.length / ROUTE_CHAT_SHARE);
+  if (completionsForAll <= maxCompletions || isSmallCluster(directChats)) return undefined;
+  const kept = new Set(oneIdentityEach(directChats).map(chatKey));
   const isKept = ({ check, cell: testCase }: PlannedCase): boolean => {
     const isDirectChat = check.isChatOfEach === true && testCase.node !== undefined;
     return !isDirectChat || kept.has(chatKey(testCase));

@@ -5,8 +5,8 @@ import { needsTokenLookup } from '../../patterns/series.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 
 /**
- * A node looks up user tokens in its database. If the database hangs, the node still serves all other requests, so its lookups are tracked
- * as a target of their own, under this name.
+ * A node looks up user tokens in its database. If the database hangs, the node still serves all other requests. So the health of a node's
+ * lookups is tracked separately, as if the lookups were another target. Returns the name of that extra target.
  */
 export const lookupTargetOf = (target: string): string => `${target}, look-ups`;
 
@@ -18,7 +18,7 @@ export function needsOnlyNode(request: HttpRequest, cluster: Cluster): boolean {
   return request.needsCache !== true && !needsTokenLookup(request, cluster);
 }
 
-/** Turns a slow server error into a time-out, because the node gave up waiting for its database. Other outcomes are unchanged. */
+/** Returns the outcome to record for a lookup. A slow server error counts as a time-out, because the node gave up waiting for its database. */
 export function lookUpOutcome(outcome: Outcome): Outcome {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return outcome;
   const { status, headersMs } = outcome.answer;

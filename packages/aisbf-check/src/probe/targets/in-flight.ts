@@ -3,7 +3,7 @@ import type { HttpRequest, ProbeRequest, ReadRequest } from '../../model/probe-r
 import type { Waiting } from '../interim.js';
 import type { TargetHealth } from './target-health.js';
 
-/** Once a read has waited this long, a short pause of this process no longer changes what it shows. */
+/** A read that has waited this long is clearly slow. A short pause of this process no longer changes that finding. */
 const LONG_WAIT_MS = 500;
 
 /** This probe fetches the results of a background poll of Redis. It only sleeps, and waits for no response. */
@@ -20,7 +20,11 @@ export function safeToPauseAfterMs(request: ProbeRequest, health: TargetHealth):
   return isRedisWatch(request) || health.wasLastReadSlow(request) ? 0 : LONG_WAIT_MS;
 }
 
-/** Returns `long` if all requests have waited for long, `flowing` if some were only just sent, and undefined if none is waiting. */
+/**
+ * Returns `long` if all requests have waited a long time, `flowing` if some were only just sent, and undefined if none is waiting.
+ *
+ * @param sent each request with the time when it was sent
+ */
 export function waitingOf(sent: readonly (readonly [ProbeRequest, number])[], nowMs: number): Waiting | undefined {
   const waitedMs = sent.filter(([request]) => !isRedisWatch(request)).map(([, sentMs]) => nowMs - sentMs);
   if (waitedMs.length === 0) return undefined;
@@ -55,10 +59,10 @@ export class InFlight {
     }
   }
 
-  #remove<T extends ProbeRequest>(sent: Map<T, number>, request: T): void {
+  #remove<T extends ProbeRequest>(sentTimes: Map<T, number>, request: T): void {
     const nowMs = this.now();
-    this.health.recordDuration(request, nowMs - (sent.get(request) ?? nowMs));
-    sent.delete(request);
+    this.health.recordDuration(request, nowMs - (sentTimes.get(request) ?? nowMs));
+    sentTimes.delete(request);
   }
 
   /** Returns the requests that were sent at least `ms` ago. */
@@ -86,7 +90,7 @@ export class InFlight {
     return new Set(overdue.map(([{ to }]) => destinationName(to)));
   }
 
-  /** Returns the targets that are getting a series of requests in a fixed order (`inTurn`). Another request would disturb that series. */
+  /** Returns the targets that are receiving requests in a fixed order (`inTurn`). Any other request would disturb that order. */
   orderedTargets(): ReadonlySet<string> {
     return new Set([...this.#httpRequests.keys()].filter(({ inTurn }) => inTurn === true).map(({ to }) => destinationName(to)));
   }

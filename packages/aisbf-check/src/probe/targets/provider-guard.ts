@@ -5,9 +5,10 @@ import { type ChatResult, isLateCompletion, NEVER_SENT } from './chat-result.js'
 import { UnknownProviderGuard } from './unknown-provider-guard.js';
 
 // A node disables a provider for a while after repeated failures, which is called a cooldown. This file keeps the tool from causing one.
-// A direct chat names one provider. A rotation is a route that chooses among several. A result of kind `meaning` is a parsed response.
+// A direct chat names one provider. A rotation is a route that chooses among several providers.
 
-const describe = (result: ChatResult): string =>
+/** Describes a result for a message. The kind of a result is `unanswered`, or `meaning` if a response arrived. */
+const describeResult = (result: ChatResult): string =>
   result.kind === 'unanswered'
     ? `no response (${result.class})`
     : `${result.code}${result.late ? ' too late' : ''}, status ${result.status}`;
@@ -19,7 +20,7 @@ export function countsAgainstProvider(result: ChatResult): boolean {
   return result.reachedProvider && result.code !== 'completed';
 }
 
-/** The balancer made this error itself. Each provider of the chat has completed a direct chat before, so none is blamed. */
+/** The balancer made this error itself. No provider is blamed, because each provider of the chat has already completed a direct chat. */
 const isBalancerError = ({ to }: HttpRequest, result: ChatResult): boolean =>
   to.kind === 'balancer' && result.kind === 'meaning' && result.code === 'gateway-error';
 
@@ -34,26 +35,33 @@ function describeChat({ kind, stream }: NonNullable<HttpRequest['chat']>, throug
 /** Whether the node needs Redis to serve the request. */
 const needsCache = ({ chat, needsCache }: HttpRequest): boolean => chat !== undefined || needsCache === true;
 
-/** A call that failed at a provider. If the members of a route are unknown, `provider` is the name of that route. */
+/** A call that failed at a provider. If the providers of a route are unknown, `provider` is the name of that route. */
 export interface FailedCall {
   readonly node: string;
   readonly provider: string;
 }
 
+/** Describes a chat that was correct but late. One late chat may be chance, so the block on its provider can be lifted. */
+interface LateChat {
+  readonly requestKey: string;
+  /** The provider's state before the late chat. It is restored if another chat is in time. */
+  readonly previousState: ProviderState | undefined;
+  /** After the provider's first late chat, one more direct chat is allowed. */
+  readonly isFirst: boolean;
+}
+
 /** What is known about one provider on one node. */
 interface ProviderState {
-  readonly good: boolean;
+  readonly isHealthy: boolean;
+  /** Why the provider is blocked. */
   readonly why?: string;
-  /**
-   * Set if the provider is blocked only because the chat with this `key` was correct but late. That may be chance, so after the first late
-   * chat (`isFirst`) one more direct chat is allowed. If that chat is in time, the state `before` is restored.
-   */
-  readonly late?: { readonly key: string; readonly before: ProviderState | undefined; readonly isFirst: boolean };
+  /** Set if the provider is blocked only because of a late chat. */
+  readonly lateChat?: LateChat;
 }
 
 /**
- * Protects providers from this tool. It tracks which provider failed or was late on which node, and forbids a second chat there: another
- * failure could put the provider into cooldown, and a late provider can block the node.
+ * Protects providers from this tool. After a provider failed or was late on a node, the guard forbids more chats to it on that node.
+ * Another failure could put the provider into cooldown, and a late provider can block the node.
  * A target here is a node id or the name of a neighbouring cluster, and targets do not affect each other.
  */
 export class ProviderGuard {
@@ -61,7 +69,7 @@ export class ProviderGuard {
   readonly #respondingTargets = new Set<string>();
   readonly #unknownProviders = new UnknownProviderGuard();
   /** Targets on which a request that needs Redis timed out. */
-  readonly #hung = new Set<string>();
+  readonly #hungTargets = new Set<string>();
   #cacheGone: Outcome | undefined;
 
   /** @param harmAllowed true if the user accepts cooldowns; the guard then forbids nothing */
@@ -70,7 +78,7 @@ export class ProviderGuard {
   /** Takes over a failure from an earlier run, so that this run does not add a second one. */
   failedEarlier({ node, provider }: FailedCall): void {
     const why = 'a call failed there in an earlier attempt';
-    this.#setState(provider, node, { good: false, why });
+    this.#setState(provider, node, { isHealthy: false, why });
     this.#unknownProviders.stop(provider, why);
   }
 
@@ -80,8 +88,8 @@ export class ProviderGuard {
   }
 
   /**
-   * The last failure to reach the declared Redis, or undefined while it is reachable. Without Redis, released nodes keep every chat
-   * waiting and may serve nothing else meanwhile.
+   * The last failure to reach Redis, or undefined while Redis is reachable. Without Redis, a node of an AISBF release keeps every chat
+   * waiting, and may serve no other request meanwhile.
    */
   get cacheGone(): Outcome | undefined {
     return this.#cacheGone;
@@ -93,9 +101,10 @@ export class ProviderGuard {
 
   /** Records a request that got no response. */
   recordNoResponse(request: HttpRequest, targets: readonly string[], errorClass: ErrorClass): void {
-    const [target, another] = targets;
-    // With several candidates it is unknown which node hung.
-    if (target !== undefined && another === undefined && needsCache(request) && isTimeout(errorClass)) this.#hung.add(target);
+    const [target] = targets;
+    // With several possible targets it is unknown which node hung.
+    if (target === undefined || targets.length > 1) return;
+    if (needsCache(request) && isTimeout(errorClass)) this.#hungTargets.add(target);
   }
 
   /** Records the result of a chat. @param targets the node that served it, or all candidates if that is unknown */
@@ -105,43 +114,55 @@ export class ProviderGuard {
     if (chat?.sentinel !== undefined) this.#unknownProviders.record(chat.sentinel, request.key, result);
     if (!chat?.providers || isBalancerError(request, result)) return;
     const failed = countsAgainstProvider(result);
-    const { confirms: repeatedLateKey } = chat;
-    if (repeatedLateKey !== undefined && isCompletion(result) && !failed) this.#clear(repeatedLateKey);
+    // `confirms` is set if this chat repeats a late chat, and holds the request key of that late chat.
+    if (chat.confirms !== undefined && isCompletion(result) && !failed) this.#clear(chat.confirms);
     // Only a direct chat on a known node shows that a provider works. A rotation may have failed over to another provider.
-    const completed = isCompletion(result) && chat.kind === 'direct' && targets.length === 1;
-    if (!failed && !completed) return;
+    const provesHealth = isCompletion(result) && chat.kind === 'direct' && targets.length === 1;
+    if (!failed && !provesHealth) return;
     for (const target of targets) {
       for (const provider of chat.providers) {
-        const known = this.#stateOf(provider, target);
-        if (failed) {
-          const late = isLateCompletion(result) ? { late: { key: request.key, before: known, isFirst: known?.late === undefined } } : {};
-          this.#setState(provider, target, { good: false, why: `${describe(result)} to ${request.key}`, ...late });
-        } else if (known === undefined || known.late !== undefined) this.#setState(provider, target, known?.late?.before ?? { good: true });
+        if (failed) this.#recordFailure(provider, target, request.key, result);
+        else this.#recordSuccess(provider, target);
       }
     }
+  }
+
+  #recordFailure(provider: string, target: string, requestKey: string, result: ChatResult): void {
+    const previousState = this.#stateOf(provider, target);
+    const blocked: ProviderState = { isHealthy: false, why: `${describeResult(result)} to ${requestKey}` };
+    const lateChat: LateChat = { requestKey, previousState, isFirst: previousState?.lateChat === undefined };
+    this.#setState(provider, target, isLateCompletion(result) ? { ...blocked, lateChat } : blocked);
+  }
+
+  /** A success lifts the block after a late chat, but not the block after a failure. */
+  #recordSuccess(provider: string, target: string): void {
+    const state = this.#stateOf(provider, target);
+    if (state === undefined) this.#setState(provider, target, { isHealthy: true });
+    else if (state.lateChat !== undefined) this.#setState(provider, target, state.lateChat.previousState ?? { isHealthy: true });
   }
 
   /** Returns why the request must not be sent, or undefined. Only chats and requests that need Redis are ever forbidden. */
   forbids(request: HttpRequest, targets: readonly string[]): string | undefined {
     const { chat } = request;
     if (this.harmAllowed || !needsCache(request)) return undefined;
-    const hungTarget = this.#cacheGone !== undefined ? targets.find((target) => this.#hung.has(target)) : undefined;
+    const hungTarget = this.#cacheGone !== undefined ? targets.find((target) => this.#hungTargets.has(target)) : undefined;
     if (hungTarget !== undefined)
       return `Redis is unreachable, and a request that needs it hung on ${hungTarget} before: one is enough to know`;
     if (!chat) return undefined;
     if (chat.sentinel !== undefined) return this.#unknownProviders.forbids(chat.sentinel);
     if (!chat.providers) return `skipped to protect providers: which of them ${request.key} may reach is unknown`;
     const throughBalancer = request.to.kind === 'balancer';
+    // These chats are allowed only after the provider has completed a plain direct chat on the target.
     const needsDirectSuccess = chat.kind !== 'direct' || throughBalancer || chat.stream === true;
     for (const target of targets) {
       for (const provider of chat.providers) {
         const state = this.#stateOf(provider, target);
-        if (state?.late !== undefined) {
-          const repeatsLateChat = state.late.key === chat.confirms;
-          const isSecondChance = state.late.isFirst && !needsDirectSuccess;
+        if (state?.lateChat !== undefined) {
+          const repeatsLateChat = state.lateChat.requestKey === chat.confirms;
+          const isSecondChance = state.lateChat.isFirst && !needsDirectSuccess;
           if (repeatsLateChat || isSecondChance) continue;
         }
-        if (state && !state.good) return `${provider} failed on ${target} before: ${state.why}`;
+        if (state && !state.isHealthy) return `${provider} failed on ${target} before: ${state.why}`;
         const mayReachTarget = !throughBalancer || this.#respondingTargets.has(target);
         if (needsDirectSuccess && state === undefined && mayReachTarget) {
           return `${provider} has not completed a direct chat on ${target}, and a failure within ${describeChat(chat, throughBalancer)} could put it into cooldown`;
@@ -151,12 +172,12 @@ export class ProviderGuard {
     return undefined;
   }
 
-  /** A repeat has shown that the late chat was chance, so every provider that it blocked returns to its earlier state. */
-  #clear(lateKey: string): void {
-    for (const [key, { late }] of this.#states) {
-      if (late?.key !== lateKey) continue;
-      if (late.before === undefined) this.#states.delete(key);
-      else this.#states.set(key, late.before);
+  /** Restores the previous state of every provider that a late chat blocked. Call it when the repeat of that chat was in time. */
+  #clear(lateRequestKey: string): void {
+    for (const [key, { lateChat }] of this.#states) {
+      if (lateChat?.requestKey !== lateRequestKey) continue;
+      if (lateChat.previousState === undefined) this.#states.delete(key);
+      else this.#states.set(key, lateChat.previousState);
     }
   }
 

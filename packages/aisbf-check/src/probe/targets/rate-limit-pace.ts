@@ -2,24 +2,27 @@ import { type LimitResponse, MIN_BURST } from '../../contracts/client-limits.js'
 
 /** The gap between requests after the first rejection. It doubles with each further rejection. */
 const FIRST_GAP_MS = 50;
-/** Some limits also count rejected requests. The largest gap is longer than their window, so that they can recover. */
+/** Some limits also count rejected requests. The largest gap is longer than the time window of such a limit, so the limit can reset. */
 const MAX_GAP_MS = 12_800;
-/** After an accepted request the gap shrinks to below this. If an ambiguous rejection still comes at this pace, it is no rate limit. */
+/**
+ * When requests speed up again, the gap first drops below this value. Also, an ambiguous rejection (HTTP 503) at a longer gap is not treated
+ * as a rate limit.
+ */
 const CALM_GAP_MS = 1_600;
 const GAP_FACTOR_AFTER_SUCCESS = 0.85;
 /** Pacing ends this long after the first rejection, which covers 2 windows of a per-minute limit. */
 const MAX_PACING_MS = 130_000;
 
 /**
- * A tight limit allows no burst of requests. Requests then go out at just under 5 per second. If the limit rejects that pace too, pacing is
- * given up, and the limit is reported as a finding.
+ * A tight limit is a limit that allows no burst of requests. Requests then go out at just under 5 per second. If the target rejects that
+ * pace too, pacing is given up, and the limit is reported as a finding.
  */
-const NO_BURST_LIMIT = { gapMs: 205, maxSlowdowns: 2, maxRetryAfterMs: 2_000 } as const;
+const TIGHT_LIMIT = { gapMs: 205, maxSlowdowns: 2, maxRetryAfterMs: 2_000 } as const;
 
-/** Spaces out the requests to one target after it has rate-limited one. All times are milliseconds since the run began. */
+/** Spaces out the requests to a target that has rejected a request with a rate limit. All times are milliseconds since the run began. */
 export class RateLimitPace {
   #gapMs = 0;
-  #nextMs = 0;
+  #nextSlotMs = 0;
   #slowedAtMs = Number.NEGATIVE_INFINITY;
   #slowdowns = 0;
   #maySpeedUp = false;
@@ -36,8 +39,8 @@ export class RateLimitPace {
   /** Returns 0 if a request may be sent now, and reserves that slot. Otherwise returns how long to wait. */
   reserveSlot(nowMs: number): number {
     if (this.#hasGivenUp || nowMs > this.#untilMs) return 0;
-    if (nowMs < this.#nextMs) return this.#nextMs - nowMs;
-    this.#nextMs = nowMs + this.#gapMs;
+    if (nowMs < this.#nextSlotMs) return this.#nextSlotMs - nowMs;
+    this.#nextSlotMs = nowMs + this.#gapMs;
     return 0;
   }
 
@@ -51,12 +54,13 @@ export class RateLimitPace {
     if (sentMs > this.#slowedAtMs) {
       this.#slowedAtMs = nowMs;
       this.#slowdowns += 1;
-      this.#gapMs = this.#isTight ? NO_BURST_LIMIT.gapMs : Math.min(MAX_GAP_MS, Math.max(FIRST_GAP_MS, 2 * this.#gapMs));
+      const doubledGapMs = Math.min(MAX_GAP_MS, Math.max(FIRST_GAP_MS, 2 * this.#gapMs));
+      this.#gapMs = this.#isTight ? TIGHT_LIMIT.gapMs : doubledGapMs;
     }
     this.#maySpeedUp = isSurelyRateLimit && !this.#isTight;
-    this.#nextMs = Math.max(this.#nextMs, nowMs + Math.max(this.#gapMs, retryAfterMs));
-    const isTooTight = this.#isTight && (this.#slowdowns > NO_BURST_LIMIT.maxSlowdowns || retryAfterMs > NO_BURST_LIMIT.maxRetryAfterMs);
-    const isOutOfTime = this.#nextMs > this.#untilMs;
+    this.#nextSlotMs = Math.max(this.#nextSlotMs, nowMs + Math.max(this.#gapMs, retryAfterMs));
+    const isTooTight = this.#isTight && (this.#slowdowns > TIGHT_LIMIT.maxSlowdowns || retryAfterMs > TIGHT_LIMIT.maxRetryAfterMs);
+    const isOutOfTime = this.#nextSlotMs > this.#untilMs;
     const isNoRateLimit = !isSurelyRateLimit && this.#gapMs > CALM_GAP_MS;
     this.#hasGivenUp ||= isTooTight || isOutOfTime || isNoRateLimit;
     return !this.#hasGivenUp;

@@ -11,7 +11,7 @@ const callerOf = (request: HttpRequest): string => `${targetOf(request)} ${reque
 
 /** Tracks the rate limits that a run has hit, and paces later requests so that they are accepted. */
 export class RateLimits {
-  // The keys of both maps are targets, for limits of a gateway, and callers, for limits of a node.
+  // A key of these maps is a target (`targetOf`) for the limit of a gateway, or a caller (`callerOf`) for the limit of a node.
   readonly #acceptedCounts = new Map<string, number>();
   readonly #paces = new Map<string, RateLimitPace>();
 
@@ -39,23 +39,23 @@ export class RateLimits {
 
   /** Learns from a response. Returns the rejection if the request should be sent again. */
   record(request: HttpRequest, http: HttpResponse, sentMs: number): LimitResponse | undefined {
-    const limit = clientRateLimitIn(http);
-    if (limit === undefined) {
-      this.#count(targetOf(request));
+    const rejection = clientRateLimitIn(http);
+    if (rejection === undefined) {
+      this.#countAccepted(targetOf(request));
       // A node applies its limit after authentication, and exempts /health.
-      if (request.health !== true && http.status !== 401 && http.status !== 403) this.#count(callerOf(request));
+      if (request.health !== true && http.status !== 401 && http.status !== 403) this.#countAccepted(callerOf(request));
       for (const pace of this.#pacesOf(request)) pace.recordAccepted();
       return undefined;
     }
-    // This identity exists to test the rate limit, so its rejections are expected.
+    // The `rate-limit` token exists to test the rate limit, so its rejections are expected.
     if (request.bearer.kind === 'rate-limit') return undefined;
-    const name = limit.by === 'node' ? callerOf(request) : targetOf(request);
-    const pace = this.#paces.get(name) ?? new RateLimitPace(this.#acceptedCounts.get(name) ?? 0, this.now());
-    this.#paces.set(name, pace);
-    return pace.recordRejected(limit, sentMs, this.now()) ? limit : undefined;
+    const limitKey = rejection.by === 'node' ? callerOf(request) : targetOf(request);
+    const pace = this.#paces.get(limitKey) ?? new RateLimitPace(this.#acceptedCounts.get(limitKey) ?? 0, this.now());
+    this.#paces.set(limitKey, pace);
+    return pace.recordRejected(rejection, sentMs, this.now()) ? rejection : undefined;
   }
 
-  #count(name: string): void {
+  #countAccepted(name: string): void {
     this.#acceptedCounts.set(name, (this.#acceptedCounts.get(name) ?? 0) + 1);
   }
 

@@ -2,7 +2,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 
 /** A request that waits this many times longer than the slowest response is hanging, and not merely slow. */
 const SLOWEST_FACTOR = 10;
-/** A target that hangs gets a time-out of this many times the mean response time. That is enough to notice when it recovers. */
+/** A hanging target gets a time-out of this many times the mean response time. That is long enough to notice when the target recovers. */
 const MEAN_FACTOR = 3;
 /** Fewer responses say little about how slow the next one may be. */
 const MIN_RESPONSES = 5;
@@ -16,7 +16,7 @@ interface Statistics {
 export const ALL_READS = 'reads';
 export const ALL_CHATS = 'chats';
 
-/** The query is dropped, because most probes add a random one to bypass caches. */
+/** Returns the method and path. The query is dropped, because most probes add a random query to bypass caches. */
 export const endpointOf = ({ method, path }: HttpRequest): string => `${method} ${path.split('?', 1)[0]}`;
 
 /** Returns the groups that a request belongs to, the most specific first. */
@@ -39,11 +39,11 @@ export class ResponseTimes {
     return count < MIN_RESPONSES ? undefined : Math.max(minMs, SLOWEST_FACTOR * slowestMs);
   }
 
-  /** Returns a time-out of at least `minMs` that a typical response would not reach, or undefined if no similar request got one. */
+  /** Returns a time-out of at least `minMs` that a typical response would not reach, or undefined if no similar request had a response. */
   shortTimeoutMs(request: HttpRequest, minMs: number): number | undefined {
     const statistics = groupsOf(request)
       .map((group) => this.#groups.get(group))
-      .find((known) => known !== undefined);
+      .find((candidate) => candidate !== undefined);
     return statistics && Math.max(minMs, Math.ceil((MEAN_FACTOR * statistics.totalMs) / statistics.count));
   }
 }

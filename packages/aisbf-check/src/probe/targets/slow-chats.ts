@@ -3,8 +3,8 @@ import type { SideProbe } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { SLOW_CHAT_MS } from '../../patterns/standstills.js';
 
-// A released AISBF node serves nobody while it waits for some provider types (docs/internals/aisbf 12.B 11). So when a chat is slow, a
-// trivial request, the side probe, tests whether the whole node is blocked. Requests that may be stuck behind the chat get more time.
+// An AISBF node serves no other request while it waits for some types of provider (docs/internals/aisbf 12.B 11). So when a chat is slow,
+// this file sends a trivial request, the side probe, to test whether the whole node is blocked.
 
 /** A request behind a pending chat checks this often whether that chat has ended. */
 const RECHECK_MS = 500;
@@ -18,8 +18,12 @@ interface SlowChat {
   sideProbe?: { readonly atMs: number; answeredMs?: number };
 }
 
-/** Sends the side probe, `GET /`, once the node has a free slot. `begin` is called just before, and cancels it by returning false. */
-export type SendSideProbe = (node: string, begin: () => boolean) => Promise<boolean>;
+/**
+ * Sends the side probe, `GET /`, once the node has a free slot. Resolves to true if the node responded.
+ *
+ * @param confirmStart is called just before sending; false cancels the side probe
+ */
+export type SendSideProbe = (node: string, confirmStart: () => boolean) => Promise<boolean>;
 
 /** The balancer may choose any node. */
 const mayShareNode = (first: HttpRequest, second: HttpRequest): boolean =>
@@ -51,7 +55,7 @@ export class SlowChats {
     };
   }
 
-  /** Returns how much longer to wait for a request whose limit has passed. The time behind another chat of this run does not count. */
+  /** Returns how much longer to wait for a request that has reached its time-out. Time spent behind another chat of this run is not counted. */
   extensionMs(request: HttpRequest, sentMs: number, limitMs: number): number {
     const now = this.now();
     let longestMs = 0;
@@ -73,12 +77,14 @@ export class SlowChats {
   async #becameSlow(chat: SlowChat): Promise<void> {
     this.#chats.push(chat);
     if (chat.request.to.kind !== 'node') return;
-    const isAnswered = await this.sendSideProbe(chat.request.to.id, () => {
-      if (chat.end === undefined) chat.sideProbe = { atMs: this.now() };
-      return chat.end === undefined;
-    });
+    const startUnlessChatEnded = (): boolean => {
+      if (chat.end !== undefined) return false;
+      chat.sideProbe = { atMs: this.now() };
+      return true;
+    };
+    const isAnswered = await this.sendSideProbe(chat.request.to.id, startUnlessChatEnded);
     if (chat.sideProbe === undefined) return;
-    // A side probe that was refused or reset at once shows nothing. One that timed out shows a blocked node.
+    // A side probe that failed quickly proves nothing, so it is dropped. A side probe that timed out shows a blocked node.
     if (isAnswered || this.now() - chat.sideProbe.atMs >= SLOW_CHAT_MS) chat.sideProbe.answeredMs = this.now();
     else delete chat.sideProbe;
   }

@@ -14,14 +14,17 @@ import { ALL_CHATS, ALL_READS, endpointOf, ResponseTimes } from './response-time
 const UNREACHABLE: ReadonlySet<ErrorClass> = new Set(['connect-timeout', 'unreachable', 'proxy']);
 /** A target that never responded is given up after this many time-outs, or after `limits.perNode` time-outs if that is more. */
 const MIN_TIMEOUTS_TO_GIVE_UP = 3;
-/** A target that has responded is given up after `all` time-outs in a row, if no store or provider can explain `ownFault` of them. */
+/**
+ * A target that has responded before is given up after `all` time-outs in a row. At least `ownFault` of these time-outs must be the
+ * target's own fault: the requests needed no store and no provider.
+ */
 const TIMEOUTS_IN_ROW_TO_GIVE_UP = { all: 12, ownFault: 2 } as const;
-/** After this many time-outs a target is known to be unhealthy, so its requests get even shorter ones. */
+/** After this many time-outs a target is known to be unhealthy, so its time-outs are shortened further. */
 const MANY_TIMEOUTS = 4;
-/** This many slow responses show that a target is slow for every request. More would take minutes and show the same. */
+/** This many slow responses show that a target is slow for every request. More requests would take minutes and add nothing. */
 const MIN_RESPONSES_TO_CALL_SLOW = 8;
 
-/** Shortened time-outs are at least this long, so that a short pause of a node, the balancer or this machine does not reach them. */
+/** The lower bounds of shortened time-outs. They keep a short pause of a node, the balancer or this machine from causing a time-out. */
 const MIN_TIMEOUT_MS = { usual: 2_000, unknownEndpoint: 5_000, hangingTarget: 250 } as const;
 
 /** What the run has seen of one target. */
@@ -55,19 +58,19 @@ export class TargetHealth {
   /** Learns from the outcome of an HTTP request. */
   record(request: HttpRequest, outcome: Outcome): void {
     const target = targetName(request);
-    // A step of a user-written test (a spec) may set a short time-out or call a slow endpoint. That must not shorten other waits.
-    const isLostSpecStep = request.step !== undefined && outcome.kind === 'unanswered';
-    if (isLostSpecStep && request.step?.timeoutMs !== undefined) return;
-    // Behind a balancer, other nodes may still respond.
+    // `step` marks a request of a user-written test. It may have a short time-out or call a slow endpoint, which must not shorten other waits.
+    const isUnansweredUserStep = request.step !== undefined && outcome.kind === 'unanswered';
+    if (isUnansweredUserStep && request.step?.timeoutMs !== undefined) return;
+    // Only a node can be blamed for a time-out. Behind a balancer, other nodes may still respond.
     const isNode = request.to.kind === 'node';
     this.recordReachability(target, outcome, isNode && needsOnlyNode(request, this.cluster));
-    // A node's token lookups in MySQL are tracked as a target of their own. A chat's time-out says nothing about them, because the chat
-    // may be waiting for its provider.
+    // A node's token lookups in MySQL are tracked as a separate target. The time-out of a chat says nothing about these lookups, because
+    // the chat may be waiting for its provider.
     const isEvidenceOfLookup = request.chat === undefined || outcome.kind === 'answered';
     if (isEvidenceOfLookup && needsTokenLookup(request, this.cluster)) {
       this.recordReachability(lookupTargetOf(target), lookUpOutcome(outcome), isNode);
     }
-    if (!isLostSpecStep) this.#recordTiming(this.#stateOf(target), request, outcome);
+    if (!isUnansweredUserStep) this.#recordTiming(this.#stateOf(target), request, outcome);
   }
 
   /** @param isOwnFault false if the request may have waited for a store or a provider behind the target */
@@ -88,7 +91,7 @@ export class TargetHealth {
     if (UNREACHABLE.has(outcome.class) || state.timeouts >= maxTimeouts) state.failure ??= outcome;
   }
 
-  /** Learns whether MySQL or Redis hangs. A later response clears that, because the store or this machine was only slow. */
+  /** Learns whether MySQL or Redis hangs. A later response clears the mark, because the store or this machine was only slow. */
   recordStore(store: ReadRequest['kind'], outcome: Outcome): void {
     if (outcome.kind === 'answered') this.#hangingStores.delete(store);
     else if (outcome.kind === 'unanswered' && outcome.class === 'store-timeout') this.#hangingStores.add(store);
@@ -125,8 +128,8 @@ export class TargetHealth {
   }
 
   /**
-   * Returns a skipped outcome for a read or chat to a target that is always slow. Writes and clean-up are always sent. So are the requests
-   * that show which nodes a balancer uses, because fewer of them would miss a node.
+   * Returns a skipped outcome for a read or chat to a target that is always slow. Writes and clean-up are always sent. Requests that sample
+   * which nodes a balancer uses are also always sent, because a smaller sample could miss a node.
    */
   skipIfSlow({ to, chat, effect, fresh }: HttpRequest): Outcome | undefined {
     const target = destinationName(to);
@@ -141,7 +144,7 @@ export class TargetHealth {
     );
   }
 
-  /** Returns the failure to report instead of sending a request whose target, or the database lookup that it needs, was given up. */
+  /** Returns the failure to report instead of sending the request, if the run has given up on the target or on the target's token lookups. */
   knownFailure(request: HttpRequest): Outcome | undefined {
     const target = targetName(request);
     const targetFailure = this.knownFailureOf(target);
@@ -163,30 +166,32 @@ export class TargetHealth {
   }
 
   /**
-   * Returns a shortened time-out for the headers if the target has timed out before, or undefined for the limit of the cluster file. One
-   * hanging node behind a balancer would otherwise cost the full time-out on every nth request.
+   * Returns a shortened time-out for the headers if the target has timed out before. Undefined means the time-out from the cluster file.
+   * Without shortening, one hanging node of 3 behind a balancer would cost the full time-out on every third request.
    */
   headersTimeoutMs(request: HttpRequest): number | undefined {
     const state = this.#stateOf(targetName(request));
-    // A node may still be waiting for the provider of a chat, which is no reason to hurry its reads.
+    // A chat may time out because of its provider. So time-outs of chats do not shorten the time-outs of reads.
     const relevantTimeouts = state.timeouts - (request.chat === undefined ? state.chatTimeouts : 0);
     // If MySQL or Redis hangs, the nodes will hang too. So time-outs are shortened even before a node has timed out.
     const isStoreHanging = this.#hangingStores.size > 0;
     if (relevantTimeouts <= 0 && !isStoreHanging) return undefined;
-    if ((state.hangsSinceResponse ?? 0) >= MANY_TIMEOUTS) {
+    // `lateAfterMs` is the latency limit of a chat.
+    const keepsHanging = (state.hangsSinceResponse ?? 0) >= MANY_TIMEOUTS;
+    if (keepsHanging) {
       const minMs = request.effect === 'read' ? MIN_TIMEOUT_MS.hangingTarget : MIN_TIMEOUT_MS.usual;
       return this.#responseTimes.shortTimeoutMs(request, minMs) ?? request.chat?.lateAfterMs;
     }
     const scale = relevantTimeouts >= MANY_TIMEOUTS ? 0.5 : 1;
     if (request.chat === undefined) return this.#readTimeoutMs(request, scale);
     if (state.hasLostChat) return this.#responseTimes.safeTimeoutMs(ALL_CHATS, MIN_TIMEOUT_MS.usual * scale);
-    // The first chat gets its whole latency limit, to show whether chats are lost there or only slow.
+    // No chat to this target was lost yet. This chat gets its whole latency limit, to show whether chats get lost or are only slow.
     if (request.chat.lateAfterMs === undefined) return undefined;
     const minMs = Math.max(MIN_TIMEOUT_MS.usual, request.chat.lateAfterMs);
     return this.#responseTimes.safeTimeoutMs(ALL_CHATS, minMs) ?? (isStoreHanging ? minMs : undefined);
   }
 
-  /** Returns after how many milliseconds other probes stop waiting for this request. They always wait for chats and writes. */
+  /** Returns how many milliseconds other probes wait for this request. The wait for a chat or a write is unlimited. */
   overdueAfterMs(request: HttpRequest): number {
     const timeoutMs = request.chat === undefined ? this.#readTimeoutMs(request) : undefined;
     if (timeoutMs === undefined) return Number.POSITIVE_INFINITY;
@@ -212,7 +217,7 @@ export class TargetHealth {
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return;
     state.hangsSinceResponse = 0;
     const { headersMs, status } = outcome.answer;
-    // A server error may come after the node has waited for something in vain, so it is no typical response time.
+    // A server error may follow a long wait for a store or a provider, so its duration is not a typical response time.
     if (status < 500) this.#responseTimes.record(request, headersMs);
     // Requests on a new connection are left out, because connecting alone may be slow.
     const isComparableRead = !isChat && request.fresh !== true && request.step === undefined;
@@ -223,8 +228,8 @@ export class TargetHealth {
   }
 
   #stateOf(target: string): TargetState {
-    const known = this.#targets.get(target);
-    if (known) return known;
+    const existing = this.#targets.get(target);
+    if (existing) return existing;
     const state = new TargetState();
     this.#targets.set(target, state);
     return state;

@@ -1,6 +1,6 @@
 import { type ChatResult, NEVER_SENT } from './chat-result.js';
 
-/** These failures are certainly a provider's. */
+/** A provider certainly caused these failures. */
 const PROVIDER_FAILURES: ReadonlySet<string> = new Set([
   'in-cooldown',
   'all-providers-failed',
@@ -9,10 +9,10 @@ const PROVIDER_FAILURES: ReadonlySet<string> = new Set([
   'upstream-rate-limited',
 ]);
 
-/** These failures may be a node's or a provider's. */
+/** A node or a provider may have caused these failures. `garbage` is a response that fits no expected format. */
 const AMBIGUOUS_FAILURES: ReadonlySet<string> = new Set(['internal-error', 'gateway-error', 'garbage']);
 
-/** This many ambiguous failures before any completion are blamed on a provider, which is what the failing nodes have in common. */
+/** After this many ambiguous failures without any completed chat, a provider is blamed. The failing nodes have the providers in common. */
 const MAX_AMBIGUOUS_FAILURES = 2;
 
 interface RouteState {
@@ -25,8 +25,8 @@ interface RouteState {
 const UNTRIED_ROUTE: RouteState = { hasCompletedChat: false, ambiguousFailures: 0 };
 
 /**
- * Protects the providers behind a route when it is unknown which providers those are. Repeated failures may disable a provider on all
- * nodes, so one provider failure stops the route's chats everywhere. After a failure of the node itself, the next node is still tried.
+ * Protects the providers behind a route when it is unknown which providers the route uses. Repeated failures may disable a provider on all
+ * nodes. So one provider failure stops the route's chats on every node. If only a node fails, the next node is still tried.
  */
 export class UnknownProviderGuard {
   readonly #routes = new Map<string, RouteState>();

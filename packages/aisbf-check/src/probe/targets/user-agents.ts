@@ -24,7 +24,7 @@ type SendControl = (request: HttpRequest, userAgent: string | undefined) => Prom
 
 const isDropped = (outcome: Outcome): boolean => outcome.kind === 'unanswered' && ['closed', 'reset'].includes(outcome.class);
 
-function isRefused(request: HttpRequest, outcome: Outcome): boolean {
+function isRejectedByFirewall(request: HttpRequest, outcome: Outcome): boolean {
   const response = interpretResponse(request, outcome);
   return FIREWALL_STATUSES.includes(response.status ?? 0) && response.isFromGateway;
 }
@@ -32,18 +32,21 @@ function isRefused(request: HttpRequest, outcome: Outcome): boolean {
 /** Returns the target, method and first path segment of a request. Firewall rules often apply only to such a scope. */
 const scopeOf = ({ to, method, path }: HttpRequest): string => `${destinationName(to)} ${method} ${pathRoot(path)}`;
 
-/** Returns a copy of the request that has no side effect. A chat with an empty body reaches no provider. */
+/** Returns a copy of a read or chat that has no side effect, or undefined for a write. A chat with an empty body reaches no provider. */
 function controlFor({ kind, key, factors, to, bearer, method, path, chat, effect }: HttpRequest): HttpRequest | undefined {
   if (chat === undefined && effect !== 'read') return undefined;
-  return { kind, key, factors, to, bearer, method, path, effect: 'read', fresh: true, ...(method === 'POST' ? { body: {} } : {}) };
+  const emptyBody = method === 'POST' ? { body: {} } : {};
+  // `factors` are the labels of the request, and `fresh` sends it on a new connection.
+  return { kind, key, factors, to, bearer, method, path, effect: 'read', fresh: true, ...emptyBody };
 }
 
 /** Returns true if every control request with the client's User-Agent is accepted, and every one with ours is rejected. */
 async function dependsOnUserAgent(control: HttpRequest, send: SendControl): Promise<boolean> {
   for (const userAgent of CONTROL_USER_AGENTS) {
     const outcome = await send(control, userAgent);
-    const isAdmitted = outcome.kind === 'answered' && !isRefused(control, outcome);
-    if (isAdmitted !== (userAgent === CLIENT_USER_AGENT)) return false;
+    const isAccepted = outcome.kind === 'answered' && !isRejectedByFirewall(control, outcome);
+    const shouldBeAccepted = userAgent === CLIENT_USER_AGENT;
+    if (isAccepted !== shouldBeAccepted) return false;
   }
   return true;
 }
@@ -54,7 +57,7 @@ async function dependsOnUserAgent(control: HttpRequest, send: SendControl): Prom
  */
 export class UserAgents {
   readonly #acceptingScopes = new Set<string>();
-  readonly #trials = new Map<string, Promise<boolean>>();
+  readonly #controlResultsByScope = new Map<string, Promise<boolean>>();
   readonly #switchedTargets = new Set<string>();
   /** Whether a dropped connection may still be a firewall's reaction to the User-Agent. */
   #areDropsSuspect = true;
@@ -68,12 +71,12 @@ export class UserAgents {
 
   /** Records the outcome of a request with our User-Agent. Returns true if the User-Agent may be why it failed. */
   isSuspect(request: HttpRequest, outcome: Outcome): boolean {
-    // A balancer may reject by closing the connection (nginx: 444). If nodes close it too, the cause is the network or a ban.
+    // A balancer may reject a request by closing the connection (nginx: 444). If nodes close connections too, the cause is the network or a ban.
     if (isDropped(outcome) && request.to.kind !== 'balancer') this.#areDropsSuspect = false;
     const scope = scopeOf(request);
     if (this.#acceptingScopes.has(scope)) return false;
     if (isDropped(outcome)) return this.#areDropsSuspect && request.effect === 'read';
-    if (isRefused(request, outcome)) return true;
+    if (isRejectedByFirewall(request, outcome)) return true;
     if (outcome.kind === 'answered') this.#acceptingScopes.add(scope);
     return false;
   }
@@ -82,9 +85,9 @@ export class UserAgents {
   async tryClientUserAgent(request: HttpRequest): Promise<boolean> {
     const control = controlFor(request);
     if (control !== undefined && this.userAgentFor(request) === undefined) {
-      const trial = this.#trials.get(scopeOf(request)) ?? dependsOnUserAgent(control, this.send);
-      this.#trials.set(scopeOf(request), trial);
-      if (await trial) this.#switchedTargets.add(destinationName(request.to));
+      const isUserAgentTheCause = this.#controlResultsByScope.get(scopeOf(request)) ?? dependsOnUserAgent(control, this.send);
+      this.#controlResultsByScope.set(scopeOf(request), isUserAgentTheCause);
+      if (await isUserAgentTheCause) this.#switchedTargets.add(destinationName(request.to));
     }
     return this.userAgentFor(request) !== undefined;
   }

@@ -6,10 +6,10 @@ import type { ProbeRequest } from '../../model/probe-request.js';
 const NOTICE_AFTER_MS = 3000;
 const CHECK_EVERY_MS = 500;
 
-/** Called with the components that have left a read without a response for `seconds`. Each component is reported once. */
+/** Called with the components that have not responded to a read for `seconds`. Each component is reported once. */
 export type OnWaiting = (components: readonly string[], seconds: number) => void;
 
-/** Called repeatedly with everything that has kept the run waiting for seconds, chats included, and once with an empty list afterwards. */
+/** Called repeatedly with all reads and chats that have been waiting for seconds. When the waiting ends, it is called once with an empty list. */
 export type OnPending = (descriptions: readonly string[]) => void;
 
 /** Returns the component that a read goes to, or undefined for a probe that may take long on a healthy cluster. */

@@ -17,9 +17,10 @@ export function codesOf(thrown: unknown): readonly string[] {
 
 /** Returns the message of a thrown value, with its code. An AggregateError has no message, so the first inner message is used. */
 export function describeThrown(thrown: unknown): string {
-  const [first, ...others] = chainOf(thrown);
+  const chain = chainOf(thrown);
+  const [first] = chain;
   if (!first) return String(thrown);
-  const withMessage = [first, ...others].find((error) => error.message !== '');
+  const withMessage = chain.find((error) => error.message !== '');
   const code = codesOf(thrown)[0];
   const message = withMessage?.message ?? first.name;
   const isCodeHelpful = code !== undefined && code !== UNNAMED_CERTIFICATE_ERROR && !message.includes(code);
@@ -37,9 +38,25 @@ export function isLocalFailure(thrown: unknown): boolean {
   return codesOf(thrown).some((code) => OUT_OF_RESOURCES.has(code) || code === TEMPORARY_DNS_FAILURE);
 }
 
-/** Node uses this code for every certificate defect without a name, such as SHA-1 or a short key. Only the message says which (Node 20 to 24). */
+/** Node 20 to 24 use this code for every certificate defect that has no code of its own, such as SHA-1. Only the message names the defect. */
 export const UNNAMED_CERTIFICATE_ERROR = 'UNSPECIFIED';
 
+/** The codes of certificate and handshake errors begin with these prefixes. */
+const TLS_CODE_PREFIXES = [
+  'ERR_TLS_',
+  'ERR_SSL_',
+  'CERT_',
+  'UNABLE_TO_',
+  'DEPTH_ZERO_',
+  'SELF_SIGNED_',
+  'ERR_CERT',
+  'CRL_',
+  'ERROR_IN_C',
+  'HOSTNAME_MISMATCH',
+  'INVALID_CA',
+  'INVALID_PURPOSE',
+  'PATH_LENGTH_',
+];
+
 /** Matches the codes of certificate and handshake errors. */
-export const TLS_CODE =
-  /^(ERR_TLS_|ERR_SSL_|CERT_|UNABLE_TO_|DEPTH_ZERO_|SELF_SIGNED_|ERR_CERT|CRL_|ERROR_IN_C|HOSTNAME_MISMATCH|INVALID_CA|INVALID_PURPOSE|PATH_LENGTH_|UNSPECIFIED$)/;
+export const TLS_CODE = new RegExp(`^(${TLS_CODE_PREFIXES.join('|')}|${UNNAMED_CERTIFICATE_ERROR}$)`);

@@ -4,8 +4,8 @@ import { performance } from 'node:perf_hooks';
 const SLICE_MS = 1;
 
 /**
- * Queues work that nothing waits for, such as recording a response. Responses arrive in bursts. If each were recorded at once, the last
- * node of a burst would sit idle until all others were done. Deferred, the work is done while the nodes handle their next requests.
+ * Queues work that is not urgent, such as recording a response. Responses arrive in bursts. Recording each response immediately would delay
+ * the next requests and leave nodes idle. Deferred work runs while the nodes handle their next requests.
  */
 export class DeferredWork {
   readonly #waiting: (() => void)[] = [];

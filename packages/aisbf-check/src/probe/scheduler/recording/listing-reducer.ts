@@ -16,8 +16,9 @@ function reduced(observation: Observation, path: string): Observation {
 }
 
 /**
- * Reduces configuration listings, such as a node's list of providers, to the fields that checks read before they go into the run record.
- * The other fields may hold secrets under any name. A listing is kept whole if a user-defined ("own") check or the cluster file reads it.
+ * Strips configuration listings, such as a node's list of providers, before they go into the run record. Only the fields that built-in
+ * checks read are kept, because any other field may hold a secret.
+ * A listing is kept whole if the cluster file or an "own check" reads it. An own check is a check that the user wrote.
  */
 export class ListingReducer {
   readonly #isDeclared: (path: string) => boolean;
@@ -33,8 +34,8 @@ export class ListingReducer {
   }
 
   /**
-   * Returns the observation as it should be recorded. Returns undefined if a user-defined check may still request the same listing and need
-   * all of it. {@link ListingReducer.takeDeferred} then returns it at the end of the run.
+   * Returns the observation as it should be recorded. Returns undefined if the decision must wait, because an own check may still request
+   * the whole listing. {@link ListingReducer.takeDeferred} returns such observations at the end of the run.
    */
   forRecord(observation: Observation): Observation | undefined {
     const { question: request } = observation;
@@ -55,24 +56,29 @@ export class ListingReducer {
       .map(({ observation, path }) => (this.#isReadByOwnCheck(path) ? observation : reduced(observation, path)));
   }
 
-  /** Wraps a test case of a user-defined check, a generator that yields its requests, and notes which paths it requests. */
-  *watchOwnCheck<T>(work: Judging<T>): Judging<T> {
-    let step = work.next();
+  /** Wraps one test case of an own check, and notes which paths it requests. A test case is a generator that yields its requests. */
+  *watchOwnCheck<T>(testCase: Judging<T>): Judging<T> {
+    let step = testCase.next();
     while (step.done !== true) {
       this.#noteRequests(step.value);
-      step = work.next(yield step.value);
+      step = testCase.next(yield step.value);
     }
     return step.value;
   }
 
   #noteRequests(requests: readonly ProbeRequest[]): void {
-    // A check that waits for no probe (`afterAll`) is given the responses of all checks.
+    // A check that yields an empty list (`afterAll`) later receives the responses of all checks.
     if (requests.length === 0) this.#mayOwnChecksReadAll = true;
     for (const request of requests) {
-      // A bracket contains HTTP requests (`stimuli`). A convergence is a longer sequence, and is assumed to read any listing.
       if (request.kind === 'http') this.#pathsOfOwnChecks.add(withoutQuery(request.path));
-      else if (request.kind === 'bracket') for (const { path } of request.stimuli) this.#pathsOfOwnChecks.add(withoutQuery(path));
-      else if (request.kind === 'convergence') this.#mayOwnChecksReadAll = true;
+      else if (request.kind === 'bracket') {
+        // A bracket reads a store before and after some HTTP requests.
+        const { stimuli: httpRequests } = request;
+        for (const { path } of httpRequests) this.#pathsOfOwnChecks.add(withoutQuery(path));
+      } else if (request.kind === 'convergence') {
+        // A convergence probe makes changes and polls the nodes. It is assumed to read any listing.
+        this.#mayOwnChecksReadAll = true;
+      }
     }
   }
 

@@ -35,7 +35,7 @@ export class LiveResponses implements Responses {
     return this.#byKey.values();
   }
 
-  /** Returns a new object that reads these observations. Checks cache results by that object, so get a new one after each `add`. */
+  /** Returns a new view of the observations. Checks use the view object as a cache key, so get a new view after each `add`. */
   currentView(): Responses {
     return { get: (key) => this.get(key), all: () => this.all() };
   }

@@ -50,6 +50,7 @@ export class QueueTimes {
     const pauseMs = 'pauseMs' in request ? (request.pauseMs ?? 0) : 0;
     // Apart from the probe's deliberate pause, the remaining time was spent waiting for concurrency and rate limits.
     const limitMs = Math.max(0, sentMs - wantedMs - phaseMs - lockMs - pauseMs);
-    return phaseMs + lockMs + limitMs < MIN_RECORDED_WAIT_MS ? undefined : { phaseMs, lockMs, limitMs };
+    const totalMs = phaseMs + lockMs + limitMs;
+    return totalMs < MIN_RECORDED_WAIT_MS ? undefined : { phaseMs, lockMs, limitMs };
   }
 }

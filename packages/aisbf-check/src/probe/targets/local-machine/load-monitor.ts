@@ -27,11 +27,11 @@ export class LoadMonitor {
   readonly #totalDelay: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   readonly #sliceDelay: IntervalHistogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   readonly #slices: Slice[] = [];
-  readonly #first = systemTimes();
-  readonly #usedBefore = process.cpuUsage();
+  readonly #startTimes = systemTimes();
+  readonly #startCpuUsage = process.cpuUsage();
   readonly #startedMs: number;
   /** The CPU counters and the time at the end of the last closed slice. */
-  #last = this.#first;
+  #lastTimes = this.#startTimes;
   #lastMs: number;
   #localFailures = 0;
   #lostConnections = 0;
@@ -44,13 +44,13 @@ export class LoadMonitor {
     this.#lastMs = this.#startedMs;
     this.#totalDelay.enable();
     this.#sliceDelay.enable();
-    // setImmediate runs after all timers. Otherwise the histogram's timer could count a stall only after the slice was closed.
+    // setImmediate runs after all timers. So the histogram's timer has recorded any stall before the slice is closed.
     this.#timer = setInterval(() => {
       this.#pendingClose = setImmediate(() => this.#closeSlice()).unref();
     }, SLICE_MS).unref();
   }
 
-  /** Counts local failures and lost connections. A request is retried only after a local failure, so each extra attempt is one. */
+  /** Counts local failures and lost connections. Only a local failure causes a retry, so each retry counts as a local failure. */
   record(outcome: Outcome, attempt: number): void {
     this.#localFailures += attempt - 1;
     if (outcome.kind !== 'unanswered') return;
@@ -63,28 +63,29 @@ export class LoadMonitor {
    * Returns the milliseconds since `fromMs`, minus the time in which this process waited for a CPU. That time is not the cluster's fault.
    */
   unstarvedMsSince(fromMs: number): number {
-    const { slice } = this.#current();
+    const { slice } = this.#openSlice();
     return slice.toMs - fromMs - waitedWithin([...this.#slices, slice], fromMs, slice.toMs);
   }
 
   /** Returns true if this process waited for a CPU during nearly all of the last `lastMs` milliseconds. */
   wasStarvedFor(lastMs: number): boolean {
-    return this.unstarvedMsSince(this.now() - lastMs) <= (1 - STARVED_WAITING_SHARE) * lastMs;
+    const maxUnstarvedShare = 1 - STARVED_WAITING_SHARE;
+    return this.unstarvedMsSince(this.now() - lastMs) <= maxUnstarvedShare * lastMs;
   }
 
   /** Returns the slice that is still open. */
-  #current(): { readonly times: SystemTimes; readonly slice: Slice } {
+  #openSlice(): { readonly times: SystemTimes; readonly slice: Slice } {
     const [times, toMs] = [systemTimes(), this.now()];
-    const waitedMs = times.waitedMs === undefined ? undefined : times.waitedMs - (this.#last.waitedMs ?? 0);
+    const waitedMs = times.waitedMs === undefined ? undefined : times.waitedMs - (this.#lastTimes.waitedMs ?? 0);
     return { times, slice: { fromMs: this.#lastMs, toMs, delayMs: toDelayMs(this.#sliceDelay.max), waitedMs } };
   }
 
   #closeSlice(): void {
-    const { times, slice } = this.#current();
+    const { times, slice } = this.#openSlice();
     const { toMs } = slice;
     this.#slices.push(slice);
     this.#sliceDelay.reset();
-    this.#last = times;
+    this.#lastTimes = times;
     this.#lastMs = toMs;
   }
 
@@ -98,7 +99,7 @@ export class LoadMonitor {
     return this.health();
   }
 
-  /** Runs synchronous work of this tool. The stall that it causes is no sign of a busy machine, so it is left out of the slices. */
+  /** Runs synchronous work of this tool, and discards the slice in which it ran. Such a stall is no sign of a busy machine. */
   runUnmeasured<T>(work: () => T): T {
     this.#closeSlice();
     try {
@@ -112,9 +113,9 @@ export class LoadMonitor {
   /** Returns the measurements up to the last closed slice. */
   health(): ObserverHealth {
     const [load] = loadavg();
-    const { user, system } = process.cpuUsage(this.#usedBefore);
-    const { waitedMs, ticks } = this.#last;
-    const { waitedMs: firstWaited, ticks: firstTicks } = this.#first;
+    const { user, system } = process.cpuUsage(this.#startCpuUsage);
+    const { waitedMs, ticks } = this.#lastTimes;
+    const { waitedMs: firstWaited, ticks: firstTicks } = this.#startTimes;
     const hasLoad = load !== undefined && load !== 0;
     const hasWaitTimes = waitedMs !== undefined && firstWaited !== undefined;
     const hasTicks = ticks !== undefined && firstTicks !== undefined;

@@ -21,16 +21,16 @@ function numbersIn(path: string): readonly number[] {
   }
 }
 
-/** The `cpu` line of /proc/stat has user, nice, system, idle, iowait, irq, softirq and steal. Its later columns are part of user. */
-const COLUMNS = 8;
+/** The `cpu` line of /proc/stat begins with user, nice, system, idle, iowait, irq, softirq and steal. `user` already includes later columns. */
+const CPU_COLUMN_COUNT = 8;
 
 /** Reads the counters from Linux's /proc. On other systems the result is empty. */
 export function systemTimes(): SystemTimes {
   const [, waitedNs] = numbersIn('/proc/self/schedstat');
-  const columns = numbersIn('/proc/stat').slice(0, COLUMNS);
+  const columns = numbersIn('/proc/stat').slice(0, CPU_COLUMN_COUNT);
   const all = columns.reduce((sum, value) => sum + value, 0);
   return {
     ...(waitedNs === undefined ? {} : { waitedMs: waitedNs / 1e6 }),
-    ...(columns.length < COLUMNS ? {} : { ticks: { all, stolen: columns[COLUMNS - 1] ?? 0 } }),
+    ...(columns.length < CPU_COLUMN_COUNT ? {} : { ticks: { all, stolen: columns[CPU_COLUMN_COUNT - 1] ?? 0 } }),
   };
 }

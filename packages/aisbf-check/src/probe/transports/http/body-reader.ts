@@ -12,8 +12,8 @@ export interface BodyDigest {
 }
 
 /**
- * Collects a response body up to a size limit. A listing is a JSON body with an array of objects, such as a list of models. If it exceeds
- * `BODY_CAP`, the size that a run record stores, each object is reduced to the wanted fields while the body arrives.
+ * Collects a response body up to a size limit. A listing is a JSON body with an array of objects, such as a list of models.
+ * A run record stores at most `BODY_CAP` bytes of a body. In a longer listing, each object is reduced to the wanted fields as it arrives.
  */
 export class BodyReader {
   #chunks: Buffer[] = [];
@@ -44,7 +44,8 @@ export class BodyReader {
       for (const earlier of this.#chunks) this.#reduce(earlier);
       this.#chunks = [];
     } else this.#reduce(chunk);
-    return this.#listing.items.held <= this.maxHeldBytes && this.#bytes <= MAX_LISTING_FACTOR * this.maxHeldBytes;
+    const fitsInMemory = this.#listing.items.held <= this.maxHeldBytes;
+    return fitsInMemory && this.#bytes <= MAX_LISTING_FACTOR * this.maxHeldBytes;
   }
 
   /** The complete body, unless it was reduced. */
@@ -52,7 +53,7 @@ export class BodyReader {
     return Buffer.concat(this.#chunks);
   }
 
-  /** Returns the reduced listing and the digest of the `whole` original, or undefined if the body was not reduced. */
+  /** Returns the reduced listing (`text`) and the digest of the original body (`whole`), or undefined if the body was not reduced. */
   reduced(): { readonly text: string; readonly whole: BodyDigest } | undefined {
     if (this.#listing === undefined) return undefined;
     const { hash, items } = this.#listing;

@@ -54,7 +54,7 @@ export function classifyHttpError(thrown: unknown): Unanswered {
   // undici wraps the system's error in a generic one (`closed`), so any other class is more specific.
   const classes = codesOf(thrown)
     .map(classOfCode)
-    .filter((known) => known !== undefined);
-  const specificClass = classes.find((known) => known !== 'closed');
+    .filter((errorClass) => errorClass !== undefined);
+  const specificClass = classes.find((errorClass) => errorClass !== 'closed');
   return { class: specificClass ?? classes[0] ?? 'observer', message };
 }

@@ -7,8 +7,8 @@ export interface Endable {
 }
 
 /**
- * Aborts requests when their time is up, or when the run's signal (`outer`) aborts. All requests share one abort listener to save memory:
- * listeners form a linked list, so one long-lived listener would keep later requests and responses from being garbage-collected.
+ * Aborts requests when their time is up, or when the run is interrupted. All requests share one abort listener to save memory.
+ * Listeners form a linked list. With one listener per request, a slow request would keep later requests from being garbage-collected.
  */
 export class Deadlines {
   /**
@@ -18,7 +18,10 @@ export class Deadlines {
   readonly #inFlight: (Endable | undefined)[] = [];
   readonly #freeSlots: number[] = [];
 
-  /** @param wasStarvedFor tells whether this process was starved of CPU, which doubles a request's time */
+  /**
+   * @param outer aborts when the run is interrupted
+   * @param wasStarvedFor returns true if this process was starved of CPU, which doubles a request's time limit
+   */
   constructor(
     readonly outer: AbortSignal,
     readonly wasStarvedFor: WasStarvedFor = () => false,

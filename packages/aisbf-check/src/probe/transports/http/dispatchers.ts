@@ -22,8 +22,8 @@ export class Dispatchers {
   /** Returns the shared pool of a target. @throws if a file of its TLS settings cannot be read */
   pool(target: HttpTarget): Promise<Dispatcher> {
     const key = keyOf(target);
-    const known = this.#pools.get(key);
-    if (known) return known;
+    const existing = this.#pools.get(key);
+    if (existing) return existing;
     const pool = this.#open(target, this.limits.perNode);
     this.#pools.set(key, pool);
     return pool;

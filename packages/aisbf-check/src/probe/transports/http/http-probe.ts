@@ -24,14 +24,15 @@ import { type Head, type Received, Transfer } from './transfer.js';
 const HAS_ALL_OF_LOOPBACK = process.platform === 'linux';
 
 /**
- * Returns the local address of the nth simulated client for a target on loopback, or undefined to let the system choose. Balancers that
- * hash the client's network use the first 3 octets (nginx's `ip_hash`), so those are pseudo-random.
+ * Returns the local address from which a simulated client connects to a target on loopback. Undefined lets the system choose.
+ * Some balancers hash the first 3 octets of the client's address (nginx's `ip_hash`), so the second and third octet are pseudo-random.
  */
-export function sourceAddress({ url, route }: HttpTarget, nth: number | undefined): string | undefined {
+export function sourceAddress({ url, route }: HttpTarget, clientNumber: number | undefined): string | undefined {
   const isDirectLoopback = route === undefined && /^127(\.\d+){3}$/.test(url.hostname);
-  if (nth === undefined || !HAS_ALL_OF_LOOPBACK || !isDirectLoopback) return undefined;
-  const [second = 0, third = 0] = hash('sha256', `client ${nth}`, 'buffer');
-  return `127.${second}.${third}.${1 + (nth % 250)}`;
+  if (clientNumber === undefined || !HAS_ALL_OF_LOOPBACK || !isDirectLoopback) return undefined;
+  const [secondOctet = 0, thirdOctet = 0] = hash('sha256', `client ${clientNumber}`, 'buffer');
+  const hostOctet = 1 + (clientNumber % 250);
+  return `127.${secondOctet}.${thirdOctet}.${hostOctet}`;
 }
 
 const MAX_UPSTREAM_NAME_LENGTH = 200;
@@ -45,7 +46,8 @@ function namesOf(node: ClusterNode): readonly string[] {
 
 /** Reads from the balancer's header which node responded. After a failover nginx lists every node that it tried, and the last one responded. */
 function servedBy(headers: Readonly<Record<string, string>>, cluster: Cluster): Pick<HttpResponse, 'servedBy'> {
-  const headerName = cluster.entry?.upstreamHeader?.toLowerCase() ?? '';
+  const { entry: balancer } = cluster;
+  const headerName = balancer?.upstreamHeader?.toLowerCase() ?? '';
   const raw = headers[headerName]?.trim().slice(0, MAX_UPSTREAM_NAME_LENGTH);
   if (!raw) return {};
   const last = raw.split(',').at(-1)?.trim() ?? raw;
@@ -62,9 +64,9 @@ const truncate = (text: string): string => (text.length > MAX_HEADER_VALUE_LENGT
 /** Returns the headers with lower-case names, repeated values joined, and within the limits above. */
 function readHeaders(raw: Readonly<Record<string, string | readonly string[] | undefined>>): Record<string, string> {
   const kept: Record<string, string> = {};
-  let left = MAX_HEADERS;
+  let remainingHeaders = MAX_HEADERS;
   for (const name of Object.keys(raw)) {
-    if (left-- === 0) break;
+    if (remainingHeaders-- === 0) break;
     const value = raw[name];
     if (value !== undefined) kept[name.toLowerCase()] = truncate(typeof value === 'string' ? value : value.join(', '));
   }
@@ -86,7 +88,7 @@ export interface HttpSendOptions {
   readonly headersTimeoutMs?: number | undefined;
   /** May grant more time when a time-out is reached. */
   readonly extension?: Extension | undefined;
-  /** Replaces our User-Agent. Ours then goes into `x-aisbf-check`, so that logs can still distinguish probes from applications. */
+  /** Replaces the default User-Agent. The default is then sent in the header `x-aisbf-check`, so that server logs can still identify probes. */
   readonly userAgent?: string | undefined;
 }
 
@@ -116,12 +118,12 @@ export class HttpProbe {
   }
 
   /**
-   * Sends a request once. The response is not yet redacted or truncated.
+   * Sends a request once. Its secrets are filled in first. The response is not yet redacted or truncated.
    *
    * @throws {NeedMissing} if the cluster file lacks something that the request needs, such as its target
    */
-  async send(recorded: HttpRequest, traceparent: string, sendOptions: HttpSendOptions = {}): Promise<HttpAttempt> {
-    const request = withSecretsInRequest(recorded, this.tokens.redactor);
+  async send(requestWithoutSecrets: HttpRequest, traceparent: string, sendOptions: HttpSendOptions = {}): Promise<HttpAttempt> {
+    const request = withSecretsInRequest(requestWithoutSecrets, this.tokens.redactor);
     const {
       isUninterruptible = false,
       timeouts = nonChatTimeouts(this.cluster.limits),
@@ -138,7 +140,7 @@ export class HttpProbe {
       this.cluster.limits.maxBodyBytes,
       (head) => this.#onHead(request, target, head),
       this.wasStarvedFor,
-      this.#fieldsOf(request),
+      this.#fieldsToKeep(request),
     );
     try {
       // A `fresh` request gets a connection of its own.
@@ -147,7 +149,7 @@ export class HttpProbe {
         : this.#dispatchers.pool(target));
       const cancelDeadline = this.#deadlines.start(transfer, timeouts.requestTimeoutMs.ms, isUninterruptible, extension);
       try {
-        const options = this.#request(request, target, headers, timeouts.bodyTimeoutMs.ms);
+        const options = this.#dispatchOptions(request, target, headers, timeouts.bodyTimeoutMs.ms);
         const received = await transfer.send(dispatcher, options, headersWithinMs, extension);
         return { outcome: this.#outcomeOf(request, target, received) };
       } finally {
@@ -161,16 +163,16 @@ export class HttpProbe {
 
   #targetOf(to: Destination): HttpTarget {
     const name = destinationName(to);
-    const known = this.#targets.get(name) ?? httpTargetOf(to, this.cluster);
-    this.#targets.set(name, known);
-    return known;
+    const target = this.#targets.get(name) ?? httpTargetOf(to, this.cluster);
+    this.#targets.set(name, target);
+    return target;
   }
 
   close(): Promise<void> {
     return this.#dispatchers.close();
   }
 
-  #request(
+  #dispatchOptions(
     request: HttpRequest,
     target: HttpTarget,
     headers: Readonly<Record<string, string>>,
@@ -217,10 +219,12 @@ export class HttpProbe {
   }
 
   /** Returns the fields to keep of each item if the response is a listing that only built-in checks read. */
-  #fieldsOf({ method, path, step }: HttpRequest): ReadonlySet<string> | undefined {
-    return method !== 'GET' || step !== undefined || this.readWhole(path) ? undefined : LISTED_FIELDS;
+  #fieldsToKeep({ method, path, step }: HttpRequest): ReadonlySet<string> | undefined {
+    const isStepOfUserTest = step !== undefined;
+    return method !== 'GET' || isStepOfUserTest || this.readWhole(path) ? undefined : LISTED_FIELDS;
   }
 
+  /** Encodes the request's body. A JSON body is padded with spaces to `bodyBytes`. */
   #body({ body, form, rawBody, bodyBytes = 0 }: HttpRequest): string | Buffer | null {
     if (rawBody !== undefined)
       return Buffer.concat(rawBody.map((part) => (typeof part === 'string' ? Buffer.from(part) : Buffer.from(part.base64, 'base64'))));
@@ -231,10 +235,10 @@ export class HttpProbe {
   #headers(request: HttpRequest, target: HttpTarget, traceparent: string): Record<string, string> {
     const token = this.tokens.bearer(request.bearer);
     const cookie = request.jar === undefined ? undefined : this.#jars.header(request.jar);
-    // Compression would cost time on both sides, and hide when the chunks of a stream were produced.
     const headers: Record<string, string> = {
       traceparent,
       accept: request.form === undefined ? 'application/json' : 'text/html',
+      // Compression would cost time on both sides, and hide when the chunks of a stream were produced.
       'accept-encoding': 'identity',
       'user-agent': this.userAgent,
     };

@@ -42,6 +42,7 @@ export function httpTargetOf(to: Destination, cluster: Cluster): HttpTarget {
     return toHttpTarget(cluster.entry, cluster);
   }
   if (to.kind === 'neighbour') {
+    // A neighbour's `probe` setting holds the address to which requests are sent.
     const probe = cluster.neighbours.find((neighbour) => neighbour.name === to.name)?.probe;
     if (!probe) throw new NeedMissing(`no probe of the neighbour ${to.name} is declared`);
     return toHttpTarget(probe, cluster);
@@ -57,7 +58,8 @@ const PLAIN_PATH = /^\/(?!\/)[\w\-~%?=&,:@+/]*$/;
 
 /** Appends a path to the target's base path, and returns the encoded path and query. The result can never point to another origin. */
 export function pathBelow(target: HttpTarget, path: string): string {
-  const fullPath = `${target.url.pathname.replace(/\/$/, '')}${path.startsWith('/') ? '' : '/'}${path}`;
+  const basePath = target.url.pathname.replace(/\/$/, '');
+  const fullPath = path.startsWith('/') ? `${basePath}${path}` : `${basePath}/${path}`;
   if (PLAIN_PATH.test(fullPath)) return fullPath;
   const { pathname, search } = new URL(`${target.origin}${fullPath}`);
   return `${pathname}${search}`;

@@ -9,17 +9,17 @@ const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
 
 /**
- * Reads JSON chunk by chunk, and keeps only the wanted fields of each item, which is an object directly inside an outermost array. All
- * other text is unchanged. This way a list of many megabytes is never held in memory as a whole.
+ * Reads JSON chunk by chunk, and keeps only the wanted fields of each item. An item is an object directly inside an outermost array, such
+ * as each model in `{"data": [{...}, {...}]}`. All other text is unchanged. A list of many megabytes is thus never held in memory as a whole.
  */
 export class ItemReducer {
   readonly #fields: ReadonlySet<string>;
   readonly #decoder = new StringDecoder('utf8');
   #text = '';
   /** The current nesting depth of objects and arrays. */
-  #levels = 0;
-  /** The nesting level of the outermost open array, or 0 outside arrays. */
-  #listLevel = 0;
+  #depth = 0;
+  /** The nesting depth of the outermost open array, or 0 outside arrays. */
+  #listDepth = 0;
   #inString = false;
   /** True if the last chunk ended inside a string, right after a backslash that escapes the next character. */
   #isEscaped = false;
@@ -44,43 +44,42 @@ export class ItemReducer {
 
   add(chunk: Buffer): void {
     if (this.#isTooDeep) return;
-    // Bytes before `from` are already copied.
-    let from = 0;
+    let uncopiedStart = 0;
     let position = 0;
     while (position < chunk.length) {
       if (this.#inString) {
         position = this.#pastString(chunk, position);
         continue;
       }
-      const code = chunk[position++];
-      if (code === QUOTE) this.#inString = true;
-      else if (code === OPEN_OBJECT || code === OPEN_LIST) {
-        const isDirectlyInList = this.#listLevel > 0 && this.#levels === this.#listLevel;
-        const startsItem = code === OPEN_OBJECT && this.#item === undefined && isDirectlyInList;
+      const byte = chunk[position++];
+      if (byte === QUOTE) this.#inString = true;
+      else if (byte === OPEN_OBJECT || byte === OPEN_LIST) {
+        const isDirectlyInList = this.#listDepth > 0 && this.#depth === this.#listDepth;
+        const startsItem = byte === OPEN_OBJECT && this.#item === undefined && isDirectlyInList;
         if (startsItem) {
-          this.#append(chunk.subarray(from, position - 1));
+          this.#append(chunk.subarray(uncopiedStart, position - 1));
           this.#item = [];
-          from = position - 1;
+          uncopiedStart = position - 1;
         }
-        this.#levels++;
-        if (code === OPEN_LIST && this.#listLevel === 0) this.#listLevel = this.#levels;
-        if (this.#levels > MAX_JSON_LEVELS) {
-          this.#append(chunk.subarray(from, position));
+        this.#depth++;
+        if (byte === OPEN_LIST && this.#listDepth === 0) this.#listDepth = this.#depth;
+        if (this.#depth > MAX_JSON_LEVELS) {
+          this.#append(chunk.subarray(uncopiedStart, position));
           this.#isTooDeep = true;
           return;
         }
-      } else if (code === CLOSE_OBJECT || code === CLOSE_LIST) {
-        if (code === CLOSE_LIST && this.#levels === this.#listLevel) this.#listLevel = 0;
-        this.#levels--;
-        const endsItem = code === CLOSE_OBJECT && this.#item !== undefined && this.#levels === this.#listLevel;
+      } else if (byte === CLOSE_OBJECT || byte === CLOSE_LIST) {
+        if (byte === CLOSE_LIST && this.#depth === this.#listDepth) this.#listDepth = 0;
+        this.#depth--;
+        const endsItem = byte === CLOSE_OBJECT && this.#item !== undefined && this.#depth === this.#listDepth;
         if (endsItem) {
-          this.#append(chunk.subarray(from, position));
-          from = position;
+          this.#append(chunk.subarray(uncopiedStart, position));
+          uncopiedStart = position;
           this.#endItem();
         }
       }
     }
-    this.#append(chunk.subarray(from));
+    this.#append(chunk.subarray(uncopiedStart));
   }
 
   /** Returns the position after the closing quote of the current string, or the end of the chunk if the string continues. */
@@ -94,6 +93,7 @@ export class ItemReducer {
     const isEscaped = (end - backslashStart + carriedOver) % 2 === 1;
     this.#isEscaped = quote === -1 && isEscaped;
     if (quote === -1) return end;
+    // An escaped quote does not end the string.
     this.#inString = isEscaped;
     return quote + 1;
   }

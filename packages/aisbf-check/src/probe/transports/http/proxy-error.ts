@@ -7,7 +7,7 @@ interface Refusal {
   /** The category of the failure. */
   readonly trouble: ProxyTrouble;
   readonly why: string;
-  /** The advice, which continues the word "Please". */
+  /** The advice. The message puts the word "Please" before it. */
   readonly please: string;
 }
 
@@ -88,11 +88,25 @@ function refusalOf(status: number, detail: string, hasLogin: boolean): Refusal {
 export const refusedTunnel = ({ url, login }: ProxyServer, target: string, status: number): ProxyError =>
   new ProxyError(url, target, refusalOf(status, `CONNECT: HTTP ${status}`, login !== undefined));
 
-/** Squid's error names for requests that never reached the target. */
+/** Matches the errors in Squid's X-Squid-Error header which mean that the request never reached the target. */
 const SQUID = /^(ERR_(?:CACHE_)?ACCESS_DENIED|ERR_CONNECT_FAIL|ERR_DNS_FAIL|ERR_CANNOT_FORWARD|ERR_SECURE_CONNECT_FAIL)\b/;
-/** The equivalent error names of the Proxy-Status header (RFC 9209). */
-const PROXY_STATUS =
-  /;\s*error="?(dns_timeout|dns_error|destination_not_found|destination_unavailable|destination_ip_prohibited|destination_ip_unroutable|connection_refused|connection_timeout|connection_limit_reached|http_request_denied|tls_protocol_error|tls_certificate_error)\b/;
+/** The equivalent errors of the Proxy-Status header (RFC 9209). */
+const PROXY_STATUS_ERRORS = [
+  'dns_timeout',
+  'dns_error',
+  'destination_not_found',
+  'destination_unavailable',
+  'destination_ip_prohibited',
+  'destination_ip_unroutable',
+  'connection_refused',
+  'connection_timeout',
+  'connection_limit_reached',
+  'http_request_denied',
+  'tls_protocol_error',
+  'tls_certificate_error',
+];
+/** Captures the error in a header such as `proxy.example; error=dns_timeout`. */
+const PROXY_STATUS = new RegExp(String.raw`;\s*error="?(${PROXY_STATUS_ERRORS.join('|')})\b`);
 
 /** Describes a response that the proxy made itself. Returns undefined if it appears to come from the target. */
 function describeProxyResponse(status: number, headers: Readonly<Record<string, string>>): string | undefined {

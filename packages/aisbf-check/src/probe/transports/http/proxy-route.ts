@@ -3,7 +3,7 @@ import { isForwarded, proxyFor } from '../../../cluster-file/proxy-for.js';
 
 /**
  * How a target is reached through a proxy. With `tunnel` the proxy opens a connection (CONNECT) and cannot read the traffic. With `forward`
- * it receives each request. Proxies expect that for plain HTTP, and many allow CONNECT only to port 443.
+ * the proxy receives each request. Proxies expect forwarding for plain HTTP, and many allow CONNECT only to port 443.
  */
 export interface ProxyRoute {
   readonly kind: 'tunnel' | 'forward';

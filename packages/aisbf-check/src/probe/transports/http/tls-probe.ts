@@ -67,7 +67,8 @@ export class TlsProbe {
   }
 
   #address({ hostname, port }: URL) {
-    return { host: hostname.replace(/^\[(.*)\]$/, '$1'), port: port === '' ? HTTPS_PORT : Number(port), lookup: this.#lookup };
+    const hostWithoutIpv6Brackets = hostname.replace(/^\[(.*)\]$/, '$1');
+    return { host: hostWithoutIpv6Brackets, port: port === '' ? HTTPS_PORT : Number(port), lookup: this.#lookup };
   }
 
   async #tunnel(url: URL, proxy: ProxyServer, signal: AbortSignal): Promise<Socket> {
@@ -88,7 +89,7 @@ function responseOf(socket: TLSSocket, serverName: string): TlsResponse {
     chain: certificatesOf(certificate),
     ...(socket.authorized ? {} : { untrusted: untrusted instanceof Error ? untrusted.message : String(untrusted) }),
     ...(wrongName === undefined ? {} : { wrongName: wrongName.message }),
-    // A client learns the server's signature algorithms only from its request for a certificate.
+    // A server sends its signature algorithms only when it asks for a client certificate.
     ...(socket.getSharedSigalgs().length > 0 ? { asksForCertificate: true } : {}),
   };
 }
@@ -100,9 +101,9 @@ const abortReasonOf = (thrown: unknown): RequestAborted | undefined => {
 };
 
 function unanswered(thrown: unknown): Outcome {
-  const ended = abortReasonOf(thrown);
-  if (ended === undefined) return { kind: 'unanswered', ...classifyHttpError(thrown) };
+  const abortReason = abortReasonOf(thrown);
+  if (abortReason === undefined) return { kind: 'unanswered', ...classifyHttpError(thrown) };
   // The class `observer` attributes the failure to this machine.
-  if (ended.why === 'interrupted') return { kind: 'unanswered', class: 'observer', message: ended.message };
+  if (abortReason.why === 'interrupted') return { kind: 'unanswered', class: 'observer', message: abortReason.message };
   return { kind: 'unanswered', class: 'connect-timeout', message: 'the handshake timed out' };
 }

@@ -65,8 +65,8 @@ export class Transfer implements Dispatcher.DispatchHandler {
   #controller: Dispatcher.DispatchController | undefined;
   #headersWithinMs = 0;
   #extension: Extension | undefined;
-  #stopWaiting: () => void = () => undefined;
-  #reason: RequestAborted | undefined;
+  #cancelHeadersTimer: () => void = () => undefined;
+  #abortReason: RequestAborted | undefined;
   #resolve: (received: Received) => void = () => undefined;
   #reject: (error: Error) => void = () => undefined;
 
@@ -102,27 +102,27 @@ export class Transfer implements Dispatcher.DispatchHandler {
     });
   }
 
-  /** Aborts the request. If it still waits for a connection, it fails at once and is never sent. */
+  /** Aborts the request. A request that is still waiting for a connection fails at once and is never sent. */
   end(reason: RequestAborted): void {
-    this.#reason ??= reason;
-    if (this.#controller === undefined) this.#reject(this.#reason);
-    else this.#controller.abort(this.#reason);
+    this.#abortReason ??= reason;
+    if (this.#controller === undefined) this.#reject(this.#abortReason);
+    else this.#controller.abort(this.#abortReason);
   }
 
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.#controller = controller;
-    if (this.#reason !== undefined) {
-      controller.abort(this.#reason);
+    if (this.#abortReason !== undefined) {
+      controller.abort(this.#abortReason);
       return;
     }
     const giveUp = (): void => controller.abort(new errors.HeadersTimeoutError());
-    this.#stopWaiting = startExtendableTimer(this.#headersWithinMs, this.wasStarvedFor, giveUp, this.#extension);
+    this.#cancelHeadersTimer = startExtendableTimer(this.#headersWithinMs, this.wasStarvedFor, giveUp, this.#extension);
   }
 
   onResponseStart(_: Dispatcher.DispatchController, status: number, headers: Head['headers']): void {
     // A 1xx status precedes the real response.
     if (status < 200) return;
-    this.#stopWaiting();
+    this.#cancelHeadersTimer();
     this.#head = { status, headers, headersMs: Math.round(performance.now() - this.#sentAt) };
     if (this.fields !== undefined && status === 200 && isPlainJson(headers)) this.#body = new BodyReader(this.maxBytes, this.fields);
     this.onHead(this.#head);
@@ -143,7 +143,7 @@ export class Transfer implements Dispatcher.DispatchHandler {
   }
 
   onResponseError(_: Dispatcher.DispatchController, error: Error): void {
-    this.#stopWaiting();
+    this.#cancelHeadersTimer();
     const hasEndedEarly = this.#head !== undefined && EARLY_END_ERRORS.has(classifyHttpError(error).class);
     if (hasEndedEarly) {
       const partialBody = this.#body.reduced() ?? this.#decoded();

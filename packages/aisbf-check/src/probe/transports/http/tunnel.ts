@@ -22,9 +22,9 @@ export function proxyConnector(
   { limits, lookup }: Pick<TunnelOptions, 'limits' | 'lookup'>,
 ): buildConnector.connector {
   const connector = buildConnector({ timeout: limits.connectTimeoutMs, lookup });
-  // An https proxy has a certificate for its own name, not for the name in the Host header. An IP address is sent as no name at all.
-  const proxyHost = new URL(proxy.url).hostname.replace(/^\[(.*)\]$/, '$1');
-  const servername = sentServerName(proxyHost) ?? '';
+  const proxyHostWithoutIpv6Brackets = new URL(proxy.url).hostname.replace(/^\[(.*)\]$/, '$1');
+  // An https proxy has a certificate for its own name, not for the name in the Host header. For an IP address no name is sent.
+  const servername = sentServerName(proxyHostWithoutIpv6Brackets) ?? '';
   return (options, callback) =>
     connector({ ...options, servername }, (...args) => {
       const [error, socket] = args;
