@@ -5,9 +5,9 @@ import type { TestResult } from '../model/test-result.js';
 
 /** Summarizes the responses that a test result is based on. */
 export interface Basis {
-  /** The component that produced the deciding response. A result lists the keys of its requests in `evidence`, the deciding one first. */
+  /** The component that produced the deciding response, which is the first response that the result cites as evidence. */
   readonly author: Author;
-  /** Its HTTP status, or MySQL's error number. */
+  /** The HTTP status of the deciding response, or MySQL's error number. */
   readonly status: number | undefined;
   /** The number of responses with this author and status. */
   readonly agree: number;
@@ -25,8 +25,8 @@ export function basisOf({ evidence: requestKeys }: TestResult, observations: Res
     const { author, status, errorNumber } = interpretResponse(request, outcome);
     return [{ author, status: status ?? errorNumber }];
   });
-  const [first] = responses;
-  if (first === undefined) return undefined;
-  const agree = responses.filter(({ author, status }) => author === first.author && status === first.status).length;
-  return { ...first, agree, of: responses.length };
+  const [deciding] = responses;
+  if (deciding === undefined) return undefined;
+  const agreeing = responses.filter(({ author, status }) => author === deciding.author && status === deciding.status);
+  return { ...deciding, agree: agreeing.length, of: responses.length };
 }

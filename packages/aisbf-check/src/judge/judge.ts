@@ -18,21 +18,20 @@ import { withoutOwnDelays } from './observer/without-own-delays.js';
 import { repeatsOf, withoutRepeats, withRepeats } from './repeats.js';
 import type { JudgedCase, RunView } from './run-view.js';
 
-// To judge a run is to compute the result of each test case from the recorded responses. The stored format has its own names: a `cell` is a
-// test case, a `verdict` is its result, a `question` is a probe (a request), and `seen` holds the observed responses by probe key.
+// This file judges a run: it computes the result (`verdict`) of each test case (`cell`) from the recorded responses.
 
-/** Returns the contract (the expected behaviour of an AISBF release) that a run was recorded with. */
+/** Returns the contract that a run was recorded with. A contract describes the API of an AISBF release, including its known quirks. */
 export type ContractOf = (id: Contract['id'], release: string, quirks?: readonly string[]) => Contract;
 
-/** Indexes observations by probe key. A later attempt replaces an earlier one. */
+/** Indexes the recorded responses by the key of their probe, which is the request in `question`. A later attempt replaces an earlier attempt. */
 export function seenOf(observations: readonly Observation[]): Responses {
   const byKey = new Map(observations.map((observation) => [observation.question.key, observation]));
   return { get: (key) => byKey.get(key), all: () => byKey.values() };
 }
 
 function contractIdOf(record: RunRecord): Contract['id'] {
-  const named = record.decided?.contract ?? record.started.cluster.contract;
-  return named === 'playbook' ? 'playbook' : 'aisbf-0.99';
+  const contractName = record.decided?.contract ?? record.started.cluster.contract;
+  return contractName === 'playbook' ? 'playbook' : 'aisbf-0.99';
 }
 
 const inconclusive = (reason: string): TestResult => ({ status: 'unknown', code: 'inconclusive', reason, evidence: [], data: {} });
@@ -40,8 +39,8 @@ const inconclusive = (reason: string): TestResult => ({ status: 'unknown', code:
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Marks a test case as not evaluated because the run ended before all its probes were sent. A failure with complete evidence is kept. */
-function afterInterruption(result: TestResult, missingProbes: number, seen: Responses): TestResult {
-  const hasCompleteEvidence = result.evidence.length > 0 && result.evidence.every((key) => seen.get(key) !== undefined);
+function afterInterruption(result: TestResult, missingProbes: number, responses: Responses): TestResult {
+  const hasCompleteEvidence = result.evidence.length > 0 && result.evidence.every((key) => responses.get(key) !== undefined);
   if (result.status === 'fail' && hasCompleteEvidence) return result;
   return {
     status: 'not-evaluated',
@@ -59,10 +58,10 @@ interface PendingCase {
   readonly cell: TestCase;
 }
 
-function resultOf({ check }: PendingCase, replayed: Replayed<TestResult>, seen: Responses, isRunComplete: boolean): TestResult {
+function resultOf({ check }: PendingCase, replayed: Replayed<TestResult>, responses: Responses, isRunComplete: boolean): TestResult {
   if (replayed.kind === 'threw') return inconclusive(`the check '${check.id}' failed while judging: ${messageOf(replayed.error)}`);
-  const { value, missing } = replayed;
-  return isRunComplete || missing === 0 ? value : afterInterruption(value, missing, seen);
+  const { value: result, missing: missingProbes } = replayed;
+  return isRunComplete || missingProbes === 0 ? result : afterInterruption(result, missingProbes, responses);
 }
 
 /** Replays the checks against the recorded responses as the run executed them: concurrently, round by round. */
@@ -70,7 +69,7 @@ function resultsOf(
   pendingCases: readonly PendingCase[],
   ctx: CheckContext,
   record: RunRecord,
-  seen: Responses,
+  responses: Responses,
 ): ReadonlyMap<CaseId, TestResult> {
   const isRunComplete = record.ended !== undefined && record.ended.interrupted === undefined;
   const replayed = replayRounds(
@@ -80,7 +79,7 @@ function resultsOf(
   const results = new Map<CaseId, TestResult>();
   pendingCases.forEach((pending, index) => {
     const replay = replayed[index];
-    if (replay !== undefined) results.set(caseId(pending.cell), resultOf(pending, replay, seen, isRunComplete));
+    if (replay !== undefined) results.set(caseId(pending.cell), resultOf(pending, replay, responses, isRunComplete));
   });
   return results;
 }
@@ -91,10 +90,10 @@ const factorsOf = (testCase: TestCase, result: TestResult): Factors => ({
   ...result.factors,
 });
 
-/** Adds a summary of the deciding responses (the basis) to a failed or inconclusive test case. */
-export function withBasis(testCase: JudgedCase, seen: Responses): JudgedCase {
+/** Adds `basis` to a failed or inconclusive test case. It says which component sent the deciding response, and with which status. */
+export function withBasis(testCase: JudgedCase, responses: Responses): JudgedCase {
   const { verdict } = testCase;
-  const basis = verdict.status === 'fail' || verdict.status === 'unknown' ? basisOf(verdict, seen) : undefined;
+  const basis = verdict.status === 'fail' || verdict.status === 'unknown' ? basisOf(verdict, responses) : undefined;
   return basis === undefined ? testCase : { ...testCase, basis };
 }
 
@@ -102,13 +101,13 @@ export function withBasis(testCase: JudgedCase, seen: Responses): JudgedCase {
  * Computes the result of every planned test case from a run record, without sending anything. The result is `unknown` if the check throws
  * or is not available, and `not-evaluated` if an interrupted run did not send all its probes.
  *
- * @param known results that the run has already computed
+ * @param precomputedResults results that the run has already computed
  */
 export function judgeRecord(
   record: RunRecord,
   checks: readonly Check[],
   contractOf: ContractOf,
-  known: ReadonlyMap<CaseId, TestResult> = new Map(),
+  precomputedResults: ReadonlyMap<CaseId, TestResult> = new Map(),
 ): RunView {
   const { merged } = record;
   // A merged record consists of the records of several shards or machines, which are judged separately.
@@ -118,8 +117,10 @@ export function judgeRecord(
   }
   const { cluster, seed } = record.started;
   const contract = contractOf(contractIdOf(record), record.decided?.release ?? cluster.release ?? '', record.decided?.quirks);
-  // The checks must see the same context as during the run.
+  // The checks must get the same context as during the run.
+  // If the budget was tight, only one identity called each route on each node. `soleCallers` names those identities.
   const soleCallers = record.planned === undefined ? undefined : soleCallersIn(record.planned);
+  // An older version of this tool wrote different test rows. `legacyWrites` makes the checks expect the probes of that version.
   const ctx: CheckContext = {
     cluster,
     contract,
@@ -127,17 +128,18 @@ export function judgeRecord(
     ...omitUndefined({ soleCallers }),
     ...(hasLegacyWrites(record.started) ? { legacyWrites: true } : {}),
   };
-  const seenWithRepeats = seenOf(record.observations);
-  const seen = withoutRepeats(record, seenWithRepeats);
-  const repeatedResultsOf = repeatsOf(record, ctx, seenWithRepeats);
+  // A run may repeat test cases. The repetitions are judged separately, and then combined with the first result.
+  const allResponses = seenOf(record.observations);
+  const firstResponses = withoutRepeats(record, allResponses);
+  const repeatedResultsOf = repeatsOf(record, ctx, allResponses);
   const checksById = new Map(checks.map((check) => [check.id, check]));
-  const storedResults = new Map([...known, ...(record.judged ?? []).map(({ cell, verdict }) => [cell, verdict] as const)]);
+  const storedResults = new Map([...precomputedResults, ...(record.judged ?? []).map(({ cell, verdict }) => [cell, verdict] as const)]);
   const planned = record.planned?.cells ?? [];
   const pendingCases = planned.flatMap((cell) => {
     const check = checksById.get(cell.check);
     return check === undefined || storedResults.has(caseId(cell)) ? [] : [{ check, cell }];
   });
-  const replayedResults = resultsOf(pendingCases, ctx, record, seen);
+  const replayedResults = resultsOf(pendingCases, ctx, record, firstResponses);
   const cases = planned.map((cell): JudgedCase => {
     const id = caseId(cell);
     const check = checksById.get(cell.check);
@@ -148,12 +150,12 @@ export function judgeRecord(
     const testCase = { id, cell, factors: factorsOf(cell, verdict), verdict };
     return check === undefined ? testCase : withRepeats(testCase, repeatedResultsOf(check, cell));
   });
-  // Failures that an overload of the probing machine (the observer) may have caused are withdrawn.
-  const reliableCases = withoutOwnDelays(cases, seen, record.ended?.observer);
+  // The observer is the machine that sent the probes. A failure is withdrawn if an overload of that machine may have caused it.
+  const reliableCases = withoutOwnDelays(cases, firstResponses, record.ended?.observer);
   return {
     record,
     ctx,
-    cells: reliableCases.map((testCase) => withBasis(testCase, seenWithRepeats)),
-    seen,
+    cells: reliableCases.map((testCase) => withBasis(testCase, allResponses)),
+    seen: firstResponses,
   };
 }

@@ -6,8 +6,7 @@ import type { MergedFrom, RunRecord } from '../record/events.js';
 import { mergeInPlanOrder } from '../record/merged-plan.js';
 import type { JudgedCase, RunView, VantageView } from './run-view.js';
 
-// A merged record combines the records of several partial runs (parts). This file combines their results into one view of the whole run.
-// A view has its test cases in `cells`, and its observations in `seen`. An observation is a request (`question`) with its outcome.
+// A merged record combines the records of several partial runs, called parts. This file combines their results into one view of the whole run.
 
 /** These timing fields differ between runs, so they are ignored when responses are compared. */
 const TIMING_FIELDS: readonly (PropertyKey | undefined)[] = ['headersMs', 'tookMs', 'connectMs', 'arrivalsMs', 'date'];
@@ -17,7 +16,9 @@ const isSameOutcome = (a: Outcome, b: Outcome): boolean =>
   isEqualWith(a, b, (_left, _right, field) => (TIMING_FIELDS.includes(field) ? true : undefined));
 
 interface Part {
+  /** The test cases with their results. */
   readonly cells: readonly JudgedCase[];
+  /** The recorded requests (`question`) with their responses (`outcome`). */
   readonly seen: Responses;
 }
 
@@ -30,18 +31,18 @@ function withNewKeys(testCase: JudgedCase, newKeys: ReadonlyMap<string, string>)
 }
 
 /**
- * Pools the responses of all parts. If 2 parts got different responses to the same probe, the later one gets a new key, so that the
- * evidence of each test case remains the response that it was judged by.
+ * Pools the responses of all parts. If 2 parts got different responses to the same request, the later response gets a new key.
+ * Each test case then still cites the response that decided its result.
  */
 function poolResponses<P extends Part>(parts: readonly P[]): { readonly parts: readonly P[]; readonly seen: Responses } {
   const byKey = new Map<string, Observation>();
-  const renamed = parts.map((part, index): P => {
+  const rekeyedParts = parts.map((part, index): P => {
     const newKeys = new Map<string, string>();
     for (const observation of part.seen.all()) {
       const { key } = observation.question;
-      const known = byKey.get(key);
-      if (known === undefined) byKey.set(key, observation);
-      else if (!isSameOutcome(known.outcome, observation.outcome)) {
+      const earlier = byKey.get(key);
+      if (earlier === undefined) byKey.set(key, observation);
+      else if (!isSameOutcome(earlier.outcome, observation.outcome)) {
         const newKey = `${key} (part ${index + 1})`;
         newKeys.set(key, newKey);
         byKey.set(newKey, { ...observation, question: { ...observation.question, key: newKey } });
@@ -49,7 +50,7 @@ function poolResponses<P extends Part>(parts: readonly P[]): { readonly parts: r
     }
     return newKeys.size === 0 ? part : { ...part, cells: part.cells.map((testCase) => withNewKeys(testCase, newKeys)) };
   });
-  return { parts: renamed, seen: { get: (key) => byKey.get(key), all: () => byKey.values() } };
+  return { parts: rekeyedParts, seen: { get: (key) => byKey.get(key), all: () => byKey.values() } };
 }
 
 /** Labels the test cases of a view with its vantage point (the machine that probed), so that their ids are unique in the merged run. */
@@ -61,7 +62,7 @@ function toVantageView(vantage: string, { cells, ...view }: RunView): VantageVie
   return { ...view, vantage, cells: labelled };
 }
 
-/** Applies the results that an exported record stores because they cannot be recomputed from its responses. */
+/** An exported record stores some results in `judged`, because they cannot be recomputed from its responses. This function applies them. */
 function withStoredResults(cases: readonly JudgedCase[], { judged = [] }: RunRecord): readonly JudgedCase[] {
   if (judged.length === 0) return cases;
   const resultsById = new Map(judged.map(({ cell: id, verdict }) => [id, verdict]));
@@ -69,10 +70,10 @@ function withStoredResults(cases: readonly JudgedCase[], { judged = [] }: RunRec
 }
 
 /** Combines the judged parts of a merged record into one view. The parts are either shards of one run, or runs from several vantage points. */
-export function mergedView(record: RunRecord, { by }: MergedFrom, views: readonly RunView[]): RunView {
+export function mergedView(record: RunRecord, { by: splitBy }: MergedFrom, views: readonly RunView[]): RunView {
   const [first] = views;
   if (first === undefined) throw new Error('Failed to judge a merged record: it has no parts. Please report this.');
-  if (by === 'shard') {
+  if (splitBy === 'shard') {
     // `share` says which test cases of the whole plan a shard ran, so that the plan's order can be restored.
     const { parts, seen } = poolResponses(views.map((view) => ({ ...view, share: view.record.planned?.share })));
     const cases = mergeInPlanOrder(parts, ({ cells }) => cells);

@@ -14,7 +14,7 @@ import type { JudgedCase } from './run-view.js';
 
 const isConclusive = ({ status }: TestResult): boolean => status === 'pass' || status === 'fail';
 
-/** Returns the result of the nth repetition as a list of one. The list is empty if the repetition is incomplete or inconclusive. */
+/** Returns the result of the nth repetition, or an empty list if the repetition is incomplete or inconclusive. */
 function judgeRepetition(check: Check, testCase: TestCase, ctx: CheckContext, nth: number, responses: Responses): readonly TestResult[] {
   try {
     // `replay` feeds the recorded responses to the check. `notSentPlaceholder` stands in for each response that the record lacks.
@@ -33,19 +33,19 @@ export function repeatsOf(
   ctx: CheckContext,
   responses: Responses,
 ): (check: Check, testCase: TestCase) => readonly TestResult[] {
-  const rounds = repeated.map(({ nth, cells: caseIds }) => ({ nth, caseIds: new Set(caseIds), ctx: contextForRepetition(ctx, nth) }));
+  const repetitions = repeated.map(({ nth, cells: caseIds }) => ({ nth, caseIds: new Set(caseIds), ctx: contextForRepetition(ctx, nth) }));
   return (check, testCase) =>
-    rounds
-      .filter((round) => round.caseIds.has(caseId(testCase)))
-      .flatMap((round) => judgeRepetition(check, testCase, round.ctx, round.nth, responses));
+    repetitions
+      .filter((repetition) => repetition.caseIds.has(caseId(testCase)))
+      .flatMap((repetition) => judgeRepetition(check, testCase, repetition.ctx, repetition.nth, responses));
 }
 
 /** Combines a result with its repetitions. The test case passes only if every attempt passed. */
 export function withRepeats(testCase: JudgedCase, repeats: readonly TestResult[]): JudgedCase {
   if (repeats.length === 0 || !isConclusive(testCase.verdict)) return testCase;
-  const all = [testCase.verdict, ...repeats];
-  const failures = all.filter(({ status }) => status === 'fail');
-  return { ...testCase, verdict: failures[0] ?? testCase.verdict, attempts: { failed: failures.length, of: all.length } };
+  const attemptResults = [testCase.verdict, ...repeats];
+  const failures = attemptResults.filter(({ status }) => status === 'fail');
+  return { ...testCase, verdict: failures[0] ?? testCase.verdict, attempts: { failed: failures.length, of: attemptResults.length } };
 }
 
 /** Hides the repeated requests from `all()`. They can still be fetched by key. */

@@ -8,9 +8,8 @@ import type { Json, ProbeCode, ProbeData } from '../model/test-result.js';
 import type { CheckId } from './check-ids.js';
 import type { JudgedCase, RunView } from './run-view.js';
 
-// These queries select the test cases of a finished run (`view.cells`) and read their results. A test case has its result in `verdict`, and
-// what it tested in `cell`: the check, node, identity and route, whether it went through the balancer (`entry`), and a subdivision that its
-// check defines (`part`). `factors` adds what became known during the run, such as the provider.
+// These queries select the test cases of a finished run (`view.cells`) and read their results.
+// In a test case, `cell` says what was tested, and `verdict` is the result.
 
 /** The union of the result data of all built-in checks. */
 type Data = BuiltInKind['data'] | ProbeData;
@@ -91,7 +90,7 @@ export const hasCode = (testCase: JudgedCase, ...codes: readonly ResultCode[]): 
 export const failedWith = (testCase: JudgedCase, ...codes: readonly ResultCode[]): boolean =>
   isFailedCase(testCase) && hasCodeAmong(testCase, codes);
 
-/** True if the test case failed with the code of the other one. */
+/** True if `testCase` failed with the same result code as `other`. */
 export const failsWithSameCode = (testCase: JudgedCase, other: JudgedCase): boolean =>
   isFailedCase(testCase) && testCase.verdict.code === other.verdict.code;
 
@@ -129,7 +128,7 @@ export function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string | u
   return groups;
 }
 
-// Rules query every node and every check in turn, so these indexes avoid repeated scans of all test cases.
+// The diagnosis queries every node and every check in turn, so these indexes avoid repeated scans of all test cases.
 const byCheck = memoizePerObject((view: RunView) => groupedBy(view.cells, ({ cell }) => cell.check));
 const byProbedNode = memoizePerObject((view: RunView) =>
   groupedBy(view.cells, ({ cell }) => (cell.entry === 'balancer' ? undefined : cell.node)),
@@ -154,13 +153,13 @@ export const identityOf = (view: RunView, id: string | undefined): Identity | un
 
 export const isUser = (view: RunView, id: string | undefined): boolean => identityOf(view, id)?.kind === 'user';
 
-/** Returns the test cases of a check. A literal id must be that of a built-in check; a variable may hold the id of a user's check. */
+/** Returns the test cases of a check. The type of `check` rejects a misspelled literal id, but accepts any string variable. */
 export const casesOfCheck = <Id extends string>(
   view: RunView,
   check: Id & (string extends Id ? unknown : CheckId),
 ): readonly JudgedCase[] => byCheck(view).get(check) ?? [];
 
-/** Returns the test cases of the nodes' health endpoint, without those that test new connections. */
+/** Returns the test cases of the nodes' health endpoint. The test cases with a `part` test new connections, and are left out. */
 export const healthCases = memoizePerObject((view: RunView): readonly JudgedCase[] =>
   casesOfCheck(view, 'node-health').filter((testCase) => testCase.cell.part === undefined),
 );
@@ -168,17 +167,20 @@ export const healthCases = memoizePerObject((view: RunView): readonly JudgedCase
 /** Returns the test cases that were sent directly to the node, and not through the balancer. */
 export const directCasesOn = (view: RunView, node: string): readonly JudgedCase[] => byProbedNode(view).get(node) ?? [];
 
-/** These checks compare the chats of route-matrix with limits. A chat is judged by all of them together. */
+/** The check `route-matrix` sends a chat to every route on every node. These checks compare the same chats with the user's limits. */
 const LIMIT_CHECKS: readonly CheckId[] = ['latency', 'cost'];
 
-/** True if the test case is a chat of route-matrix (the check that calls every route on every node), or compares such a chat with a limit. */
+/** True if the test case sends a chat of `route-matrix`, or compares such a chat with a limit. */
 export const isChat = (testCase: JudgedCase): boolean =>
   testCase.cell.route !== undefined && isOfCheck(testCase, 'route-matrix', ...LIMIT_CHECKS);
 
 /** Returns a key that identifies a chat across checks. */
 const chatKey = ({ cell: { node, identity, route, entry } }: JudgedCase): string => JSON.stringify([node, identity, route, entry]);
 
-/** Returns the direct or the balanced route-matrix chats. A chat that passed but exceeded a limit is replaced by the failed limit test case. */
+/**
+ * Returns the chats of `route-matrix` that went directly to the nodes, or those that went through the balancer.
+ * If a chat succeeded but exceeded a limit, the failed test case of that limit takes its place.
+ */
 function chats(view: RunView, entry: 'direct' | 'balancer'): readonly JudgedCase[] {
   const matrixChats = casesOfCheck(view, 'route-matrix').filter(
     (testCase) => testCase.cell.entry === entry && testCase.cell.route !== undefined,
@@ -188,8 +190,8 @@ function chats(view: RunView, entry: 'direct' | 'balancer'): readonly JudgedCase
   );
   if (overLimit.length === 0) return matrixChats;
   // The list is reversed so that the first exceeded limit of a chat wins.
-  const byChat = new Map(overLimit.toReversed().map((testCase) => [chatKey(testCase), testCase]));
-  return matrixChats.map((testCase) => (isPassedCase(testCase) ? (byChat.get(chatKey(testCase)) ?? testCase) : testCase));
+  const overLimitByChat = new Map(overLimit.toReversed().map((testCase) => [chatKey(testCase), testCase]));
+  return matrixChats.map((testCase) => (isPassedCase(testCase) ? (overLimitByChat.get(chatKey(testCase)) ?? testCase) : testCase));
 }
 
 export const directChats = memoizePerObject((view: RunView) => chats(view, 'direct'));
@@ -199,8 +201,8 @@ const directChatsByNode = memoizePerObject((view: RunView) => groupedBy(directCh
 /** Returns the route-matrix chats that were sent directly to the node. */
 export const directChatsOn = (view: RunView, node: string): readonly JudgedCase[] => directChatsByNode(view).get(node) ?? [];
 
-const requestKey = ({ cell: { identity, route } }: JudgedCase): string => JSON.stringify([identity, route]);
-const directChatsByRequest = memoizePerObject((view: RunView) => groupedBy(directChats(view), requestKey));
+const identityAndRouteKey = ({ cell: { identity, route } }: JudgedCase): string => JSON.stringify([identity, route]);
+const directChatsByIdentityAndRoute = memoizePerObject((view: RunView) => groupedBy(directChats(view), identityAndRouteKey));
 
 export const balancerChats = memoizePerObject((view: RunView) => chats(view, 'balancer'));
 
@@ -210,9 +212,9 @@ export const balancerReadsCase = (view: RunView): JudgedCase | undefined =>
 
 /** Returns how many of the balancer's requests are known to have gone to the node, and how many of those failed. */
 export function balancerRequestCountsOf(view: RunView, node: string): { readonly failed: number; readonly of: number } {
-  const responses = balancerReadsCase(view);
-  const share = responses === undefined ? undefined : dataObject(responses, 'byNode')[node];
-  return { failed: numberAtKey(share, 'failed'), of: numberAtKey(share, 'of') };
+  const readsCase = balancerReadsCase(view);
+  const nodeCounts = readsCase === undefined ? undefined : dataObject(readsCase, 'byNode')[node];
+  return { failed: numberAtKey(nodeCounts, 'failed'), of: numberAtKey(nodeCounts, 'of') };
 }
 
 /** Returns the test cases that check whether the balancer sends requests to each node. */
@@ -225,13 +227,13 @@ export const tokenAcceptanceCases = (view: RunView): readonly JudgedCase[] =>
 
 /** Returns the chats with the same identity and route that were sent directly to the nodes. */
 export const sameChatOnEachNode = (view: RunView, testCase: JudgedCase): readonly JudgedCase[] =>
-  directChatsByRequest(view).get(requestKey(testCase)) ?? [];
+  directChatsByIdentityAndRoute(view).get(identityAndRouteKey(testCase)) ?? [];
 
 /** Returns the node that served the test case, if the test case or the balancer's header names it. */
 export const servingNodeOf = (testCase: JudgedCase): string | undefined =>
   testCase.cell.node ?? testCase.factors.node ?? dataString(testCase, 'servedNode');
 
-/** Returns every provider that a test case may have reached. If a rotation's members are unknown, these are the ones its response names. */
+/** Returns every provider that a test case may have reached. If the route's providers are unknown, it returns those named in the response. */
 export const providersOf = (testCase: JudgedCase): readonly string[] => {
   const provider = testCase.factors.provider ?? dataString(testCase, 'provider');
   if (provider !== undefined) return [provider];
@@ -248,4 +250,8 @@ export const providersOf = (testCase: JudgedCase): readonly string[] => {
 export const unique = <T>(values: Iterable<T>): readonly T[] => [...new Set(values)];
 
 /** Formats a count with its noun: `1 node`, `2 nodes`, `2 identities`. */
-export const plural = (n: number, word: string): string => `${n} ${n === 1 ? word : `${word.replace(/(?<=[^aeiou])y$/, 'ie')}s`}`;
+export function plural(count: number, noun: string): string {
+  if (count === 1) return `${count} ${noun}`;
+  const endsInConsonantAndY = /[^aeiou]y$/.test(noun);
+  return endsInConsonantAndY ? `${count} ${noun.slice(0, -1)}ies` : `${count} ${noun}s`;
+}

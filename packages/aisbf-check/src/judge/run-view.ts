@@ -18,7 +18,7 @@ export interface JudgedCase {
   readonly verdict: TestResult;
   /** For a failed or inconclusive result: which component sent the deciding response, and with which status. */
   readonly basis?: Basis;
-  /** If the test case was repeated, it failed in `failed` out of `of` attempts. */
+  /** Set if the test case was repeated. `{ failed: 1, of: 3 }` means that 1 of 3 attempts failed. */
   readonly attempts?: { readonly failed: number; readonly of: number };
 }
 
@@ -30,7 +30,7 @@ export interface RunView {
   readonly cells: readonly JudgedCase[];
   /** The recorded requests and responses, by request key. */
   readonly seen: Responses;
-  /** The checks that computed the results. A report uses them to list what the user must declare or allow for skipped tests to run. */
+  /** The checks that computed the results. A report reads their prerequisites, to tell the user how to enable skipped tests. */
   readonly checks?: readonly Check[];
   /** If several machines probed the cluster, this has one view for each machine. `cells` then holds the test cases of all of them. */
   readonly vantages?: readonly VantageView[];

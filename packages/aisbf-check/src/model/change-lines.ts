@@ -3,7 +3,10 @@ import type { ClusterChange } from './finding.js';
 /** The lengths of `2026-01-31`, `2026-01-31T14:10` and `2026-01-31T14:10:05`. */
 const ISO_LENGTH = { date: 10, minute: 16, second: 19 };
 
-/** Formats when a change happened: `between 02:00 and 14:10 UTC`. It adds the dates if they differ, and the seconds if the minutes are equal. */
+/**
+ * Formats when a change happened: `between 02:00 and 14:10 UTC`.
+ * The dates are shown only if they differ. The seconds are shown only if both times fall in the same minute.
+ */
 export function periodOf({ since: earliest, seen: latest }: Pick<ClusterChange, 'since' | 'seen'>): string {
   const areEqualUpTo = (length: number): boolean => earliest.slice(0, length) === latest.slice(0, length);
   const start = areEqualUpTo(ISO_LENGTH.date) ? ISO_LENGTH.date + 'T'.length : 0;
@@ -16,8 +19,9 @@ const MAX_LINES = 3;
 
 /** Formats the cluster changes that belong to a finding, one per line. A line omits the period if the previous line has the same one. */
 export function changeLines(changes: readonly ClusterChange[] = []): readonly string[] {
-  const lines = changes
-    .slice(0, MAX_LINES)
-    .map((change, index) => (change.since === changes[index - 1]?.since ? change.text : `${periodOf(change)}: ${change.text}`));
+  const lines = changes.slice(0, MAX_LINES).map((change, index) => {
+    const hasPreviousPeriod = change.since === changes[index - 1]?.since;
+    return hasPreviousPeriod ? change.text : `${periodOf(change)}: ${change.text}`;
+  });
   return changes.length > MAX_LINES ? [...lines, `and ${changes.length - MAX_LINES} more: aisbf-check changes`] : lines;
 }

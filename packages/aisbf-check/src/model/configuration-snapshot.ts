@@ -1,5 +1,5 @@
-// `gate --against` compares the configuration of a candidate cluster with that of a reference cluster. These types hold what it read from
-// both. A source is a node or a store (MySQL or Redis) that reported a part of the configuration.
+// The command `gate --against` compares the configuration of a candidate cluster with that of a reference cluster.
+// These types hold the configuration that the command read from each cluster.
 
 /** The topics that are compared, in the order of the report. Cluster files and run records store these ids. */
 export const COMPARED_TOPICS = [
@@ -18,11 +18,12 @@ export const COMPARED_TOPICS = [
 
 export type ComparedTopic = (typeof COMPARED_TOPICS)[number];
 
-/** One provider, rotation, table or user, as some sources report it. Sources that disagree give several items with one name. */
+/** One provider, rotation, table or user. If the nodes disagree about it, each variant is a separate item with the same name. */
 export interface ConfigurationItem {
   readonly name: string;
-  /** The item's values by field name. A single unnamed value has the key `''`. A member of a set is a key whose value is `''`. */
+  /** The item's values by field name. A lone value is stored as `{ '': value }`, and a set as `{ memberA: '', memberB: '' }`. */
   readonly values: Readonly<Record<string, string>>;
+  /** The nodes, or the store (MySQL or Redis), that reported these values. */
   readonly sources: readonly string[];
 }
 
@@ -59,11 +60,11 @@ export interface ConfigurationSnapshot {
   readonly at: string;
   /** The ids of the nodes that are not drained. */
   readonly nodes: readonly string[];
-  /** Which prerequisites of the topics the cluster file declares: a global token, and a MySQL connection. */
+  /** The kinds of access that the cluster file provides: a global token, a MySQL connection, or both. Some topics need them. */
   readonly declares: readonly ('global' | 'mysql')[];
   /** A topic that could not be read is absent. */
   readonly topics: Readonly<Partial<Record<ComparedTopic, TopicReading>>>;
-  /** Only the names of the items, read from a node's root page, which needs no token. They are compared if `topics` cannot be. */
+  /** A fallback for topics that cannot be compared in full. It holds only the item names from a node's root page, which needs no token. */
   readonly names: Readonly<Partial<Record<ComparedTopic, TopicReading>>>;
   readonly database?: DatabaseIdentity;
   readonly redis?: RedisUse;
@@ -76,7 +77,7 @@ export interface ComparedClusters {
   /** The value of `--against`. */
   readonly source: string;
   readonly sourceKind: 'cluster-file' | 'record';
-  /** What the gate skipped to keep its requests away from the reference cluster. */
+  /** Describes the requests that the command skipped so as not to touch the reference cluster. */
   readonly notes: readonly string[];
 }
 

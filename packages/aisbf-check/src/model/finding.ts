@@ -11,8 +11,12 @@ export type Symptom =
 /** The area in which a finding must be fixed. `harness` is the set-up of aisbf-check itself. */
 export type Fix = 'infrastructure' | 'route-policy' | 'credentials' | 'harness';
 /**
- * The kinds of suspect. `entry` is the way into the cluster (direct or through the balancer), `vantage` the machine that sent the probes,
- * `store` MySQL or Redis, `spec` a test that the user wrote, and `everything` the cluster as a whole.
+ * The kinds of component that can be suspected of causing a problem.
+ * - `entry`: the way into the cluster, either direct or through the balancer.
+ * - `vantage`: the machine that sent the requests.
+ * - `store`: MySQL or Redis.
+ * - `spec`: a test that the user wrote.
+ * - `everything`: the cluster as a whole.
  */
 export type FactorName =
   | 'node'
@@ -92,9 +96,9 @@ export interface Finding {
   readonly fix: Fix | null;
   /** The components that are suspected of causing the problem. */
   readonly culprits: readonly Suspect[];
-  /** Distinguishes a finding without suspects from other findings with the same id. */
+  /** The subject of a finding that has no suspects. It tells such findings apart when they have the same id. */
   readonly about?: string;
-  /** Which requests to the suspects fail or are slow. It is absent for findings about a setting or content, and if there are too few requests. */
+  /** The pattern of the failed or slow requests, such as `every-nth`. It is absent for a wrong setting or content, or with too few requests. */
   readonly pattern?: PatternName;
   readonly evidence: Evidence;
   /** Up to three causes, the most likely first. It is left out if the title states the cause. */

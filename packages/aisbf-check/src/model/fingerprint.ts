@@ -1,6 +1,6 @@
 import type { Finding } from './finding.js';
 
-/** Returns a text that identifies a set of suspects, regardless of their order. */
+/** Returns a text such as `node n1,provider p1` that identifies the components suspected of a fault, regardless of their order. */
 export const suspectsName = (suspects: readonly { readonly factor: string; readonly level: string }[]): string =>
   suspects
     .map(({ factor: kind, level: name }) => `${kind} ${name}`)

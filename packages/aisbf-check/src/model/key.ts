@@ -53,8 +53,8 @@ function bearerName(bearer: Bearer): string {
 }
 
 /**
- * Serialises a request without body, form or headers. It is a fast path for the thousands of such requests in a run: the fields are listed
- * in alphabetical order here, so the text equals that of `stringify` without any sorting.
+ * Serialises a request without body, form or headers. A run has thousands of such requests, and `stringify` is slow because it sorts keys.
+ * This function lists the fields in alphabetical order, so it produces the same text without sorting.
  */
 function stringifyBareRequest({ to, bearer, method, path, jar, fresh, nth }: KeyParts): string {
   const withSortedKeys = <T extends Destination | Bearer>(named: T) => ({

@@ -79,15 +79,21 @@ export interface SqlResponse {
   readonly connectMs?: number;
 }
 
-/** The results of a watch: small commands that are sent to a store one after the other, in the background of a run. */
+/** The results of a watch. A watch sends small commands to a store one after the other, in the background of a run. */
 export interface StoreWatch {
   /** How long the watch has been running. */
   readonly forMs: number;
   /** The number of replies. `medianMs` is their median latency. */
   readonly replies: number;
   readonly medianMs: number;
-  /** The slow replies. `sentMs` counts from the start of the watch, and `blockedMs` is the part of the wait in which this process was blocked. */
-  readonly late: readonly { readonly sentMs: number; readonly tookMs: number; readonly blockedMs: number }[];
+  /** The slow replies. */
+  readonly late: readonly {
+    /** When the command was sent, counted from the start of the watch. */
+    readonly sentMs: number;
+    readonly tookMs: number;
+    /** The part of `tookMs` in which this process itself was blocked. */
+    readonly blockedMs: number;
+  }[];
   /** The first round trips of the watch. They are kept only if one failed or was slow. */
   readonly looks?: readonly (readonly [sentMs: number, tookMs: number, kind: 'pings' | 'reads' | 'writes', failed: boolean])[];
   /** How often the store refused or closed a connection. `words` holds the error messages. */
@@ -96,8 +102,14 @@ export interface StoreWatch {
   readonly writes: { readonly tried: number; readonly refused: number; readonly words: readonly string[] };
   /** Commands that the account may not send. */
   readonly denied: readonly string[];
-  /** Canaries are test keys that reveal evictions. `gone` counts those that vanished early; `goneAfterMs` has the first few lifetimes. */
-  readonly canaries: { readonly written: number; readonly gone: number; readonly goneAfterMs: readonly number[] };
+  /** Canaries are test keys that reveal evictions. */
+  readonly canaries: {
+    readonly written: number;
+    /** The number of keys that vanished early. */
+    readonly gone: number;
+    /** The lifetimes of the first few keys that vanished. */
+    readonly goneAfterMs: readonly number[];
+  };
   /** The statistics that the store reports, at the start of the watch and now. It is absent if the account may not read them. */
   readonly said?: { readonly before: Readonly<Record<string, string>>; readonly now: Readonly<Record<string, string>> };
 }
@@ -168,8 +180,13 @@ export interface BracketResponse {
 export interface Watched {
   /** It is absent if the store itself was polled. */
   readonly node?: string;
-  /** When the first poll that showed the change was sent (`askedMs`) and answered (`cameMs`), counted from the change. Absent if none did. */
-  readonly shown?: { readonly askedMs: number; readonly cameMs: number };
+  /** The first poll that showed the change. It is absent if no poll did. */
+  readonly shown?: {
+    /** When the poll was sent, measured from the change. */
+    readonly askedMs: number;
+    /** When its response arrived, measured from the change. */
+    readonly cameMs: number;
+  };
   /** The number of polls. */
   readonly asked: number;
   /** When the last poll was sent, measured from the change. */
@@ -187,15 +204,20 @@ export interface ConvergenceResponse {
 
 export type Response = HttpResponse | SqlResponse | RedisResponse | TlsResponse | BracketResponse | ConvergenceResponse;
 
-/** Why a probe was withheld, that is, not sent. `need-missing` is a missing prerequisite, and `not-asked` a probe that the run never requested. */
+/** Why a probe was not sent. */
 export type WithheldBecause =
+  /* The chat could make a node disable a provider for a while. */
   | 'would-trip-cooldown'
   | 'effect-not-allowed'
   | 'budget'
+  /* A prerequisite is missing. */
   | 'need-missing'
   | 'interrupted'
+  /* Every earlier response of the target was slow. */
   | 'known-slow'
+  /* The run has already lost too much time waiting for slow components. */
   | 'waited-too-long'
+  /* The run never requested this probe. */
   | 'not-asked';
 
 /** The result of a probe: it got a response (`answered`), failed without one (`unanswered`), or was not sent (`withheld`). */
@@ -228,7 +250,7 @@ export interface Waited {
 export interface Admission {
   /** The user agent that was sent because the target rejects the default one. */
   readonly userAgent?: string;
-  /** The request was rate-limited `times` times, and retried after a wait. */
+  /** Set if the request hit a rate limit and was retried after a wait. `times` says how often. */
   readonly limited?: { readonly status: number; readonly by: 'node' | 'gateway'; readonly times: number };
 }
 

@@ -16,7 +16,8 @@ export const packageFolder = (): string => dirname(findInParentFolders('package.
 export const docsFolder = (): string => dirname(findInParentFolders(join('docs', 'faults.md')));
 
 /**
- * Returns the path of each check's documentation, by check id. It is beside the check's code in the repository, and in `docs/checks` once installed.
+ * Returns the path of each check's documentation page, by check id.
+ * In the repository, a page is the README beside the check's code. In an installed package, the pages are in `docs/checks`.
  */
 export function checkPages(): ReadonlyMap<string, string> {
   const sourceFolder = join(packageFolder(), 'src', 'checks');
@@ -36,7 +37,7 @@ interface Manifest {
   readonly name: string;
   readonly version: string;
   readonly engines: { readonly node: string };
-  /** These include the tested versions of the optional packages. The accepted ranges are wider. */
+  /** These pin the versions of the optional packages that this tool was tested with. */
   readonly devDependencies: Readonly<Record<string, string>>;
 }
 

@@ -39,25 +39,25 @@ export type Destination =
   | { readonly kind: 'neighbour'; readonly name: string };
 
 /**
- * How a chat can affect providers: failed chats can put a provider into cooldown for real users too. Every chat has this description, and
- * the runner decides from it alone whether the chat is safe to send.
+ * Describes the risk that a chat poses to providers. After failed chats, AISBF disables a provider for a while (a cooldown), for real users
+ * too. The runner uses only this description to decide whether a chat is safe to send.
  */
 export interface ChatHarm {
   readonly kind: 'direct' | 'rotation' | 'autoselect';
-  /** Every provider that the chat may reach. If they are unknown, the chat needs a group in `sentinel`, or the user's `allow: [harm]`. */
+  /** Every provider that the chat may reach, or undefined if they are unknown. The chat then needs `sentinel`, or the user's `allow: [harm]`. */
   readonly providers: readonly string[] | undefined;
   /**
-   * The group of a chat whose providers are unknown. Only one chat of a group is in flight in the whole cluster, and the rest of the group
-   * is skipped after the first provider failure.
+   * A group name for chats whose providers are unknown. The runner sends the chats of a group one at a time. After the first provider
+   * failure, it skips the rest of the group.
    */
   readonly sentinel?: string;
-  /** The highest latency that the routes using this chat accept, if they set one. A provider that is slower gets no further chats. */
+  /** The latency limit of the chat's routes, if they have one. A provider that exceeds the limit gets no further chats. */
   readonly lateAfterMs?: number;
   /** The same chat with another prompt. It is sent right after a slow response, because one slow response may be chance. */
   readonly again?: { readonly key: string; readonly body: unknown };
   /** The key of the slow chat that this chat repeats. */
   readonly confirms?: string;
-  /** True for a stream. One failed stream already causes a cooldown, so the provider must have completed a chat on that node first. */
+  /** True for a stream. A single failed stream causes a cooldown, so a stream is sent only after the provider has completed a chat on that node. */
   readonly stream?: true;
   /** True if this AISBF release drops the last chunk and `[DONE]` from the streams of a provider that this chat may reach. */
   readonly mayEndEarly?: true;
@@ -65,7 +65,7 @@ export interface ChatHarm {
   readonly isOtherInference?: true;
   /** True sends the chat at the same time as all other chats with this flag, while no other request is in flight. */
   readonly atOnce?: true;
-  /** Distinguishes chats that differ only in their prompts. Unlike the prompt, it is the same in all shards of a run. */
+  /** A label for chats that differ only in their prompts. Each shard of a run has its own prompts, but all shards use the same labels. */
   readonly variant?: string;
 }
 
@@ -75,7 +75,7 @@ interface Base {
   readonly key: string;
   readonly effect: Effect;
   readonly factors: Factors;
-  /** True if earlier versions did not send this request. A result stays valid if the record of an aborted run lacks it. */
+  /** True if older versions of this tool did not send this request. A result stays valid if the record of an aborted run lacks the request. */
   readonly isOptional?: true;
   /** Set on the requests of specs, which are the tests that the user wrote. */
   readonly step?: StepOptions;
@@ -98,7 +98,7 @@ export interface HttpRequest extends Base {
   readonly bodyBytes?: number;
   /** Sent as an HTML form. */
   readonly form?: Readonly<Record<string, FormValue>>;
-  /** The name of the cookie jar that supplies the request's cookies and keeps those of the response until the run ends. Cookies are not recorded. */
+  /** Names the cookie jar of a session. The jar keeps cookies between requests until the run ends. Cookies are not recorded. */
   readonly jar?: string;
   readonly headers?: Readonly<Record<string, string>>;
   /** True sends the request on a new connection, which is closed afterwards. */
@@ -106,13 +106,13 @@ export interface HttpRequest extends Base {
   /** With `fresh`, each number selects a different source address, if this machine has several. */
   readonly fromAddress?: number;
   /**
-   * True if the order of arrival matters: such requests to one target are sent one after the other. `by-path` orders only the requests with
-   * the same path, so others may come between them.
+   * Set if the order of arrival matters. With `true`, all such requests to one target are sent one after the other.
+   * With `by-path`, only requests with the same path wait for each other.
    */
   readonly inTurn?: boolean | 'by-path';
   /**
-   * True delays the request until all chats are done. A healthy cluster rejects this request or similar ones, and a guard against password
-   * guessing might then block this client completely.
+   * True delays the request until all chats are done. It is set on requests that a healthy cluster may reject. Such rejections can look like
+   * password guessing, and get this client blocked.
    */
   readonly afterChats?: true;
   /** The delay before the request is sent, for effects that appear only after a while. The request holds no lock or slot while it waits. */
@@ -120,7 +120,7 @@ export interface HttpRequest extends Base {
   readonly chat?: ChatHarm;
   /** True for `/health`, which is never sent to a node while one of our chats runs there. */
   readonly health?: boolean;
-  /** True for a listing that needs Redis, as every chat does. If it hangs while Redis is down, it is not retried. */
+  /** True for a list request that the node can only serve with Redis. If the request hangs while Redis is down, it is not retried. */
   readonly needsCache?: true;
 }
 
@@ -156,7 +156,7 @@ export interface RedisRequest extends Base {
     | { readonly name: 'count-by-prefix'; readonly prefixes: readonly string[]; readonly like?: string }
     /** Redis's own clock. */
     | { readonly name: 'time' }
-    /** Starts a watch, which sends small commands in the background until the run ends. It writes and reads canary keys under `canariesUnder`. */
+    /** Starts a watch, which sends small commands in the background until the run ends. It keeps test keys under the prefixes `canariesUnder`. */
     | { readonly name: 'watch'; readonly canariesUnder?: readonly string[] }
     /** Returns the results of the watch, at least `afterMs` after they were last read. */
     | { readonly name: 'watched'; readonly afterMs: number };
@@ -181,16 +181,16 @@ export type Until =
   | { readonly kind: 'risen-by'; readonly column: string; readonly by: number };
 
 /**
- * Measures the effect of HTTP requests (the stimuli) on a store, by reading it before and after them. The order is: `setup` inserts test rows,
- * `before`, all `stimuli` at once, `after`, and `teardown`, which always runs. Each stimulus is also recorded under its own key, so a
- * completion that another check needs is not paid for twice.
+ * Measures the effect of HTTP requests (`stimuli`) on a store, by reading the store before and after them.
+ * The steps run in this order: `setup` inserts test rows, then `before`, all `stimuli` at once, `after`, and `teardown`, which always runs.
+ * Each HTTP request is also recorded under its own key, so another check can reuse its response.
  */
 export interface BracketRequest extends Base {
   readonly kind: 'bracket';
   readonly setup: readonly SqlRequest[];
   readonly before: readonly ReadRequest[];
   readonly stimuli: readonly HttpRequest[];
-  /** Reads that begin with the stimuli, and end with them at the latest. */
+  /** These reads run while the `stimuli` are in flight. */
   readonly meanwhile?: readonly { readonly read: ReadRequest; readonly until: Until }[];
   readonly after: readonly { readonly read: ReadRequest; readonly until: Until; readonly withinMs: number }[];
   readonly teardown: readonly SqlRequest[];
@@ -207,7 +207,7 @@ export type ResponseCondition =
 
 /** Describes how to poll one node until it shows a change. */
 export interface Watcher {
-  /** It is absent if the store itself is polled, which has no column in the table of results. */
+  /** It is absent if MySQL itself is polled instead of a node. */
   readonly node?: string;
   /** These requests are sent before each poll, to make the node reload its data. */
   readonly first?: readonly HttpRequest[];
@@ -238,7 +238,7 @@ export interface ConvergenceRequest extends Base {
   readonly setup: readonly Step[];
   readonly changes: readonly Change[];
   readonly teardown: readonly Step[];
-  /** The statement that removes by hand what a teardown over HTTP removes. It is only printed, if that teardown fails. */
+  /** An SQL statement for the user to run if a teardown over HTTP fails. The runner only prints it. */
   readonly manualTeardown?: SqlRequest;
   /** These requests are sent at the very end, and their responses are ignored. */
   readonly afterwards: readonly HttpRequest[];

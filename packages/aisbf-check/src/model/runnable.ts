@@ -7,26 +7,24 @@ export interface Invocation {
   /** Path of the program: `process.argv[1]`. */
   readonly program: string;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** The path of this package's code. It matters when another program uses the package as a library. */
+  /** The folder of this package's source code. It matters when another program uses the package as a library. */
   readonly code: string;
 }
 
 const isInNodeModules = (path: string): boolean => /[\\/]node_modules[\\/]/.test(path);
 
-/**
- * Whether the user needs `npx` to run the program, because it is installed in a project and not globally. The PATH of a process that npm
- * started proves nothing: npm adds the project's programs to it, but the user's shell does not.
- */
-export function needsNpx({ program, env, code }: Invocation): boolean {
+/** Whether the user needs `npx` to run the program, because it is installed in a project and not globally. */
+export function needsNpx({ program, env, code: packagePath }: Invocation): boolean {
   const isUsedAsLibrary = !/^aisbf-check(\.js)?$/.test(basename(program));
-  if (isUsedAsLibrary) return isInNodeModules(code);
+  if (isUsedAsLibrary) return isInNodeModules(packagePath);
   if (!isInNodeModules(program)) return false;
+  // npm adds the project's programs to the PATH of its child processes. The user's own shell does not have that PATH.
   const isStartedByNpm = env['npm_command'] !== undefined || env['npm_lifecycle_event'] !== undefined;
   const isOnPath = (env['PATH'] ?? '').split(delimiter).includes(dirname(program));
   return isStartedByNpm || !isOnPath;
 }
 
-const COMMANDS = [
+const SUBCOMMANDS = [
   'changes',
   'compare',
   'completion',
@@ -52,13 +50,13 @@ const COMMANDS = [
 ];
 /** An ANSI colour code. It ends with a letter, so there is no word boundary after it. */
 const COLOR = '\u001b\\[[\\d;]*m';
-/** This lookahead changes no match. It only spares the slower lookbehinds at all other positions. */
+/** This lookahead only speeds up the search: the slow lookbehinds below then run only where the name occurs. */
 const AT_PROGRAM_NAME = '(?=aisbf-check )';
 /** The name must begin a word, and must not be the end of a path. */
 const AT_WORD_START = `(?<=^|[^\\w./@-]|${COLOR})`;
-/** Excludes a command that already has `npx`, one that another command runs (`lab -- aisbf-check ...`), and a usage line. */
+/** Excludes `npx aisbf-check`, `lab -- aisbf-check` and `Usage: aisbf-check`. */
 const NOT_AFTER_PREFIX = '(?<!npx\\s+(?:--?[\\w-]+\\s+)*|-- |Usage: )';
-const BEFORE_SUBCOMMAND = `(?= (?:${COMMANDS.join('|')})(?![\\w-]))`;
+const BEFORE_SUBCOMMAND = `(?= (?:${SUBCOMMANDS.join('|')})(?![\\w-]))`;
 /** Matches `aisbf-check` at the start of a suggested command. */
 const COMMAND = new RegExp(`${AT_PROGRAM_NAME}${AT_WORD_START}${NOT_AFTER_PREFIX}aisbf-check${BEFORE_SUBCOMMAND}`, 'gm');
 
@@ -68,6 +66,6 @@ const WITH_NPX = 'npx --no-install aisbf-check';
 /** Adds `npx` to every aisbf-check command in a text, if a user who started the program like this needs it. */
 export const runnableAs = (text: string, invocation: Invocation): string => (needsNpx(invocation) ? text.replace(COMMAND, WITH_NPX) : text);
 
-/** Applies {@link runnableAs} for the current process. Every text for users passes through here, and a second pass changes nothing. */
+/** Applies {@link runnableAs} for the current process. Every text for users passes through here. It is safe to apply twice. */
 export const runnable = (text: string): string =>
   runnableAs(text, { program: process.argv[1] ?? '', env: process.env, code: import.meta.dirname });

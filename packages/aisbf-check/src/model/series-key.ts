@@ -6,8 +6,8 @@ import type { BracketRequest, ConvergenceRequest, ProbeRequest } from './probe-r
 const keysOf = (requests: readonly ProbeRequest[]): readonly string[] => requests.map(({ key }) => key);
 
 /**
- * Returns the key of a bracket, a probe that reads a store before and after some HTTP requests (the stimuli). The key covers all steps but
- * the reads that run during the stimuli, because those reads do not change what the probe does.
+ * Returns the key of a `bracket` probe, which reads MySQL or Redis before and after some HTTP requests (`stimuli`).
+ * The probe may also read during those requests. Such reads change nothing, so they are not part of the key.
  */
 export function bracketKey(
   title: string,
@@ -17,16 +17,14 @@ export function bracketKey(
   return `${title} #${digest(parts.map(keysOf))}`;
 }
 
-/** Returns the key that identifies a convergence, a probe that makes changes and polls the nodes until they show them. */
+/** Returns the key of a `convergence` probe, which makes changes and polls the nodes until they show the changes. */
 export function convergenceKey(
   title: string,
   { setup, changes, teardown }: Pick<ConvergenceRequest, 'setup' | 'changes' | 'teardown'>,
 ): string {
-  const changeKeys = changes.map(({ name, make, watchers, withinMs }) => [
-    name,
-    make.key,
-    withinMs,
-    keysOf(watchers.map(({ ask: pollRequest }) => pollRequest)),
-  ]);
+  const changeKeys = changes.map(({ name, make: changeRequest, watchers, withinMs }) => {
+    const pollRequests = watchers.map(({ ask }) => ask);
+    return [name, changeRequest.key, withinMs, keysOf(pollRequests)];
+  });
   return `${title} #${digest([keysOf(setup), changeKeys, keysOf(teardown)])}`;
 }

@@ -10,13 +10,18 @@ const escapeControlCharacters = (text: string): string =>
     .replaceAll('\n', '\\n')
     .replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (character) => [...Buffer.from(character)].map(hex).join(''));
 
+const NEEDS_NO_QUOTES = /^[A-Za-z0-9_./:=@%+,-]+$/;
+/** Matches a control character, an invisible formatting character, or a line or paragraph separator. */
+const CONTROL_CHARACTER = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u;
+
 /**
- * Quotes one word for a shell; words that need no quoting stay as they are. In single quotes nothing has a meaning. Control characters need
- * dollar-single-quotes (POSIX.1-2024, Shell Command Language, 2.2.2 and 2.2.4; bash, zsh and ksh have both).
+ * Quotes one word for a shell, if the word needs quoting. A word with control characters gets the form `$'...'`, which bash, zsh and ksh
+ * support (POSIX.1-2024, Shell Command Language, 2.2.2 and 2.2.4).
  */
 export function shellQuote(word: string): string {
-  if (/^[A-Za-z0-9_./:=@%+,-]+$/.test(word)) return word;
-  return /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u.test(word) ? `$'${escapeControlCharacters(word)}'` : `'${word.replaceAll("'", `'\\''`)}'`;
+  if (NEEDS_NO_QUOTES.test(word)) return word;
+  if (CONTROL_CHARACTER.test(word)) return `$'${escapeControlCharacters(word)}'`;
+  return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
 /** Returns the shell expression that reads a secret from its source: `$NAME` for a variable, `$(cat FILE)` for a file. Use it in double quotes. */
@@ -25,12 +30,12 @@ export function shellSecret(name: string): string {
 }
 
 /**
- * Returns the shell expression for the URL of Redis. If the URL is written in the cluster file, even in part, no variable or record holds it.
- * The expression then makes the shell tell the user to set `REDIS_URL`.
+ * Returns the shell expression for the URL of Redis. The shell can read the URL only if all of it comes from one variable or file.
+ * Otherwise the expression reads `REDIS_URL`, and asks the user to set that variable.
  */
 export function shellRedisUrl({ url, isUrlComposed }: { readonly url: Secret; readonly isUrlComposed?: boolean }): string {
   const isVariableOrFile = /^\w+$|[/\\]/.test(url.name);
-  // A composed URL was put together from text in the cluster file and secrets.
+  // A composed URL mixes text from the cluster file with secrets.
   if (isVariableOrFile && !isUrlComposed) return shellSecret(url.name);
   return `\${REDIS_URL:?set it to redis.url of the cluster file}`;
 }

@@ -13,10 +13,10 @@ export interface SpecKind {
     readonly column: number;
     /** The text of that line. */
     readonly sourceLine: string;
-    /** The two sides of a failure, in words: `a call of get_order` and `text: "I cannot help with that."`. */
+    /** The expected and the received value, in words. For example: `a call of get_order` and `text: "I cannot help with that."`. */
     readonly expected: string | number;
     readonly received: string;
-    /** The two sides as JSON texts, for a diff. They are set only if the spec expects an equal list or object. */
+    /** The same values as JSON texts, for a diff. They are set only if the spec expects an equal list or object. */
     readonly expectedJson: string;
     readonly receivedJson: string;
     /** The nodes on which the step failed, or `balancer`. The list is empty for an SQL or Redis step. */
@@ -25,9 +25,9 @@ export interface SpecKind {
     readonly passedOn: readonly string[];
     /** The time that the steps took, without waiting in the queue of the runner. */
     readonly latencyMs: number;
-    /** For a step with `within`: how long each node took to meet it, in milliseconds. */
+    /** For a step with the time limit `within`: how many milliseconds each node took to meet the step's expectations. */
     readonly convergedAfterMs: Readonly<Record<string, number>>;
-    /** The providers at which a call of this test failed. A repetition could put them into cooldown, so it needs `allow: [harm]`. */
+    /** The providers at which a call of this test failed. More failures could make AISBF disable them, so a repetition needs `allow: [harm]`. */
     readonly failedProviders: readonly string[];
   };
 }

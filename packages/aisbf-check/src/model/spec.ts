@@ -48,11 +48,11 @@ export type Expected =
   | { readonly kind: 'header'; readonly name: string; readonly matcher: Matcher }
   /** The expression applies to the JSON body, to the rows of an SQL step, or to the keys of a Redis scan. */
   | { readonly kind: 'json'; readonly expression: string; readonly matcher: Matcher }
-  /** The body must match the schema of this name that comes with the tool. */
+  /** The body must match a built-in schema of this tool. */
   | { readonly kind: 'shippedSchema'; readonly name: string }
   | { readonly kind: 'schema' | 'contentSchema'; readonly schema: JsonSchema }
   | { readonly kind: 'sameOnAllNodes'; readonly expression: string }
-  /** `rows` and `keys` apply to the list. The loader turns a plain number into a matcher of its length. */
+  /** `rows` and `keys` match the result list of an SQL step or a Redis scan. A plain number in the spec file matches the list's length. */
   | { readonly kind: 'body' | 'content' | 'finishReason' | 'rows' | 'keys' | 'ttl'; readonly matcher: Matcher }
   /** `arguments` maps JMESPath expressions over the parsed arguments to matchers. */
   | { readonly kind: 'toolCall'; readonly name: string; readonly arguments?: Readonly<Record<string, Matcher>> }
@@ -64,13 +64,13 @@ export type Assertion = Expected & { readonly at: SourceLocation };
 
 export interface ChatAction {
   readonly kind: 'chat';
-  /** The model as in `routes`, with a slash or a colon: `rotation/quick` or `rotation:quick`. */
+  /** The model, written as in the `routes` of the cluster file: `rotation/quick` or `rotation:quick`. */
   readonly model: string;
   /** The other fields of the OpenAI request. The loader has turned `prompt` into `messages`. */
   readonly fields: { readonly [field: string]: Json };
   /** True if the spec says `cache: allow`. Otherwise a unique marker is added to the chat, so that no cached response can answer it. */
   readonly allowsCache?: true;
-  /** True sends a stream even if it may put an Ollama provider into cooldown. */
+  /** True sends a stream even if that may make AISBF disable an Ollama provider for a while. */
   readonly forceStream?: true;
 }
 
@@ -120,7 +120,7 @@ export interface Capture {
 /** `all` is every node and the balancer, if there is one. A list holds node ids, and may hold `balancer`. */
 export type SpecTargets = 'all' | 'nodes' | readonly string[];
 
-/** `same` is the target of the first step, and `others` are all nodes but that one. */
+/** `same` is the target of the spec's first step. `others` means all nodes except that target. */
 export type StepTargets = 'same' | 'others' | 'nodes' | readonly string[];
 
 export interface SpecStep {
@@ -141,7 +141,7 @@ export interface SpecStep {
 }
 
 /**
- * A spec as the loader gives it: `defaults` are applied, `each` is expanded, and a spec of one step has that step in `steps`.
+ * A loaded spec. The loader has applied the file's `defaults` and expanded its `each` lists. A single step is also stored in `steps`.
  * Strings may still hold the variables `{{username}}`, `{{unique}}`, `{{node}}`, `{{cachePrefix}}`, `{{responsePrefix}}` and captures.
  */
 export interface Spec {
@@ -150,7 +150,7 @@ export interface Spec {
   /** The path of its file, relative to the working directory of the run and with forward slashes. */
   readonly file: string;
   readonly at: SourceLocation;
-  /** Ids of identities or dashboard accounts, or `nobody`. Each gets a test on each target. */
+  /** Ids of identities or dashboard accounts, or `nobody`. The spec runs once for each identity on each target. */
   readonly identities: readonly string[];
   /** A spec that has only SQL and Redis steps gets one test, without a target. */
   readonly on: SpecTargets;
@@ -161,13 +161,16 @@ export interface Spec {
   readonly severity: 'error' | 'warning';
   /** The reason why the spec is not run. */
   readonly skip?: string;
-  /** From `passes: 2 of 3`. */
+  /** The test passes if enough attempts pass. The spec file writes this as `passes: 2 of 3`. */
   readonly passes?: { readonly needed: number; readonly attempts: number };
-  /** True allows the spec to list the models of a user other than the test user. After that, an AISBF node ignores changes to that user's configuration. */
+  /**
+   * True allows the spec to list the models of a user other than the test user.
+   * This is risky: after such a request, an AISBF node ignores changes to that user's configuration.
+   */
   readonly mayFreezeConfig?: true;
 }
 
-/** The cluster file's `routes` and `consistency` entries are specs in short form. Reports list each as `route ID` or `consistency ID`. */
+/** An entry of `routes` or `consistency` in the cluster file. Such an entry is shorthand for a spec. Reports call it `route ID` or `consistency ID`. */
 export interface ShortForm extends Pick<Spec, 'name' | 'file' | 'at' | 'tags' | 'severity'> {
   /** The position of each key that states an expectation. */
   readonly keys: Readonly<Record<string, SourceLocation>>;

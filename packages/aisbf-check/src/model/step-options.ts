@@ -3,11 +3,11 @@ import type { TestData } from './test-data.js';
 
 /** These options tell the runner how to send one step of a spec, which is a test that the user wrote. Built-in checks do not use them. */
 export interface StepOptions {
-  /** True if the request follows an earlier step or poll. It is then not queued, because the spec's time limit `within` is already running. */
+  /** True if the request follows an earlier step or poll. The request then skips the queue, because the spec's time limit is already running. */
   readonly isFollowUp?: true;
-  /** Names a test that changes the cluster. Only one such test runs at a time, so that they cannot undo each other's changes. */
+  /** The name of the step's test, if that test changes the cluster. Such tests run one at a time, so that they cannot undo each other's changes. */
   readonly exclusiveTest?: string;
-  /** True if the request may fail at a provider on purpose. It is sent after all other chats, because the failure may start a cooldown. */
+  /** True if the request may fail at a provider on purpose. It is sent after all other chats, because AISBF may then disable the provider. */
   readonly mayFailProvider?: true;
   /** True if the spec has a latency limit. No other chat runs at the same time, because some chats block a whole AISBF node. */
   readonly isTimed?: true;

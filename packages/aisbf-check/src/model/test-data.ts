@@ -7,8 +7,9 @@ export interface TestData {
 }
 
 /**
- * `written` is reported before the write is sent, because the process may end while it waits for the response. `left` means that the
- * cleanup failed.
+ * The state of some test data.
+ * - `written` is reported before the write is sent, because the process may end before the response arrives.
+ * - `left` means that the cleanup failed and left the data behind.
  */
 export type TestDataState = { readonly state: 'written' | 'removed' } | { readonly state: 'left'; readonly why: string };
 

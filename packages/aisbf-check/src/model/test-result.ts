@@ -13,14 +13,14 @@ export interface ResultKind {
   readonly data: ResultData;
 }
 
-/** The result codes that any check may return, because they follow directly from the outcome of a probe. */
+/** The result codes that any check may return. They follow directly from the outcome of a probe, which is one request of a check. */
 export type ProbeCode =
   | 'ok'
   /* No response arrived. `data.class` is the error class. */
   | 'no-answer'
   /* The response was aborted because it was too long or endless. See `data.message`. */
   | 'too-long'
-  /* The response does not match the contract's schema. */
+  /* The response does not match the schema of the AISBF API. */
   | 'garbage'
   | 'unexpected-status'
   | 'unexpected-content'
@@ -30,7 +30,7 @@ export type ProbeCode =
   | 'rate-limited'
   | 'query-failed'
   | 'store-unreachable'
-  /* The store rejected the account from the cluster file, or denied it a permission. See `data.class` and `data.setting`. */
+  /* MySQL or Redis rejected the account from the cluster file, or denied it a permission. See `data.class` and `data.setting`. */
   | 'store-access'
   /* The responses allow no conclusion. */
   | 'inconclusive'
@@ -59,9 +59,9 @@ export type ProbeData = {
   readonly because: WithheldBecause | string;
   /** What is missing, in words. */
   readonly need: string;
-  /** The key of the cluster file to declare. */
+  /** The key that the user must add to the cluster file. */
   readonly declare: string;
-  /** The permissions that would help. */
+  /** The permissions that the user would have to grant. */
   readonly allow: string;
   /** The URL of the proxy that failed. */
   readonly proxy: string;

@@ -5,9 +5,9 @@ import { findFailureThreshold } from './split.js';
 export const MIN_FAILURES_AFTER_IDLING = 3;
 /** No server closes an idle connection sooner than this. */
 const MIN_IDLE_MS = 100;
-/** At least this share of the requests after such an idle time must fail. */
+/** At least this share of the requests that follow a long idle time must fail. */
 const MIN_FAILURE_SHARE = 0.5;
-/** The distances to try between two requests on the same connection, besides the number of upstreams. */
+/** A lag says how many positions back the previous request on the same connection is. It is unknown, so several lags are tried. */
 const COMMON_LAGS = [1, 2, 3];
 
 /** Returns the idle time before each request: the time since the end of the request `lag` positions earlier. */
@@ -15,16 +15,17 @@ export const idleTimes = (samples: readonly Sample[], lag = 1): readonly number[
   samples.map(({ fromMs }, index) => Math.max(0, fromMs - (samples[index - lag]?.toMs ?? fromMs)));
 
 /**
- * Detects requests that fail after an idle time, which points to closed keep-alive connections. A balancer rotates over one connection per
- * upstream, so a connection's previous request may lie several positions back.
+ * Detects requests that fail after an idle time, which points to closed keep-alive connections.
+ * A balancer uses its upstream nodes in turn, with one connection each. So the number of upstreams is tried as a lag too.
  */
 export const detectFailuresAfterIdling: FailurePattern = (samples) => {
   if (failuresIn(samples).length < MIN_FAILURES_AFTER_IDLING) return undefined;
   const upstreamCount = new Set(samples.map(({ upstream }) => upstream)).size;
-  // Each lag gives an idle time (`limit`) from which requests fail. The one that is least likely to be chance (`logChance`) wins.
-  const [best] = [...COMMON_LAGS, upstreamCount]
-    .flatMap((lag) => findFailureThreshold(samples, idleTimes(samples, lag)) ?? [])
-    .filter(({ limit, share }) => limit >= MIN_IDLE_MS && share >= MIN_FAILURE_SHARE)
+  const lags = [...COMMON_LAGS, upstreamCount];
+  const thresholds = lags.flatMap((lag) => findFailureThreshold(samples, idleTimes(samples, lag)) ?? []);
+  // The threshold that is least likely to be a coincidence wins.
+  const [best] = thresholds
+    .filter(({ limit: idleMs, share: failureShare }) => idleMs >= MIN_IDLE_MS && failureShare >= MIN_FAILURE_SHARE)
     .toSorted((a, b) => a.logChance - b.logChance);
   return best && { ...best, pattern: 'after-idling', detail: `after an idle time of at least ${Math.round(best.limit)} ms` };
 };

@@ -8,10 +8,10 @@ export const detectFailuresByKind: FailurePattern = (samples) => {
   const fits = kinds.flatMap((kind): readonly Fit[] => {
     const split = scoreFailureSplit(samples, (sample) => sample.kinds.includes(kind), kinds.length);
     if (split === undefined) return [];
-    // `share` is the failure rate of this kind. `logChance` is the logarithm of the probability that random failures would fit as well.
-    const { share, logChance } = split;
-    if (share >= NEARLY_ALL) return [{ pattern: 'by-kind', detail: `namely the ${kind}`, logChance }];
-    return [{ pattern: 'some', detail: `namely ${Math.round(100 * share)} % of the ${kind}`, logChance }];
+    // `logChance` is the logarithm of the probability that random failures would fit as well. The lowest value wins.
+    const { share: failureRate, logChance } = split;
+    if (failureRate >= NEARLY_ALL) return [{ pattern: 'by-kind', detail: `namely the ${kind}`, logChance }];
+    return [{ pattern: 'some', detail: `namely ${Math.round(100 * failureRate)} % of the ${kind}`, logChance }];
   });
   return minBy(fits, ({ logChance }) => logChance);
 };

@@ -44,8 +44,8 @@ const MIN_FAILURES = 3;
 export const detectFailuresByLoad: FailurePattern = (samples) => {
   if (failuresIn(samples).length < MIN_FAILURES) return undefined;
   // Two measures of load are tried. The count in flight is exact only if requests arrive in the order in which they were sent.
-  const limits = [inFlightCounts(samples), overlapCounts(samples)].flatMap((loads) => findFailureThreshold(samples, loads) ?? []);
+  const thresholds = [inFlightCounts(samples), overlapCounts(samples)].flatMap((loads) => findFailureThreshold(samples, loads) ?? []);
   // The threshold that is least likely to be chance wins.
-  const best = minBy(limits, ({ logChance }) => logChance);
+  const best = minBy(thresholds, ({ logChance }) => logChance);
   return best && { ...best, pattern: 'by-load', detail: `while ${best.limit} or more others were in flight` };
 };

@@ -22,8 +22,10 @@ function countMisses(samples: readonly Sample[], burst: number, perSecond: numbe
     previousMs = fromMs;
     const predictsRejection = tokens < 1;
     if (predictsRejection !== failed) misses += 1;
-    // A rejection shows that no whole token is left, whoever took them. After a success, the bucket may owe at most one token.
-    tokens = failed ? tokens % 1 : Math.max(-1, tokens - 1);
+    // The bucket follows the real outcome, and not the prediction. A rejection proves that less than 1 token is left.
+    if (failed) tokens %= 1;
+    // A success takes a token. If the bucket was empty, the prediction was wrong, and the debt is limited to 1 token.
+    else tokens = Math.max(-1, tokens - 1);
   }
   return misses;
 }
@@ -43,27 +45,27 @@ function recentRequestCounts(samples: readonly Sample[]): readonly number[] {
 }
 
 /**
- * Detects a rate limit: a token bucket, as in nginx, Envoy and HAProxy, predicts which requests fail, and later requests succeed again.
+ * Detects a rate limit. It tests whether a token bucket, as in nginx, Envoy and HAProxy, predicts which requests fail.
  * `logChance` is the logarithm of the probability that random failures would fit as well.
  */
 export const detectFailuresByRate: FailurePattern = (samples) => {
   const failures = failuresIn(samples).length;
   const rarerOutcomeCount = Math.min(failures, samples.length - failures);
-  const firstFailure = samples.findIndex(({ failed }) => failed);
+  const firstFailureIndex = samples.findIndex(({ failed }) => failed);
   if (rarerOutcomeCount < MIN_OF_EACH_OUTCOME) return undefined;
-  const succeedsAtFirst = firstFailure > 0;
-  const recovers = samples.slice(firstFailure).some(({ failed }) => !failed);
+  const succeedsAtFirst = firstFailureIndex > 0;
+  const recovers = samples.slice(firstFailureIndex).some(({ failed }) => !failed);
   if (!succeedsAtFirst || !recovers) return undefined;
-  const burstSizes = BURST_SHARES.map((share) => Math.ceil(share * firstFailure));
+  const burstSizes = BURST_SHARES.map((share) => Math.ceil(share * firstFailureIndex));
   const misses = Math.min(...burstSizes.flatMap((burst) => RATES.map((rate) => countMisses(samples, burst, rate))));
-  // The chance is the number of failure arrangements that some rate predicts this well, divided by the number of all arrangements.
+  // The probability is a ratio: the arrangements of failures that a bucket would predict equally well, over all arrangements.
   const logEquallyGoodFits = logChoose(samples.length, misses) + Math.log(RATES.length);
   const bucketFits = misses <= MAX_MISS_SHARE * rarerOutcomeCount;
   const bucketLogChance = bucketFits ? logEquallyGoodFits - logChoose(samples.length, failures) : NO_EVIDENCE;
-  // Concurrent requests may race for the next token, which defeats the simulation. They still fail only after many recent requests.
+  // The simulation fails if concurrent requests race for a token. So a second test asks whether failures follow many recent requests.
   const failsRepeatedly = countFailureStreaks(samples) >= MIN_OF_EACH_OUTCOME;
   const windowThreshold = failsRepeatedly ? findFailureThreshold(samples, recentRequestCounts(samples)) : undefined;
   const windowLogChance = windowThreshold?.logChance ?? NO_EVIDENCE;
-  const detail = `consistent with a rate limit that set in after ${firstFailure} requests`;
+  const detail = `consistent with a rate limit that set in after ${firstFailureIndex} requests`;
   return { pattern: 'by-rate', detail, logChance: Math.min(bucketLogChance, windowLogChance) };
 };

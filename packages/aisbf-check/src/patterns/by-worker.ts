@@ -1,12 +1,13 @@
 import type { FailurePattern } from './sample.js';
 import { scoreFailureSplit } from './split.js';
 
-/** Deviating responses, normal responses and switches between them must each occur this often. A single one may be chance. */
+/** Deviating responses, normal responses and switches between the two must each occur at least this often, to rule out a coincidence. */
 const MIN_OCCURRENCES = 2;
 
 /**
- * Whether deviating and normal responses alternate, as they do when different worker processes serve them. A single switch, such as a revoked
- * token, does not count.
+ * Whether deviating and normal responses alternate, as they do when different worker processes serve them.
+ * A single switch does not count. For example, all responses change once when a token is revoked.
+ * @param deviates for each response in order, whether it deviates from the normal response
  */
 export function outcomesAlternate(deviates: readonly boolean[]): boolean {
   const deviating = deviates.filter(Boolean).length;

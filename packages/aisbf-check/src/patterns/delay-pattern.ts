@@ -15,10 +15,10 @@ export interface Delay extends DetectedPattern {
 function detectSlowness(
   pattern: Delay['pattern'],
   samples: readonly Sample[],
-  others: readonly TimeSpan[],
+  controlSpans: readonly TimeSpan[],
   qualifier = '',
 ): Delay | undefined {
-  const slowness = detectConstantSlowness(samples, others);
+  const slowness = detectConstantSlowness(samples, controlSpans);
   if (slowness === undefined) return undefined;
   const { quickest, of: responseCount, ms, othersMs } = slowness;
   return {
@@ -29,8 +29,8 @@ function detectSlowness(
   };
 }
 
-function detectPauses(samples: readonly Sample[], others: readonly TimeSpan[]): Delay | undefined {
-  const { late, moments: pauseCount, longestMs: ms, elsewhere: pausesElsewhere, standsOut } = pausesOf(samples, others);
+function detectPauses(samples: readonly Sample[], controlSpans: readonly TimeSpan[]): Delay | undefined {
+  const { late, moments: pauseCount, longestMs: ms, elsewhere: pausesElsewhere, standsOut } = pausesOf(samples, controlSpans);
   const detail = `late ${pauseCount} times in ${samples.length} responses, by up to ${ms} ms; elsewhere ${pausesElsewhere} times`;
   // Pauses need fast responses between them. Otherwise the component may simply be slow.
   const shortestLateMs = Math.min(...late.map(spanLengthMs));
@@ -40,13 +40,13 @@ function detectPauses(samples: readonly Sample[], others: readonly TimeSpan[]): 
 
 /**
  * Finds out whether a component is always slow, slow to connect, or pauses at times. Returns undefined if it does not stand out.
- * @param others the same requests to other components at the same time, as a control
+ * @param controlSpans the time spans of the same requests to other components at the same time
  */
-export function delayPatternOf(samples: readonly Sample[], others: readonly TimeSpan[]): Delay | undefined {
+export function delayPatternOf(samples: readonly Sample[], controlSpans: readonly TimeSpan[]): Delay | undefined {
   const onNewConnections = samples.filter(({ isNewConnection }) => isNewConnection);
   return (
-    detectSlowness('slow', samples, others) ??
-    detectSlowness('slow-to-connect', onNewConnections, others, ' on new connections') ??
-    detectPauses(samples, others)
+    detectSlowness('slow', samples, controlSpans) ??
+    detectSlowness('slow-to-connect', onNewConnections, controlSpans, ' on new connections') ??
+    detectPauses(samples, controlSpans)
   );
 }

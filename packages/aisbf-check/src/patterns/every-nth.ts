@@ -17,10 +17,10 @@ const MAX_CHANCE = 0.001;
 /** Fewer repetitions are no pattern, whatever their chance. */
 const MIN_FAILURES = 3;
 
-/** Counts the indexes `first`, `first + every` and so on below `total`. Here `first` counts from 0. */
-const countPositions = (total: number, every: number, first: number): number => Math.ceil((total - first) / every);
+/** Counts the indexes `firstIndex`, `firstIndex + every` and so on below `total`. */
+const countPositions = (total: number, every: number, firstIndex: number): number => Math.ceil((total - firstIndex) / every);
 
-/** Counts the periods with a step of at least 2 that contain exactly `size` of `total` positions. */
+/** Counts the possible periods that would make exactly `size` of `total` requests fail. */
 function countPeriodsOfSize(total: number, size: number): number {
   let count = 0;
   for (let every = 2; every <= total; every += 1) {
@@ -39,16 +39,17 @@ export function periodOf(failed: readonly boolean[]): Period | undefined {
   if (first === undefined || second === undefined || positions.length < MIN_FAILURES) return undefined;
   const every = second - first;
   const isRegular = first < every && every > 1 && positions.every((position, nth) => position === first + nth * every);
-  if (!isRegular || countPositions(failed.length, every, first) !== positions.length) return undefined;
+  const continuesToTheEnd = isRegular && countPositions(failed.length, every, first) === positions.length;
+  if (!continuesToTheEnd) return undefined;
   const chance = countPeriodsOfSize(failed.length, positions.length) / binomial(failed.length, positions.length);
   return chance <= MAX_CHANCE ? { every, first: first + 1, chance } : undefined;
 }
 
-/** Splits the requests into sequences without overlap in time, because the order of arrival is known only there. */
+/** Returns the sequences of requests that were sent one after the other. Overlapping requests are dropped, because their order of arrival is unknown. */
 function sequencesIn(samples: readonly Sample[]): readonly (readonly Sample[])[] {
   const sequences: Sample[][] = [[]];
   for (const [index, sample] of samples.entries()) {
-    // Times are rounded to milliseconds.
+    // Times are rounded to milliseconds, so an overlap of 1 ms is ignored.
     const overlapsPrevious = (samples[index - 1]?.toMs ?? 0) > sample.fromMs + 1;
     const overlapsNext = sample.toMs > (samples[index + 1]?.fromMs ?? sample.toMs) + 1;
     if (overlapsPrevious || overlapsNext) sequences.push([]);
@@ -57,10 +58,10 @@ function sequencesIn(samples: readonly Sample[]): readonly (readonly Sample[])[]
   return sequences;
 }
 
-/** How far the overall failure rate may deviate from 1 in n, relative to it. */
+/** If every n-th request fails, the overall failure rate should be 1/n. It may deviate from 1/n by this fraction. */
 const MAX_RATE_DEVIATION = 0.2;
 
-/** Detects that every n-th request fails. A rate limit does the same to requests at a steady pace, so the overall failure rate must match too. */
+/** Detects that every n-th request fails. A rate limit can imitate that within one sequence, so the overall failure rate must match too. */
 export const detectEveryNthFailing: FailurePattern = (samples) => {
   const longestSequence = maxBy(sequencesIn(samples), ({ length }) => length) ?? [];
   const period = periodOf(longestSequence.map(({ failed }) => failed));

@@ -27,18 +27,18 @@ const DETECTORS: readonly FailurePattern[] = [
 /** The errors of Envoy, HAProxy and Traefik when they consider no node healthy. */
 export const NO_UPSTREAM = /no healthy upstream|No server is available|no available server/i;
 
-/** These errors name their own cause, so no statistics are needed. */
+/** These errors reveal the pattern directly, so no statistics are needed. */
 const STATED_PATTERNS: readonly { readonly error: RegExp; readonly detected: DetectedPattern }[] = [
   { error: /^HTTP 429/, detected: { pattern: 'by-rate', detail: 'rejected by a rate limit' } },
   { error: /^HTTP 413/, detected: { pattern: 'by-size', detail: 'rejected as too large' } },
 ];
 
-/** These errors mean that the component was down. Only a pattern in time can explain them, and any other correlation is a coincidence. */
+/** These errors mean that the component was down. Only the `TIME_PATTERNS` can explain that. A match with size or load is a coincidence. */
 const DOWN_ERRORS = [NO_UPSTREAM, /no response \(refused\)|ECONNREFUSED|LOADING|shutdown in progress/];
 const TIME_PATTERNS: readonly PatternName[] = ['stopped', 'outages', 'every-nth'];
 
 /**
- * Finds the pattern in a component's failed requests: the one that the errors state, or else the one that is least likely to be chance.
+ * Finds the pattern in a component's failed requests. If the errors do not reveal it, the statistically most convincing pattern wins.
  * Returns undefined if no request failed.
  * @param samples the requests in the order in which they were sent
  */

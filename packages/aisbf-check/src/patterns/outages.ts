@@ -7,7 +7,10 @@ import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 export const countFailureStreaks = (samples: readonly Sample[]): number =>
   samples.filter(({ failed }, index) => failed && samples[index - 1]?.failed !== true).length;
 
-/** Counts the outages. An outage ends only with a success that started after a failure had ended, because requests in flight at a crash may go either way. */
+/**
+ * Counts the outages. Requests that are in flight during a crash may succeed or fail in any order.
+ * So a success ends an outage only if that request was sent after the first failure had ended.
+ */
 export function countOutages(samples: readonly Sample[]): number {
   let outageCount = 0;
   // This is the end of the earliest failure of the current outage. It is undefined while the component is up.
@@ -51,19 +54,19 @@ export const detectOutages: FailurePattern = (samples) => {
   return { pattern: 'outages', detail, logChance: logChanceOfStreaks(samples) };
 };
 
-/** Detects a component that failed at some moment and never recovered: no request succeeded that started after the first failure had ended. */
+/** Detects a component that failed at some moment and never recovered: after the first failure had ended, every new request failed too. */
 export const detectPermanentStop: FailurePattern = (samples) => {
   const failures = failuresIn(samples);
-  const firstEndMs = Math.min(...failures.map(({ toMs }) => toMs));
-  const later = samples.filter(({ fromMs }) => fromMs >= firstEndMs);
-  const hasTooLittleEvidence = later.length === 0 && failures.length <= MIN_STREAK_LENGTH;
-  const hasRecovered = later.some(({ failed }) => !failed);
+  const firstFailureEndMs = Math.min(...failures.map(({ toMs }) => toMs));
+  const laterSamples = samples.filter(({ fromMs }) => fromMs >= firstFailureEndMs);
+  const hasTooLittleEvidence = laterSamples.length === 0 && failures.length <= MIN_STREAK_LENGTH;
+  const hasRecovered = laterSamples.some(({ failed }) => !failed);
   if (hasTooLittleEvidence || hasRecovered) return undefined;
   // If earlier failures were followed by a success, a single failure at the end does not show a lasting outage.
   if (failures.length > 1 && samples.at(-2)?.failed === false) return undefined;
   const sinceMs = samples.findLast(({ failed }) => !failed)?.toMs ?? 0;
   const detail = `including every one sent after the first ${(sinceMs / 1000).toFixed(1)} s of the run`;
-  // An ordinary streak could be in any gap between the successes. This streak must be in the last gap, so chance explains it less well.
+  // A random streak could lie in any gap between the successes. This streak lies in the last gap, so the probability is divided by `gaps`.
   const gaps = samples.length - failures.length + 1;
   return { pattern: 'stopped', detail, logChance: logChanceOfStreaks(samples) - Math.log(gaps) };
 };

@@ -1,6 +1,6 @@
 import { countSeparateIncidents, spanLengthMs, type TimeSpan } from './moments.js';
 
-/** Clients notice a pause of this length, and no healthy process has one. */
+/** A response that takes this long counts as a pause. Clients notice such a delay, and a healthy process never causes it. */
 export const PAUSE_MS = 500;
 
 /** A component needs at least this many separate pauses to stand out. */
@@ -13,31 +13,38 @@ export interface Pauses<T extends TimeSpan> {
   /** The number of separate pauses. Late responses that overlap count as one. */
   readonly moments: number;
   readonly longestMs: number;
-  /** The number of pauses of the other components while this one responded in time. */
+  /** The number of times that other components paused while this component responded in time. */
   readonly elsewhere: number;
   /** True if the component pauses clearly more often than its peers. Among 3 equal components, that happens by chance in about 1% of runs. */
   readonly standsOut: boolean;
 }
 
-/** Requests that are sent together leave some milliseconds apart. */
+/** Requests that are sent together may start up to this long after each other. */
 const SLACK_MS = 50;
 
 /** Whether `inner` began no earlier than `outer`, give or take the slack, and ended clearly before `outer`. */
 const isWithin = (inner: TimeSpan, outer: TimeSpan): boolean =>
   inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
 
-/** Returns the late responses during which another component responded in at most half the time. That rules out this machine and its network. */
-export const lateWhileOthersFast = <T extends TimeSpan>(spans: readonly T[], others: readonly TimeSpan[], lateMs: number): readonly T[] =>
-  spans.filter(
-    (span) =>
-      spanLengthMs(span) >= lateMs && others.some((other) => isWithin(other, span) && 2 * spanLengthMs(other) <= spanLengthMs(span)),
-  );
+/**
+ * Returns the late responses during which another component responded in at most half the time.
+ * The fast response shows that the delay was not caused by the machine that runs this tool, or by its network.
+ */
+export const lateWhileOthersFast = <T extends TimeSpan>(
+  spans: readonly T[],
+  peerSpans: readonly TimeSpan[],
+  lateMs: number,
+): readonly T[] =>
+  spans.filter((span) => {
+    const isFastMeanwhile = (peerSpan: TimeSpan): boolean => isWithin(peerSpan, span) && 2 * spanLengthMs(peerSpan) <= spanLengthMs(span);
+    return spanLengthMs(span) >= lateMs && peerSpans.some(isFastMeanwhile);
+  });
 
-/** Counts how often a component paused while others did not, given the time spans of its requests and of theirs. */
-export function pausesOf<T extends TimeSpan>(spans: readonly T[], others: readonly TimeSpan[], { lateMs = PAUSE_MS } = {}): Pauses<T> {
-  const late = lateWhileOthersFast(spans, others, lateMs);
+/** Counts how often a component paused while its peers did not. Each span is the time from one request to its response. */
+export function pausesOf<T extends TimeSpan>(spans: readonly T[], peerSpans: readonly TimeSpan[], { lateMs = PAUSE_MS } = {}): Pauses<T> {
+  const late = lateWhileOthersFast(spans, peerSpans, lateMs);
   const ownPauses = countSeparateIncidents(late);
-  const peerPauses = countSeparateIncidents(lateWhileOthersFast(others, spans, lateMs));
+  const peerPauses = countSeparateIncidents(lateWhileOthersFast(peerSpans, spans, lateMs));
   const longestMs = Math.round(Math.max(0, ...late.map(spanLengthMs)));
   return { late, moments: ownPauses, longestMs, elsewhere: peerPauses, standsOut: ownPauses >= MIN_PAUSES + 2 * peerPauses };
 }

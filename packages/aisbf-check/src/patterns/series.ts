@@ -7,8 +7,7 @@ import { type Sample, sampleOf } from './sample.js';
 import { storeSamples } from './store-samples.js';
 
 // Attributes each request of a run to the components that it passed through, so that failures can be counted for each component.
-// An exchange is an HTTP request with its result: `lost` is the network error, and `reading` is the parsed response, whose `author` is the
-// component that produced it. A sample is an exchange reduced to its times and whether it failed.
+// An `Exchange` is an HTTP request with its response or network error. A `Sample` says when a request ran and whether it failed.
 
 /** Where requests can fail: at a component, or on the link between two. A link lists the calling component first. */
 export type Site = readonly [Component] | readonly [Component, Component];
@@ -27,8 +26,9 @@ interface SiteSample {
 const BALANCER: Component = { kind: 'balancer', id: 'balancer' };
 const MYSQL: Component = { kind: 'store', id: 'mysql' };
 
-/** Whether an exchange reveals nothing about the cluster: this machine (`observer`) or the proxy failed, or the response was too large. */
-export const isUninformative = ({ lost }: Exchange): boolean => lost === 'observer' || lost === 'proxy' || lost === 'too-large';
+/** Whether an exchange reveals nothing about the cluster: this machine (`observer`) or its outgoing proxy failed, or the response was too large. */
+export const isUninformative = ({ lost: networkError }: Exchange): boolean =>
+  networkError === 'observer' || networkError === 'proxy' || networkError === 'too-large';
 
 /** Whether a node must query MySQL for the request's token. Global tokens are in its configuration file. */
 export function needsTokenLookup({ bearer }: HttpRequest, { identities }: Cluster): boolean {
@@ -37,15 +37,16 @@ export function needsTokenLookup({ bearer }: HttpRequest, { identities }: Cluste
 }
 
 /** Whether the request got no response, a gateway error or a rate limit. Any other rejection may be intended. */
-function failsBeforeHandling({ request, lost, reading }: Exchange): boolean {
-  const { status = 0 } = reading;
-  // A provider's rate limit is not the node's, and the token of kind `rate-limit` exists to be limited.
-  if (status === 429) return reading.author !== 'provider' && request.bearer.kind !== 'rate-limit';
-  const isGatewayError = (status >= 500 || status === 413) && reading.isFromGateway;
-  return lost !== undefined || isGatewayError;
+function failsBeforeHandling({ request, lost: networkError, reading: response }: Exchange): boolean {
+  const { status = 0, author: sender } = response;
+  // A 429 is no failure of the cluster if a provider sent it, or if the request tests the rate limit on purpose.
+  if (status === 429) return sender !== 'provider' && request.bearer.kind !== 'rate-limit';
+  const isGatewayError = (status >= 500 || status === 413) && response.isFromGateway;
+  return networkError !== undefined || isGatewayError;
 }
 
-const isInternalError = ({ reading }: Exchange): boolean => reading.status === 500 && ['node', 'store'].includes(reading.author);
+const isInternalError = ({ reading: response }: Exchange): boolean =>
+  response.status === 500 && ['node', 'store'].includes(response.author);
 
 interface Dependency {
   readonly component: Component;
@@ -54,28 +55,28 @@ interface Dependency {
 
 /** Returns the dependencies that the node used for an exchange, each with whether it failed. */
 function dependenciesUsed(exchange: Exchange, cluster: Cluster): readonly Dependency[] {
-  const { request, reading, lost } = exchange;
+  const { request, reading: response, lost: networkError } = exchange;
   const [providerId] = request.chat?.kind === 'direct' ? (request.chat.providers ?? []) : [];
-  const hangs = lost === 'headers-timeout';
-  const isStreamStalled = lost === 'body-timeout' && request.chat?.stream === true;
+  const hangs = networkError === 'headers-timeout';
+  const isStreamStalled = networkError === 'body-timeout' && request.chat?.stream === true;
   const dependencies: Dependency[] = [];
   // A chat that hangs is attributed to its provider. Any other request that hangs is attributed to MySQL.
   const mayHaveReachedMysql = hangs ? request.chat === undefined : !failsBeforeHandling(exchange);
   if (needsTokenLookup(request, cluster) && mayHaveReachedMysql) {
     dependencies.push({ component: MYSQL, failed: hangs || isInternalError(exchange) });
   }
-  const hasReachedProvider = hangs || isStreamStalled || reading.author === 'provider';
+  const hasReachedProvider = hangs || isStreamStalled || response.author === 'provider';
   if (providerId !== undefined && hasReachedProvider) {
-    dependencies.push({ component: { kind: 'provider', id: providerId }, failed: reading.meaning.code !== 'completed' });
+    dependencies.push({ component: { kind: 'provider', id: providerId }, failed: response.meaning.code !== 'completed' });
   }
   return dependencies;
 }
 
 /** Returns one sample for each site that the exchange passed through. */
 function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSample[] {
-  const { request, path, reading } = exchange;
-  // The author of an error is unknown for dashboard pages, so it cannot be attributed to a site.
-  const isErrorOfUnknownAuthor = (reading.status ?? 0) >= 500 && reading.author === 'unknown';
+  const { request, path, reading: response } = exchange;
+  // An error on a dashboard page does not reveal which component produced it, so it cannot be attributed to a site.
+  const isErrorOfUnknownAuthor = (response.status ?? 0) >= 500 && response.author === 'unknown';
   const goesToOtherCluster = request.to.kind === 'neighbour';
   if (goesToOtherCluster || isUninformative(exchange) || isErrorOfUnknownAuthor) return [];
   const clientSample = sampleOf(exchange, failsBeforeHandling(exchange));

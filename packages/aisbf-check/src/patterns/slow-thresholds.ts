@@ -1,14 +1,14 @@
-/** Every threshold from which this tool calls something slow. They differ because the operations and the consequences differ. */
+/** The durations from which this tool calls something slow, for each kind of operation. */
 export const SLOW_THRESHOLDS_MS = {
   /** Redis runs next to the nodes, and one chat waits for several of its replies. */
   redisReply: 150,
-  /** An HTTP read or an SQL statement. A server in the same region responds within a few milliseconds, one across an ocean within 150. */
+  /** An HTTP read or an SQL statement. A nearby server responds within a few milliseconds, and a server across an ocean within 150 ms. */
   response: 200,
   /** A login takes several round trips and some computing, which alone takes 200 ms on a busy machine. */
   mysqlLogin: 350,
-  /** After this time a trivial request is sent to the chat's node. If that request waits as long, the whole node is blocked. */
+  /** When a chat has taken this long, a trivial request is sent to the same node. If that request is equally slow, the whole node is blocked. */
   chat: 1000,
-  /** A response that counts against its component even though this machine was busy. */
+  /** A response this slow is blamed on its component, even if the machine that runs this tool was busy. */
   responseOnBusyMachine: 1000,
   /** A response that is so slow that the run may stop probing its target. */
   stalledResponse: 2000,
@@ -16,7 +16,7 @@ export const SLOW_THRESHOLDS_MS = {
 
 export type SlowThreshold = keyof typeof SLOW_THRESHOLDS_MS;
 
-/** A busy machine slows all components alike, so a slow one must take this many times longer than the others. */
+/** A busy machine slows all components alike, so a component is slow only if it takes this many times longer than the others. */
 const MIN_SLOWDOWN_FACTOR = 5;
 
 /**

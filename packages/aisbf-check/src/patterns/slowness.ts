@@ -12,7 +12,7 @@ export interface Slowness<T extends TimeSpan> {
   readonly of: number;
   /** The duration of the component's quickest response. */
   readonly ms: number;
-  /** The duration of the quickest response of any other component in the same seconds. */
+  /** The duration of the quickest response that any other component gave at about the same time. */
   readonly othersMs: number;
 }
 
@@ -26,19 +26,19 @@ const quickestFirst = <T extends TimeSpan>(spans: readonly T[]): readonly T[] =>
   spans.toSorted((a, b) => spanLengthMs(a) - spanLengthMs(b));
 
 /**
- * Detects a component whose every response is slow, while other components respond many times faster. Only responses from the same seconds
- * are compared, because this machine may be busy at first and calm later.
+ * Detects a component whose every response is slow, while other components respond many times faster.
+ * Only responses from about the same time are compared, because the load on the machine that runs this tool may vary.
  */
 export function detectConstantSlowness<T extends TimeSpan>(
   responses: readonly T[],
-  others: readonly TimeSpan[],
-  { fewest = MIN_SLOW_RESPONSES, threshold = 'response' }: SlownessLimits = {},
+  otherResponses: readonly TimeSpan[],
+  { fewest: minResponses = MIN_SLOW_RESPONSES, threshold = 'response' }: SlownessLimits = {},
 ): Slowness<T> | undefined {
-  const quickest = quickestFirst(responses).slice(0, fewest);
+  const quickest = quickestFirst(responses).slice(0, minResponses);
   const ms = Math.round(Math.min(...quickest.map(spanLengthMs)));
-  if (responses.length < fewest || !isSlow(ms, threshold)) return undefined;
+  if (responses.length < minResponses || !isSlow(ms, threshold)) return undefined;
   const overlapsAResponse = (other: TimeSpan): boolean => responses.some((response) => overlapsOrJustPrecedes(response, other));
-  const baseline = quickestFirst(others).find(overlapsAResponse);
+  const baseline = quickestFirst(otherResponses).find(overlapsAResponse);
   // Without a baseline the component is compared with itself, and so is not slow.
   const othersMs = baseline === undefined ? ms : Math.round(spanLengthMs(baseline));
   return isSlow(ms, threshold, othersMs) ? { quickest, of: responses.length, ms, othersMs } : undefined;

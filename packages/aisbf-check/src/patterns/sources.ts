@@ -2,8 +2,8 @@ import { partition } from 'es-toolkit';
 import { failuresIn, type Sample } from './sample.js';
 import type { RequestSeries } from './series.js';
 
-// Locates the origin of failures. A site is a component (a node, the balancer, MySQL, Redis) or the link between two components.
-// A series holds the requests, called samples, that reached one site.
+// Locates the origin of failures. Each `RequestSeries` holds the requests (`samples`) that reached one `site`.
+// A site is a component, such as a node or the balancer, or the link between two components.
 
 /** Fewer failures may be chance, wherever they occur. */
 const MIN_FAILURES = 3;
@@ -13,8 +13,8 @@ const OUTLIER_FACTOR = 10;
 const everyRequest = (): boolean => true;
 /** Whether the request went straight to a node, and not through the balancer. */
 const isDirect = ({ exchange }: Sample): boolean => exchange?.request.to.kind === 'node';
-/** Chats do not count against a node, because their provider may be at fault. */
-const isRead = ({ exchange }: Sample): boolean => exchange?.request.chat === undefined;
+/** Whether the request is not a chat. Chats do not count against a node, because their provider may be at fault. */
+const isNotChat = ({ exchange }: Sample): boolean => exchange?.request.chat === undefined;
 
 const countFailures = (seriesList: readonly RequestSeries[], isCounted: (sample: Sample) => boolean): number =>
   seriesList.reduce((sum, { samples }) => sum + failuresIn(samples).filter(isCounted).length, 0);
@@ -22,7 +22,7 @@ const countFailures = (seriesList: readonly RequestSeries[], isCounted: (sample:
 /** A run sends few writes, so this many failed writes are enough. */
 const MIN_FAILED_WRITES = 2;
 
-/** Whether the commands that this tool sends straight to MySQL or Redis fail. Those samples have no HTTP exchange. */
+/** Whether a store (MySQL or Redis) fails the commands that this tool sends straight to it. Such commands have no HTTP `exchange`. */
 const failsDirectly = (store: RequestSeries): boolean =>
   countFailures([store], ({ exchange }) => exchange === undefined) >= MIN_FAILURES ||
   countFailures([store], ({ kinds }) => kinds.includes('writes')) >= MIN_FAILED_WRITES;
@@ -39,13 +39,13 @@ function outliersAmong(peers: readonly RequestSeries[], isCounted: (sample: Samp
  * Providers get too few calls to be identified by counting.
  */
 export function failureOriginsIn(allSeries: readonly RequestSeries[]): readonly RequestSeries[] {
-  // A link has two kinds, such as `balancer,node`.
+  // `kinds` is one kind of component, such as `node`, or both ends of a link, such as `balancer,node`.
   const ofKind = (kinds: string): readonly RequestSeries[] => allSeries.filter(({ site }) => site.map(({ kind }) => kind).join() === kinds);
   const [failingStores, healthyStores] = partition(ofKind('store'), failsDirectly);
-  const nodes = outliersAmong(ofKind('node'), (sample) => isDirect(sample) && isRead(sample));
+  const failingNodes = outliersAmong(ofKind('node'), (sample) => isDirect(sample) && isNotChat(sample));
   const isMysqlHealthy = healthyStores.some(({ site }) => site[0].id === 'mysql');
   // The link from a node to MySQL is a suspect only if MySQL and the nodes themselves are healthy.
-  const storeLinks = isMysqlHealthy && nodes.length === 0 ? outliersAmong(ofKind('node,store'), isDirect) : [];
+  const storeLinks = isMysqlHealthy && failingNodes.length === 0 ? outliersAmong(ofKind('node,store'), isDirect) : [];
   // The balancer and its links are suspects only if no direct request to a node failed.
   const hasDirectFailures = countFailures(ofKind('node'), isDirect) > 0;
   const balancerFailures = hasDirectFailures ? 0 : countFailures(ofKind('balancer'), everyRequest);
@@ -55,5 +55,5 @@ export function failureOriginsIn(allSeries: readonly RequestSeries[]): readonly 
   // The balancer itself is at fault only if no single link to a node explains all of its failures.
   const isBalancerAtFault = upstreamLinks.length === 0 && balancerFailures >= MIN_FAILURES;
   const balancerSites = isBalancerAtFault ? ofKind('balancer') : upstreamLinks;
-  return [...failingStores, ...nodes, ...storeLinks, ...balancerSites];
+  return [...failingStores, ...failingNodes, ...storeLinks, ...balancerSites];
 }

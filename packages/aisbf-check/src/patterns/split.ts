@@ -4,7 +4,7 @@ import { failuresIn, type Sample } from './sample.js';
 
 // Tests whether a property of requests, such as a large body, explains which requests failed. A sample is one request.
 
-/** At most this share of the failures may lack the property. A run does not record every request, so a few may seem to have no cause. */
+/** At most this share of the failures may lack the property. Exceptions are allowed because a run does not record every request. */
 const MAX_UNEXPLAINED_SHARE = 0.1;
 /** At most this share of the requests without the property may fail. */
 const MAX_FAILURE_RATE_WITHOUT_PROPERTY = 0.25;
@@ -20,23 +20,23 @@ export interface Split {
 /**
  * Measures how well a property of requests (`isAtRisk`) separates failures from successes. Returns undefined if too many requests without
  * the property fail.
- * @param candidates the number of properties that are tested, to correct for multiple comparisons
+ * @param propertyCount how many properties the caller tests. The more properties are tested, the more likely one fits by chance.
  */
 export function scoreFailureSplit(
   samples: readonly Sample[],
   isAtRisk: (sample: Sample, index: number) => boolean,
-  candidates: number,
+  propertyCount: number,
 ): Split | undefined {
   const atRisk = samples.filter(isAtRisk);
-  const notAtRisk = samples.length - atRisk.length;
+  const notAtRiskCount = samples.length - atRisk.length;
   const failures = failuresIn(samples).length;
   const explained = failuresIn(atRisk).length;
   const unexplained = failures - explained;
-  const maxUnexplained = Math.min(MAX_UNEXPLAINED_SHARE * failures, MAX_FAILURE_RATE_WITHOUT_PROPERTY * notAtRisk);
-  if (explained === 0 || notAtRisk === 0 || unexplained > maxUnexplained) return undefined;
+  const maxUnexplained = Math.min(MAX_UNEXPLAINED_SHARE * failures, MAX_FAILURE_RATE_WITHOUT_PROPERTY * notAtRiskCount);
+  if (explained === 0 || notAtRiskCount === 0 || unexplained > maxUnexplained) return undefined;
   // Counts the arrangements of failures that fit at least this well, for any of the tested properties.
   const logEquallyGoodSplits =
-    logChoose(atRisk.length, explained) + logChoose(notAtRisk, unexplained) + Math.log(candidates * (1 + unexplained));
+    logChoose(atRisk.length, explained) + logChoose(notAtRiskCount, unexplained) + Math.log(propertyCount * (1 + unexplained));
   return { share: explained / atRisk.length, logChance: logEquallyGoodSplits - logChoose(samples.length, failures) };
 }
 
@@ -44,16 +44,16 @@ export function scoreFailureSplit(
 const CANDIDATE_THRESHOLDS = 10;
 
 /**
- * Finds the threshold from which requests fail, such as a size or a concurrency.
+ * Finds the threshold (`limit`) from which requests fail, such as a size or a concurrency.
  * @param values one value for each request
  */
 export function findFailureThreshold(
   samples: readonly Sample[],
   values: readonly number[],
 ): (Split & { readonly limit: number }) | undefined {
-  const failing = values.filter((_, index) => samples[index]?.failed).toSorted((a, b) => a - b);
+  const valuesOfFailures = values.filter((_, index) => samples[index]?.failed).toSorted((a, b) => a - b);
   // A few failures may stay unexplained, so each of the lowest failing values could be the threshold.
-  const candidateLimits = new Set(failing.slice(0, 1 + MAX_UNEXPLAINED_SHARE * failing.length));
+  const candidateLimits = new Set(valuesOfFailures.slice(0, 1 + MAX_UNEXPLAINED_SHARE * valuesOfFailures.length));
   const splits: (Split & { readonly limit: number })[] = [];
   for (const limit of candidateLimits) {
     const split = scoreFailureSplit(samples, (_, index) => (values[index] ?? 0) >= limit, CANDIDATE_THRESHOLDS);

@@ -10,7 +10,7 @@ export const SLOW_CHAT_MS = SLOW_THRESHOLDS_MS.chat;
 /** True if the side probe of this chat had to wait. */
 export const showsStandstill = ({ sideProbe }: Observation): boolean => isSlow(sideProbe?.waitedMs ?? 0, 'chat');
 
-/** The chat must outlast the start of its side probe by this long. Otherwise the end of the chat may have released the side probe. */
+/** The chat must go on for this long after its side probe was sent. Otherwise the node may have responded only because the chat ended. */
 const MIN_CHAT_REMAINDER_MS = 2 * SLOW_CHAT_MS;
 
 /** True if the node responded to the side probe at once, and the chat went on for long after that. */

@@ -30,13 +30,14 @@ const isRefusedOnPurpose = (request: ReadRequest, outcome: Outcome): boolean =>
 interface Step {
   readonly request: ProbeRequest | undefined;
   readonly outcome: Outcome;
-  /** True for a read at the very end of a probe. */
+  /** True if the step ran at the very end of its probe. */
   readonly isLast?: true;
 }
 
 /**
- * Returns the steps of a probe that have their own outcome. Most probes are one step. A `convergence` probe makes several changes, and a
- * `bracket` probe writes test data first and reads the store at its end.
+ * Returns the steps of a probe, which is one request of a check. Most probes have a single step. There are 2 exceptions:
+ * - A `convergence` probe makes several changes. `make` is the request for a change, and `made` is its outcome.
+ * - A `bracket` probe writes test data first (`setup`), and reads the store at its end (`after`).
  */
 function stepsOf({ question: request, outcome }: Observation): readonly Step[] {
   const response = outcome.kind === 'answered' ? outcome.answer : undefined;
@@ -77,8 +78,9 @@ function watchSamples(observation: Observation | undefined): readonly StoreSampl
   const watch = observation && watchIn(observation);
   if (observation === undefined || watch === undefined) return [];
   const beganMs = observation.atMs + observation.durationMs - watch.forMs;
-  const errorMessages = [...watch.lost.words, ...watch.writes.words];
-  const errorText = `"${errorMessages[0] ?? 'no reply'}"`;
+  const { words: connectionErrors } = watch.lost;
+  const { words: writeErrors } = watch.writes;
+  const errorText = `"${connectionErrors[0] ?? writeErrors[0] ?? 'no reply'}"`;
   const { looks: polls = [] } = watch;
   return polls.map(([sentMs, tookMs, kind, failed]) => {
     const fromMs = beganMs + sentMs;

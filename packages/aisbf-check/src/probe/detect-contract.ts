@@ -12,7 +12,9 @@ import { omitUndefined } from '../model/omit-undefined.js';
 import type { Bearer, Destination, HttpRequest } from '../model/probe-request.js';
 import type { ContractDecided } from '../record/events.js';
 
-/** A contract describes how a kind and release of AISBF node behaves. This is the one that a run tests against, with the reason. */
+// A contract describes the API of one AISBF release. This file finds out which contract the nodes of a cluster follow.
+
+/** The contract that a run tests against, with the reason for choosing it. */
 export interface ContractChoice {
   readonly contract: Contract;
   readonly why: string;
@@ -27,7 +29,7 @@ function buildGetRequest(node: string, path: string, bearer: Bearer): HttpReques
   return { kind: 'http', key: requestKey(parts), effect: 'read', factors: factorsOf(to, bearer), ...parts, ...health };
 }
 
-/** Returns the contract if the cluster file fixes it completely. Only the behaviour of `/health` is then left to detect. */
+/** Returns the contract that the cluster file declares. Returns undefined if the contract or its release must be detected. */
 export function declaredContract(cluster: Cluster): ContractChoice | undefined {
   const { contract, release } = cluster;
   if (contract === 'auto' || (contract === 'aisbf-0.99' && release === undefined)) return undefined;
@@ -40,7 +42,7 @@ export function declaredContract(cluster: Cluster): ContractChoice | undefined {
 /** Returns true if a check tests which tokens the nodes accept. */
 export const testsTokens = ({ layer }: Pick<Check, 'layer'>): boolean => layer === 'auth';
 
-const tokensOf = (cluster: Cluster): readonly Bearer[] =>
+const globalTokensOf = (cluster: Cluster): readonly Bearer[] =>
   cluster.identities.filter((identity) => identity.kind === 'global').map(({ id }) => ({ kind: 'identity', id }));
 
 /** Returns the requests that detect the contract. They are ordinary reads, so checks reuse their responses. */
@@ -49,23 +51,24 @@ export function contractRequests(cluster: Cluster): readonly HttpRequest[] {
     .filter((node) => node.drain === undefined)
     .flatMap(({ id }) => [
       ...['/', '/health', '/version'].map((path) => buildGetRequest(id, path, NO_TOKEN)),
-      ...tokensOf(cluster).map((bearer) => buildGetRequest(id, '/version', bearer)),
+      ...globalTokensOf(cluster).map((bearer) => buildGetRequest(id, '/version', bearer)),
     ]);
 }
 
 /** Collects what a node's responses reveal: its version, and which endpoints are open without a token. */
 function readNodeTraits(node: string, cluster: Cluster, responses: Responses): NodeTraits {
-  const viewOf = (path: string, bearer: Bearer) => {
+  const responseTo = (path: string, bearer: Bearer) => {
     const response = httpResponseOf(responses.get(buildGetRequest(node, path, bearer).key));
     return response && responseView(response);
   };
   const healthObservation = responses.get(buildGetRequest(node, '/health', NO_TOKEN).key);
   const health = healthObservation && interpretResponse(healthObservation.question, healthObservation.outcome);
-  const anonymousVersion = viewOf('/version', NO_TOKEN);
-  const root = viewOf('/', NO_TOKEN)?.json;
-  const version = [...tokensOf(cluster), NO_TOKEN]
-    .map((bearer) => versionOf(viewOf('/version', bearer)?.json))
+  const anonymousVersion = responseTo('/version', NO_TOKEN);
+  const root = responseTo('/', NO_TOKEN)?.json;
+  const version = [...globalTokensOf(cluster), NO_TOKEN]
+    .map((bearer) => versionOf(responseTo('/version', bearer)?.json))
     .find((candidate) => candidate !== undefined);
+  // `healthOpen` and `versionOpen` mean that the endpoint needs no token. `healthClosed` means that a gateway rejected the request.
   const healthAccess =
     health?.status === undefined ? {} : { healthOpen: health.status === 200, healthClosed: health.status < 500 && health.isFromGateway };
   const versionAccess = anonymousVersion === undefined ? {} : { versionOpen: anonymousVersion.status === 200 };
@@ -80,8 +83,8 @@ function versionOf(json: unknown): string | undefined {
 const variantOf = ({ openHealth }: Decision): Variant => (openHealth === undefined ? {} : { openHealth });
 
 /**
- * Detects the contract from the nodes' responses. If the cluster file names a contract, that contract is kept and only its release is
- * detected. In either case a sidecar or an ingress may serve `/health` without checking tokens, which is noted as `openHealth`.
+ * Detects the contract from the nodes' responses. If the cluster file names a contract, that contract is kept and only its release is detected.
+ * A sidecar or an ingress in front of the nodes may serve `/health` without checking tokens. The contract then gets the option `openHealth`.
  */
 export function detectContract(cluster: Cluster, responses: Responses): ContractChoice {
   const nodes = cluster.nodes.filter((node) => node.drain === undefined);

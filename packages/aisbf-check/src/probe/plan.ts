@@ -11,13 +11,13 @@ import { spreadIdentities } from './scheduler/spread-identities.js';
 import { caseIndexesOfShard, type ShardOf } from './shard.js';
 import { describeThrown } from './transports/error-codes.js';
 
-/** A run repeats at most this many requests to decide between competing explanations. */
+/** A run may repeat requests to tell possible causes of a failure apart. It repeats at most this many. */
 export const MAX_REPEATED_REQUESTS = 48;
 
 /** Maps fields of a test case to the wanted values. A test case that lacks a listed field is not selected. */
 export type Selection = Readonly<Record<string, readonly string[]>>;
 
-/** The test cases of a run, and the most that they can send. */
+/** The test cases of a run, with upper bounds for the requests and chat completions that they need. */
 export interface Plan {
   /** The test cases. Each item holds a check and one of its test cases (`cell`). */
   readonly cells: readonly PlannedCase[];
@@ -27,7 +27,7 @@ export interface Plan {
   readonly costs: readonly Cost[];
   /** Set if this is the plan of one shard. It lists the indexes (`places`) of the shard's test cases in the plan of the whole run. */
   readonly share?: Planned['share'];
-  /** Set if chats were dropped to fit the budget. It is the number of completions that would have covered all of them. */
+  /** Set if chats were dropped to fit the budget. It is the number of completions that the run would need with all chats. */
   readonly completionsForAll?: number;
 }
 
@@ -45,29 +45,30 @@ export function isCaseSelected(selection: Selection | undefined, testCase: TestC
   });
 }
 
+/** Counts the requests that detect which AISBF release and API (the contract) the nodes have. */
 const countDetectionRequests = ({ cluster }: CheckContext, checks: readonly Check[]): number =>
   declaredContract(cluster) === undefined || checks.some(testsTokens) ? contractRequests(cluster).length : 0;
 
 type ReportProblem = (text: string) => void;
 
 /** Calls a check's code. If it throws, the defect is reported and the fallback is returned. */
-function guarded<T>(check: Check, action: string, problem: ReportProblem, work: () => T, fallback: T): T {
+function guarded<T>(check: Check, action: string, reportProblem: ReportProblem, callCheck: () => T, fallback: T): T {
   try {
-    return work();
+    return callCheck();
   } catch (error) {
-    problem(`Failed to ${action} ${check.id}: ${describeThrown(error)}. Please report this as a defect of that check.`);
+    reportProblem(`Failed to ${action} ${check.id}: ${describeThrown(error)}. Please report this as a defect of that check.`);
     return fallback;
   }
 }
 
 const ignoreProblem: ReportProblem = () => undefined;
 
-const whyNotApplicable = (check: Check, ctx: CheckContext, problem: ReportProblem): string | undefined =>
-  guarded(check, 'tell whether it applies:', problem, () => check.notApplicable(ctx), undefined);
+const whyNotApplicable = (check: Check, ctx: CheckContext, reportProblem: ReportProblem): string | undefined =>
+  guarded(check, 'tell whether it applies:', reportProblem, () => check.notApplicable(ctx), undefined);
 
-function casesOf(check: Check, ctx: CheckContext, selection: Selection | undefined, problem: ReportProblem): readonly TestCase[] {
+function casesOf(check: Check, ctx: CheckContext, selection: Selection | undefined, reportProblem: ReportProblem): readonly TestCase[] {
   const placeholder: readonly TestCase[] = [{ check: check.id }];
-  const testCases = guarded(check, 'plan', problem, () => check.cells(ctx), placeholder);
+  const testCases = guarded(check, 'plan', reportProblem, () => check.cells(ctx), placeholder);
   return testCases.filter((testCase) => isCaseSelected(selection, testCase));
 }
 
@@ -77,42 +78,43 @@ export const selectsAnyCase = (checks: readonly Check[], ctx: CheckContext, sele
     (check) => whyNotApplicable(check, ctx, ignoreProblem) === undefined && casesOf(check, ctx, selection, ignoreProblem).length > 0,
   );
 
-/** Returns the worst-case cost of each test case. A probe that several test cases share is counted once. */
-function worstCaseCosts(cases: readonly PlannedCase[], ctx: CheckContext, problem: ReportProblem): readonly Cost[] {
+/** Returns the worst-case cost of each test case. A request that several test cases share is counted once. */
+function worstCaseCosts(cases: readonly PlannedCase[], ctx: CheckContext, reportProblem: ReportProblem): readonly Cost[] {
   const free: Cost = { requests: 0, completions: 0 };
-  // A check's `asksAs` names another check that sends the same probes. If both are planned, only that other check is charged.
-  const payingChecks = new Set(cases.map(({ check }) => check.asksAs));
-  const payingCases = new Set(cases.filter(({ check }) => payingChecks.has(check.id)).map(({ cell: testCase }) => caseId(testCase)));
-  const isPaidByOtherCheck = ({ asksAs: payingCheck }: Check, testCase: TestCase): boolean =>
-    payingCheck !== undefined && payingCases.has(caseId({ ...testCase, check: payingCheck }));
-  // Test cases of one check share their probes if `sharesCost` gives them the same name. Only the first of them is charged.
-  const chargedNames = new Set<string>();
+  // A check may reuse the requests of another check, which it names in `asksAs`. If both are planned, only the other check is charged.
+  const reusedCheckIds = new Set(cases.map(({ check }) => check.asksAs));
+  const reusedCaseIds = new Set(cases.filter(({ check }) => reusedCheckIds.has(check.id)).map(({ cell: testCase }) => caseId(testCase)));
+  const isPaidByOtherCheck = ({ asksAs: reusedCheckId }: Check, testCase: TestCase): boolean =>
+    reusedCheckId !== undefined && reusedCaseIds.has(caseId({ ...testCase, check: reusedCheckId }));
+  // `sharesCost` returns a group name for the test cases of a check that send the same requests. Only the first in a group is charged.
+  const chargedGroups = new Set<string>();
   const isPaidByEarlierCase = (check: Check, testCase: TestCase): boolean => {
-    const name = check.sharesCost?.(testCase);
-    if (name === undefined) return false;
-    const key = `${check.id} ${name}`;
-    if (chargedNames.has(key)) return true;
-    chargedNames.add(key);
+    const groupName = check.sharesCost?.(testCase);
+    if (groupName === undefined) return false;
+    const key = `${check.id} ${groupName}`;
+    if (chargedGroups.has(key)) return true;
+    chargedGroups.add(key);
     return false;
   };
+  // A check may also split its cost into parts. A part that several test cases share is charged once.
   const sumUnchargedParts = costCounter();
   const costOf = ({ check, cell: testCase }: PlannedCase): Cost => {
     if (isPaidByOtherCheck(check, testCase) || isPaidByEarlierCase(check, testCase)) return free;
     return sumUnchargedParts(check.worstCaseParts?.(testCase, ctx) ?? [check.worstCase(testCase, ctx)]);
   };
-  return cases.map((planned) => guarded(planned.check, 'price', problem, () => costOf(planned), free));
+  return cases.map((planned) => guarded(planned.check, 'price', reportProblem, () => costOf(planned), free));
 }
 
 /** Returns the part of a plan that one shard runs. */
 function planOfShard(
-  whole: Pick<Plan, 'cells' | 'costs'>,
+  wholePlan: Pick<Plan, 'cells' | 'costs'>,
   ctx: CheckContext,
   shard: ShardOf,
-  problem: ReportProblem,
+  reportProblem: ReportProblem,
 ): Pick<Plan, 'cells' | 'costs' | 'share'> {
-  const indexes = caseIndexesOfShard(ctx, whole, shard);
-  const cells = indexes.flatMap((index) => whole.cells[index] ?? []);
-  return { cells, costs: worstCaseCosts(cells, ctx, problem), share: { places: indexes, of: whole.cells.length } };
+  const indexes = caseIndexesOfShard(ctx, wholePlan, shard);
+  const cells = indexes.flatMap((index) => wholePlan.cells[index] ?? []);
+  return { cells, costs: worstCaseCosts(cells, ctx, reportProblem), share: { places: indexes, of: wholePlan.cells.length } };
 }
 
 /**
@@ -125,25 +127,25 @@ export function planRun(
   checks: readonly Check[],
   ctx: CheckContext,
   selection: Selection | undefined,
-  problem: ReportProblem,
+  reportProblem: ReportProblem,
   shard?: ShardOf,
 ): Plan {
   const cases: PlannedCase[] = [];
   const notApplicable: { check: string; why: string }[] = [];
   for (const check of checks) {
-    const why = whyNotApplicable(check, ctx, problem);
+    const why = whyNotApplicable(check, ctx, reportProblem);
     if (why !== undefined) notApplicable.push({ check: check.id, why });
-    else for (const cell of casesOf(check, ctx, selection, problem)) cases.push({ check, cell });
+    else for (const cell of casesOf(check, ctx, selection, reportProblem)) cases.push({ check, cell });
   }
   // If the budget is too small for all chats, each route is called by one identity on each node instead of by all identities.
   const reduced = spreadIdentities(cases, ctx.cluster);
-  const wanted = reduced?.cells ?? cases;
-  const whole = { cells: wanted, costs: worstCaseCosts(wanted, ctx, problem) };
-  const part = shard === undefined ? whole : planOfShard(whole, ctx, shard, problem);
+  const affordableCases = reduced?.cells ?? cases;
+  const wholePlan = { cells: affordableCases, costs: worstCaseCosts(affordableCases, ctx, reportProblem) };
+  const plannedPart = shard === undefined ? wholePlan : planOfShard(wholePlan, ctx, shard, reportProblem);
   const worstCase = {
     // The requests that detect the contract belong to no test case.
-    requests: countDetectionRequests(ctx, checks) + part.costs.reduce((sum, cost) => sum + cost.requests, 0),
-    completions: part.costs.reduce((sum, cost) => sum + cost.completions, 0),
+    requests: countDetectionRequests(ctx, checks) + plannedPart.costs.reduce((sum, cost) => sum + cost.requests, 0),
+    completions: plannedPart.costs.reduce((sum, cost) => sum + cost.completions, 0),
   };
-  return { ...part, notApplicable, worstCase, ...(reduced === undefined ? {} : pick(reduced, ['completionsForAll'])) };
+  return { ...plannedPart, notApplicable, worstCase, ...(reduced === undefined ? {} : pick(reduced, ['completionsForAll'])) };
 }

@@ -40,7 +40,7 @@ export interface RunOptions {
   readonly shard?: ShardOf;
   /** Ends the run early. Requests in flight are aborted, and test data is cleaned up. */
   readonly signal?: AbortSignal;
-  /** By default the contract comes from the cluster file, or is detected from the nodes. */
+  /** The description of the nodes' AISBF API. By default it comes from the cluster file, or is detected from the nodes. */
   readonly contract?: Contract;
   /** Narrows the run to test cases with these fields. */
   readonly selection?: Selection;
@@ -48,15 +48,15 @@ export interface RunOptions {
   readonly secretsExtra?: readonly Secret[];
   /** Called as soon as a test case has a result. */
   readonly onJudged?: ((testCase: TestCase, result: TestResult) => void) | undefined;
-  /** Inspects the run before it ends, and may end it. */
+  /** Inspects snapshots of the run in progress, and may end the run early. */
   readonly interim?: RunSnapshotReader | undefined;
-  /** Called once for each component that leaves a read without a response for seconds. */
+  /** Called once for each component that has left a read request unanswered for seconds. */
   readonly onWaiting?: OnWaiting | undefined;
   /** Called repeatedly with everything that the run has been waiting for. */
   readonly onPending?: OnPending | undefined;
   /** Called when test data is written, removed, or left behind. */
   readonly onTestData?: ((event: TestDataEvent) => void) | undefined;
-  /** Calls that failed in an earlier run. They are not repeated, unless the user allows probes that may disable a provider (`harm`). */
+  /** Provider calls that failed in an earlier run. They are skipped, unless the user allows requests that may disable a provider (`harm`). */
   readonly failedProviders?: readonly FailedCall[] | undefined;
   /** Chooses the test cases to run again, once all have a result. Without it nothing is repeated. */
   readonly chooseRepeats?: ChooseRepeats;
@@ -65,15 +65,20 @@ export interface RunOptions {
 }
 
 /**
- * Sends the probes of the checks to a cluster, and yields the events of the run record as they happen. The order is: run-started, the
- * responses that detect the contract (the expected behaviour of this AISBF release), contract-decided, planned, all other responses,
- * run-ended. Events hold no secret. Leaving the iteration early interrupts the run and waits for the clean-up.
+ * Sends the requests (probes) of the checks to a cluster, and yields the events of the run record as they happen. The order is:
+ * 1. `run-started`
+ * 2. the responses that detect the contract, and then `contract-decided`
+ * 3. `planned`
+ * 4. all other responses
+ * 5. `run-ended`
+ *
+ * Events hold no secret. Leaving the iteration early interrupts the run and waits for the clean-up.
  */
 export async function* run(cluster: Cluster, checks: readonly Check[], options: RunOptions = {}): AsyncGenerator<RunEvent> {
   const stop = new AbortController();
   const signal = options.signal ? AbortSignal.any([options.signal, stop.signal]) : stop.signal;
   const channel = new Channel<RunEvent>();
-  const working = executeRun(cluster, checks, options, signal, (event) => channel.push(event)).then(
+  const execution = executeRun(cluster, checks, options, signal, (event) => channel.push(event)).then(
     () => channel.close(),
     (error: unknown) => channel.fail(error),
   );
@@ -81,7 +86,7 @@ export async function* run(cluster: Cluster, checks: readonly Check[], options: 
     yield* channel;
   } finally {
     stop.abort(new Error('the run was closed'));
-    await working;
+    await execution;
   }
 }
 
@@ -95,9 +100,9 @@ async function executeRun(
   const { selection, vantage, replayOf, shard, now: begin = new Date() } = options;
   const toolVersion = packageInfo().version;
   const baseSeed = options.seed ?? randomBytes(8).toString('hex');
-  // Other shards and vantage points must not share prompts and rows with this run.
+  // Runs on other machines get other seeds, so that their prompts and test rows differ from those of this run.
   const seed = [baseSeed, vantage, shard?.index].filter((part) => part !== undefined).join('-');
-  const ownChecks = new Set(checks.filter((check) => !allChecks.includes(check)));
+  const userChecks = new Set(checks.filter((check) => !allChecks.includes(check)));
   const checkVersions = checks.map(({ id, version }) => ({ id, version }));
   const started = {
     tool: toolVersion,
@@ -116,7 +121,7 @@ async function executeRun(
     emit,
     `aisbf-check/${toolVersion}`,
     options.secretsExtra ?? [],
-    ownChecks.size > 0,
+    userChecks.size > 0,
     runStarted,
   );
   session.onTestData = options.onTestData;
@@ -149,8 +154,8 @@ async function executeRun(
     // A test case is a generator: it yields the probes that it needs, and the scheduler resumes it with their responses.
     const runTestCase = function* ({ check, cell: testCase }: PlannedCase) {
       const generator = judgeCase(check, testCase, ctx);
-      // The paths that user-defined checks request are noted, so that those responses are recorded in full.
-      const trackedGenerator = ownChecks.has(check) ? session.listings.watchOwnCheck(generator) : generator;
+      // For a check that the user wrote, the session notes the requested paths, and records the responses of those paths in full.
+      const trackedGenerator = userChecks.has(check) ? session.listings.watchOwnCheck(generator) : generator;
       const result = yield* trackedGenerator;
       results.set(caseId(testCase), result);
       options.onJudged?.(testCase, result);
@@ -159,6 +164,7 @@ async function executeRun(
     const firstEvents = { started: runStarted, decided: contractDecided, planned };
     const inspector = interim && inspectorOf(session, interim, firstEvents, results);
     stopReason = await sendAll(session, plannedCases, runTestCase, inspector);
+    // All test cases have a result now, unless the run was stopped. The caller may choose some of them to run again.
     if (stopReason === undefined && chooseRepeats !== undefined) {
       const choose = (soFar: RunRecord, maxRequests: number) => chooseRepeats(soFar, results, maxRequests);
       stopReason = await repeatCases(session, plannedCases, ctx, firstEvents, choose);
@@ -213,7 +219,7 @@ function inspectorOf(
 
 async function chooseContract(session: Session, given: Contract | undefined, checks: readonly Check[]): Promise<ContractChoice> {
   if (given) return { contract: given, why: 'it was given by the caller' };
-  // A declared contract leaves open only whether `/health` checks tokens, which matters only to checks of authentication.
+  // If the contract is declared, detection would only find out whether `/health` needs a token. Only authentication checks depend on that.
   const declared = declaredContract(session.cluster);
   if (declared !== undefined && !checks.some(testsTokens)) return declared;
   await sendBatch(session, contractRequests(session.cluster));

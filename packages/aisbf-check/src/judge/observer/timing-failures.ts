@@ -17,8 +17,8 @@ export const observationsOf = ({ verdict }: JudgedCase, observationsByKey: Respo
 export const failedOnlyByTiming = (testCase: JudgedCase): boolean => failedWith(testCase, ...TIMING_CODES);
 
 /**
- * True if a slow machine running the tool could have caused the failure: a late response, a dropped connection or a store timeout. An error
- * status, a refused connection and wrong content do not depend on its speed.
+ * True if the failure may only mean that the machine running this tool was slow. That applies to a late response, a dropped connection, and
+ * a timeout of MySQL or Redis. It does not apply to an error status, a refused connection or wrong content.
  */
 export function isTimingFailure(testCase: JudgedCase): boolean {
   const { status, data } = testCase.verdict;

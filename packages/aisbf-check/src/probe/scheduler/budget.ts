@@ -4,54 +4,55 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { Spent } from '../../record/events.js';
 import { costOf, tokensReserved, tokensTaken } from '../../record/tokens-of.js';
 
-/** The cost of one request, or of all requests so far. */
-interface Sums {
+/** What one request consumes of the budget, or what all requests so far have consumed. */
+interface Usage {
   readonly requests: number;
   readonly completions: number;
   readonly tokens: number;
 }
 
-const NOTHING: Sums = { requests: 0, completions: 0, tokens: 0 };
+const NO_USAGE: Usage = { requests: 0, completions: 0, tokens: 0 };
 
-const sumsOf = (request: HttpRequest): Sums => ({
+const usageOf = (request: HttpRequest): Usage => ({
   requests: 1,
   completions: request.chat ? 1 : 0,
   tokens: request.chat ? tokensReserved(request) : 0,
 });
 
-const add = (first: Sums, second: Sums): Sums => ({
+const add = (first: Usage, second: Usage): Usage => ({
   requests: first.requests + second.requests,
   completions: first.completions + second.completions,
   tokens: first.tokens + second.tokens,
 });
 
 /**
- * Enforces the budget of the cluster file on HTTP requests. A chat reserves its worst-case tokens before it is sent, and its response
- * settles the real number. Statements on MySQL and Redis are free.
+ * Enforces the budget of the cluster file on HTTP requests. Statements on MySQL and Redis are free.
+ * A chat reserves its worst-case number of tokens before it is sent. `settle` later replaces the reservation with the real number.
  */
 export class BudgetLedger {
-  #sums = NOTHING;
+  #used = NO_USAGE;
 
   constructor(readonly limit: Budget = {}) {}
 
   /** Returns why the budget does not cover all of these requests, or undefined if it does. */
   shortfallFor(probeRequests: readonly HttpRequest[]): string | undefined {
-    const { requests, completions, tokens } = probeRequests.map(sumsOf).reduce(add, this.#sums);
+    const { requests, completions, tokens } = probeRequests.map(usageOf).reduce(add, this.#used);
     const { limit } = this;
     if (limit.requests !== undefined && requests > limit.requests) {
-      return `the budget of ${limit.requests} requests is used up (${this.#sums.requests} sent)`;
+      return `the budget of ${limit.requests} requests is used up (${this.#used.requests} sent)`;
     }
     if (limit.completions !== undefined && completions > limit.completions) {
-      return `the budget of ${limit.completions} completions is used up (${this.#sums.completions} sent)`;
+      return `the budget of ${limit.completions} completions is used up (${this.#used.completions} sent)`;
     }
-    // Requests without tokens pass even if earlier chats used more than they had reserved.
-    if (tokens === this.#sums.tokens) return undefined;
+    // Earlier chats may have exceeded the token budget. Requests that need no tokens are still allowed.
+    const needsNoTokens = tokens === this.#used.tokens;
+    if (needsNoTokens) return undefined;
     if (limit.tokens !== undefined && tokens > limit.tokens) {
-      return `the budget of ${limit.tokens} tokens is not enough (${this.#sums.tokens} taken or reserved)`;
+      return `the budget of ${limit.tokens} tokens is not enough (${this.#used.tokens} taken or reserved)`;
     }
     const cost = costOf(tokens, limit);
     if (limit.cost !== undefined && cost !== undefined && cost > limit.cost) {
-      return `the budget of ${limit.cost} is not enough (${costOf(this.#sums.tokens, limit) ?? 0} spent or reserved)`;
+      return `the budget of ${limit.cost} is not enough (${costOf(this.#used.tokens, limit) ?? 0} spent or reserved)`;
     }
     return undefined;
   }
@@ -60,21 +61,21 @@ export class BudgetLedger {
   charge(request: HttpRequest): string | undefined {
     const shortfall = this.shortfallFor([request]);
     if (shortfall !== undefined) return shortfall;
-    this.#sums = add(this.#sums, sumsOf(request));
+    this.#used = add(this.#used, usageOf(request));
     return undefined;
   }
 
   /** Replaces a chat's reservation with the tokens that it used. If the response reports no usage, the reservation stands. */
   settle(request: HttpRequest, outcome: Outcome): void {
     if (!request.chat) return;
-    const taken = tokensTaken(outcome);
-    if (taken === undefined) return;
-    this.#sums = add(this.#sums, { requests: 0, completions: 0, tokens: taken - tokensReserved(request) });
+    const usedTokens = tokensTaken(outcome);
+    if (usedTokens === undefined) return;
+    this.#used = add(this.#used, { requests: 0, completions: 0, tokens: usedTokens - tokensReserved(request) });
   }
 
   /** What the run has used so far. It includes the cost in money if the budget has a price for tokens. */
   get spent(): Spent {
-    const cost = costOf(this.#sums.tokens, this.limit);
-    return cost === undefined ? this.#sums : { ...this.#sums, cost };
+    const cost = costOf(this.#used.tokens, this.limit);
+    return cost === undefined ? this.#used : { ...this.#used, cost };
   }
 }
