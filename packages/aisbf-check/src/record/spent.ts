@@ -7,21 +7,21 @@ import { costOf, tokensOf } from './tokens-of.js';
 
 // Counts what a run consumed: requests, chat completions, tokens and money.
 
-interface CountedProbe {
+interface SentRequest {
   readonly request: HttpRequest;
   readonly outcome: Observation['outcome'];
 }
 
 /** Returns the HTTP requests that were sent, which excludes `withheld` ones. Commands to MySQL and Redis cost nothing and are not counted. */
-function sentRequests({ observations }: Pick<RunRecord, 'observations'>): readonly CountedProbe[] {
-  const sent: CountedProbe[] = [];
+function sentRequests({ observations }: Pick<RunRecord, 'observations'>): readonly SentRequest[] {
+  const sent: SentRequest[] = [];
   for (const { question: request, outcome } of observations) {
     if (request.kind === 'http' && outcome.kind !== 'withheld') sent.push({ request, outcome });
   }
   return sent;
 }
 
-/** Returns a key that is equal for the same request in different shards. It removes the seed and the hashes with which each shard marks its requests. */
+/** Returns a key that is equal for the same request in different shards. Each shard puts its own seed and hashes into its requests, so both are removed. */
 const shardIndependentKey = ({ to, bearer, method, path, body, form, chat }: HttpRequest, seed: string): string =>
   JSON.stringify([to, bearer, method, path, body, form, chat?.variant])
     .replaceAll(seed, '')
@@ -31,7 +31,7 @@ const shardIndependentKey = ({ to, bearer, method, path, body, form, chat }: Htt
  * Returns the requests that an earlier shard had already sent, such as the same model listing. If one shard sends a request twice and a
  * later shard sends it 3 times, 2 of those 3 are duplicates.
  */
-function duplicateRequests(shards: readonly RunRecord[]): readonly CountedProbe[] {
+function duplicateRequests(shards: readonly RunRecord[]): readonly SentRequest[] {
   const maxCountInAnyShard = new Map<string, number>();
   return shards.flatMap((shard) => {
     const countInShard = new Map<string, number>();
@@ -39,14 +39,14 @@ function duplicateRequests(shards: readonly RunRecord[]): readonly CountedProbe[
       const key = shardIndependentKey(request, shard.started.seed);
       const occurrence = (countInShard.get(key) ?? 0) + 1;
       countInShard.set(key, occurrence);
-      if (occurrence <= (maxCountInAnyShard.get(key) ?? 0)) return true;
-      maxCountInAnyShard.set(key, occurrence);
-      return false;
+      const isDuplicate = occurrence <= (maxCountInAnyShard.get(key) ?? 0);
+      if (!isDuplicate) maxCountInAnyShard.set(key, occurrence);
+      return isDuplicate;
     });
   });
 }
 
-const countRequests = (sent: readonly CountedProbe[]): Spent => ({
+const countRequests = (sent: readonly SentRequest[]): Spent => ({
   requests: sent.length,
   completions: sent.filter(({ request }) => request.chat !== undefined).length,
 });
@@ -59,7 +59,7 @@ export function spentWithoutDuplicates(record: RunRecord): Spent {
   const { merged, started } = record;
   const spent = spentBy(record);
   if (merged === undefined) return spent;
-  // Runs from different locations (vantage points) each need their own requests, so those are no duplicates.
+  // `merged.parts` are the records that were merged. Records from different locations (vantage points) do not duplicate each other.
   if (merged.by === 'vantage') return sumSpent(merged.parts.map(spentWithoutDuplicates));
   const duplicates = duplicateRequests(merged.parts);
   const { requests, completions } = countRequests(duplicates);

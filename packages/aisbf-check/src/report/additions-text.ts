@@ -24,8 +24,10 @@ export function additionLines(additions: readonly Addition[], maxLines: number, 
   const shown = additions.length <= maxLines ? additions : additions.slice(0, maxLines - 1);
   const hidden = additions.slice(shown.length);
   const hiddenCheckCount = new Set(hidden.flatMap(({ checks }) => checks)).size;
+  const hiddenNoun = shown.length === 0 ? 'settings' : 'more';
+  // The summary reads like `2 more (--all)  add 3 checks, with mysql, redis`.
   const summaryRow = {
-    label: `${hidden.length} ${shown.length === 0 ? 'settings' : 'more'} (--all)`,
+    label: `${hidden.length} ${hiddenNoun} (--all)`,
     adds: `add ${plural(hiddenCheckCount, 'check')}, with`,
     names: hidden.map(({ label }) => label.replace(/:$/, '')),
   };
@@ -50,7 +52,7 @@ const PERMISSIONS = [
 export function stepAfterPass(view: RunView, additions: readonly Addition[]): string {
   const { ctx, record } = view;
   const permission = PERMISSIONS.find(({ effect }) => additions.some(({ label }) => label === `--allow ${effect}`));
-  // `rerunDiagnoseCommand` returns the command line that repeats a run, limited by the given filters.
+  // `rerunDiagnoseCommand` returns the command line that repeats a run. Its second argument holds filters such as a node.
   const noFilters = {};
   if (permission !== undefined) {
     const cluster = { ...ctx.cluster, allow: [...ctx.cluster.allow, permission.effect] };
@@ -58,7 +60,7 @@ export function stepAfterPass(view: RunView, additions: readonly Addition[]): st
     return `test more (${permission.description}): ${rerunDiagnoseCommand(viewWithPermission, noFilters)}`;
   }
   if (isFilteredOrShard(record.started)) return `test everything: ${rerunDiagnoseCommand(view, noFilters)}`;
-  // A setting that enables only one check is optional, such as a rate limit that few clusters have.
+  // A setting that enables only one check is not suggested. Such a setting is usually rare, like a rate limit.
   const example = additions.find(({ checks }) => checks.length > 1)?.example;
   return example === undefined ? `run it before each deployment: ${rerunGateCommand(view)}` : `add to the cluster file: ${example}`;
 }

@@ -8,8 +8,8 @@ import { omitUndefined } from '../model/omit-undefined.js';
 import { Secret } from '../model/secret.js';
 
 /*
- * Finds out what the user could add so that skipped checks run: a declaration, which is a setting of the cluster file, or a permission
- * (`--allow`). A `JudgedCase` is a test case (`cell`) with its result (`verdict`).
+ * Finds the settings of the cluster file and the permissions (`--allow`) that would let skipped checks run. `DECLARATIONS` lists the
+ * settings. A `JudgedCase` is a test case (`cell`) with its result (`verdict`).
  */
 
 /** A setting of the cluster file, or a command-line option, that would let the run test more. */
@@ -22,7 +22,7 @@ export interface Addition {
   readonly checks: readonly string[];
 }
 
-/** Reports name a declaration by its key in the cluster file. These get a label instead, because their key is long or not unique. */
+/** Reports name a setting by its key in the cluster file. These settings get a label instead, because their key is long or not unique. */
 const LABELS: Readonly<Partial<Record<DeclarationName, string>>> = {
   global: 'a global token',
   user: 'a user token',
@@ -38,33 +38,30 @@ const LABELS: Readonly<Partial<Record<DeclarationName, string>>> = {
 
 const isDeclarationName = (name: string): name is DeclarationName => Object.hasOwn(DECLARATIONS, name);
 
-/** Returns the first declaration whose example is quoted in `reason`. A record stores only that text for a check that did not apply. */
+/** Returns the setting that a skip reason asks for. The reason quotes the example line of that setting. */
 export const declarationIn = (reason: string): DeclarationName | undefined =>
   Object.keys(DECLARATIONS)
     .filter(isDeclarationName)
     .find((name) => reason.includes(DECLARATIONS[name].example));
 
-/** Returns the name of a declaration in reports. */
+/** Returns the name of a setting in reports. */
 export const declarationLabel = (name: DeclarationName): string => LABELS[name] ?? `${DECLARATIONS[name].key}:`;
 
 const lacksPermission = ({ verdict }: JudgedCase): boolean => verdict.data['because'] === 'effect-not-allowed';
 
-/** Whether a test case was skipped only for lack of a declaration or a permission. */
+/** Whether a test case was skipped only for lack of a setting or a permission. */
 export const lacksSettingOrPermission = (testCase: JudgedCase): boolean =>
   testCase.verdict.status === 'not-evaluated' && (isSkippedForMissingSetting(testCase.verdict) || lacksPermission(testCase));
 
 const UNSET = new Secret('UNSET', '');
-/** Dummy values for declarations, with which a check can be asked whether it would apply. `entry` is the load balancer. */
+/** Dummy values that `wouldEnableCheck` adds to the cluster. `entry` is the load balancer. */
 const PLACEHOLDERS: Readonly<Partial<Record<DeclarationName, Partial<Cluster>>>> = {
   mysql: { mysql: { url: UNSET, writeUrl: UNSET } },
   testUser: { identities: [{ id: 'probe', kind: 'user', username: 'probe', harness: true, token: UNSET }] },
   entry: { entry: { url: 'http://balancer.invalid' } },
 };
 
-/**
- * Whether adding this declaration would make the check applicable, which is tested with a placeholder value. A check reports only the first
- * declaration that it lacks, so it may need a second one.
- */
+/** Whether this setting alone would make the check applicable. A check reports only its first missing setting, and may lack a second one. */
 function wouldEnableCheck(name: DeclarationName, check: string, { ctx, checks }: RunView): boolean {
   const placeholder = PLACEHOLDERS[name];
   if (placeholder === undefined) return true;
@@ -76,13 +73,13 @@ function wouldEnableCheck(name: DeclarationName, check: string, { ctx, checks }:
 /** An addition that one check needs. */
 type Need = Omit<Addition, 'checks'> & { readonly check: string };
 
-/** A cluster without authentication has no users, so these cannot be added to its file. */
-const DECLARATIONS_THAT_NEED_A_USER: readonly (DeclarationName | undefined)[] = ['user', 'testUser', 'directRoute', 'company'];
+/** A cluster without authentication has no users, so these settings are impossible there. `company` stands for the direct routes of two identities. */
+const SETTINGS_THAT_NEED_A_USER: readonly (DeclarationName | undefined)[] = ['user', 'testUser', 'directRoute', 'company'];
 
-/** Returns the declaration that a check's skip reason asks for, or an empty list if adding it would not help. */
-function declarationNeeded(check: string, reason: string, view: RunView): readonly Need[] {
+/** Returns the setting that a check's skip reason asks for. Returns an empty list if adding the setting would not help. */
+function settingNeeded(check: string, reason: string, view: RunView): readonly Need[] {
   const requested = declarationIn(reason);
-  if (isAuthenticationOff(view.ctx.cluster) && DECLARATIONS_THAT_NEED_A_USER.includes(requested)) return [];
+  if (isAuthenticationOff(view.ctx.cluster) && SETTINGS_THAT_NEED_A_USER.includes(requested)) return [];
   // `writeUrl` is a key inside `mysql`, so a missing `mysql` section is suggested first.
   const name = requested === 'writeUrl' && view.ctx.cluster.mysql === undefined ? 'mysql' : requested;
   if (name === undefined || !wouldEnableCheck(name, check, view)) return [];
@@ -108,14 +105,14 @@ function permissionNeeded(skipped: JudgedCase, { ctx, seen: observationsByKey, c
  */
 export function suggestedAdditionsOf(view: RunView): readonly Addition[] {
   const skippedByReason = groupedBy(view.cells.filter(lacksSettingOrPermission), ({ cell, verdict }) => `${cell.check} ${verdict.reason}`);
-  const representatives = [...skippedByReason.values()].flatMap((group) => group.slice(0, 1));
+  const oneCasePerReason = [...skippedByReason.values()].flatMap((group) => group.slice(0, 1));
   const needs = [
-    ...(view.record.planned?.notApplicable ?? []).flatMap(({ check, why }) => declarationNeeded(check, why, view)),
-    ...representatives.flatMap((skipped) =>
-      lacksPermission(skipped) ? permissionNeeded(skipped, view) : declarationNeeded(skipped.cell.check, skipped.verdict.reason, view),
+    ...(view.record.planned?.notApplicable ?? []).flatMap(({ check, why }) => settingNeeded(check, why, view)),
+    ...oneCasePerReason.flatMap((skipped) =>
+      lacksPermission(skipped) ? permissionNeeded(skipped, view) : settingNeeded(skipped.cell.check, skipped.verdict.reason, view),
     ),
   ];
-  // Only a declaration has an example line.
+  // A setting has an example line, and a permission has none.
   const permissionsFirst = (a: Addition, b: Addition): number => Number(a.example !== undefined) - Number(b.example !== undefined);
   return [...groupedBy(needs, ({ label }) => label)]
     .map(([label, group]): Addition => {

@@ -23,11 +23,11 @@ import { timingOf } from './timing-of.js';
 export interface DocumentOptions {
   /** The checks that were used to evaluate the record. */
   readonly checks: readonly Check[];
-  /** The path of the run record, or null if none was written. */
+  /** The path of the file in which the run was recorded, or null if none was written. */
   readonly record: string | null;
   /** The lowest severity that fails the run. The default is `error`. */
   readonly failOn?: Severity;
-  /** The result of `gate --against`. Its findings are part of the diagnosis. */
+  /** The comparison with a second cluster (`gate --against`). The diagnosis already includes its findings. */
   readonly comparison?: Comparison | undefined;
 }
 
@@ -59,23 +59,24 @@ function withPermissionHint(summary: CheckSummary, view: RunView, checks: readon
 /** Builds the document that `--json` prints from an evaluated run and its diagnosis. It has no side effects. */
 export function buildDocument(view: RunView, diagnosis: Diagnosis, options: DocumentOptions): Document {
   const { findings, explained } = diagnosis;
-  const { checks, record, failOn = 'error', comparison } = options;
+  const { checks, record: recordPath, failOn = 'error', comparison } = options;
   const exitCodeOfChecks = exitCodeOf({ view, findings, explained, checks, failOn });
   const notCompared = inconclusiveComparison(comparison);
   // A run that would pass is inconclusive (exit code 2) if a required part of the comparison could not be made.
   const exitCode = exitCodeOfChecks === 0 && notCompared.length > 0 ? 2 : exitCodeOfChecks;
-  const { started, decided, ended } = view.record;
+  const { started, decided: contractDecision, ended } = view.record;
   const convergence = convergenceOf(view);
   const summaries = summarizeChecks(view);
   const specs = summarizeSpecs(view);
   const proxy = proxyDocument(started.cluster);
   const missingShards = missingShardsIn(view.record);
-  // A single shard is not diagnosed, so it is unknown which of its failures no finding explains.
+  // Remarks mention failures that no finding explains. A single shard has no diagnosis, so it gets no remarks.
   const remarks = started.shard === undefined ? remarksOf(view, diagnosis) : [];
   return {
     version: 1,
     cluster: started.cluster.name,
-    contract: decided?.contract ?? view.ctx.contract.id,
+    // The contract describes the API of the AISBF release that the nodes run.
+    contract: contractDecision?.contract ?? view.ctx.contract.id,
     verdict: overallVerdict(exitCode, diagnosis),
     exitCode,
     findings,
@@ -87,12 +88,12 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
     inconclusive: exitCode === 2 ? [...notCompared, ...inconclusiveChecksOf(view, checks, explained)] : [],
     ...(remarks.length === 0 ? {} : { remarks }),
     spent: spentWithoutDuplicates(view.record),
-    // `observer` is the load on the machine that sent the probes. `timing.path`, the list of probes on the critical path, is not published.
+    // `observer` is the load on the machine that sent the probes. The document omits `timing.path`, which lists individual probes.
     ...(ended?.observer === undefined ? {} : { observer: ended.observer, timing: omit(timingOf(view.record), ['path']) }),
     ...omitUndefined({ proxy }),
     ...(started.shard === undefined ? {} : { shard: pick(started.shard, ['index', 'of']) }),
     ...(missingShards.length === 0 ? {} : { missingShards }),
     ...(ended === undefined ? { truncated: true } : {}),
-    record,
+    record: recordPath,
   };
 }

@@ -5,12 +5,12 @@ import type { CheckSummary } from './document.js';
 
 // Combines the results (`verdict`) of a check's test cases into one summary. The status `not-evaluated` means skipped.
 
-/** The statuses, worst first. A check gets the first status in this list that any of its test cases has. */
-const MERGE_ORDER = ['fail', 'unknown', 'not-evaluated', 'pass'] as const satisfies readonly ResultStatus[];
+/** A check gets the first status in this list that any of its test cases has. */
+const STATUSES_WORST_FIRST = ['fail', 'unknown', 'not-evaluated', 'pass'] as const satisfies readonly ResultStatus[];
 
 /** Returns the worst status. Returns undefined if the list is empty or has only `not-applicable`. */
 export function mergeStatuses(statuses: readonly ResultStatus[]): ResultStatus | undefined {
-  return MERGE_ORDER.find((status) => statuses.includes(status));
+  return STATUSES_WORST_FIRST.find((status) => statuses.includes(status));
 }
 
 /** Returns the most frequent reason among the test cases with this status. The earliest reason wins a tie. */
@@ -30,11 +30,11 @@ function summaryOf(view: RunView, id: string): CheckSummary {
   const count = (status: ResultStatus) => cases.filter(({ verdict }) => verdict.status === status).length;
   // The summary stores these counts in its field `cells`.
   const counts = { pass: count('pass'), fail: count('fail'), unknown: count('unknown'), notEvaluated: count('not-evaluated') };
-  const merged = mergeStatuses(cases.map(({ verdict }) => verdict.status));
-  if (merged !== undefined) {
+  const worstStatus = mergeStatuses(cases.map(({ verdict }) => verdict.status));
+  if (worstStatus !== undefined) {
     // A failed check has no reason here, because the findings state the cause.
-    const reason = merged === 'pass' || merged === 'fail' ? null : commonestReason(cases, merged);
-    return { id, verdict: merged, cells: counts, reason };
+    const reason = worstStatus === 'pass' || worstStatus === 'fail' ? null : commonestReason(cases, worstStatus);
+    return { id, verdict: worstStatus, cells: counts, reason };
   }
   // The check has no applicable test case. The reason is in the plan, or else in the results of its test cases.
   const { planned } = view.record;

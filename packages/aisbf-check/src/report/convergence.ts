@@ -6,11 +6,11 @@ import type { Json } from '../model/test-result.js';
 /** How long the changes that one check made took to become visible on each node. */
 export interface Convergence {
   readonly check: string;
-  /** The location from which these times were measured. It is present only if the cluster was probed from several. */
+  /** The location from which these times were measured. It is present only if the cluster was probed from several locations. */
   readonly vantage?: string;
   /** The declared time limit for a change to become visible. */
   readonly withinMs: number;
-  /** The changes in the order in which they were made. Each node has the milliseconds until a response first showed the change, or null if none did. */
+  /** The changes in the order in which they were made. `nodes` maps each node to the milliseconds until it showed the change, or to null if it never did. */
   readonly changes: readonly { readonly change: string; readonly nodes: Readonly<Record<string, number | null>> }[];
 }
 
@@ -36,9 +36,11 @@ function measurementsOf({ cell: { node }, verdict: { data } }: JudgedCase): read
 
 /** Collects the convergence times of every check that made changes, from the data of its results. */
 export function convergenceOf(view: RunView): readonly Convergence[] {
-  // A run from several locations has one view for each of them.
+  // A run from several locations (vantages) has a separate view for each location.
   if (view.vantages !== undefined)
-    return view.vantages.flatMap((part) => convergenceOf(part).map((convergence) => ({ ...convergence, vantage: part.vantage })));
+    return view.vantages.flatMap((vantageView) =>
+      convergenceOf(vantageView).map((convergence) => ({ ...convergence, vantage: vantageView.vantage })),
+    );
   const checks = [...new Set(view.cells.map(({ cell }) => cell.check))];
   return checks.flatMap((check): readonly Convergence[] => {
     const cases = casesOfCheck(view, check).filter(({ verdict }) => isJsonList(verdict.data['changes']));

@@ -1,13 +1,13 @@
 /** An area of the cluster that the run did not test. */
 export interface NotCovered {
   readonly area: string;
-  /** The cluster file key or the option that would enable the test. If there is none, this is the reason why it could not be tested. */
+  /** The missing key of the cluster file (`redis`) or the missing option (`--allow spends`). If neither would help, this field holds the reason. */
   readonly declare: string;
   /** A line to add to the cluster file, or a command to run. */
   readonly example: string;
 }
 
-/** The `area` that is reported when, to fit the budget, each route was tested with only some identities (API tokens) on each node. */
+/** This `area` is reported if the budget was too small to test each route with every identity (API token) on every node. */
 export const EVERY_IDENTITY = 'every identity on every node';
 
 /** How much of the cluster a run tested. */

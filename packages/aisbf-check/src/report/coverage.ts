@@ -10,19 +10,18 @@ import type { CheckSummary } from './document.js';
 import { untestedForms } from './request-forms.js';
 
 /*
- * Lists the areas of a cluster that a run did not test, each with the reason or the remedy. A "declaration" is a setting of the cluster
- * file. A `JudgedCase` is a test case (`cell`) with its result (`verdict`). The permission `spends` allows paid chat completions, and
- * `mutates` allows writing test data.
+ * Lists the areas of a cluster that a run did not test, each with the reason or the remedy. A `JudgedCase` is a test case (`cell`) with its
+ * result (`verdict`).
  */
 
-/** The area was not tested because the cluster file lacks a setting. */
-const needsDeclaration = (area: string, name: DeclarationName): NotCovered => ({
+/** The area was not tested because the cluster file lacks a setting. `DECLARATIONS` lists the settings. */
+const needsSetting = (area: string, name: DeclarationName): NotCovered => ({
   area,
   declare: DECLARATIONS[name].key,
   example: DECLARATIONS[name].example,
 });
 
-/** The area was not tested because the run lacked a permission. */
+/** The area was not tested because the run lacked a permission: `spends` for paid chat completions, or `mutates` for writing test data. */
 const needsPermission = (area: string, allow: Allowance): NotCovered => ({
   area,
   declare: `--allow ${allow}`,
@@ -39,7 +38,7 @@ const untestable = (area: string, why: string, check: string): NotCovered => ({
 const hasResult = ({ verdict }: JudgedCase): boolean => verdict.status === 'pass' || verdict.status === 'fail';
 
 /** If none of the test cases has a result, reports the cluster file setting that they need. */
-function missingDeclarationOf(area: string, cases: readonly JudgedCase[]): readonly NotCovered[] {
+function missingSettingOf(area: string, cases: readonly JudgedCase[]): readonly NotCovered[] {
   if (cases.some(hasResult)) return [];
   // The result of a test case that lacks a setting has the setting's key in `data.declare`.
   const missingKey = cases.map(({ verdict }) => verdict.data['declare']).find((key) => typeof key === 'string');
@@ -51,46 +50,48 @@ function missingDeclarationOf(area: string, cases: readonly JudgedCase[]): reado
 function databaseCoverage(ctx: CheckContext): readonly NotCovered[] {
   const { mysql, allow } = ctx.cluster;
   if (isAuthenticationOff(ctx.cluster)) return [untestable('tokens and use of the database', 'authentication is off', 'identities')];
-  if (mysql === undefined) return [needsDeclaration('database', 'mysql')];
-  const undeclared = settingMissingForCanary(ctx);
-  if (undeclared !== undefined) return [needsDeclaration('database writes', undeclared)];
+  if (mysql === undefined) return [needsSetting('database', 'mysql')];
+  const missingSetting = settingMissingForCanary(ctx);
+  if (missingSetting !== undefined) return [needsSetting('database writes', missingSetting)];
   return allow.includes('mutates') ? [] : [needsPermission('database writes', 'mutates')];
 }
 
 function cacheCoverage(cluster: Cluster, cases: readonly JudgedCase[]): readonly NotCovered[] {
   const { redis, allow } = cluster;
   if (isResponseCacheInMysql(cluster)) return [untestable('response cache', 'it is in MySQL, where it is not read', 'shared-cache')];
-  if (redis === undefined) return [needsDeclaration('cache', 'redis')];
-  return allow.includes('spends') ? missingDeclarationOf('cache', cases) : [needsPermission('cache', 'spends')];
+  if (redis === undefined) return [needsSetting('cache', 'redis')];
+  return allow.includes('spends') ? missingSettingOf('cache', cases) : [needsPermission('cache', 'spends')];
 }
 
 function routeCoverage({ routes, specs = [], allow }: Cluster, cases: readonly JudgedCase[]): readonly NotCovered[] {
   const hasChatSpec = specs.some(({ steps }) => steps.some(({ action }) => action.kind === 'chat'));
-  if (routes.length === 0) return hasChatSpec ? [] : [needsDeclaration('routes', 'routes')];
+  if (routes.length === 0) return hasChatSpec ? [] : [needsSetting('routes', 'routes')];
   if (!allow.includes('spends')) return [needsPermission('routes', 'spends')];
-  return missingDeclarationOf('routes', cases);
+  return missingSettingOf('routes', cases);
 }
 
-/** Reports that, to fit the budget, each route was called on each node by only some of its identities. */
-const identityCoverage = ({ record: { planned, started } }: RunView): readonly NotCovered[] =>
-  planned?.completionsForAll === undefined
-    ? []
-    : [
-        {
-          area: EVERY_IDENTITY,
-          declare: `budget of ${started.cluster.budget?.completions} completions`,
-          example: `budget: { completions: ${planned.completionsForAll} }`,
-        },
-      ];
+/** Reports the identities (API tokens) as a gap if the budget was too small to test each of them on every node. */
+function identityCoverage({ record: { planned, started } }: RunView): readonly NotCovered[] {
+  // The plan has this number only if the budget was too small.
+  const completionsNeeded = planned?.completionsForAll;
+  if (completionsNeeded === undefined) return [];
+  return [
+    {
+      area: EVERY_IDENTITY,
+      declare: `budget of ${started.cluster.budget?.completions} completions`,
+      example: `budget: { completions: ${completionsNeeded} }`,
+    },
+  ];
+}
 
 /** Returns how much of the cluster the run tested, and what the user could add to test the remaining areas. */
 export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): Coverage {
   const { cells: testCases } = view;
   const { cluster } = view.ctx;
   const casesOfCheck = (check: string): readonly JudgedCase[] => testCases.filter(({ cell }) => cell.check === check);
-  // `because` is the code with which a test case explains why it could not test something.
+  // A result has a code in `data.because` if its test case could not test something. The texts below explain each code.
   const hasReason = (why: string): boolean => testCases.some(({ verdict }) => verdict.data['because'] === why);
-  const nodeReachCases = casesOfCheck('balancer-parity').filter(({ cell }) => cell.node !== undefined);
+  const nodeViaBalancerCases = casesOfCheck('balancer-parity').filter(({ cell }) => cell.node !== undefined);
   const hasBalancer = cluster.entry !== undefined;
   const hasGlobalToken = cluster.identities.some(({ kind }) => kind === 'global');
   const hasSeveralWorkers = cluster.nodes.some(({ id }) => declaresSeveralWorkers(cluster, id));
@@ -108,11 +109,11 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
     notCovered: [
       ...databaseCoverage(view.ctx),
       ...cacheCoverage(cluster, casesOfCheck('shared-cache')),
-      ...(hasBalancer ? missingDeclarationOf('nodes behind the balancer', nodeReachCases) : [needsDeclaration('balancer', 'entry')]),
+      ...(hasBalancer ? missingSettingOf('nodes behind the balancer', nodeViaBalancerCases) : [needsSetting('balancer', 'entry')]),
       ...routeCoverage(cluster, casesOfCheck('route-matrix')),
       ...identityCoverage(view),
-      ...onlyIf(!hasGlobalToken, needsDeclaration('inventory', 'global')),
-      ...missingDeclarationOf('large requests', casesOfCheck('request-size')),
+      ...onlyIf(!hasGlobalToken, needsSetting('inventory', 'global')),
+      ...missingSettingOf('large requests', casesOfCheck('request-size')),
       ...untestedForms(view),
       ...onlyIf(
         hasReason('one-node-only'),

@@ -60,6 +60,7 @@ const finding = z.looseObject({
     .array(z.looseObject({ cause: z.string(), check: z.string().describe('The command or log line that confirms this cause.') }))
     .exactOptional()
     .describe('Up to three causes that the run could not distinguish, the most likely first.'),
+  // What an operator should inspect first.
   firstCheck: z.string(),
   next: z.string().describe('The command to run next.'),
   checks: z.array(z.string()).describe('Checks with test cases that it explains.'),
@@ -167,6 +168,7 @@ export const documentSchema = z
   .looseObject({
     version: z.literal(1),
     cluster: z.string(),
+    // The id of the API description that the nodes were tested against.
     contract: z.string(),
     verdict: z.enum(['pass', 'warn', 'fail', 'unknown']),
     exitCode: z.union([z.literal(0), z.literal(1), z.literal(2)]),

@@ -27,7 +27,7 @@ export interface Document {
   readonly version: 1;
   /** The name of the cluster. */
   readonly cluster: string;
-  /** The id of the contract that the nodes were tested against. A contract is the expected behaviour of a range of AISBF releases. */
+  /** The id of the contract that the nodes were tested against. A contract describes the API of a range of AISBF releases. */
   readonly contract: string;
   /** The overall result. `warn` means that there are findings, but none that fails the run. `unknown` means inconclusive. */
   readonly verdict: 'pass' | 'warn' | 'fail' | 'unknown';
@@ -36,7 +36,7 @@ export interface Document {
   /** The diagnosed problems, most severe first. */
   readonly findings: readonly Finding[];
   readonly checks: readonly CheckSummary[];
-  /** The specs that the run selected, in the order of their files. It is absent if there are none. */
+  /** The results of the user's own tests (specs), in the order of their files. It is absent if the run selected none. */
   readonly specs?: readonly SpecSummary[];
   /** How the cluster differs from the one that `gate --against` names. It is absent without that option. */
   readonly comparison?: Comparison;
@@ -54,7 +54,7 @@ export interface Document {
   readonly record: string | null;
   /** The load on the machine that sent the probes. It is absent if the record has no such measurements. */
   readonly observer?: ObserverHealth;
-  /** A breakdown of the run's duration. It is absent in a merged run, because each part has its own timing. */
+  /** A breakdown of the run's duration. It is absent if the result was merged from several runs. */
   readonly timing?: Timing;
   /** The HTTP proxy that was used for each target. It is absent if no proxy is declared. */
   readonly proxy?: ProxyDocument;

@@ -41,11 +41,11 @@ function commandLines(testCase: JudgedCase, view: RunView, style: Style): readon
   const command = repeatCommand(testCase, view);
   const { seen: observationsByKey } = view;
   const observations = testCase.verdict.evidence.map((key) => observationsByKey.get(key));
-  const sent = observations.find((observation) => observation?.traceparent !== undefined);
+  const tracedRequest = observations.find((observation) => observation?.traceparent !== undefined);
   return [
     // The command is never wrapped, so that it can be copied.
     ...(command === undefined ? [] : [`    ${style.cyan(command)}`]),
-    ...(sent === undefined ? [] : [style.dim(`    sent at ${sent.at}, traceparent ${sent.traceparent}`)]),
+    ...(tracedRequest === undefined ? [] : [style.dim(`    sent at ${tracedRequest.at}, traceparent ${tracedRequest.traceparent}`)]),
   ];
 }
 
@@ -71,11 +71,11 @@ export function renderFailingCases(view: RunView, options: CasesOptions): string
   return lines.length === 0 ? '' : [options.style.bold(counts), ...lines].join('\n');
 }
 
-/** Renders the number of failed tests, and the reasons of the first `examples` groups. Returns an empty string if there is none. */
-export function renderFailureSummary(view: RunView, examples: number, options: CasesOptions): string {
+/** Renders the number of failed tests, and the reasons of up to `maxGroups` groups. Returns an empty string if all tests succeeded. */
+export function renderFailureSummary(view: RunView, maxGroups: number, options: CasesOptions): string {
   const { cases, counts } = unsuccessfulCasesOf(view);
   if (cases.length === 0) return '';
-  const shown = groupSimilarCases(cases, /* all */ false).slice(0, examples);
+  const shown = groupSimilarCases(cases, /* all */ false).slice(0, maxGroups);
   const heading = options.style.dim(`  ${counts}; --all shows each with its command`);
   return [heading, ...shown.flatMap((group) => groupLines(group, options))].join('\n');
 }

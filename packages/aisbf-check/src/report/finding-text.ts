@@ -28,13 +28,14 @@ export function findingHeadline(finding: Finding, style: Style, width: number): 
   return `${paint(style.bold(severity.toUpperCase()))}  ${style.bold(wrap(finding.title, width, severity.length + 2))}`;
 }
 
-/** Returns the failure counts, followed by the facts. The counts are omitted if the finding has no test cases, or if its first fact already states them. */
+/** Returns the lines of a finding's evidence: how many test cases failed, followed by the facts that the run observed. */
 export function evidenceLines(finding: Finding): readonly string[] {
   const { inside: casesOfSuspects, facts } = finding.evidence;
+  const { of: testCaseCount } = casesOfSuspects;
   const counts = formatFailureCounts(finding);
   const shownFacts = facts.slice(0, MAX_FACTS);
-  const hasTestCases = casesOfSuspects.of !== 0;
-  return hasTestCases && facts[0] !== counts ? [counts, ...shownFacts] : shownFacts;
+  const factsBeginWithCounts = facts[0] === counts;
+  return testCaseCount === 0 || factsBeginWithCounts ? shownFacts : [counts, ...shownFacts];
 }
 
 /** Returns the names of the specs (the user's own tests) whose failure a finding explains, one per line and at most `limit` lines. */
@@ -52,7 +53,7 @@ function expiryText({ expires, daysLeft }: Waived): string {
   return daysLeft === 0 ? `until ${expires}, expires today` : `until ${expires}, ${plural(daysLeft, 'day')} left`;
 }
 
-/** Describes why a finding is tolerated: either a waiver covers it, or the baseline run has it too. */
+/** Describes why a finding is tolerated. Either the user wrote a waiver for it, or an earlier run (the baseline) had the same finding. */
 export const waivedText = (waived: Waived): string =>
   waived.baseline === undefined ? waiverText(waived) : `${waived.reason}: ${waived.baseline} has it too`;
 
@@ -63,10 +64,10 @@ const waiverText = (waived: Waived): string =>
  * Returns the command that reproduces a recorded run in a local test cluster. Returns undefined without a record. It also returns undefined
  * for a failed spec and for differences between two clusters, because no injected fault reproduces those findings.
  */
-export function reproduceCommand({ id }: Finding, record: string | null | undefined): string | undefined {
-  if (typeof record !== 'string') return undefined;
+export function reproduceCommand({ id }: Finding, recordPath: string | null | undefined): string | undefined {
+  if (typeof recordPath !== 'string') return undefined;
   if (id === 'spec-fails' || COMPARISON_FINDINGS.includes(id)) return undefined;
-  return `aisbf-check reproduce ${shellQuote(record)}`;
+  return `aisbf-check reproduce ${shellQuote(recordPath)}`;
 }
 
 export interface FindingTextOptions {
@@ -79,7 +80,7 @@ export interface FindingTextOptions {
   readonly brief?: boolean;
 }
 
-/** Renders one finding for a terminal: its title, evidence, likely causes, first check and the commands to run next. */
+/** Renders one finding for a terminal: its title, evidence and likely causes, what to inspect first, and the commands to run next. */
 export function renderFinding(finding: Finding, { style, width, record, brief = false }: FindingTextOptions): string {
   const lines = [findingHeadline(finding, style, width)];
   const add = (label: string, ...texts: readonly string[]): void => {

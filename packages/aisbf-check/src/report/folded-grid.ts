@@ -11,7 +11,7 @@ import { plural } from './words.js';
 
 const isFailedOrInconclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || testCase.verdict.status === 'unknown';
 
-/** Returns up to `max` names of nodes or checks that have failed or inconclusive test cases, the one with the most failures first. */
+/** Returns up to `max` names of nodes or checks that have failed or inconclusive test cases. Names with more failures come first. */
 function worstNames(
   testCases: readonly JudgedCase[],
   nameOf: (testCase: JudgedCase) => string | undefined,
@@ -26,11 +26,11 @@ function worstNames(
 
 /** Maps each row or column name to its label. Names in `kept` keep their own label, and the others share one such as `5 other nodes`. */
 function foldLabels(names: readonly string[], kept: readonly string[], noun: string): ReadonlyMap<string, string> {
-  const others = names.filter((name) => !kept.includes(name));
-  const sharedLabel = plural(others.length, kept.length === 0 ? noun : `other ${noun}`);
+  const foldedNames = names.filter((name) => !kept.includes(name));
+  const sharedLabel = plural(foldedNames.length, kept.length === 0 ? noun : `other ${noun}`);
   return new Map([
     ...names.filter((name) => kept.includes(name)).map((name) => [name, name] as const),
-    ...others.map((name) => [name, others.length === 1 ? name : sharedLabel] as const),
+    ...foldedNames.map((name) => [name, foldedNames.length === 1 ? name : sharedLabel] as const),
   ]);
 }
 
@@ -39,7 +39,7 @@ function foldLabels(names: readonly string[], kept: readonly string[], noun: str
  * `maxNodes` nodes, the columns are folded in the same way.
  */
 export function foldedGrid(view: RunView, maxRows: number, maxNodes: number): Grid {
-  // Test cases that only lack a setting or a permission (an "addition") are reported elsewhere.
+  // Test cases that only lack a setting or a permission are reported elsewhere.
   const testCases = view.cells.filter((testCase) => testCase.verdict.status !== 'not-applicable' && !lacksSettingOrPermission(testCase));
   const usedColumns = new Set(testCases.map(columnOf));
   const nodes = view.ctx.cluster.nodes.map(({ id }) => id).filter((id) => usedColumns.has(id));

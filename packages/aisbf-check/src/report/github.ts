@@ -49,14 +49,14 @@ function findingAnnotation(finding: Finding, { cluster, record }: Document): str
  * @param folder the working directory, relative to the root of the repository
  */
 function specAnnotations({ view, document, causes }: Assessment, folder: string): string {
-  const waived = new Set(document.findings.filter((finding) => finding.waived !== null).map(fingerprintOf));
-  const isTolerated = ({ id }: JudgedCase): boolean => {
+  const waivedFingerprints = new Set(document.findings.filter((finding) => finding.waived !== null).map(fingerprintOf));
+  const isWaived = ({ id }: JudgedCase): boolean => {
     const findings = causes.get(id);
     if (findings === undefined) return false;
-    return findings.every((finding) => waived.has(fingerprintOf(finding)));
+    return findings.every((finding) => waivedFingerprints.has(fingerprintOf(finding)));
   };
   return specFailures(view)
-    .filter(({ first, cases }) => first.verdict.status === 'fail' && !cases.every(isTolerated))
+    .filter(({ first: firstCase, cases }) => firstCase.verdict.status === 'fail' && !cases.every(isWaived))
     .slice(0, MAX_SPEC_ANNOTATIONS)
     .map((failure) => {
       const details = failureDetails(failure, view);
@@ -82,7 +82,7 @@ export const githubReporter = {
   writesTo: 'stderr',
   render: (assessment, context?: ReportContext) => {
     const { document } = assessment;
-    // `spec-fails` is skipped, because the annotation on the spec's line has the same information.
+    // The finding `spec-fails` is skipped, because the annotation on the spec's line has the same information.
     const findings = document.findings.filter(({ id, waived }) => waived === null && id !== 'spec-fails');
     const specs = specAnnotations(assessment, context?.folderInRepository ?? '');
     return `${inconclusiveAnnotation(document)}${findings.map((finding) => findingAnnotation(finding, document)).join('')}${specs}`;

@@ -20,10 +20,13 @@ function remedyOf({ declare, example }: NotCovered): string | undefined {
   return name === undefined ? undefined : `add ${declarationLabel(name)}`;
 }
 
+/** Lists the areas that were not tested, each with its remedy or reason. `brief` omits the remedies. */
 function notTestedText({ coverage }: Document, brief: boolean): string {
   const areas = coverage.notCovered.map((gap) => {
     const remedy = remedyOf(gap);
-    return brief && remedy !== undefined ? gap.area : `${gap.area} (${remedy ?? gap.declare})`;
+    const { area, declare: reason } = gap;
+    if (remedy === undefined) return `${area} (${reason})`;
+    return brief ? area : `${area} (${remedy})`;
   });
   return areas.length === 0 ? '' : ` Not tested: ${areas.join(', ')}.`;
 }
@@ -32,9 +35,9 @@ function notTestedText({ coverage }: Document, brief: boolean): string {
 function coveredText(document: Document, brief = false): string {
   const { coverage, checks } = document;
   const passed = checks.reduce((sum, { cells: counts }) => sum + counts.pass, 0);
-  const skipped = lackingPermissionText(document.specs);
+  const skippedSpecsText = lackingPermissionText(document.specs);
   const counts = `${plural(passed, 'test')} passed in ${coverage.evaluated} of ${plural(coverage.of, 'check')}.`;
-  return `${counts}${skipped === '' ? '' : ` ${skipped}`}${notTestedText(document, brief)}`;
+  return `${counts}${skippedSpecsText === '' ? '' : ` ${skippedSpecsText}`}${notTestedText(document, brief)}`;
 }
 
 /** Lists the checks that have test cases without a result. Checks that only lack a setting or a permission are omitted. */
@@ -42,7 +45,7 @@ function incompleteChecksText({ checks }: Document): string {
   const lacksSettingOrPermission = (reason: string | null): boolean =>
     reason !== null && (declarationIn(reason) !== undefined || reason.includes('--allow '));
   const incomplete = checks
-    .filter(({ cells: counts, verdict }) => counts.unknown + counts.notEvaluated > 0 || verdict === 'not-evaluated')
+    .filter(({ cells: counts, verdict }) => counts.unknown > 0 || counts.notEvaluated > 0 || verdict === 'not-evaluated')
     .filter(({ reason }) => !lacksSettingOrPermission(reason))
     .map(({ id }) => id);
   return incomplete.length === 0 ? '' : ` Incomplete: ${incomplete.join(', ')}.`;
@@ -50,13 +53,14 @@ function incompleteChecksText({ checks }: Document): string {
 
 /** Returns a text such as `Shards 7, 9 of 20 are missing: 512 test cases have no result.` */
 function missingShardsText({ missing, of: shardCount, vantage: location, testCases }: Gap): string {
-  const subject = missing.length === 1 ? `Shard ${missing[0]} of ${shardCount} is` : `Shards ${missing.join(', ')} of ${shardCount} are`;
+  const shardsAndVerb =
+    missing.length === 1 ? `Shard ${missing[0]} of ${shardCount} is` : `Shards ${missing.join(', ')} of ${shardCount} are`;
   const fromLocation = location === undefined ? '' : ` from ${location}`;
   const verb = testCases === 1 ? 'has' : 'have';
-  return `${subject} missing${fromLocation}: ${plural(testCases, 'test case')} ${verb} no result.`;
+  return `${shardsAndVerb} missing${fromLocation}: ${plural(testCases, 'test case')} ${verb} no result.`;
 }
 
-/** Returns the headline of a single shard, or of a merged run with missing shards. It is shown for any result, so that a partial run is not mistaken for a full one. */
+/** Returns the headline of a single shard, or of a merged run with missing shards. A failed run gets it too, so that nobody takes the run for complete. */
 function partialRunHeadline(document: Document): Headline | undefined {
   const { shard, missingShards, verdict } = document;
   if (shard !== undefined) {
@@ -81,12 +85,12 @@ export function headlineOf(document: Document, brief = false): Headline | undefi
   const warningCount = findings.filter(({ waived }) => waived === null).length;
   const warnings = warningCount === 0 ? '' : `${plural(warningCount, 'warning')}; `;
   if (verdict === 'unknown') {
-    const [first, ...more] = inconclusive;
+    const [first, ...otherChecks] = inconclusive;
     if (first === undefined) return { word: 'INCONCLUSIVE', text: `Nothing could be evaluated: ${coveredText(document)}` };
-    const others = more.length === 0 ? '' : ` Also without a result: ${more.map(({ check }) => check).join(', ')}.`;
+    const otherChecksText = otherChecks.length === 0 ? '' : ` Also without a result: ${otherChecks.map(({ check }) => check).join(', ')}.`;
     return {
       word: 'INCONCLUSIVE',
-      text: `The required check ${first.check} has no result: ${first.reason}. ${first.hint}${others} ${warnings}${coveredText(document, brief)}`,
+      text: `The required check ${first.check} has no result: ${first.reason}. ${first.hint}${otherChecksText} ${warnings}${coveredText(document, brief)}`,
     };
   }
   return {

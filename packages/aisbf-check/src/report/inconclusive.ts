@@ -27,7 +27,7 @@ export const allowOptions = (allow: string): string => `--allow ${allow.replaceA
 
 const RETRY_HINT = 'Run it again: another run may have a result.';
 
-/** The hint for each reason code (`data.because`) of a test case without a result. Only temporary conditions suggest a retry. */
+/** The hints for test cases without a result, by the reason code in `data.because`. A retry is suggested only if the cause is temporary. */
 const HINTS: Readonly<Record<string, string>> = {
   budget: 'Raise the budget in the cluster file, or narrow the run with --route.',
   'body-too-large': 'Raise limits.maxBodyBytes in the cluster file.',
@@ -51,7 +51,7 @@ const HINTS: Readonly<Record<string, string>> = {
 
 const addSettingOrDropCheckHint = (check: string): string => `Add that line to the cluster file, or remove ${check} from require.`;
 
-/** Returns the permission that a skipped test case lacked. It comes from the result if that names one, and otherwise from the check. */
+/** Returns the permission that a skipped test case lacked. If the result names no permission, the check's side effects determine it. */
 function missingPermissionOf({ cell, verdict: { data } }: JudgedCase, view: RunView, checks: readonly Check[]): string | undefined {
   if (typeof data['allow'] === 'string') return data['allow'];
   if (data['because'] !== 'effect-not-allowed') return undefined;
@@ -80,13 +80,14 @@ function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]):
 }
 
 /** Describes a required check that has no test cases, because its id is unknown or because it does not apply to this cluster. */
-function describeUnmetCheck({ check, why }: UnmetCheck, checks: readonly Check[]): Inconclusive {
+function describeCheckWithoutCases({ check, why }: UnmetCheck, checks: readonly Check[]): Inconclusive {
+  // Only a check with an unknown id has no reason.
   if (why === undefined) {
-    const known = checks.map(({ id }) => id);
+    const checkIds = checks.map(({ id }) => id);
     return {
       check,
       testCases: 0,
-      reason: `unknown check${didYouMean(check, known)}`,
+      reason: `unknown check${didYouMean(check, checkIds)}`,
       hint: 'Correct it under require in the cluster file.',
     };
   }
@@ -107,7 +108,7 @@ export function inconclusiveChecksOf(view: RunView, checks: readonly Check[], ex
   const unmetById = new Map(unmetChecks(view, checks).map((entry) => [entry.check, entry]));
   return [...new Set(requiredChecks(view, checks))].flatMap((check) => {
     const unmetCheck = unmetById.get(check);
-    if (unmetCheck !== undefined) return [describeUnmetCheck(unmetCheck, checks)];
+    if (unmetCheck !== undefined) return [describeCheckWithoutCases(unmetCheck, checks)];
     const cases = casesWithoutResult.filter(({ cell }) => cell.check === check);
     const reasonCount = ({ verdict }: JudgedCase): number => cases.filter((other) => other.verdict.reason === verdict.reason).length;
     const [caseWithCommonestReason] = cases.toSorted((a, b) => reasonCount(b) - reasonCount(a));

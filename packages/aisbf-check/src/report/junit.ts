@@ -32,7 +32,10 @@ const INVALID_XML_CHARACTERS = /[^\t\n\r\u{20}-\u{7e}\u{a0}-\u{d7ff}\u{e000}-\u{
 
 const replaceInvalidCharacters = (text: string): string => text.replace(INVALID_XML_CHARACTERS, '\ufffd');
 
-/** The builder escapes only the first `]]>` of a CDATA section. A second one would end the section, and the rest would be read as XML. */
+/**
+ * Escapes each `]]>` after the first, so that the text cannot end its CDATA section. The JUnit library escapes only the first `]]>`.
+ * The escape closes the section after `]]` and opens a new section before `>`.
+ */
 function cdataText(text: string): string {
   const afterFirst = text.indexOf(']]>') + 1;
   return text.slice(0, afterFirst) + text.slice(afterFirst).replaceAll(']]>', ']]]]><![CDATA[>');
@@ -61,7 +64,7 @@ function skipWithReason(testCase: TestCase, reason: string): void {
   });
 }
 
-/** Sets the result. Its element always gets a text, because GitLab otherwise prints the raw attributes (see its lib/gitlab/ci/parsers/test/junit.rb). */
+/** Adds the failure, error or skip element. The element always gets a text, because GitLab otherwise prints the raw attributes (see its lib/gitlab/ci/parsers/test/junit.rb). */
 function fillResult(testCase: TestCase, { status, reason, code, flaky }: TestResult, text: string): void {
   if (flaky === true) testCase.property('flaky', 'true');
   if (status === 'fail') testCase.failure(reason, code).stacktrace(cdataText(text));
@@ -83,28 +86,28 @@ function fillCheckTest(testCase: TestCase, judged: JudgedCase, view: RunView): v
   testCase.className(judged.cell.check).name(judged.id);
   testCase.time((decisive?.durationMs ?? 0) / 1000);
   fillResult(testCase, verdict, verdict.reason);
-  // If the test case comes from a route or consistency item of the cluster file, the report points at the line of that item.
+  // A test case may come from an item under `routes` or `consistency` in the cluster file. The report then points at the line of that item.
   const sourceItem = specOrShortFormOf(judged, view);
   if (sourceItem !== undefined) setPosition(testCase, sourceItem.file, caseFailure(judged, view)?.at ?? sourceItem.at);
   const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
   if (command !== undefined) testCase.standardOutput(cdataText(`Repeat it with:\n${command}`));
 }
 
-/** The test of a spec points at the line that failed, or else at the spec. */
+/** Fills in the test case of a spec. The test case points at the line that failed, or else at the start of the spec. */
 function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: RunView): void {
   const { id, cell, verdict } = judged;
   const failure = caseFailure(judged, view);
   testCase.className(spec.file).name(specTestName(cell));
   setPosition(testCase, failure?.file ?? spec.file, failure?.at ?? spec.at);
   testCase.time((specDataOf(verdict).latencyMs ?? 0) / 1000);
-  // Passed tests get no properties: their names hold the same facts, and thousands of properties make building the file much slower.
+  // Passed tests get no properties, because thousands of properties make building the file slow. Their names have the same information.
   const properties = verdict.status === 'pass' ? {} : { id, node: cell.node, entry: cell.entry, identity: cell.identity };
   for (const [name, value] of Object.entries<string | undefined>(properties)) if (value !== undefined) testCase.property(name, value);
   fillResult(testCase, verdict, failure === undefined ? verdict.reason : failureText(failure));
 }
 
 /** Reports a finding as a failed test case with the same text as in the terminal, or as a skipped one if it is waived. */
-function fillFinding(testCase: TestCase, finding: Finding, record: string | null): void {
+function fillFinding(testCase: TestCase, finding: Finding, recordPath: string | null): void {
   const { id, title, waived } = finding;
   testCase.className(id).name(title);
   if (waived !== null) {
@@ -112,7 +115,7 @@ function fillFinding(testCase: TestCase, finding: Finding, record: string | null
     return;
   }
   const plainStyle = styleOf(/* color */ false);
-  const text = terminalText(renderFinding(finding, { style: plainStyle, width: TEXT_WIDTH, record }));
+  const text = terminalText(renderFinding(finding, { style: plainStyle, width: TEXT_WIDTH, record: recordPath }));
   testCase.failure(title, id).stacktrace(cdataText(text));
 }
 

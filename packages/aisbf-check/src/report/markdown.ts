@@ -29,9 +29,9 @@ function collapsible(summary: string, blocks: readonly string[]): string {
 }
 
 /** Renders a diagnosed problem as a heading, a table of its non-empty fields, and the command to run next. */
-function renderFinding(finding: Finding, record: string | null): string {
+function renderFinding(finding: Finding, recordPath: string | null): string {
   const { severity, title, symptom, layer, fix, waived, firstCheck, next, id } = finding;
-  const reproduce = reproduceCommand(finding, record);
+  const reproduce = reproduceCommand(finding, recordPath);
   const waiverLink = waived?.link === undefined ? '' : ` ${waived.link}`;
   const fields: readonly (readonly [label: string, text: string])[] = [
     ['evidence', evidenceLines(finding).map(markdownText).join('<br>')],
@@ -99,7 +99,7 @@ function renderConvergence(view: RunView): string {
     .join('\n\n');
 }
 
-/** Lists the checks without a result. Only those have a reason. */
+/** Lists the checks that neither passed nor failed. Only these checks have a `reason`. */
 function renderUntestedChecks({ checks }: Document): string {
   return checks.flatMap(({ id, verdict, reason }) => (reason === null ? [] : [`- ${id}, ${verdict}: ${markdownText(reason)}`])).join('\n');
 }
@@ -112,16 +112,16 @@ function renderFailedCases(view: RunView): string {
   const unknown = cases.filter(({ verdict }) => verdict.status === 'unknown');
   const groups = groupSimilarCases([...failed, ...unknown], /* all */ false);
   if (groups.length === 0) return '';
-  const parts = groups.slice(0, MAX_GROUPS).map(({ first, cells: members }) => {
+  const groupTexts = groups.slice(0, MAX_GROUPS).map(({ first, cells: members }) => {
     const more = members.length === 1 ? '' : ` and ${members.length - 1} more like it`;
     const command = repeatCommand(first, view);
     const head = `${MARKS[first.verdict.status]} \`${first.id}\`${more}: ${markdownText(first.verdict.reason)}`;
     return command === undefined ? head : `${head}\n\n${markdownCode(command, 'sh')}`;
   });
-  const hidden = groups.slice(MAX_GROUPS).reduce((sum, { cells: members }) => sum + members.length, 0);
-  const overflowNote = hidden === 0 ? [] : [`… and ${plural(hidden, 'test case')} more`];
+  const hiddenCaseCount = groups.slice(MAX_GROUPS).reduce((sum, { cells: members }) => sum + members.length, 0);
+  const overflowNote = hiddenCaseCount === 0 ? [] : [`… and ${plural(hiddenCaseCount, 'test case')} more`];
   const counts = `${plural(failed.length, 'test case')} failed${unknown.length === 0 ? '' : `, ${unknown.length} inconclusive`}`;
-  return collapsible(counts, [...parts, ...overflowNote]);
+  return collapsible(counts, [...groupTexts, ...overflowNote]);
 }
 
 function footer(view: RunView, { contract, exitCode, record }: Document): string {

@@ -70,7 +70,7 @@ function registerFindings({ document }: Assessment, registers: Registers): void 
   }
 }
 
-/** Counts test cases by check, node and result. The number of series does not grow with routes or identities. */
+/** Counts test cases by check, node and result. Routes and identities are not labels here, which keeps the number of time series small. */
 function registerTestCaseCounts({ document: { cluster }, view }: Assessment, registers: Registers): void {
   const count = new Gauge({
     name: 'aisbf_check_test_cases',
@@ -133,7 +133,7 @@ export const openmetricsReporter = {
   render: createRenderer([...SUMMARY_METRICS, registerTestCases]),
 } satisfies Reporter;
 
-/** Writes the same metrics without the series for each test case, whose number grows with nodes, routes and identities. */
+/** Writes the metrics without the gauges for single test cases. A large cluster has very many of those time series. */
 export const openmetricsSummaryReporter = {
   id: 'openmetrics-summary',
   title: 'OpenMetrics summary',

@@ -8,8 +8,8 @@ const KEY_PREFIX = /(?:sk-|xai-|pplx-|nvapi-|gsk_|hf_|gh[pousr]_|github_pat_|AIz
 const START_OF_WORD = /\b|(?<=\\n)/y;
 /** A key ends at a character that keys do not contain, or at the full stop of a sentence. */
 const END_OF_KEY = /[^\w.-]|\.(?![\w-])/g;
-/** Model ids such as `xai-grok-4-fast` begin like keys. A real key has 20 letters or digits in a row, or the length of a Google key. */
-const RANDOM_PART = /[a-zA-Z\d]{20}|^AIza.{35}/;
+/** A real key has 20 letters or digits in a row, or is a Google key (`AIza` and 35 characters). This excludes model ids such as `xai-grok-4-fast`. */
+const REAL_KEY = /[a-zA-Z\d]{20}|^AIza.{35}/;
 
 /** Finds API keys by their well-known prefixes. */
 function findKnownKeys(text: string): Span[] {
@@ -19,18 +19,18 @@ function findKnownKeys(text: string): Span[] {
     const startsWord = matchFrom(START_OF_WORD, text, start) !== null;
     // A prefix inside a word, as in `task-`, is no key. The search then goes on at the next character.
     const end = startsWord ? indexFrom(END_OF_KEY, text, start) : start + 1;
-    if (RANDOM_PART.test(text.slice(start, end))) spans.push({ start, end });
+    if (REAL_KEY.test(text.slice(start, end))) spans.push({ start, end });
     match = matchFrom(KEY_PREFIX, text, end);
   }
   return spans;
 }
 
-/** Matches wherever a URL, a secret's field name or a key might begin. Most texts have none, and one combined search shows that quickly. */
-const ANY_START = new RegExp([BEFORE_AUTHORITY, PART_OF_NAME, KEY_PREFIX].map(({ source }) => source).join('|'), 'i');
+/** Matches wherever a URL, a secret's field name or a key might begin. One search with this pattern quickly rules out most texts. */
+const POSSIBLE_SECRET_START = new RegExp([BEFORE_AUTHORITY, PART_OF_NAME, KEY_PREFIX].map(({ source }) => source).join('|'), 'i');
 
 /** Finds secrets by their format and by the names of their fields, in linear time. The spans are sorted and do not overlap. */
 export function findSecrets(text: string): readonly Span[] {
-  if (!ANY_START.test(text)) return [];
+  if (!POSSIBLE_SECRET_START.test(text)) return [];
   const found = findUrlCredentials(text).concat(findNamedSecrets(text), findKnownKeys(text));
   const merged: Span[] = [];
   for (const span of found.sort((a, b) => a.start - b.start)) {

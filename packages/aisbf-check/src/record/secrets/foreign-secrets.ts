@@ -10,10 +10,10 @@ import { isSecretValue, secrecyOf } from './secret-names.js';
  * that contains a keyed hash (a digest), so that checks can still tell whether two nodes have the same secret.
  */
 
-/** This key never leaves the process. With it, anybody could test guesses of a password against a digest. */
+/** This key must never leave the process. Anybody who has the key can test guesses of a password against a digest. */
 const PROCESS_KEY = randomBytes(32);
 const DIGEST_LENGTH = 12;
-/** These limit the memory for {@link ForeignSecrets.restore}, however many secrets the nodes return. */
+/** These limit how many secrets are kept for {@link ForeignSecrets.restore}, and how long each may be. */
 const MAX_REMEMBERED = 10_000;
 const MAX_REMEMBERED_LENGTH = 4096;
 
@@ -33,7 +33,7 @@ const stringsIn = (value: unknown): readonly string[] => {
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
 };
 
-/** Returns the values that the cluster file expects in responses. They are in the record anyway, and redacting them would fail the expectation. */
+/** Returns the values that the cluster file expects in responses. These values are not redacted, because a check must compare them. */
 function expectedValues({ consistency, routes, specs = [] }: Cluster): ReadonlySet<string> {
   // Specs are tests that users wrote. Some expectations of their steps have a matcher, which holds the expected value.
   const expectations = specs.flatMap(({ steps }) => steps.flatMap(({ expect }) => expect));
@@ -45,7 +45,7 @@ function expectedValues({ consistency, routes, specs = [] }: Cluster): ReadonlyS
   return new Set(texts.flatMap((text) => [text, ...secretsInside(text)]));
 }
 
-/** The fields that identify a run, and its cluster. Each run has digests of its own. */
+/** The fields that identify a run, and its cluster. The same secret gets a different digest in each run. */
 export type RedactedRun = Pick<RunStarted, 'cluster' | 'seed' | 'at' | 'shard'>;
 
 /** Replaces secrets that the run was not given, such as the keys of providers, with keyed digests. */
@@ -56,8 +56,9 @@ export class ForeignSecrets {
 
   /** Within one process, all instances for the same run give the same digests. */
   constructor(run?: RedactedRun) {
-    // `shard.run` is the seed of the whole run, which all its shards share.
-    const runId = run === undefined ? randomBytes(16) : (run.shard?.run ?? `${run.seed} ${run.at}`);
+    // All shards of a run must give the same digests, so they use the seed of the whole run.
+    const seedOfWholeRun = run?.shard?.run;
+    const runId = run === undefined ? randomBytes(16) : (seedOfWholeRun ?? `${run.seed} ${run.at}`);
     this.#key = createHmac('sha256', PROCESS_KEY).update(runId).digest();
     this.#expected = run === undefined ? new Set() : expectedValues(run.cluster);
   }
@@ -74,7 +75,7 @@ export class ForeignSecrets {
     return redacted + text.slice(position);
   }
 
-  /** Redacts the value of a header or a column, whose name may show that all of it is a secret. */
+  /** Redacts the value of a header or a column. With a name such as `authorization`, the whole value is a secret. */
   redactField(name: string, value: string): string {
     if (!isSecretValue(secrecyOf(name), value)) return this.redact(value);
     return this.#markerUnlessExpected(value) ?? value;
@@ -85,7 +86,7 @@ export class ForeignSecrets {
     return replaceRedacted(text, (marker) => this.#secretsByMarker.get(marker) ?? marker);
   }
 
-  /** Returns the marker of a value that is known to be a secret. It can always be restored. */
+  /** Returns the marker for a known secret. The secret is always kept for `restore`, regardless of the limits. */
   hide(secret: string): string {
     const marker = this.#computeMarker(secret);
     this.#secretsByMarker.set(marker, secret);

@@ -15,29 +15,34 @@ const IS_QUERY_NAME = new RegExp(`^(?:${QUERY_NAMES})$`, 'i');
 /** Matches a word that may be part of a secret's name. The query names count only before `=`, which is `%3d` when encoded. */
 export const PART_OF_NAME = new RegExp(`${SECRET_WORDS}|(?:${QUERY_NAMES})(?==|%3d)`, 'gi');
 const MAX_NAME_LENGTH = 80;
-/** Captures the characters of a name that lie before the current position. */
+/** Looks backwards from the current position, and captures the part of the name before that position. */
 const START_OF_NAME = new RegExp(String.raw`(?<=([\w-]{0,${MAX_NAME_LENGTH}}))`, 'y');
 const END_OF_NAME = /[^\w-]/g;
-/** The letters of an escape such as `\n`, `\u0026` or `%26` look like the start of a name. */
+/** Matches the `n` of `\n`, the `u0026` of `\u0026` or the `26` of `%26`. These characters are not part of a name that follows. */
 const REST_OF_ESCAPE = /(?<=\\)(?:u[\da-f]{4}|[nrt])|(?<=%)[\da-f]{2}/iy;
 /** Matches after the `?`, `&` or `#` that introduces a URL parameter, also if that character is escaped. */
 const IN_QUERY = /(?<=[?&#]|&amp;|\\u0026|%3f|%26)/iy;
 
-/** What joins a name and its value: `": `, `=`, or `" value=` as in a form and in a list of name-value pairs. */
-const ASSIGNMENT = new RegExp(
-  String.raw`(?<nameQuote>${QUOTE})?(?:(?<=["';]),? ?${QUOTE}?value${QUOTE}?)?(?<sign>[ \t]{0,8}(?:=>|[:=]|%3[aAdD])(?:\s|\\{1,8}n|%20){0,40})`,
-  'y',
-);
+/** In a form or a list of name-value pairs, the word `value` follows the quoted name: `name="token" value="X"`. */
+const VALUE_LABEL = `(?<=["';]),? ?${QUOTE}?value${QUOTE}?`;
+/** `=>`, `:` or `=`. The last two may be percent-encoded. */
+const SIGN = '(?:=>|[:=]|%3[aAdD])';
+/** White space, an escaped line break or a percent-encoded space. */
+const SPACE = String.raw`(?:\s|\\{1,8}n|%20)`;
+/** Matches the text between a name and its value, such as `": ` or `=`. */
+const ASSIGNMENT = new RegExp(String.raw`(?<nameQuote>${QUOTE})?(?:${VALUE_LABEL})?(?<sign>[ \t]{0,8}${SIGN}${SPACE}{0,40})`, 'y');
 /** Sentences that quote a credential: `Bearer X`, `Incorrect API key provided: X`. */
 const SENTENCE = /(?<=bearer|api[ _-]?key)(?: provided:| is)? /iy;
+/** Python prints a `b` before the quote of a byte string. */
 const OPENING_QUOTE = new RegExp(`b?(${QUOTE})`, 'y');
 /** Matches what follows the end of a string. In `"missing token: ",` the quote after the name closes a string and opens no value. */
 const AFTER_STRING = /\s{0,40}(?:[,:}\]]|$)|\\{0,15}"/y;
 /** The scheme of an Authorization header, which precedes the secret. */
 const SCHEME = /(?:bearer|basic|token)(?: |%20)/iy;
-/** Values that are skipped: a URL, whose credentials another search finds, and a placeholder of something already redacted. */
+/** Matches values to skip. URLs are searched for credentials separately, and a placeholder is already redacted. */
 const NOT_A_VALUE = new RegExp(String.raw`[a-z]{1,16}:\\{0,8}/|${PLACEHOLDER}`, 'iy');
 
+/** An unquoted value ends at white space, a quote, an angle bracket, `&` (or `%26`), an escape, or the next part of a cache key. */
 const VALUE_ENDS = String.raw`[\s"'<>&]|%26|${ENDING_ESCAPE}|${END_OF_CACHED_ENDPOINT}`;
 const END_OF_QUERY_VALUE = new RegExp(`#|${VALUE_ENDS}`, 'g');
 const END_OF_VALUE = new RegExp(`[,;(]|${VALUE_ENDS}`, 'g');
@@ -77,7 +82,8 @@ function fieldAt(text: string, { start, end }: Span): Field | undefined {
   const { nameQuote, sign = '' } = assignment.groups ?? {};
   const field = { name, secrecy: secrecyOf(name), nameQuote, valueStart: end + assignment[0].length };
   if (nameQuote !== undefined) return { ...field, syntax: 'data' };
-  if (/^(?:=|%3d)$/i.test(sign)) {
+  const isBareEqualsSign = /^(?:=|%3d)$/i.test(sign);
+  if (isBareEqualsSign) {
     if (matchFrom(IN_QUERY, text, start) === null) return { ...field, syntax: 'assignment' };
     // In a query, even a doubtful name such as `key` counts as a secret.
     const isSecretName = field.secrecy !== 'none' || IS_QUERY_NAME.test(name);
@@ -131,14 +137,15 @@ function readValue(text: string, field: Field): (Span & { readonly isSecret: boo
 export function findNamedSecrets(text: string): Span[] {
   const spans: Span[] = [];
   let endOfCollection = 0;
-  let from = 0;
-  for (let match = matchFrom(PART_OF_NAME, text, from); match !== null; match = matchFrom(PART_OF_NAME, text, from)) {
+  let position = 0;
+  for (let match = matchFrom(PART_OF_NAME, text, position); match !== null; match = matchFrom(PART_OF_NAME, text, position)) {
     const name = nameAround(text, match.index);
-    from = name.end;
+    position = name.end;
     const field = fieldAt(text, name);
     if (field === undefined || field.secrecy === 'none') continue;
-    // The value may be a list or an object. A collection inside one that was already searched is not searched again.
-    if (field.syntax !== 'query' && from >= endOfCollection) {
+    // The value may be a collection, which is a list or an object. Each collection is searched only once.
+    const isInSearchedCollection = position < endOfCollection;
+    if (field.syntax !== 'query' && !isInSearchedCollection) {
       // After an unquoted name, the strings are assumed to have single quotes, as Python prints them.
       const quote = field.nameQuote ?? "'";
       const collection = findInCollection(text, field.valueStart, quote, field.secrecy);
@@ -149,7 +156,7 @@ export function findNamedSecrets(text: string): Span[] {
     const value = readValue(text, field);
     if (value?.isSecret !== true) continue;
     spans.push({ start: value.start, end: value.end });
-    from = value.end;
+    position = value.end;
   }
   return spans;
 }

@@ -2,11 +2,15 @@ import { matchFrom, type Span } from './span.js';
 
 // Finds the end of a quoted string in raw text, which may be JSON that is nested in other JSON strings.
 
-/** The source of a regular expression for a quote: plain, escaped up to 4 times (15 backslashes), or encoded for HTML, JSON or a URL. */
-export const QUOTE = String.raw`(?:\\{0,15}["']|&(?:quot|apos|#0?3[49]|#x2[27]);|\\{1,8}u002[27]|%2[27])`;
+/** A double or single quote as an HTML entity, such as `&quot;` or `&#39;`. */
+const HTML_QUOTE = '&(?:quot|apos|#0?3[49]|#x2[27]);';
+const PERCENT_ENCODED_QUOTE = '%2[27]';
 
-/** Matches the next quote in any encoding, without its backslashes, or a line break. */
-const NEXT_QUOTE = /["'\n]|&(?:quot|apos|#0?3[49]|#x2[27]);|u002[27]|%2[27]/g;
+/** The source of a regular expression for a quote in any encoding. A quote that was escaped 4 times has 15 backslashes. */
+export const QUOTE = String.raw`(?:\\{0,15}["']|${HTML_QUOTE}|\\{1,8}u002[27]|${PERCENT_ENCODED_QUOTE})`;
+
+/** Matches the next quote or line break. The match excludes the backslashes before a quote. */
+const NEXT_QUOTE = new RegExp(String.raw`["'\n]|${HTML_QUOTE}|u002[27]|${PERCENT_ENCODED_QUOTE}`, 'g');
 
 /** The content of a string. */
 export interface QuotedText extends Span {
@@ -21,7 +25,7 @@ export interface QuotedText extends Span {
 export function readQuotedText(text: string, start: number, openingQuote: string): QuotedText {
   const bareQuote = openingQuote.replace(/^\\+/, '');
   const backslashesOfDelimiter = openingQuote.length - bareQuote.length;
-  // A literal backslash in the content is written as this many backslashes. Multiples of it before a quote do not escape the quote.
+  // One backslash of the content is written as 2 backslashes in plain JSON, as 4 in JSON inside JSON, and so on.
   const literalBackslashLength = 2 * (backslashesOfDelimiter + 1);
   for (let match = matchFrom(NEXT_QUOTE, text, start); match !== null; match = NEXT_QUOTE.exec(text)) {
     const { 0: found, index } = match;
@@ -30,10 +34,13 @@ export function readQuotedText(text: string, start: number, openingQuote: string
     if (!isSameQuote && !mayEndEnclosingText) continue;
     let backslashes = 0;
     while (index - backslashes > start && text[index - backslashes - 1] === '\\') backslashes++;
+    // Backslashes that belong to the content do not escape the quote.
     const escapingBackslashes = backslashes % literalBackslashLength;
     const isClosingQuote = isSameQuote && escapingBackslashes === backslashesOfDelimiter;
     if (isClosingQuote) return { start, end: index - backslashesOfDelimiter, isClosed: true };
-    const isContent = isSameQuote ? escapingBackslashes === literalBackslashLength - 1 : backslashes % 2 === 1;
+    const isEscapedOwnQuote = escapingBackslashes === literalBackslashLength - 1;
+    const isEscaped = backslashes % 2 === 1;
+    const isContent = isSameQuote ? isEscapedOwnQuote : isEscaped;
     if (!isContent) return { start, end: index - backslashes, isClosed: false };
   }
   return { start, end: text.length, isClosed: false };

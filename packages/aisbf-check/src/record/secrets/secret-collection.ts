@@ -3,8 +3,8 @@ import { isSecretValue, type Secrecy } from './secret-names.js';
 import { matchFrom, type Span } from './span.js';
 
 /**
- * The values of these fields are never redacted, because checks read them. They can occur under a name that suggests a secret, since a
- * provider may be called `github-token` or `top-secret`.
+ * The values of these fields are never redacted, because checks read them. For example, a provider may be called `github-token`. That name
+ * suggests a secret, but the provider's `endpoint` and `status` must stay readable.
  */
 const DESCRIPTIVE_FIELDS = new Set([
   'id',
@@ -26,7 +26,7 @@ const DESCRIPTIVE_FIELDS = new Set([
   'model',
 ]);
 
-/** Matches `[` or `{`, optional white space, and then a string or another collection. */
+/** Matches the start of a collection: `[` or `{`, optional white space or `\n` escapes, and then a quote or another opening bracket. */
 const OPENING = new RegExp(String.raw`[[{](?:\s|\\{1,8}n){0,200}(?:[[{]|${QUOTE})`, 'y');
 const BRACKET_OR_QUOTE = new RegExp(String.raw`[[\]{}]|${QUOTE}`, 'g');
 const COLON = /\s{0,8}:/y;
@@ -59,7 +59,8 @@ export function findInCollection(
       fieldName = '';
       continue;
     }
-    if (found !== quote) break;
+    const endsEnclosingString = found !== quote;
+    if (endsEnclosingString) break;
     const quoted = readQuotedText(text, position, quote);
     const content = text.slice(quoted.start, quoted.end);
     position = quoted.end + (quoted.isClosed ? quote.length : 0);

@@ -3,28 +3,27 @@ import { PLACEHOLDER } from './span.js';
 /** Whether a field's name suggests a secret: `api_key` holds one, `key` and `token_backup` may hold one, and `max_tokens` holds none. */
 export type Secrecy = 'secret' | 'possible' | 'none';
 
-/**
- * The source of a regular expression for the words that occur in the names of secrets. It excludes token counts such as `max_tokens`,
- * which occur in every chat completion. Examining them would take most of the time that redacting a completion needs.
- */
-export const SECRET_WORDS =
-  'key|token(?<!(?:max|total|prompt|completion)_token(?=s))|secret|pass|pwd|auth|credential|cookie|signature|bearer|jwt';
+/** Matches `token`, except in counts such as `max_tokens`. Every chat completion has these counts, and examining them would be slow. */
+const TOKEN_EXCEPT_COUNTS = 'token(?<!(?:max|total|prompt|completion)_token(?=s))';
+
+/** The source of a regular expression for the words that occur in the names of secrets. */
+export const SECRET_WORDS = `key|${TOKEN_EXCEPT_COUNTS}|secret|pass|pwd|auth|credential|cookie|signature|bearer|jwt`;
 
 const HAS_SECRET_WORD = new RegExp(SECRET_WORDS, 'i');
 
 const KINDS_OF_KEY = 'api|access|secret|private|auth|encryption|signing|subscription|license|master|session|client|account|app';
+const PASSWORD_WORDS = 'password|passwd|passphrase|(?:^|_)pass|pwd';
+const CREDENTIAL_WORDS = 'secret|token|credential|authorization|cookie|bearer|jwt';
 /** Matches a name that ends with a word for a secret, optionally plural or numbered: `password`, `api_keys`, `token_2`. */
-const SECRET_NAME = new RegExp(
-  `(?:password|passwd|passphrase|(?:^|_)pass|pwd|secret|token|credential|authorization|cookie|bearer|jwt|(?:${KINDS_OF_KEY})_?key)s?(?:_?\\d+)?$`,
-);
-/** Matches a name that has such a word anywhere, as in `token_backup`. */
+const SECRET_NAME = new RegExp(`(?:${PASSWORD_WORDS}|${CREDENTIAL_WORDS}|(?:${KINDS_OF_KEY})_?key)s?(?:_?\\d+)?$`);
+/** Matches a name that has a word for a secret in any position, as in `token_backup`. */
 const POSSIBLE_SECRET_NAME = /(?:^|_)(?:(?:api)?keys?|token|secret|password|auth|credentials?|signature)(?:_|$)/;
 
-/** Tokens of a language model, and counts of them. */
+/** Matches names for the tokens of a language model, such as `eos_token` or `input_tokens`, but not `api_tokens`. */
 const MODEL_TOKENS = /(?:^|_)(?:bos|eos|pad|unk|stop|per|first)_token$|(?<!(?:api|auth|access|refresh|bearer)_?)tokens$/;
-/** Keys that identify something. */
+/** Matches names of keys that are not secret, such as `cache_key`. */
 const LOOKUP_KEY = /(?:^|_)(?:cache|redis|public|idempotency|sort|partition|foreign|column|routing)_keys?$/;
-/** Facts about a secret, such as `token_url` or `api_key_required`. */
+/** Matches names of facts about a secret, such as `token_url` or `api_key_required`. */
 const ABOUT_A_SECRET = /_(?:id|name|type|url|uri|endpoint|file|path|prefix|scope|at|expires|expiry|required|usage|count|limit|method)$/;
 
 /** Classifies the name of a field, header or column, in any letter case. */

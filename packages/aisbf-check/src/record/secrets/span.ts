@@ -8,16 +8,16 @@ export interface Span {
   readonly end: number;
 }
 
-/** A regular expression source for what is already redacted: the marker of a hashed secret, or `${NAME}` for a secret of the cluster file. */
+/** A regular expression source for a secret that is already redacted: either the redaction marker, or a variable such as `${NAME}`. */
 export const PLACEHOLDER = String.raw`(?:${REDACTED}|\$\{[^{}"]{1,200}\})`;
 
-/**
- * A regular expression source for a backslash that ends an unquoted value, as in `\"` and `\n`. It excludes `\/` and most `\uXXXX`
- * escapes, because JSON encoders use them for slashes and non-ASCII letters inside a value. Escaped ASCII punctuation does end a value.
- */
-export const ENDING_ESCAPE = String.raw`\\(?!\\{0,7}(?:/|u(?!00[023])))`;
+/** What follows the first backslash in `\/` or `\u00e9`. JSON writes slashes and non-ASCII letters in this way inside a value. */
+const ESCAPE_INSIDE_VALUE = String.raw`\\{0,7}(?:/|u(?!00[023]))`;
 
-/** A regular expression source for the end of a provider's URL in a key of AISBF's response cache, where `|model:` follows the URL. */
+/** A regular expression source for a backslash that ends an unquoted value, as in `\"`, `\n` or `\u0026`. */
+export const ENDING_ESCAPE = String.raw`\\(?!${ESCAPE_INSIDE_VALUE})`;
+
+/** A regular expression source for `|model:`. In the keys of AISBF's response cache, this text follows the provider's URL. */
 export const END_OF_CACHED_ENDPOINT = String.raw`\|model:`;
 
 /** Returns the first match of a global pattern at or after `from`. A sticky pattern must match exactly at `from`. */

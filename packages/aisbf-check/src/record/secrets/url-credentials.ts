@@ -2,12 +2,18 @@ import { END_OF_CACHED_ENDPOINT, ENDING_ESCAPE, indexFrom, matchFrom, PLACEHOLDE
 
 // Finds `user:password` in the URLs of raw text. The text may be nested JSON, so the patterns allow backslashes before slashes and quotes.
 
-/**
- * Matches what precedes a URL's authority (`user:password@host:port`). That is `://`, also escaped or percent-encoded, or a field named
- * `endpoint` whose value has no scheme.
- */
-export const BEFORE_AUTHORITY =
-  /:\\{0,8}\/\\{0,8}\/|%3[aA]%2[fF]%2[fF]|endpoint(?:\\{0,7}["']: ?\\{0,7}["']|:)(?![a-zA-Z]{1,16}:\\{0,8}\/)/g;
+/** `://`, whose slashes may be escaped. */
+const SCHEME_SEPARATOR = String.raw`:\\{0,8}\/\\{0,8}\/`;
+const PERCENT_ENCODED_SCHEME_SEPARATOR = '%3[aA]%2[fF]%2[fF]';
+/** `endpoint": "` or `endpoint:`. */
+const ENDPOINT_FIELD = String.raw`endpoint(?:\\{0,7}["']: ?\\{0,7}["']|:)`;
+const NO_SCHEME_FOLLOWS = String.raw`(?![a-zA-Z]{1,16}:\\{0,8}\/)`;
+
+/** Matches the text before a URL's authority (`user:password@host:port`). The URL in an `endpoint` field may have no scheme. */
+export const BEFORE_AUTHORITY = new RegExp(
+  `${SCHEME_SEPARATOR}|${PERCENT_ENCODED_SCHEME_SEPARATOR}|${ENDPOINT_FIELD}${NO_SCHEME_FOLLOWS}`,
+  'g',
+);
 
 /**
  * A URL ends at a quote, an angle bracket, a line break, an escape or the next part of a cache key. It also ends where the next URL
@@ -20,29 +26,31 @@ const END_OF_QUOTED_URL = new RegExp(URL_ENDS, 'g');
 /** Matches the colon after a scheme that directly follows a quote, as in `"https:`. */
 const COLON_OF_QUOTED_SCHEME = /(?<="[a-z]{1,16}):/y;
 
-/** A user name and a colon, followed by something other than a port. */
-const USER_AND_PASSWORD = /^[^\s:/?#[]*:(?!\d{0,5}(?:$|[\s/?#\\]|[.,;:')\]}…]+(?:$|\s)))/;
+/** A port is followed by the end of the text, a delimiter of the URL, or the punctuation of a surrounding sentence. */
+const PORT = /\d{0,5}(?:$|[\s/?#\\]|[.,;:')\]}…]+(?:$|\s))/;
+/** Matches `user:password`, but not `host:8080`. */
+const USER_AND_PASSWORD = new RegExp(String.raw`^[^\s:/?#[]*:(?!${PORT.source})`);
 /** Matches `user:passw` in a URL that was truncated before its `@`. It excludes a port, and the literal `host:PORT` of a template. */
 const TRUNCATED_PASSWORD = /^[^:[]*:(?!\d{0,5}(?![\w-])|PORT)/;
 const ALREADY_REDACTED = new RegExp(`^(?:[^:]*:)?${PLACEHOLDER}$`);
 
-/** Returns the length of the credentials at the start of `rest`, which is a URL without its scheme. Returns 0 if there are none. */
-function credentialsLength(rest: string, hasScheme: boolean): number {
-  const endOfAuthority = rest.search(/[\s/?#]/);
-  const authority = endOfAuthority === -1 ? rest : rest.slice(0, endOfAuthority);
+/** Returns the length of the credentials at the start of a URL whose scheme was removed. Returns 0 if there are none. */
+function credentialsLength(afterScheme: string, hasScheme: boolean): number {
+  const endOfAuthority = afterScheme.search(/[\s/?#]/);
+  const authority = endOfAuthority === -1 ? afterScheme : afterScheme.slice(0, endOfAuthority);
   if (authority.includes('@')) return authority.lastIndexOf('@');
-  if (!USER_AND_PASSWORD.test(rest)) return 0;
+  if (!USER_AND_PASSWORD.test(afterScheme)) return 0;
   // Operators paste passwords without encoding `/`, `?` or `#`.
-  if (rest.includes('@')) return rest.indexOf('@');
+  if (afterScheme.includes('@')) return afterScheme.indexOf('@');
   // Without an `@`, these are credentials only if the URL was cut off in the middle of its password.
-  const hasPath = rest[endOfAuthority] === '/';
+  const hasPath = afterScheme[endOfAuthority] === '/';
   const isTruncatedInPassword = hasScheme && !hasPath && TRUNCATED_PASSWORD.test(authority);
   return isTruncatedInPassword ? authority.length : 0;
 }
 
 /** Returns the length of the credentials in a URL that is percent-encoded, as in the query of another URL. */
-function encodedCredentialsLength(rest: string): number {
-  const [authority = ''] = rest.split(/%2f|[&/#]/i, 1);
+function encodedCredentialsLength(afterScheme: string): number {
+  const [authority = ''] = afterScheme.split(/%2f|[&/#]/i, 1);
   return Math.max(0, authority.lastIndexOf('%40'));
 }
 
@@ -53,11 +61,11 @@ export function findUrlCredentials(text: string): Span[] {
     const start = match.index + match[0].length;
     const isQuoted = matchFrom(COLON_OF_QUOTED_SCHEME, text, match.index) !== null;
     const end = indexFrom(isQuoted ? END_OF_QUOTED_URL : END_OF_URL, text, start);
-    const rest = text.slice(start, end);
+    const afterScheme = text.slice(start, end);
     const isPercentEncoded = match[0].startsWith('%');
     const hasScheme = match[0].startsWith(':');
-    const length = isPercentEncoded ? encodedCredentialsLength(rest) : credentialsLength(rest, hasScheme);
-    if (length > 0 && !ALREADY_REDACTED.test(rest.slice(0, length))) spans.push({ start, end: start + length });
+    const length = isPercentEncoded ? encodedCredentialsLength(afterScheme) : credentialsLength(afterScheme, hasScheme);
+    if (length > 0 && !ALREADY_REDACTED.test(afterScheme.slice(0, length))) spans.push({ start, end: start + length });
     match = matchFrom(BEFORE_AUTHORITY, text, end);
   }
   return spans;

@@ -14,11 +14,7 @@ import { styleOf } from '../style.js';
 import { terminalText } from '../terminal-text.js';
 import { type AllureAttachment, responseAttachments } from './responses.js';
 
-/*
- * Converts test cases to results for the Allure report tool. A `JudgedCase` has the test case's definition (`cell`), its result
- * (`verdict`), and the components that its requests involved (`factors`). In a definition, `entry` says whether requests go through the
- * load balancer, and `part` distinguishes several test cases of one check on the same target.
- */
+// Converts test cases to results for the Allure report tool. A `JudgedCase` is a test case (`cell`) with its result (`verdict`).
 
 export interface AllureLabel {
   readonly name: string;
@@ -41,7 +37,7 @@ export interface AllureCase {
   readonly titlePath: readonly string[];
   readonly description: string;
   readonly labels: readonly AllureLabel[];
-  /** These are for display only. Allure must match a test with its history by `historyId` alone. */
+  /** Parameters are for display only. Allure must match a test with its history by `historyId` alone. */
   readonly parameters: readonly AllureLabel[];
   /** When the request that decided the result started and ended, in milliseconds since the epoch. */
   readonly start: number;
@@ -74,14 +70,17 @@ function targetNameOf({ cell }: JudgedCase): string {
   return cell.node ?? 'cluster';
 }
 
+/** A test case that names no node, identity or route takes them from `factors`, the components that its requests involved. */
 function parametersOf({ cell, factors }: JudgedCase): readonly AllureLabel[] {
   return nonEmptyLabels([
     ['node', cell.node ?? factors.node],
     ['identity', cell.identity ?? factors.identity],
     ['route', cell.route ?? factors.route],
     ['provider', factors.provider ?? factors.candidates?.join(', ')],
+    // The entry is `direct` or `balancer`.
     ['entry', cell.entry ?? factors.entry],
     ['environment', factors.environment],
+    // The part distinguishes several test cases of one check on the same target.
     ['part', cell.part],
   ]);
 }
@@ -105,9 +104,9 @@ function labelsOf(judged: JudgedCase, check: Check | undefined, causes: readonly
 
 /** Returns a name such as `every node uses the shared database: n3 (shared-database/n3/-/-/-/-)`. */
 function nameOf({ id, cell }: JudgedCase, check: Check | undefined): string {
-  const subject = [cell.node, cell.identity, cell.route, cell.entry, cell.part].filter((part) => part !== undefined).join(', ');
+  const qualifiers = [cell.node, cell.identity, cell.route, cell.entry, cell.part].filter((part) => part !== undefined).join(', ');
   const title = check?.title ?? cell.check;
-  return `${subject === '' ? title : `${title}: ${subject}`} (${id})`;
+  return `${qualifiers === '' ? title : `${title}: ${qualifiers}`} (${id})`;
 }
 
 /** Returns the start and end of the request that decided the result. A test case without a request gets the start of the run. */
@@ -128,10 +127,10 @@ function descriptionOf(check: Check | undefined, causes: readonly Finding[]): st
   return [...lines, ...(check === undefined ? [] : [`This test case shows whether ${check.title}.`])].join('\n\n');
 }
 
-/** Adapts a result for a spec, which is a test that a user wrote. It is named and grouped as in the spec file, and lasts for all its steps. */
+/** Adapts the result of a spec, which is a test that a user wrote. The name and the suite come from the spec file. The duration covers all steps. */
 function asSpecTest(baseResult: AllureCase, judged: JudgedCase, spec: Spec, view: RunView): AllureCase {
   const failure = caseFailure(judged, view);
-  const labels = { suite: spec.file, subSuite: spec.name, severity: ALLURE_SEVERITY[spec.severity] };
+  const specLabels = { suite: spec.file, subSuite: spec.name, severity: ALLURE_SEVERITY[spec.severity] };
   const { latencyMs } = specDataOf(judged.verdict);
   return {
     ...baseResult,
@@ -139,8 +138,8 @@ function asSpecTest(baseResult: AllureCase, judged: JudgedCase, spec: Spec, view
     ...(failure === undefined ? {} : { trace: failureText(failure) }),
     titlePath: [view.record.started.cluster.name, spec.file, spec.name],
     labels: [
-      ...baseResult.labels.filter(({ name }) => !(name in labels)),
-      ...nonEmptyLabels([...Object.entries(labels), ...spec.tags.map((tag) => ['tag', tag] as const)]),
+      ...baseResult.labels.filter(({ name }) => !(name in specLabels)),
+      ...nonEmptyLabels([...Object.entries(specLabels), ...spec.tags.map((tag) => ['tag', tag] as const)]),
     ],
     parameters: [
       ...baseResult.parameters.filter(({ name }) => name !== 'part'),

@@ -11,7 +11,7 @@ export interface AllureAttachment {
   readonly content: string;
 }
 
-/** The most responses that are attached to a test case that did not pass. Those that decided the result come first. */
+/** A test case that did not pass gets at most this many responses. The responses that decided the result come first. */
 const MAX_ATTACHED_RESPONSES = 6;
 /** Longer bodies are truncated. The run record has the full text. */
 const MAX_BODY_LENGTH = 8_000;
@@ -24,8 +24,9 @@ const truncate = (text: string): string =>
 function targetText(request: ProbeRequest): string {
   if (request.kind === 'sql') return 'MySQL';
   if (request.kind === 'redis') return 'Redis';
-  // These probes consist of several requests: a bracket reads MySQL or Redis around a request, and a convergence polls the nodes.
+  // A bracket reads MySQL or Redis before and after a request.
   if (request.kind === 'bracket') return 'the stores, before and after';
+  // A convergence makes changes and polls the nodes until they show each change.
   if (request.kind === 'convergence') return 'all nodes, after each change';
   if (request.to.kind === 'balancer') return 'the balancer';
   // A neighbour is another environment, such as staging.

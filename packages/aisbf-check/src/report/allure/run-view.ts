@@ -9,7 +9,7 @@ import type { AllureAttachment } from './responses.js';
 
 /** The run-level errors and attachments of an Allure report, which belong to no single test. */
 export interface AllureRun {
-  /** The findings that are not waived, most severe first. */
+  /** The findings (diagnosed problems) that the user has not waived, most severe first. */
   readonly errors: readonly { readonly message: string; readonly trace: string }[];
   readonly attachments: readonly AllureAttachment[];
 }
@@ -43,6 +43,7 @@ export function allureEnvironment(view: RunView, document: Document): Readonly<R
     cluster: document.cluster,
     environment: started.cluster.environment,
     nodes: started.cluster.nodes.map(({ id }) => id).join(', '),
+    // The contract describes the API of the AISBF release that the nodes run.
     contract: document.contract,
     ...(release === '' ? {} : { release }),
     allowed: started.cluster.allow.length === 0 ? 'reading only' : started.cluster.allow.join(', '),

@@ -8,7 +8,7 @@ import { plural } from '../words.js';
 
 /** One labelled line in the report of `gate --against`, which compares a cluster with a reference cluster. */
 export interface ComparisonRow {
-  /** `shared` is a database or Redis that both clusters use. `unused` is an accepted difference that no longer occurs. */
+  /** `shared` labels a database or Redis that both clusters use. `unused` labels a difference that the user accepted but that no longer occurs. */
   readonly label: 'differs' | 'accepted' | 'expected' | 'shared' | 'equal' | 'not compared' | 'unused' | 'note';
   readonly text: string;
 }
@@ -20,7 +20,7 @@ function outcomeText(comparison: Comparison): string {
   const unaccepted = unacceptedDifferences(comparison).length;
   if (differences.length > 0)
     return `${plural(differences.length, 'difference')}, ${unaccepted === 0 ? 'none' : unaccepted} to accept or undo`;
-  // A topic is an area of the configuration, such as providers or users.
+  // `equal` lists the topics without a difference. A topic is an area of the configuration, such as providers or users.
   if (equal.length === 0) return 'no topic could be compared in full';
   return notCompared.length === 0 ? 'no difference' : 'no difference in what was compared';
 }
@@ -34,38 +34,38 @@ export function comparisonTitle(comparison: Comparison): string {
 /** Returns the rows that every report format shows for a comparison, failures first. */
 export function comparisonRows(comparison: Comparison): readonly ComparisonRow[] {
   const { differences, shared, equal, notCompared, unusedAcceptances, notes } = comparison;
-  const rows = (label: ComparisonRow['label'], texts: readonly string[]): readonly ComparisonRow[] =>
+  const labelled = (label: ComparisonRow['label'], texts: readonly string[]): readonly ComparisonRow[] =>
     texts.map((text) => ({ label, text: oneLine(text, MAX_ROW_LENGTH) }));
-  const withStatus = (wanted: 'unaccepted' | 'accepted' | 'expected'): readonly string[] =>
+  const textsWithStatus = (wanted: 'unaccepted' | 'accepted' | 'expected'): readonly string[] =>
     differences.filter(({ status }) => status === wanted).map(({ text, reason }) => (reason === undefined ? text : `${text} (${reason})`));
   return [
-    ...rows('differs', withStatus('unaccepted')),
-    ...rows('not compared', gapLines(notCompared)),
-    ...rows('accepted', withStatus('accepted')),
-    ...rows('expected', withStatus('expected')),
-    ...rows(
+    ...labelled('differs', textsWithStatus('unaccepted')),
+    ...labelled('not compared', gapLines(notCompared)),
+    ...labelled('accepted', textsWithStatus('accepted')),
+    ...labelled('expected', textsWithStatus('expected')),
+    ...labelled(
       'shared',
       shared.map(({ text, isAllowed }) => (isAllowed ? `${text} (allowed: both cluster files have the same environment)` : text)),
     ),
-    ...rows('equal', equal.length === 0 ? [] : [equal.join(', ')]),
-    ...rows(
+    ...labelled('equal', equal.length === 0 ? [] : [equal.join(', ')]),
+    ...labelled(
       'unused',
       unusedAcceptances.map(
         (accepted) => `this accepted difference no longer occurs, so remove it: ${differenceText(accepted, comparison)}`,
       ),
     ),
-    ...rows('note', notes),
+    ...labelled('note', notes),
   ];
 }
 
 /** Returns the sentence that introduces the YAML lines with which the user can accept the differences. */
 export function acceptInstruction({ file = 'the cluster file', acceptedDifferences }: Cluster): string {
   if (acceptedDifferences === undefined) return `To accept them, add these lines to ${file} and write your reasons:`;
-  const position = acceptedDifferences.length === 0 ? 'in place of the empty' : 'to the list';
-  return `To accept them, add these lines ${position} acceptedDifferences in ${file} and write your reasons:`;
+  const placement = acceptedDifferences.length === 0 ? 'in place of the empty acceptedDifferences' : 'to the list acceptedDifferences';
+  return `To accept them, add these lines ${placement} in ${file} and write your reasons:`;
 }
 
-/** Returns an entry for the document's `inconclusive` list if a required topic could not be compared. */
+/** Returns the reason why the run is inconclusive, if a required topic could not be compared. The option `--against` stands in for a check id. */
 export function inconclusiveComparison(comparison: Comparison | undefined): readonly Inconclusive[] {
   const gaps = comparison?.notCompared.filter(({ effect }) => effect === 'inconclusive') ?? [];
   const [first] = gaps;

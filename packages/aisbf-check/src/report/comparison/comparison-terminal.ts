@@ -20,7 +20,7 @@ export function renderComparison({ view, document: { comparison }, style, width 
   const wrapUnindented = (text: string): string => wrap(text, width, 0);
   if (comparison === undefined) return '';
   const rows = comparisonRows(comparison);
-  // If there are only a few differences, the finding above this section already lists them all.
+  // The report prints a finding about the differences above this section. That finding already lists up to `MAX_FACTS` differences.
   const findingListsAll = rows.filter(({ label }) => label === 'differs').length <= MAX_FACTS;
   const shownRows = findingListsAll ? rows.filter(({ label }) => label !== 'differs') : rows;
   const lines = shownRows.map(

@@ -34,5 +34,8 @@ export function nodeDifferencesSection(view: RunView): Markup {
     (testCase) => failedWith(testCase, 'differs', 'not-as-declared') && dataStrings(testCase, 'diff').length > 0,
   );
   if (cases.length === 0) return EMPTY_MARKUP;
-  return html`<h2>Nodes that disagree</h2><div class="scroll" tabindex="0" role="region" aria-label="Nodes that disagree"><table><thead><tr><th scope="col">node</th><th scope="col">item</th><th scope="col">compared with</th><th scope="col"><span class="fail">- missing</span>, <span class="added">+ added</span>, <span class="unknown">~ changed</span></th></tr></thead><tbody>${cases.map(rowOf)}</tbody></table></div>`;
+  const diffLegend = html`<span class="fail">- missing</span>, <span class="added">+ added</span>, <span class="unknown">~ changed</span>`;
+  const headerRow = html`<tr><th scope="col">node</th><th scope="col">item</th><th scope="col">compared with</th><th scope="col">${diffLegend}</th></tr>`;
+  const table = html`<table><thead>${headerRow}</thead><tbody>${cases.map(rowOf)}</tbody></table>`;
+  return html`<h2>Nodes that disagree</h2><div class="scroll" tabindex="0" role="region" aria-label="Nodes that disagree">${table}</div>`;
 }

@@ -9,11 +9,11 @@ type Field = readonly [label: string, content: string | Markup];
 
 const paragraphs = (lines: readonly string[]): Markup => html`${lines.map((line) => html`<p>${line}</p>`)}`;
 
-/** Returns the labelled fields that a finding has. `record` is the path of the run record, which the `reproduce` command needs. */
-function fieldsOf(finding: Finding, record: string | null): readonly Field[] {
+/** Returns the labelled fields that a finding has. The `reproduce` command needs the path of the run record. */
+function fieldsOf(finding: Finding, recordPath: string | null): readonly Field[] {
   const { symptom, layer, fix, waived, firstCheck, next, id } = finding;
   const command = (text: string): Markup => html`<pre>${text}</pre>`;
-  const reproduce = reproduceCommand(finding, record);
+  const reproduce = reproduceCommand(finding, recordPath);
   const fields: readonly (Field | undefined)[] = [
     ['evidence', paragraphs(evidenceLines(finding))],
     finding.specs && ['specs', paragraphs(explainedSpecLines(finding))],
@@ -32,9 +32,9 @@ function fieldsOf(finding: Finding, record: string | null): readonly Field[] {
   return fields.filter((field) => field !== undefined);
 }
 
-/** Renders one finding as HTML: its severity and title, followed by its evidence, first check and commands. */
-export function findingSection(finding: Finding, record: string | null): Markup {
+/** Renders one finding (a diagnosed problem) as HTML: its severity, title and evidence, what to inspect first, and the commands to run. */
+export function findingSection(finding: Finding, recordPath: string | null): Markup {
   const kind = finding.waived === null ? finding.severity : 'waived';
-  const fields = fieldsOf(finding, record).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`);
+  const fields = fieldsOf(finding, recordPath).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`);
   return html`<article class="${kind}"><h2><span class="${kind}">${kind.toUpperCase()}</span> ${finding.title}</h2><dl>${fields}</dl></article>`;
 }

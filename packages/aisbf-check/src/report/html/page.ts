@@ -24,7 +24,7 @@ import { specsSection } from './specs.js';
 import { STYLE } from './style.js';
 import { timelinePicture } from './timeline.js';
 
-// Assembles the HTML report. Wherever it is a parameter, `all` is the option `--all`, which turns off grouping and truncation.
+// Assembles the HTML report. The parameter `all` stands for the option `--all`, which turns off grouping and truncation.
 
 /** Renders the table of results by check and node, with the worst rows first. */
 function gridTable(view: RunView): Markup {
@@ -35,7 +35,8 @@ function gridTable(view: RunView): Markup {
     const fields = marks.map((mark) => html`<td class="${mark?.status ?? ''}">${mark?.text ?? ''}</td>`);
     return html`<tr><th scope="row">${check}</th>${fields}</tr>`;
   });
-  return html`<div class="scroll" tabindex="0" role="region" aria-label="Results by check and node"><table class="grid"><thead><tr><th scope="col">check</th>${head}</tr></thead><tbody>${body}</tbody></table></div><p class="dim">${LEGEND}</p>`;
+  const table = html`<table class="grid"><thead><tr><th scope="col">check</th>${head}</tr></thead><tbody>${body}</tbody></table>`;
+  return html`<div class="scroll" tabindex="0" role="region" aria-label="Results by check and node">${table}</div><p class="dim">${LEGEND}</p>`;
 }
 
 /** Renders the failed and inconclusive test cases in groups of similar ones. Each group shows the command that repeats its first test case. */
@@ -66,7 +67,7 @@ const VERDICT_DISPLAY: Readonly<Record<Document['verdict'], { readonly label: st
 
 function renderHeader({ view, document }: Assessment): Markup {
   const { label, cssClass } = VERDICT_DISPLAY[document.verdict];
-  const { started, decided, ended } = view.record;
+  const { started, decided: detected, ended } = view.record;
   const spent = spentBy(view.record);
   // If the run was killed, a notice about its truncated record replaces the headline.
   const headline = truncationWarningOf(view) ?? headlineOf(document)?.text;
@@ -74,13 +75,14 @@ function renderHeader({ view, document }: Assessment): Markup {
   const facts = [
     started.at,
     plural(started.cluster.nodes.length, 'node'),
-    `release ${decided?.release ?? 'unknown'}`,
+    `release ${detected?.release ?? 'unknown'}`,
     plural(spent.requests, 'request'),
     plural(spent.completions, 'completion'),
     ...(ended === undefined ? [] : [durationText(ended.durationMs)]),
     `exit code ${document.exitCode}`,
   ];
-  return html`<header><h1>${document.cluster}: <span class="${cssClass}">${label}</span></h1>${text === '' ? EMPTY_MARKUP : html`<p>${text}</p>`}<p class="dim">${facts.join(' · ')}</p></header>`;
+  const paragraph = text === '' ? EMPTY_MARKUP : html`<p>${text}</p>`;
+  return html`<header><h1>${document.cluster}: <span class="${cssClass}">${label}</span></h1>${paragraph}<p class="dim">${facts.join(' · ')}</p></header>`;
 }
 
 /** Renders the report as one self-contained HTML page. `sections` is extra HTML from the caller, which is inserted unescaped. */

@@ -34,7 +34,8 @@ function specRow({ spec, result, latency, convergence }: SpecRow): Markup {
   const source = [`${spec.file}:${spec.line}`, ...spec.tags].join(' · ');
   const tests = worstFirst(spec.tests, ({ status }) => [status]);
   const name = html`<details><summary>${spec.name}</summary><p class="dim">${source}</p><ul>${tests.map(testItem)}</ul></details>`;
-  return html`<tr><th scope="row">${name}</th><td class="${spec.status}">${MARKS[spec.status]} ${result}</td><td>${latency}${convergence === '' ? EMPTY_MARKUP : html`<p class="dim">${convergence}</p>`}</td></tr>`;
+  const convergenceNote = convergence === '' ? EMPTY_MARKUP : html`<p class="dim">${convergence}</p>`;
+  return html`<tr><th scope="row">${name}</th><td class="${spec.status}">${MARKS[spec.status]} ${result}</td><td>${latency}${convergenceNote}</td></tr>`;
 }
 
 function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): Markup {

@@ -17,7 +17,7 @@ const ROW_NAME_BASELINE_PX = 15;
 /** The axis labels are drawn in a strip below the rows. */
 const AXIS_HEIGHT_PX = 24;
 const AXIS_LABEL_BASELINE_PX = 16;
-/** The most bars in a row that get a tooltip. The others are merged into one path per state, so that a page with 100 nodes stays small. */
+/** Only bars of failed requests get a tooltip, up to this many in a row. All other bars are merged into one path per colour, to keep the page small. */
 const MAX_TOOLTIPS_PER_ROW = 40;
 
 /** The legend of the bars. A span is one request, and its state is also the CSS class that colours it. */
@@ -55,9 +55,9 @@ export function timelinePicture(view: RunView): Markup {
   if (rows.length === 0) return EMPTY_MARKUP;
   const xOf = (ms: number): number => (ms / totalMs) * (VIEW_BOX_WIDTH - MIN_BAR_WIDTH);
   const height = rows.length * ROW_HEIGHT_PX;
-  const tick = tickIntervalMs(totalMs);
-  const ticks = Array.from({ length: Math.floor(totalMs / tick) + 1 }, (_, nth) => nth * tick);
-  const marks = ticks.map((ms) => {
+  const tickMs = tickIntervalMs(totalMs);
+  const ticks = Array.from({ length: Math.floor(totalMs / tickMs) + 1 }, (_, nth) => nth * tickMs);
+  const tickMarks = ticks.map((ms) => {
     const x = `${((100 * xOf(ms)) / VIEW_BOX_WIDTH).toFixed(1)}%`;
     return html`<line x1="${x}" x2="${x}" y1="0" y2="${height}"/><text x="${x}" y="${height + AXIS_LABEL_BASELINE_PX}" text-anchor="${ms === 0 ? 'start' : 'end'}">${ms / 1_000} s</text>`;
   });
@@ -65,6 +65,6 @@ export function timelinePicture(view: RunView): Markup {
     ({ place: rowName }, index) => html`<text x="4" y="${index * ROW_HEIGHT_PX + ROW_NAME_BASELINE_PX}">${rowName}</text>`,
   );
   const bars = html`<svg viewBox="0 0 ${VIEW_BOX_WIDTH} ${height}" height="${height}" preserveAspectRatio="none">${rows.map((row, index) => renderBars(row, index, xOf))}</svg>`;
-  const chart = html`<svg class="timeline" height="${height + AXIS_HEIGHT_PX}" role="img" aria-label="Requests over ${durationText(totalMs)}, a row for each node, store and provider">${marks}${names}${bars}</svg>`;
+  const chart = html`<svg class="timeline" height="${height + AXIS_HEIGHT_PX}" role="img" aria-label="Requests over ${durationText(totalMs)}, a row for each node, store and provider">${tickMarks}${names}${bars}</svg>`;
   return html`<h2>Timeline</h2>${chart}${colourLegend(STATE_LABELS)}<p class="dim">Each bar is one request. Its colour shows how the request ended, not whether a test case passed. Hover over a red or amber bar to see its request.</p>`;
 }

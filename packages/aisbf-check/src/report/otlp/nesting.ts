@@ -1,16 +1,14 @@
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 
-/*
- * Finds the parent span of each request in a trace. An observation is a recorded probe (its `question`) with its timing. Two kinds of
- * probe are composite: a "bracket" reads a store before and after some HTTP requests (its `stimuli`), and a "convergence" makes changes
- * and polls the nodes until they show them.
- */
+// Finds the parent span of each request in a trace. An `Observation` is a recorded request (`question`) with its timing.
 
-/** Returns the keys of the requests inside a composite probe, and no keys for any other probe. */
+/** Returns the keys of the requests that a composite request consists of. Returns no keys for a simple request. */
 function innerKeysOf(request: ProbeRequest): readonly string[] {
+  // A bracket reads MySQL or Redis before and after some HTTP requests, its `stimuli`.
   if (request.kind === 'bracket') return request.stimuli.map(({ key }) => key);
   if (request.kind !== 'convergence') return [];
+  // A convergence makes changes, and its watchers poll the nodes until the nodes show each change.
   const { setup, changes, teardown, afterwards } = request;
   const changeRequests = changes.flatMap(({ make: changeRequest, watchers }) => {
     const pollRequests = watchers.flatMap(({ first: preparations = [], ask: poll }) => [...preparations, poll]);
@@ -22,8 +20,8 @@ function innerKeysOf(request: ProbeRequest): readonly string[] {
 const endOf = ({ atMs, durationMs }: Observation): number => atMs + durationMs;
 
 /**
- * Maps each request to the composite probe that sent it. The request must fall within that probe's time span, because a composite probe
- * may also reuse the response to an earlier request with the same key.
+ * Maps each inner request to the composite (outer) request that sent it. A matching key is not enough, because a composite request may
+ * reuse an earlier response. So the inner request must also lie within the time span of the outer request.
  */
 export function outerProbes(observations: readonly Observation[]): ReadonlyMap<Observation, Observation> {
   const outerByKey = new Map<string, Observation[]>();

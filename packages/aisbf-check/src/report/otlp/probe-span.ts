@@ -9,11 +9,11 @@ import { describeRequest } from './request-attributes.js';
 import type { PastSpan } from './span.js';
 
 /*
- * Converts an observation to an OpenTelemetry span. An observation is a recorded request (`question`) with its outcome. The request's
- * `factors` name the node, identity, route and provider that it involves.
+ * Converts a recorded request (an `Observation`) to an OpenTelemetry span. The field `question` is the request, and the request's `factors`
+ * name the node, identity, route and provider that are involved.
  */
 
-/** The most test case ids on one span. A single probe of a store may decide hundreds of test cases. */
+/** A span lists at most this many test case ids. One MySQL or Redis request may decide hundreds of test cases. */
 const MAX_TEST_CASES = 20;
 
 const identityOf = (request: ProbeRequest): string | undefined =>
@@ -29,13 +29,14 @@ function customAttributes(observation: Observation, usage: ProbeUsage | undefine
   const { question, attempt, round } = observation;
   const { route, provider, candidates, entry } = question.factors;
   // These are the test cases whose result this response decided.
-  const decided = usage?.decided ?? [];
+  const decidedCases = usage?.decided ?? [];
   // For the user's own tests (specs), the field `part` of a test case identifies the spec.
-  const specCases = decided.map(({ cell: testCase }) => testCase).filter(({ check }) => check === SPECS_CHECK);
+  const specCases = decidedCases.map(({ cell: testCase }) => testCase).filter(({ check }) => check === SPECS_CHECK);
   const specs = specCases.map(({ part }) => part).filter((part) => part !== undefined);
+  // A key ends with a hash such as ` #3fa9`. HTTP requests omit the key, because it may contain a user name.
+  const keyWithoutHash = question.kind === 'http' ? undefined : question.key.replace(/ #[0-9a-f]+\b.*$/, '');
   return {
-    // This is the probe's key without its digest. It is omitted for HTTP, where the standard attributes describe the request without user names.
-    'aisbf_check.probe': question.kind === 'http' ? undefined : question.key.replace(/ #[0-9a-f]+\b.*$/, ''),
+    'aisbf_check.probe': keyWithoutHash,
     'aisbf_check.node': nodeOf(observation),
     'aisbf_check.identity': identityOf(question),
     'aisbf_check.route': route,
@@ -47,14 +48,15 @@ function customAttributes(observation: Observation, usage: ProbeUsage | undefine
     'aisbf_check.round': round,
     'aisbf_check.checks': usage === undefined ? undefined : [...usage.checks],
     'aisbf_check.spec': specs[0],
-    'aisbf_check.test_cases': decided.length === 0 ? undefined : decided.slice(0, MAX_TEST_CASES).map(({ id }) => id),
-    'aisbf_check.test_cases.count': decided.length === 0 ? undefined : decided.length,
+    'aisbf_check.test_cases': decidedCases.length === 0 ? undefined : decidedCases.slice(0, MAX_TEST_CASES).map(({ id }) => id),
+    'aisbf_check.test_cases.count': decidedCases.length === 0 ? undefined : decidedCases.length,
   };
 }
 
 /**
- * Returns the status of a span. It is an error if no response arrived, if a check evaluated a 5xx response, or if the response failed a test case.
- * A 401 alone is not an error, because checks often expect it. Nor is a 5xx that no check evaluates: released nodes return 500 for a successful `reload-config`.
+ * Returns the status of a span. The status is an error if no response arrived, if a check evaluated a 5xx response, or if the response failed
+ * a test case. A 401 alone is not an error, because checks often expect it. A 5xx that no check evaluated is not an error either, because
+ * AISBF responds with 500 even to a successful `reload-config`.
  */
 function spanStatusOf(
   { outcome }: Observation,
@@ -71,7 +73,7 @@ function spanStatusOf(
   return { status: { code: SpanStatusCode.UNSET } };
 }
 
-/** Builds the span of one probe. `context` holds the span id that the node received in the `traceparent` header. */
+/** Builds the span of one request. `context` holds the span id that the node received in the `traceparent` header. */
 export function probeSpan(
   observation: Observation,
   { context, parent }: { readonly context: SpanContext; readonly parent: SpanContext },
@@ -82,7 +84,7 @@ export function probeSpan(
   const { name, attributes } = describeRequest(observation, cluster, check);
   const { status, errorType } = spanStatusOf(observation, usage);
   const { kind } = observation.question;
-  // These kinds of probe only group other requests, which have spans of their own.
+  // These kinds only group other requests, which have spans of their own.
   const isComposite = kind === 'bracket' || kind === 'convergence';
   const fromMs = Date.parse(observation.at);
   return {

@@ -11,8 +11,8 @@ export interface ProbeUsage {
 const isFailed = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail';
 
 /**
- * Maps the key of each probe to its usage. The result (`verdict`) of a test case lists the keys of the probes that it used as `evidence`,
- * and the first of those decided the result.
+ * Maps the key of each probe (a request of the run) to its usage. `verdict.evidence` lists the keys of the probes that a test case used.
+ * The first probe in that list decided the result.
  */
 export function probeUsageByKey(cases: readonly JudgedCase[]): ReadonlyMap<string, ProbeUsage> {
   const byKey = new Map<string, { readonly checks: Set<string>; readonly decided: JudgedCase[] }>();

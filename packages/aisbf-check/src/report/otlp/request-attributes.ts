@@ -29,7 +29,7 @@ export interface SpanDescription {
   readonly attributes: Attributes;
 }
 
-/** Turns a path into a template. It drops the query, in which a custom check may have put a token, and masks user names and names generated for the run. */
+/** Turns a path into a template, in which user names and generated names are masked. The query is dropped, because it may contain a token. */
 const templateOf = (path: string): string =>
   path
     .replace(/[?#].*$/s, '')

@@ -7,7 +7,7 @@ import type { Assessment } from '../assessment.js';
 import { headlineOf } from '../headline.js';
 import type { PastSpan } from './span.js';
 
-/** Converts a finding to a span event. Each of its `culprits` is a suspect, with a kind (such as `node`) and a name (such as `aisbf-3`). */
+/** Converts a finding (a diagnosed problem) to a span event. `culprits` are the suspected components, which are written like `node:aisbf-3`. */
 function findingEvent({ id, title, severity, layer, fix, culprits, firstCheck, next, waived }: Finding, atMs: number): TimedEvent {
   return {
     name: title,
@@ -70,6 +70,7 @@ export function runSpan(
       'aisbf_check.findings': unwaivedFindings.map(({ id }) => id),
       'aisbf_check.requests': spent.requests,
       'aisbf_check.completions': spent.completions,
+      // The contract describes the API of the AISBF release that the nodes run.
       'aisbf_check.contract': contract,
       'aisbf_check.release': view.record.decided?.release,
       'aisbf_check.seed': view.record.started.seed,
