@@ -7,7 +7,7 @@ import type { ProxyDocument } from './proxy-text.js';
 export interface PlanDocument {
   readonly version: 1;
   readonly cluster: string;
-  /** The id of the contract, which is the expected behaviour of a range of AISBF releases. */
+  /** The id of the contract, which is our description of the API of an AISBF release. */
   readonly contract: string;
   /** True if the contract or the release is only detected when the run starts, so that the real plan may differ. */
   readonly assumed: boolean;
@@ -21,23 +21,23 @@ export interface PlanDocument {
     readonly spec?: string;
     readonly requests: number;
     readonly completions: number;
-    /** What this test case adds to the run's `usual` estimate. A request that several test cases share is counted for the first of them. */
+    /** This test case's share of the top-level `usual` estimate. If several test cases share a request, only the first one counts it. */
     readonly usual: { readonly requests: number; readonly completions: number };
   }[];
   readonly notApplicable: readonly { readonly check: string; readonly why: string }[];
   readonly worstCase: { readonly requests: number; readonly completions: number; readonly tokens: number; readonly cost?: number };
   /** An estimate of what the run sends to nodes and balancer if the cluster is healthy and no budget ends it. */
   readonly usual: { readonly requests: number; readonly completions: number };
-  /** The most additional requests that the run sends to decide between several explanations of a failure. */
+  /** If a failure has several explanations, the run repeats requests to find the cause. This is the upper bound of those requests. */
   readonly repeats: { readonly requests: number };
   readonly budget: Budget | null;
-  /** The number of completions needed to test every identity on every node. It is present only if the budget is smaller. */
+  /** The number of completions needed to test every identity (API token) on every node. It is present only if the budget is smaller. */
   readonly completionsForAll?: number;
   /** The HTTP proxy that would be used for each target. It is absent if no proxy is declared. */
   readonly proxy?: ProxyDocument;
   /**
-   * Routes whose providers are unknown, because no token in the cluster file may list them. To protect those providers, the run first sends one
-   * trial request (the sentinel) to one node.
+   * Routes whose providers are unknown, because no token in the cluster file has the right to list providers. Repeated failures would disable a
+   * provider, so the run first sends one trial request (the sentinel) to one node.
    */
   readonly sentinelFirst: {
     readonly routes: readonly string[];

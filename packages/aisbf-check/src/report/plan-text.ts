@@ -8,7 +8,7 @@ import { terminalText } from './terminal-text.js';
 import { plural } from './words.js';
 import { wrap } from './wrap.js';
 
-// Renders a dry run as text. In the plan, `cells` are the test cases, and a spec is a test that the user wrote in YAML.
+// Renders a dry run as text.
 
 const MIN_WIDTH = 60;
 const DEFAULT_WIDTH = 100;
@@ -26,7 +26,7 @@ type PlannedCases = PlanDocument['cells'];
 
 const MAX_LISTED_SPECS = 50;
 
-/** Formats what the test cases send to a healthy cluster: `12` for 12 requests, or `12 and 3` if there are also 3 completions. */
+/** Formats what the test cases usually send, when the cluster is healthy: `12` for 12 requests, or `12 and 3` if there are also 3 completions. */
 function usualText(cases: PlannedCases): string {
   const completions = sum(cases.map(({ usual }) => usual.completions));
   return `${sum(cases.map(({ usual }) => usual.requests))}${completions === 0 ? '' : ` and ${completions}`}`;
@@ -41,15 +41,15 @@ function costText(cases: PlannedCases): string {
   return `${plural(cases.length, 'test case').padEnd(CASE_COUNT_WIDTH)} ${boundText}`;
 }
 
-function checkLines({ cells }: PlanDocument): readonly string[] {
-  const byCheck = [...groupedBy(cells, ({ check }) => check)];
+function checkLines({ cells: testCases }: PlanDocument): readonly string[] {
+  const byCheck = [...groupedBy(testCases, ({ check }) => check)];
   const width = Math.max(0, ...byCheck.map(([id]) => id.length));
   return byCheck.map(([id, cases]) => `  ${id.padEnd(width)}  ${costText(cases)}`);
 }
 
-/** Lists the cost of each spec. The name of the spec comes last in its line, because it may be long. */
-function specLines({ cells }: PlanDocument, showAll: boolean): readonly string[] {
-  const specCases = cells.filter(({ spec }) => spec !== undefined);
+/** Lists the cost of each spec (a test that the user wrote in YAML). The name comes last in each line, because it may be long. */
+function specLines({ cells: testCases }: PlanDocument, showAll: boolean): readonly string[] {
+  const specCases = testCases.filter(({ spec }) => spec !== undefined);
   const specs = [...groupedBy(specCases, ({ spec = '' }) => spec)].map(([name, cases]) => ({ name, cost: costText(cases) }));
   if (specs.length === 0) return [];
   const shown = showAll ? specs : specs.slice(0, MAX_LISTED_SPECS);
@@ -62,13 +62,17 @@ function specLines({ cells }: PlanDocument, showAll: boolean): readonly string[]
   ];
 }
 
-const caseLines = ({ cells }: PlanDocument): readonly string[] =>
-  cells.map(({ id, requests, completions }) => `  ${id}  ${requests}${completions === 0 ? '' : ` + ${plural(completions, 'completion')}`}`);
+const caseLines = ({ cells: testCases }: PlanDocument): readonly string[] =>
+  testCases.map(({ id, requests, completions }) => {
+    const completionsText = completions === 0 ? '' : ` + ${plural(completions, 'completion')}`;
+    return `  ${id}  ${requests}${completionsText}`;
+  });
 
-/** Explains how the run protects providers that it cannot list. `sentinelFirst` holds the routes that lead to such providers. */
-function unknownProvidersLine({ sentinelFirst: { routes, failoverShows } }: PlanDocument): readonly string[] {
+/** Explains how the run protects unknown providers from a cooldown, in which AISBF disables a provider after repeated failures. */
+function unknownProvidersLine({ sentinelFirst: unknownProviders }: PlanDocument): readonly string[] {
+  const { routes, failoverShows: canDetectFailover } = unknownProviders;
   if (routes.length === 0) return [];
-  const failoverNote = failoverShows ? 'A failover shows in Redis, and stops the others.' : 'Add redis: to detect a failover too.';
+  const failoverNote = canDetectFailover ? 'A failover shows in Redis, and stops the others.' : 'Add redis: to detect a failover too.';
   return [
     `Without a global token the providers behind ${routes.join(', ')} are unknown. To avoid cooldowns, each route is called on one node at a time, until the first provider failure. ${failoverNote}`,
   ];
@@ -100,12 +104,12 @@ const identityBudgetLine = ({ completionsForAll }: PlanDocument): readonly strin
 export function renderPlan(document: PlanDocument, options: TerminalOptions): string {
   const style = styleOf(options.color);
   const width = Math.min(MAX_WIDTH, Math.max(MIN_WIDTH, options.width ?? DEFAULT_WIDTH));
-  const { worstCase } = document;
+  const { worstCase, cells: testCases } = document;
   const cost = worstCase.cost === undefined ? '' : `, cost ${formatMoney(worstCase.cost)}`;
   const usual = `about ${plural(document.usual.requests, 'request')}, ${plural(document.usual.completions, 'completion')}`;
   const bound = `at most ${plural(worstCase.requests, 'request')}, ${plural(worstCase.completions, 'completion')}, ${plural(worstCase.tokens, 'token')}${cost}`;
-  const total = `${plural(document.cells.length, 'test case')}\n  healthy run  ${usual}\n  upper bound  ${bound}`;
-  // A contract is the expected behaviour of a range of AISBF releases.
+  const total = `${plural(testCases.length, 'test case')}\n  healthy run  ${usual}\n  upper bound  ${bound}`;
+  // A contract is our description of the API of an AISBF release.
   const contractLine = document.assumed
     ? `The AISBF release is detected when the run starts; planned as ${document.contract}.`
     : `contract ${document.contract}`;

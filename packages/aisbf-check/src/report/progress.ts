@@ -20,7 +20,7 @@ export interface Progress {
   finding(finding: Finding): void;
   /** Announces that a request to these components has had no response for `seconds`. */
   waiting(components: readonly string[], seconds: number): void;
-  /** Shows what the run is waiting for on the status line, which is the last line of the terminal and is overwritten in place. */
+  /** Shows what the run is waiting for. This goes to the status line: the last line of the terminal, which is overwritten in place. */
   pending(descriptions: readonly string[]): void;
   /** Writes a permanent line. */
   note(text: string): void;
@@ -43,13 +43,13 @@ function listNames(names: readonly string[]): string {
 }
 
 function earlyFindingText({ title, severity, evidence }: Finding): string {
-  // `inside` counts the tests that involve the suspected component.
+  // `evidence.inside` counts the tests that involve the suspected component.
   const { failed, of: total } = evidence.inside;
   const counts = failed === 0 ? '' : `, ${failed} of ${plural(total, 'test')} failed`;
   return `so far: ${severity === 'warning' ? 'warning: ' : ''}${title}${counts}`;
 }
 
-/** Returns the store that refused a probe's connection. This is announced at once, because its finding may have to wait for nodes to time out. */
+/** Returns the store that refused a probe's connection, if any. The refusal is announced at once, because the finding may come only after nodes time out. */
 function refusingStoreOf({ question: request, outcome }: Observation): string | undefined {
   if (outcome.kind !== 'unanswered') return undefined;
   const wasRefused = outcome.message.includes('ECONNREFUSED') && outcome.class === 'store-refused';

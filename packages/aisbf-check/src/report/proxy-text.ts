@@ -6,7 +6,7 @@ export interface ProxyDocument {
   readonly declaredBy: 'cluster file' | '--proxy';
   /** `env` means that the addresses come from the proxy variables of the environment. */
   readonly source: 'url' | 'env';
-  /** The proxy address, without credentials, for each target (`aisbf-1`, `balancer`, `neighbour:staging`). It is null for a direct connection. */
+  /** Maps each target, such as `aisbf-1` or `balancer`, to the address of its proxy without credentials. Null means a direct connection. */
   readonly places: { readonly [place: string]: string | null };
 }
 

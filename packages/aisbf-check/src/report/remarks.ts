@@ -35,8 +35,8 @@ function remarkOnFailures(failures: readonly Observation[]): readonly string[] {
 
 /** Mentions each provider whose slow chats block a node, unless a finding already suspects that provider. */
 function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): readonly string[] {
-  const suspects = findings.flatMap(({ culprits }) => culprits).map(({ factor, level }) => ({ kind: factor, name: level }));
-  const suspectedProviders = suspects.filter(({ kind }) => kind === 'provider').map(({ name }) => name);
+  const suspects = findings.flatMap(({ culprits }) => culprits);
+  const suspectedProviders = suspects.filter(({ factor: kind }) => kind === 'provider').map(({ level: name }) => name);
   return blockingProviders(view)
     .filter(({ provider }) => !suspectedProviders.includes(provider))
     .map(({ provider, calls }) => {
@@ -45,7 +45,7 @@ function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): re
     });
 }
 
-/** Returns the remarks of a run: sentences about failed probes and slow providers that are not findings and change no result. */
+/** Returns the remarks of a run. A remark is a sentence about failed probes or a slow provider. Unlike a finding, it changes no result. */
 export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[] => [
   ...remarkOnFailures(unreportedFailures(view, diagnosis)),
   ...remarksOnSlowProviders(view, diagnosis.findings),

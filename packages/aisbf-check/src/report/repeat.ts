@@ -8,7 +8,7 @@ import { isSpecCase } from './specs/spec-cases.js';
 
 // Builds the shell command with which a user can repeat a test case. A `JudgedCase` is a test case (`cell`) together with its result (`verdict`).
 
-/** Returns the cluster with the addresses that the test case used. A merged run was made from several machines (vantages), each with its own addresses. */
+/** Returns the cluster with the addresses that the test case used. In a run merged from several machines, each machine (`vantage`) has its own addresses. */
 function clusterOf({ cell: testCase }: JudgedCase, view: RunView): Cluster {
   const viewOfVantage = view.vantages?.find(({ vantage }) => vantage === testCase.vantage);
   return (viewOfVantage ?? view).ctx.cluster;
@@ -25,17 +25,17 @@ function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): st
       return redisCommandOf(request, cluster);
     case 'tls':
       return opensslCommandOf(request, cluster);
-    // A bracket probe reads a store before and after some requests (its stimuli). The command repeats one of those requests.
+    // A `bracket` probe reads a store, sends some requests (`stimuli`), and reads the store again. The command repeats one of the requests.
     case 'bracket': {
-      const stimulus = request.stimuli.find((candidate) => goesToTargetOf(candidate, judged)) ?? request.stimuli[0];
-      return stimulus === undefined ? undefined : curlCommandFor(stimulus, cluster);
+      const innerRequest = request.stimuli.find((candidate) => goesToTargetOf(candidate, judged)) ?? request.stimuli[0];
+      return innerRequest === undefined ? undefined : curlCommandFor(innerRequest, cluster);
     }
     // A convergence probe makes changes, and its watchers poll until each change is visible. The command repeats one of the polls.
     case 'convergence': {
       const watchers = request.changes.flatMap((change) => change.watchers);
-      const sent = watchers.map(({ ask: poll }) => poll).filter((poll) => poll.kind === 'http');
-      const toTarget = sent.find((step) => goesToTargetOf(step, judged));
-      return toTarget === undefined ? undefined : curlCommandFor(toTarget, cluster);
+      const httpPolls = watchers.map(({ ask: poll }) => poll).filter((poll) => poll.kind === 'http');
+      const pollOfTarget = httpPolls.find((poll) => goesToTargetOf(poll, judged));
+      return pollOfTarget === undefined ? undefined : curlCommandFor(pollOfTarget, cluster);
     }
   }
 }
@@ -63,7 +63,7 @@ export function repeatCommand(judged: JudgedCase, view: RunView): string | undef
   const observations = judged.verdict.evidence.map((key) => observationsByKey.get(key)).filter((observation) => observation !== undefined);
   const requests = observations.map(({ question: request }) => request);
   // The evidence begins with the request that decided the result. The sort is stable, so that request stays first among those of equal rank.
-  // A spec (a test that the user wrote in YAML) keeps its order, because its failed step may have gone to a node other than the test's target.
+  // The requests of a spec (a test that the user wrote in YAML) are not sorted. Its failed step may have gone to any node, and must stay first.
   const ordered = isSpecCase(judged) ? requests : requests.toSorted((a, b) => rank(a, judged) - rank(b, judged));
   for (const request of ordered) {
     const command = commandOf(request, judged, view);

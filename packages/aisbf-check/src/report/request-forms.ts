@@ -10,7 +10,7 @@ import type { NotCovered } from './coverage-summary.js';
 
 // Finds the kinds of request that a run never sent, so that the report can list them as not covered.
 
-/** The requests that a run sent through one entry. An entry is a way into the cluster: directly to the nodes, or through the balancer. */
+/** The requests that a run sent through one entry: either directly to the nodes, or through the balancer. */
 interface Traffic {
   readonly view: RunView;
   readonly entry: 'direct' | 'balancer';
@@ -20,12 +20,12 @@ interface Traffic {
 /** A kind of request that applications send and that a proxy may treat differently, such as a stream or a large body. */
 interface RequestForm {
   /** The name of this kind of request in the report. */
-  readonly area: string;
+  readonly name: string;
   readonly isTested: (traffic: Traffic) => boolean;
-  /** Returns false if the report need not mention this kind, because it already says that no chat or no database was tested. */
+  /** Returns false if this kind is irrelevant to the run. For example, streams need no mention if the run sent no chat at all. */
   readonly applies?: (traffic: Traffic) => boolean;
   /** Returns the name of the setting that the cluster file lacks to test this kind, or false if no setting is missing. */
-  readonly lacks?: (view: RunView) => DeclarationName | false;
+  readonly missingSetting?: (view: RunView) => DeclarationName | false;
 }
 
 const anySent =
@@ -33,6 +33,7 @@ const anySent =
   ({ sent }: Traffic): boolean =>
     sent.some(matches);
 const hasChats = anySent(({ chat }) => chat !== undefined);
+const usesNewConnection = ({ fresh }: HttpRequest): boolean => fresh === true;
 
 const routesWithPrompt = ({ ctx }: RunView): readonly string[] =>
   ctx.cluster.routes.filter(({ expect }) => expect.prompt !== undefined).map(({ id }) => id);
@@ -44,13 +45,11 @@ function testedCustomPrompt({ view, entry }: Traffic): boolean {
   return casesWithResult.some(({ cell: testCase }) => testCase.entry === entry && routes.has(testCase.route));
 }
 
-/**
- * Whether the run counted the usage rows that chats through this entry add to MySQL. A `bracket` probe reads the count `before` and after it
- * sends its chats (`stimuli`). Direct chats may also be counted with separate SQL requests.
- */
+/** Whether the run sent chats through this entry, and counted the usage rows that they added to MySQL. */
 const countsUsage = ({ view, entry }: Traffic): boolean =>
   view.record.observations.some(({ question: request, outcome }) => {
     if (outcome.kind !== 'answered') return false;
+    // A `bracket` probe runs the queries in `before`, sends the chats in `stimuli`, and queries again. A lone query counts the rows of direct chats.
     const isThroughBalancer = request.kind === 'bracket' && request.stimuli.some(({ to }) => to.kind === 'balancer');
     const reads = request.kind === 'bracket' ? request.before : [request];
     const isCount = reads.some((read) => read.kind === 'sql' && isUsageCount(read));
@@ -60,35 +59,35 @@ const countsUsage = ({ view, entry }: Traffic): boolean =>
 
 const REQUEST_FORMS: readonly RequestForm[] = [
   {
-    area: 'large requests',
+    name: 'large requests',
     isTested: anySent(({ bodyBytes }) => bodyBytes !== undefined),
     applies: ({ view }) => casesOfCheck(view, 'request-size').some(({ verdict: result }) => !isSkippedForMissingSetting(result)),
   },
   {
-    area: 'long responses',
+    name: 'long responses',
     isTested: anySent(({ body }) => isPlainObject(body) && 'padding' in body),
     applies: ({ view }) => view.ctx.cluster.identities.length > 0,
   },
-  { area: 'gzip', isTested: anySent(({ headers }) => headers?.['accept-encoding'] === 'gzip') },
-  { area: 'new connections', isTested: anySent(({ fresh }) => fresh === true) },
-  { area: 'reused connections', isTested: ({ sent }) => sent.filter(({ fresh }) => fresh !== true).length > 1 },
+  { name: 'gzip', isTested: anySent(({ headers }) => headers?.['accept-encoding'] === 'gzip') },
+  { name: 'new connections', isTested: anySent(usesNewConnection) },
+  { name: 'reused connections', isTested: ({ sent }) => sent.filter((request) => !usesNewConnection(request)).length > 1 },
   {
-    area: 'streams',
+    name: 'streams',
     isTested: anySent(({ chat }) => chat?.stream === true),
     applies: hasChats,
-    lacks: (view) => casesOfCheck(view, 'streaming').length === 0 && 'streaming',
+    missingSetting: (view) => casesOfCheck(view, 'streaming').length === 0 && 'streaming',
   },
   {
-    area: 'chat contents',
+    name: 'chat contents',
     isTested: testedCustomPrompt,
     applies: hasChats,
-    lacks: (view) => routesWithPrompt(view).length === 0 && 'prompt',
+    missingSetting: (view) => routesWithPrompt(view).length === 0 && 'prompt',
   },
   {
-    area: 'usage rows',
+    name: 'usage rows',
     isTested: countsUsage,
     applies: (traffic) => hasChats(traffic) && traffic.view.ctx.cluster.mysql !== undefined,
-    lacks: ({ ctx }) => chatThatWritesUsage(ctx) === undefined && 'directRoute',
+    missingSetting: ({ ctx }) => chatThatWritesUsage(ctx) === undefined && 'directRoute',
   },
 ];
 
@@ -104,18 +103,16 @@ function trafficOf(view: RunView, entry: Traffic['entry']): Traffic {
 
 /** Lists the kinds of request that the run did not send, directly or through the balancer. Returns none for a shard or a deliberately narrowed run. */
 export function untestedForms(view: RunView): readonly NotCovered[] {
-  if (isFilteredOrShard(view.record.started) || view.record.started.shard !== undefined) return [];
+  if (isFilteredOrShard(view.record.started)) return [];
   const usedEntries = [trafficOf(view, 'direct'), trafficOf(view, 'balancer')].filter(({ sent }) => sent.length > 0);
-  return REQUEST_FORMS.flatMap(({ area, isTested, applies = () => true, lacks }) => {
+  return REQUEST_FORMS.flatMap(({ name, isTested, applies = () => true, missingSetting }) => {
     const untested = usedEntries.filter((traffic) => applies(traffic) && !isTested(traffic));
-    const [first] = untested;
-    if (first === undefined) return [];
-    const missingSetting = lacks?.(view);
-    // The report shows `key` as the reason for the gap, and `example` as the way to close it.
-    const { key, example } = missingSetting
-      ? DECLARATIONS[missingSetting]
-      : { key: 'this run sent none', example: 'aisbf-check diagnose --all' };
+    const [firstUntested] = untested;
+    if (firstUntested === undefined) return [];
+    const setting = missingSetting?.(view);
+    // The report shows the reason for the gap, and an example of how to close the gap.
+    const { key: reason, example } = setting ? DECLARATIONS[setting] : { key: 'this run sent none', example: 'aisbf-check diagnose --all' };
     const isUntestedEverywhere = untested.length === usedEntries.length;
-    return { area: isUntestedEverywhere ? area : `${area} ${ENTRY_LABELS[first.entry]}`, declare: key, example };
+    return { area: isUntestedEverywhere ? name : `${name} ${ENTRY_LABELS[firstUntested.entry]}`, declare: reason, example };
   });
 }

@@ -29,7 +29,7 @@ function findingLines(finding: Document['findings'][number]): readonly string[] 
   ];
 }
 
-/** Returns the last line, with the versions and the exit code. The contract is the expected behaviour of the detected AISBF release. */
+/** Returns the last line, with the versions and the exit code. The contract is our description of the API of the detected AISBF release. */
 function versionsLine({ record: { started, decided: detected } }: RunView, document: Document): string {
   const parts = [
     `aisbf-check ${started.tool}`,
@@ -47,23 +47,23 @@ function versionsLine({ record: { started, decided: detected } }: RunView, docum
  * It contains no secrets, because `document` (the JSON report) has none.
  */
 export function renderShort(view: RunView, document: Document): string {
-  const [first, ...others] = document.findings.filter(({ waived }) => waived === null);
+  const [firstFinding, ...otherFindings] = document.findings.filter(({ waived }) => waived === null);
   const truncation = truncationWarningOf(view);
   const headline = truncation === undefined ? headlineOf(document) : { word: 'TRUNCATED', text: truncation };
   const header = headline === undefined ? [] : [`${headline.word}  ${oneLine(headline.text)}`];
-  const details = first === undefined ? [] : findingLines(first);
-  const reproduce = first && reproduceCommand(first, document.record);
+  const details = firstFinding === undefined ? [] : findingLines(firstFinding);
+  const reproduce = firstFinding && reproduceCommand(firstFinding, document.record);
   const recordLine = reproduce === undefined ? `record: ${document.record}` : `reproduce: ${reproduce}`;
   const footer = document.record === null ? [versionsLine(view, document)] : [recordLine, versionsLine(view, document)];
   const freeLines = MAX_LINES - header.length - details.length - footer.length;
   // If the other findings do not all fit, one line is kept free to count the rest.
-  const listed = others.length <= freeLines ? others : others.slice(0, freeLines - 1);
-  const hidden = others.length - listed.length;
+  const listed = otherFindings.length <= freeLines ? otherFindings : otherFindings.slice(0, freeLines - 1);
+  const hiddenCount = otherFindings.length - listed.length;
   const lines = [
     ...header,
     ...details,
     ...listed.map(({ severity, title }) => `also ${severity}: ${title}`),
-    ...(hidden === 0 ? [] : [`and ${plural(hidden, 'more finding')}`]),
+    ...(hiddenCount === 0 ? [] : [`and ${plural(hiddenCount, 'more finding')}`]),
     ...footer,
   ];
   // If the run tested only one node, the first line gets a label that says so.

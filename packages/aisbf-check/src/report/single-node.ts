@@ -8,7 +8,7 @@ const UPSTREAM_HEADER_NAME = /(upstream|backend|served-by|node|pod)(-(addr|addre
 /** On average, each value of an upstream header must occur this often. A value that never repeats could be a request id. */
 const MIN_RESPONSES_PER_VALUE = 2;
 
-/** Finds a response header that names several upstreams, which reveals that the supposed node is a balancer. Chats are ignored. */
+/** Finds a response header whose value changes between a few server names. Such a header reveals that the supposed node is a balancer. Chats are ignored. */
 function findUpstreamHeader({ record }: RunView): string | undefined {
   const nodeProbes = record.observations.filter(({ question: request }) => {
     const isToNode = request.kind === 'http' && request.to.kind === 'node';
@@ -35,8 +35,8 @@ export interface SingleNode {
 /** Returns a warning if the run probed only one node. Most cluster failures are differences between nodes, which such a run cannot find. */
 export function singleNodeWarningOf(view: RunView): SingleNode | undefined {
   const { cluster } = view.ctx;
-  const [node, second] = probedNodes(cluster);
-  if (node === undefined || second !== undefined) return undefined;
+  const [node, secondNode] = probedNodes(cluster);
+  if (node === undefined || secondNode !== undefined) return undefined;
   if (cluster.nodes.length > 1) return { label: 'one node only', advice: 'The other nodes are drained, so no nodes were compared.' };
   const header = findUpstreamHeader(view);
   const headerEvidence = header && `its header ${header} names several upstreams`;

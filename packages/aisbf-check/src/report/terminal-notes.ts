@@ -13,7 +13,7 @@ import type { Style } from './style.js';
 import { plural } from './words.js';
 import { wrap } from './wrap.js';
 
-// Renders the short notes and the footer of the text report. `Document` is the JSON report, and `view.cells` are the test cases with their results.
+// Renders the short notes and the footer of the text report. `Document` is the JSON report.
 
 const LABEL_WIDTH = 14;
 /** The text of a note begins after 2 spaces, the label and 1 more space. */
@@ -23,18 +23,19 @@ function renderNote(label: string, text: string, style: Style, width: number): s
   return `  ${style.dim(label.padEnd(LABEL_WIDTH))} ${wrap(text, width, NOTE_INDENT)}`;
 }
 
-/** Explains skipped tests that no setting or permission would enable. A failed run omits this, because its skips mostly result from the failure. */
+/** Explains why tests were skipped. The note is omitted for a failed run, because the failure causes most of its skips. */
 export function renderSkipped(view: RunView, { verdict, inconclusive }: Document, style: Style, width: number): string {
   if (verdict === 'fail') return '';
-  const skipped = view.cells.filter(({ verdict: result }) => result.status === 'not-evaluated');
-  // Other sections cover the tests that need an added setting or permission, the user's own specs, and the inconclusive checks.
+  const { cells: testCases } = view;
+  const skipped = testCases.filter(({ verdict: result }) => result.status === 'not-evaluated');
+  // Other sections already list 3 kinds of skip: those for a missing setting or permission, the user's own YAML tests (specs), and inconclusive checks.
   const unreported = skipped
     .filter((testCase) => !lacksSettingOrPermission(testCase) && !isSpecCase(testCase))
     .filter(({ cell: testCase }) => !inconclusive.some(({ check }) => check === testCase.check));
-  const [check, ...others] = groupedBy(unreported, ({ cell: testCase }) => testCase.check).keys();
-  if (check === undefined) return '';
-  const more = others.length === 0 ? '' : ` (also tests of ${others.join(', ')})`;
-  return renderNote('skipped', `${check}: ${unreported[0]?.verdict.reason}${more}`, style, width);
+  const [firstCheck, ...otherChecks] = groupedBy(unreported, ({ cell: testCase }) => testCase.check).keys();
+  if (firstCheck === undefined) return '';
+  const more = otherChecks.length === 0 ? '' : ` (also tests of ${otherChecks.join(', ')})`;
+  return renderNote('skipped', `${firstCheck}: ${unreported[0]?.verdict.reason}${more}`, style, width);
 }
 
 /** Lists the checks that neither passed nor failed, with their reasons. */
@@ -55,7 +56,8 @@ export function renderConvergence(view: RunView, style: Style): string {
 
 /** Mentions the test cases that passed only on a retry. They produce no finding, but the user should know about them. */
 export function renderFlaky(view: RunView, style: Style, width: number): string {
-  const flaky = view.cells.filter(({ verdict: result }) => result.flaky === true);
+  const { cells: testCases } = view;
+  const flaky = testCases.filter(({ verdict: result }) => result.flaky === true);
   const [first] = flaky;
   if (first === undefined) return '';
   const more = flaky.length === 1 ? '' : ` (and ${flaky.length - 1} more like it)`;
@@ -63,7 +65,7 @@ export function renderFlaky(view: RunView, style: Style, width: number): string 
   return renderNote('flaky', `${name}: ${first.verdict.reason}${more}`, style, width);
 }
 
-/** Lists the remarks, which are observations that are not findings and change no result. */
+/** Lists the remarks. A remark mentions something that the run noticed, but it changes no result. */
 export const renderRemarks = ({ remarks = [] }: Document, style: Style, width: number): string =>
   remarks.map((remark) => renderNote('remark', remark, style, width)).join('\n');
 
@@ -88,8 +90,8 @@ export function renderFooter(view: RunView, document: Document): string {
   const time = ended === undefined ? 'the run did not end' : `${(ended.durationMs / 1000).toFixed(1)} s`;
   const { requests, completions } = spentBy(view.record);
   const spent = `${plural(requests, 'request')}, ${plural(completions, 'completion')}, ${time}`;
-  // `certain` is set if the run chose to stop early, at its first certain finding.
-  const stopWord = ended?.certain === undefined ? 'interrupted:' : 'ended';
+  const stoppedAtCertainFinding = ended?.certain !== undefined;
+  const stopWord = stoppedAtCertainFinding ? 'ended' : 'interrupted:';
   const interruption = ended?.interrupted === undefined ? '' : ` · ${stopWord} ${ended.interrupted}`;
   const nodes = plural(started.cluster.nodes.length, 'node');
   const record = document.record === null ? '' : `\nrecord ${document.record}`;

@@ -56,31 +56,31 @@ interface Report {
 
 /** How much of each section is shown. */
 interface Detail {
-  /** The number of findings that are shown in full. */
-  readonly full: number;
-  /** The number of findings that are shown with more than their title. */
-  readonly brief: number;
+  /** The first findings, up to this number, are shown in full. */
+  readonly fullFindings: number;
+  /** The first findings, up to this number, are shown at least in brief. Later findings show only their title. */
+  readonly briefFindings: number;
   /** The number of rows in the grid, which is the table of checks by node. */
   readonly gridRows: number;
   /** The number of failed tests that are shown as examples. */
   readonly examples: number;
-  /** The number of lines that suggest settings with which the run would test more. */
+  /** The number of lines that suggest settings or permissions to add. */
   readonly additions: number;
 }
 
 const UNLIMITED = Number.POSITIVE_INFINITY;
-const MAX_DETAIL: Detail = { full: UNLIMITED, brief: UNLIMITED, gridRows: 12, examples: 2, additions: 6 };
+const MAX_DETAIL: Detail = { fullFindings: UNLIMITED, briefFindings: UNLIMITED, gridRows: 12, examples: 2, additions: 6 };
 
 /** These reductions are applied in order until the report fits on a screen. The titles of findings are always shown. */
 const REDUCTIONS: readonly Partial<Detail>[] = [
   { examples: 0 },
   { additions: 1 },
   { gridRows: 5 },
-  { full: 1 },
+  { fullFindings: 1 },
   { gridRows: 1 },
-  { full: 0 },
-  { brief: 2 },
-  { brief: 1 },
+  { fullFindings: 0 },
+  { briefFindings: 2 },
+  { briefFindings: 1 },
 ];
 
 /** A screen has 40 rows, of which the progress lines above the report take 2. */
@@ -96,9 +96,9 @@ const HEADLINE_COLORS = {
 } as const;
 
 /** Joins the non-empty parts with line breaks. */
-const lines = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n');
+const joinLines = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n');
 /** Joins the non-empty parts with blank lines. */
-const blocks = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n\n');
+const joinBlocks = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n\n');
 
 function renderHeadline(word: keyof typeof HEADLINE_COLORS, text: string, { style, width }: Report): string {
   const paint = style[HEADLINE_COLORS[word]];
@@ -106,7 +106,7 @@ function renderHeadline(word: keyof typeof HEADLINE_COLORS, text: string, { styl
 }
 
 /** Renders the headline and the findings. If the record is truncated, the headline says that instead of the result. */
-function renderResult(report: Report, { full, brief }: Detail): string {
+function renderResult(report: Report, { fullFindings, briefFindings }: Detail): string {
   const { view, document, style, width } = report;
   const truncation = truncationWarningOf(view);
   const omitsAdvice = true;
@@ -121,20 +121,19 @@ function renderResult(report: Report, { full, brief }: Detail): string {
   });
   // All findings have the same `reproduce` command, so it is shown only once.
   const reproducible = findings.find((finding) => reproduceCommand(finding, document.record) !== undefined);
-  return blocks(
+  return joinBlocks(
     headline === undefined ? '' : renderHeadline(headline.word, `${label}${headline.text}`, report),
     renderProxy(document, style, width),
-    ...findings
-      .slice(0, brief)
-      .map((finding, index) =>
-        renderFinding(finding, { style, width, record: finding === reproducible ? document.record : null, brief: index >= full }),
-      ),
-    lines(...findings.slice(brief).map((finding) => findingHeadline(finding, style, width))),
+    ...findings.slice(0, briefFindings).map((finding, index) => {
+      const recordPath = finding === reproducible ? document.record : null;
+      return renderFinding(finding, { style, width, record: recordPath, brief: index >= fullFindings });
+    }),
+    joinLines(...findings.slice(briefFindings).map((finding) => findingHeadline(finding, style, width))),
   );
 }
 
 const renderNotes = ({ view, document, style, width }: Report): string =>
-  lines(
+  joinLines(
     renderIdentityGap(document, style, width),
     renderFlaky(view, style, width),
     renderRemarks(document, style, width),
@@ -146,31 +145,31 @@ function renderEnd({ view, document, additions, style, width }: Report): string 
   const singleNode = singleNodeWarningOf(view);
   const isCompleteRun = document.shard === undefined && document.truncated === undefined;
   const hasPassed = document.verdict === 'pass' && isCompleteRun;
-  return lines(
+  return joinLines(
     singleNode === undefined ? '' : `${style.yellow('note')}  ${wrap(singleNode.advice, width, 'note  '.length)}`,
     hasPassed ? `${style.bold('next')}  ${stepAfterPass(view, additions)}` : '',
     style.dim(renderFooter(view, document)),
   );
 }
 
-/** A terminal shows the end of a long report, so the titles of the findings are repeated there. */
-const renderReminder = ({ document, style, width }: Report): string =>
-  lines(...document.findings.filter(({ waived }) => waived === null).map((finding) => findingHeadline(finding, style, width)));
+/** Repeats the titles of the findings at the end of a long report, because its start scrolls out of view. */
+const renderFindingTitles = ({ document, style, width }: Report): string =>
+  joinLines(...document.findings.filter(({ waived }) => waived === null).map((finding) => findingHeadline(finding, style, width)));
 
 /** Renders the results of the specs, which are the tests that the user wrote in YAML. */
 const renderSpecs = (report: Report, { showAll }: { readonly showAll: boolean }): string =>
-  blocks(renderSpecFailures(report.view, report, showAll), renderSpecList(report.document, report, showAll));
+  joinBlocks(renderSpecFailures(report.view, report, showAll), renderSpecList(report.document, report, showAll));
 
 /** Renders the short report at one level of detail. `extraSections` is inserted below the findings. */
 function renderScreen(report: Report, detail: Detail, extraSections = ''): string {
   const { view, document, additions, style, width } = report;
-  const results = lines(renderFoldedGrid(view, style, width, detail.gridRows), renderFailureSummary(view, detail.examples, report));
-  const joinSections = document.findings.length === 0 && extraSections === '' ? lines : blocks;
-  const needsReminder = countScreenRows(extraSections, width) > MAX_ROWS / 2;
-  return blocks(
+  const results = joinLines(renderFoldedGrid(view, style, width, detail.gridRows), renderFailureSummary(view, detail.examples, report));
+  const joinSections = document.findings.length === 0 && extraSections === '' ? joinLines : joinBlocks;
+  const repeatsTitles = countScreenRows(extraSections, width) > MAX_ROWS / 2;
+  return joinBlocks(
     joinSections(renderResult(report, detail), extraSections, results),
-    needsReminder ? renderReminder(report) : '',
-    lines(
+    repeatsTitles ? renderFindingTitles(report) : '',
+    joinLines(
       renderSkipped(view, document, style, width),
       renderNotes(report),
       ...additionLines(additions, detail.additions, width),
@@ -185,12 +184,13 @@ const countScreenRows = (text: string, width: number): number =>
     .split('\n')
     .reduce((rows, line) => rows + Math.max(1, Math.ceil(line.length / width)), 0);
 
-/** Renders the report with less and less detail until it fits on a screen. Specs and a comparison are added afterwards, and do not count towards that limit. */
+/** Renders the report with less and less detail until it fits on a screen. */
 function renderFitting(report: Report, detail = MAX_DETAIL, [reduction, ...laterReductions] = REDUCTIONS): string {
   const text = renderScreen(report, detail);
   if (reduction !== undefined && countScreenRows(text, report.width) > MAX_ROWS)
     return renderFitting(report, { ...detail, ...reduction }, laterReductions);
-  const extraSections = blocks(
+  // The comparison with a reference cluster and the specs need not fit on the screen, so they are added last.
+  const extraSections = joinBlocks(
     renderComparison(report),
     report.document.specs === undefined ? '' : renderSpecs(report, { showAll: false }),
   );
@@ -201,16 +201,16 @@ function renderAll(report: Report): string {
   const { view, document, additions, style, width } = report;
   const failing = renderFailingCases(view, report);
   const specs = renderSpecs(report, { showAll: true });
-  return blocks(
+  return joinBlocks(
     renderResult(report, MAX_DETAIL),
     renderComparison(report),
     specs,
-    lines(renderGrid(view, style, width), style.dim(`  ${LEGEND}`)),
-    lines(...additionLines(additions, UNLIMITED, width)),
-    lines(renderChecksWithoutResult(document, style, width), renderNotes(report)),
+    joinLines(renderGrid(view, style, width), style.dim(`  ${LEGEND}`)),
+    joinLines(...additionLines(additions, UNLIMITED, width)),
+    joinLines(renderChecksWithoutResult(document, style, width), renderNotes(report)),
     renderConvergence(view, style),
     failing,
-    failing === '' && specs === '' ? '' : renderReminder(report),
+    failing === '' && specs === '' ? '' : renderFindingTitles(report),
     renderEnd(report),
   );
 }

@@ -34,7 +34,7 @@ function rowNamesOf(request: ProbeRequest): readonly string[] {
     case 'redis':
       return ['Redis'];
     default:
-      // A composite probe gets no row, because its requests are recorded separately.
+      // The other kinds consist of several requests. Each of those requests is recorded separately, and appears in its own rows.
       return [];
   }
 }

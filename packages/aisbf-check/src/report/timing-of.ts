@@ -9,7 +9,7 @@ export interface Timing {
   readonly criticalPathMs: number;
   /** The part of the critical path that was spent on probes that got no response. */
   readonly unansweredMs: number;
-  /** The part of the critical path that was spent in deliberate pauses, which some probes require before they are sent. */
+  /** The part of the critical path that was spent in deliberate pauses before probes. */
   readonly pausesMs: number;
   /** The time spent on this machine between the probes of the critical path. */
   readonly betweenMs: number;

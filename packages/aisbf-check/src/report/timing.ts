@@ -10,14 +10,14 @@ import { type Timing, timingOf } from './timing-of.js';
 // The timing report explains a run's duration by its critical path: the longest chain of probes that had to wait for each other.
 
 /** The report lists only this many of the slowest probes. */
-const MAX_STEPS = 12;
+const MAX_LISTED_PROBES = 12;
 const TIME_COLUMN_WIDTH = 8;
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`.padStart(TIME_COLUMN_WIDTH);
 
 const isUnanswered = ({ outcome }: Observation): boolean => outcome.kind === 'unanswered';
 
-/** Returns the key of a probe without its trailing digest. */
+/** Returns the key of a probe without the hash at its end, such as ` #1f3a`. */
 const nameOf = ({ question: request }: Observation): string => request.key.replace(/ #[0-9a-f]+\b.*$/, '');
 
 /** Pairs each kind of wait that a probe records with its description. */
@@ -51,9 +51,11 @@ function probeLine(observation: Observation): string {
 
 /** Renders where the time of a run went: the totals, followed by the slowest probes of its critical path. */
 export function renderTiming({ record }: RunView, document: Document): string {
-  const { path, ...timing } = timingOf(record);
+  const { path: criticalPath, ...timing } = timingOf(record);
   const title = document.findings[0]?.title ?? headlineOf(document)?.text ?? '';
-  const longest = new Set(path.toSorted((a, b) => b.observation.durationMs - a.observation.durationMs).slice(0, MAX_STEPS));
+  const slowestSteps = new Set(
+    criticalPath.toSorted((a, b) => b.observation.durationMs - a.observation.durationMs).slice(0, MAX_LISTED_PROBES),
+  );
   const nonZeroTimes = breakdownOf(timing).filter(({ ms }) => ms !== 0);
   // The observer is the aisbf-check process itself.
   const cpuMs = record.ended?.observer?.cpuMs;
@@ -62,8 +64,8 @@ export function renderTiming({ record }: RunView, document: Document): string {
     ...nonZeroTimes.map(({ ms, label }) => `${seconds(ms)}  ${label}`),
     ...(cpuMs === undefined ? [] : [`${seconds(cpuMs)}  processor time of aisbf-check`]),
     '',
-    `The critical path has ${path.length} probes, each sent after the one before it ended. The longest, in order:`,
-    ...path.filter((step) => longest.has(step)).map(({ observation }) => probeLine(observation)),
+    `The critical path has ${criticalPath.length} probes, each sent after the one before it ended. The longest, in order:`,
+    ...criticalPath.filter((step) => slowestSteps.has(step)).map(({ observation }) => probeLine(observation)),
     '',
   ].join('\n');
 }

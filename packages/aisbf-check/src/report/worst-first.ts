@@ -4,9 +4,11 @@ export const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-eva
 
 /** Sorts rows by the worst of their results. Rows that tie keep their order. */
 export function worstFirst<Row>(rows: readonly Row[], statusesOf: (row: Row) => readonly ResultStatus[]): readonly Row[] {
-  // `not-applicable` is last and always matches, so a row without results sorts last.
-  const rankOf = (statuses: readonly ResultStatus[]): number =>
-    WORST_FIRST.findIndex((status) => status === 'not-applicable' || statuses.includes(status));
+  const rankOf = (statuses: readonly ResultStatus[]): number => {
+    const rank = WORST_FIRST.findIndex((status) => statuses.includes(status));
+    // A row without results ranks like `not-applicable`, which is last.
+    return rank === -1 ? WORST_FIRST.indexOf('not-applicable') : rank;
+  };
   return rows
     .map((row) => ({ row, rank: rankOf(statusesOf(row)) }))
     .sort((a, b) => a.rank - b.rank)

@@ -47,16 +47,20 @@ function findingsByCase(causes: readonly Cause[]): ReadonlyMap<CaseId, readonly 
 type FullDiagnosis = ReturnType<typeof diagnoseFully>;
 
 /**
- * A run with `--first` stops at its first certain finding, and records the fingerprints of its certain findings. This drops all other findings,
- * because they rest on incomplete evidence. If this version of the tool no longer produces a recorded finding, it drops nothing.
+ * A run with `--first` stops at its first certain finding, and its record lists the findings that were certain. This function drops all other
+ * findings, because their evidence is incomplete.
  */
 function keepCertainFindings(diagnosis: FullDiagnosis, certainFingerprints: readonly string[] = []): FullDiagnosis {
   const findings = diagnosis.findings.filter((finding) => certainFingerprints.includes(fingerprintOf(finding)));
+  // The record may come from another version of this tool. If a listed finding is no longer produced, nothing is dropped.
   if (certainFingerprints.length === 0 || findings.length < certainFingerprints.length) return diagnosis;
   return { ...diagnosis, findings, causes: diagnosis.causes.filter(({ finding }) => findings.includes(finding)) };
 }
 
-/** Adds the differences from a reference cluster (`gate --against`) as findings. Waivers and the baseline do not apply: the user lists `acceptedDifferences` instead. */
+/**
+ * Adds the differences from a reference cluster (`gate --against`) as findings. Waivers and the baseline do not apply to these findings. The user
+ * accepts a difference with the setting `acceptedDifferences` instead.
+ */
 function withComparisonFindings(findings: readonly Finding[], comparison: Comparison | undefined, started: RunStarted): readonly Finding[] {
   if (comparison === undefined) return findings;
   return [...findings, ...comparisonFindings(comparison, started)].toSorted((a, b) => severityRank(b.severity) - severityRank(a.severity));
@@ -84,8 +88,8 @@ export function assessWith(
   const { baseline } = options;
   const diagnosis =
     baseline === undefined ? withSpecs : { ...withSpecs, findings: applyBaseline(withSpecs.findings, baseline, options.now) };
-  const { compared, cluster } = record.started;
-  const comparison = compared === undefined ? undefined : compareClusters(compared, cluster);
+  const { compared: comparedConfigurations, cluster } = record.started;
+  const comparison = comparedConfigurations === undefined ? undefined : compareClusters(comparedConfigurations, cluster);
   const findings = withComparisonFindings(diagnosis.findings, comparison, record.started);
   const document = buildDocument(
     view,

@@ -21,12 +21,12 @@ import { type RunChecksOptions, runChecks } from './run-checks.js';
  * probe and records the response. The snapshot is then built from the recorded responses.
  */
 
-/** `readStores` sends 2 requests to Redis: one starts a monitor (the watch), and one reads what the monitor found. */
+/** `readStores` sends 2 requests to Redis. `watch` starts a background monitor, and `watched` reads what the monitor found. */
 const REDIS_REQUESTS = 2;
 /** `readNode` sends 1 request without a token. */
 const ANONYMOUS_REQUESTS = 1;
 
-/** Only global listings are read. A listing below `/api/u/USER` would make the node cache that user's configuration and miss later changes. */
+/** The endpoints that list a node's configuration. Those below `/api/u/USER` are left out: they make the node cache that user's configuration. */
 const LISTINGS = ['root', 'version', 'providers', 'models', 'rotations', 'autoselects'] as const;
 
 function* readNode(ctx: CheckContext, node: string): Judging<void> {
@@ -39,6 +39,7 @@ function* readNode(ctx: CheckContext, node: string): Judging<void> {
 /** Returns the SQL queries for the server's settings, its connections, the schema, and the owner of each user token. */
 const statementsOf = (ctx: CheckContext): readonly SqlRequest[] => [
   settingsRequest,
+  // `first` selects the reading at the start of the run.
   connectionsRequest('first'),
   ...inventoryRequests(ctx),
   ...userIdentities(ctx.cluster).map((user) => tokenOwnerRequest(ctx, user)),
@@ -52,13 +53,14 @@ function* readStores(ctx: CheckContext): Judging<void> {
 }
 
 /** This check only collects responses for a snapshot. No report shows it, and its results mean nothing. */
-const configuration = defineCheck({
+const configurationCheck = defineCheck({
   id: 'configuration',
   title: 'the configuration of the cluster is read',
   layer: 'node',
   severity: 'error',
   version: 1,
   notApplicable: () => undefined,
+  // The check has no side effects, so it needs no permission.
   needs: () => [[]],
   // There is one test case (cell) for each node, and one without a node for the stores.
   cells: ({ cluster }) => [...probedNodes(cluster).map(({ id }) => ({ check: 'configuration', node: id })), { check: 'configuration' }],
@@ -80,6 +82,6 @@ export async function readConfiguration(
 ): Promise<ConfigurationSnapshot> {
   const readOnly = { ...cluster, allow: [] };
   // `disambiguate: false` keeps the run from repeating failed test cases.
-  const { view } = await runChecks({ ...options, cluster: readOnly, checks: [configuration, migrationLevel], disambiguate: false });
+  const { view } = await runChecks({ ...options, cluster: readOnly, checks: [configurationCheck, migrationLevel], disambiguate: false });
   return configurationSnapshotOf(view);
 }

@@ -5,9 +5,9 @@ import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
 
 /**
- * Returns the results that were computed during the run, if the final report can reuse them. That is so for a complete run without failures.
- * Otherwise it returns an empty map, and all test cases are evaluated again from the record. The report then equals what `aisbf-check judge` later
- * prints for that record. Reuse is all or nothing, because some test cases read the responses of others.
+ * Returns the results that were computed during the run, so that the final report need not compute them again. Only a complete run without
+ * failures is reused. For any other run the map is empty, so the report is built from the record alone, exactly as `aisbf-check judge` builds it.
+ * Reuse is all or nothing, because some test cases read the responses of other test cases.
  */
 export function reusableResults(
   { planned, ended }: RunRecord,

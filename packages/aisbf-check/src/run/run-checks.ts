@@ -37,7 +37,7 @@ export interface RunChecksOptions {
   readonly env?: Readonly<Record<string, string | undefined>> | undefined;
   /** The checks to run. The default is all built-in checks, plus the custom ones in the `checks` folder next to the cluster file. */
   readonly checks?: readonly (Check | EarlierCheck)[] | undefined;
-  /** The ids of available checks that `checks` omits. If there are any, the record marks the run as narrowed. */
+  /** The ids of the available checks that are left out of `checks`. If there are any, the record notes that the run was not a full run. */
   readonly skipped?: readonly string[] | undefined;
   /** Permissions for side effects, in addition to those that the cluster file allows. */
   readonly allow?: readonly Allowance[] | undefined;
@@ -55,7 +55,7 @@ export interface RunChecksOptions {
   readonly shard?: ShardOf | undefined;
   /** A name for the machine or network that probes the cluster. It labels this record when it is merged with records from other places. */
   readonly vantage?: string | undefined;
-  /** The name of the record whose failed test cases this run repeats. The history of runs keeps such runs apart from regular ones. */
+  /** If this run repeats the failed test cases of an earlier run, the name of that run's record. The history keeps such repeats apart from regular runs. */
   readonly replayOf?: string | undefined;
   /**
    * If a failure has several explanations, the run repeats test cases to decide between them, with at most 48 requests. By default it repeats only
@@ -101,7 +101,7 @@ export interface RunChecksOptions {
   readonly onFinding?: ((finding: Finding) => void) | undefined;
   /** Called once for each component that has not responded to a read for several seconds. This is not yet a finding. */
   readonly onWaiting?: ((components: readonly string[], seconds: number) => void) | undefined;
-  /** Called twice a second with descriptions of what has kept the run waiting for several seconds, and once with an empty list when the wait ends. */
+  /** During a wait of several seconds, called twice a second with what the run is waiting for. Called once with an empty list when the wait ends. */
   readonly onPending?: ((descriptions: readonly string[]) => void) | undefined;
   /** Called before test data is written to the cluster, and when it is removed or left behind. Each event has the statement that removes the data. */
   readonly onTestData?: ((event: TestDataEvent) => void) | undefined;
@@ -128,7 +128,7 @@ export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
   const applyOptions = (declared: Cluster): Cluster => withPermissions(withProxy(declared, proxy, env), allow);
   if (typeof cluster === 'object') return { cluster: applyOptions(cluster), checks: checks ?? allChecks };
   const file = await findClusterFile({ option: cluster, env, cwd: process.cwd() });
-  // If the caller passes checks, the full list is not loaded. Unknown ids in `require` are then reported in the result instead of as a warning.
+  // `require` in the cluster file lists check ids. Without all available checks the ids cannot be validated here, so the result reports unknown ids.
   const availableChecks = checks === undefined ? await loadBuiltInAndOwnChecks(file) : undefined;
   const knownCheckIds = availableChecks?.map(({ id }) => id);
   const loaded = await loadCluster(file, { ...env }, knownCheckIds, (problem) => onWarning?.(formatProblem(problem, file)));
@@ -153,11 +153,11 @@ export const withPermissions = (cluster: Cluster, allow: readonly Allowance[] = 
 export function selectionOf(options: RunChecksOptions): Selection | undefined {
   const { cluster, checks, skipped = [], nodes, routes, identities } = options;
   const loaded = typeof cluster === 'object' ? cluster : undefined;
-  const spec = selectedSpecs(loaded?.specs, options);
+  const selectedSpecNames = selectedSpecs(loaded?.specs, options);
   const hasAllChecks = checks === undefined || (skipped.length === 0 && allChecks.every((builtIn) => checks.includes(builtIn)));
-  const selectedChecks = hasAllChecks ? undefined : checks.map(({ id }) => id);
-  const check = spec === undefined ? selectedChecks : checksOfSpecs(loaded, spec);
-  const filters = omitUndefined({ check, node: nodes, route: routes, identity: identities, spec });
+  const passedCheckIds = hasAllChecks ? undefined : checks.map(({ id }) => id);
+  const selectedCheckIds = selectedSpecNames === undefined ? passedCheckIds : checksOfSpecs(loaded, selectedSpecNames);
+  const filters = omitUndefined({ check: selectedCheckIds, node: nodes, route: routes, identity: identities, spec: selectedSpecNames });
   return Object.keys(filters).length === 0 ? undefined : filters;
 }
 
@@ -168,7 +168,7 @@ function recordOf(events: readonly RunEvent[], path: string | undefined): RunRec
   const [started] = eventsOfType('run-started');
   if (started === undefined)
     throw new Error('Failed to run the checks: the run did not start. Please report this with the output of --debug.');
-  // This event says which AISBF release, and so which expected behaviour (contract), the run tests against.
+  // This event says which AISBF release the run expects.
   const [decided] = eventsOfType('contract-decided');
   const [planned] = eventsOfType('planned');
   const repeated = eventsOfType('repeated');
@@ -188,13 +188,13 @@ type RunModule = typeof import('./probe-and-judge.js');
 const shouldRepeat = ({ disambiguate, shard }: RunChecksOptions): boolean => disambiguate ?? shard === undefined;
 
 /**
- * Adds to the start event the ids in the cluster file's `require` list that match no check. This needs the option `skipped`, because the full list
- * of checks is unknown without it.
+ * The cluster file's `require` list may hold ids that match no check. This adds those ids to the start event. It needs the option `skipped`, because
+ * the full list of checks is unknown without that option.
  */
 function withUnknownChecks(event: RunEvent, { skipped }: RunChecksOptions): RunEvent {
   if (event.type !== 'run-started' || skipped === undefined) return event;
-  const known = [...event.checks.map(({ id }) => id), ...skipped];
-  const unknownChecks = (event.cluster.require ?? []).filter((id) => !known.includes(id));
+  const availableIds = [...event.checks.map(({ id }) => id), ...skipped];
+  const unknownChecks = (event.cluster.require ?? []).filter((id) => !availableIds.includes(id));
   return unknownChecks.length === 0 ? event : { ...event, unknownChecks };
 }
 
@@ -217,7 +217,7 @@ async function recordRun(
   using recordFile = new BestEffortRecord(options);
   const selection = selectionOf({ ...options, cluster });
   const wantsEarlyFindings = options.shard === undefined && (options.first === true || options.onFinding !== undefined);
-  const early = wantsEarlyFindings ? new EarlyFindings(checks, options) : undefined;
+  const earlyFindings = wantsEarlyFindings ? new EarlyFindings(checks, options) : undefined;
   const permissionsForRepeats = options.disambiguate ? cluster.allow : [];
   const runOptions = {
     ...omitUndefined({
@@ -234,13 +234,13 @@ async function recordRun(
     onTestData: options.onTestData,
     failedProviders: options.failedProviders,
     // The run passes snapshots of its progress to this reader.
-    interim: early,
+    interim: earlyFindings,
     ...(shouldRepeat(options) ? { chooseRepeats: createRepeatChooser(checks, permissionsForRepeats) } : {}),
     signal: options.signal === undefined ? limit.signal : AbortSignal.any([options.signal, limit.signal]),
   };
   for await (const rawEvent of run(cluster, checks, runOptions)) {
     const annotated = withUnknownChecks(withCompared(rawEvent, options), options);
-    const event = withCertainFindings(annotated, early?.endedWith);
+    const event = withCertainFindings(annotated, earlyFindings?.endedWith);
     recordFile.write(event);
     events.push(event);
     options.onEvent?.(event);
@@ -255,17 +255,22 @@ async function recordRun(
  * @throws {OwnCheckError} if a custom check cannot be loaded or is invalid
  */
 export async function runChecks(options: RunChecksOptions = {}): Promise<RunChecksResult> {
-  const subject = await subjectOf(options);
-  // The probing code is loaded lazily, because it is large and a dry run does not need it. Loading takes 0.1 s, so it precedes all timed requests.
+  const clusterAndChecks = await subjectOf(options);
+  // The probing code is large, and a dry run does not need it, so it is loaded lazily. Loading takes 0.1 s, and must end before any request is timed.
   const runModule = await import('./probe-and-judge.js');
   const results = new Map<CaseId, TestResult>();
   const onJudged = (testCase: TestCase, result: TestResult): void => {
     results.set(caseId(testCase), result);
     options.onJudged?.(testCase, result);
   };
-  const record = await recordRun(subject, { ...options, onJudged }, runModule);
+  const record = await recordRun(clusterAndChecks, { ...options, onJudged }, runModule);
   const { now = new Date(), failOn, baseline } = options;
-  const knownResults = reusableResults(record, subject.checks, results);
-  const assessment = runModule.assessWith(record, subject.checks, { now, recordPath: record.path, failOn, baseline }, knownResults);
+  const knownResults = reusableResults(record, clusterAndChecks.checks, results);
+  const assessment = runModule.assessWith(
+    record,
+    clusterAndChecks.checks,
+    { now, recordPath: record.path, failOn, baseline },
+    knownResults,
+  );
   return { ...assessment, recordPath: record.path };
 }

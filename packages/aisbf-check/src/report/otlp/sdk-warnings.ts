@@ -3,7 +3,7 @@ import { DiagLogLevel, diag } from '@opentelemetry/api';
 /** Recognises a collector's report of rejected spans, which is safe to show in full. Any other warning may quote a setting that holds a token. */
 const isPartialSuccess = (message: string): boolean => message.startsWith('Received Partial Success');
 
-/** The SDK puts the values of settings in quotes or brackets, so everything from the first to the last of these is masked. */
+/** The SDK puts the values of settings in quotes or parentheses. This masks everything from the first such character to the last. */
 const maskValues = (message: string): string => message.replace(/["'`(].*["'`)]/s, '***');
 
 /**

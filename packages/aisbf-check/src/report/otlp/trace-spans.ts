@@ -28,7 +28,7 @@ function resourceOf({ tool, cluster }: RunStarted): Resource {
 /** Whether a probe was really sent. An observation is one recorded probe with its outcome: answered, unanswered, or withheld (never sent). */
 function wasSent({ question: request, outcome, traceparent }: Observation, isTraced: boolean): boolean {
   if (outcome.kind !== 'unanswered') return outcome.kind === 'answered';
-  // In a traced run, every HTTP request gets a `traceparent`. A probe without one was dropped, because its target was known to be unreachable.
+  // In a traced run, every HTTP request gets a `traceparent` when it is sent. A probe to a target that is known to be unreachable is dropped first.
   const wasDropped = isTraced && request.kind === 'http' && traceparent === undefined;
   return !wasDropped;
 }
@@ -51,22 +51,22 @@ export function* traceSpans(assessment: Assessment): Generator<ReadableSpan> {
   const { started, observations } = record;
   const ids = new SpanIds(record);
   const isTraced = observations.some(({ traceparent }) => traceparent !== undefined);
-  const contexts = new Map<Observation, SpanContext>();
+  const contextBySentProbe = new Map<Observation, SpanContext>();
   for (const [index, observation] of observations.entries()) {
-    if (wasSent(observation, isTraced)) contexts.set(observation, ids.probe(observation, index));
+    if (wasSent(observation, isTraced)) contextBySentProbe.set(observation, ids.probe(observation, index));
   }
-  const contextOf = (observation: Observation | undefined) => (observation === undefined ? undefined : contexts.get(observation));
+  const contextOf = (observation: Observation | undefined) => (observation === undefined ? undefined : contextBySentProbe.get(observation));
   const producer = { resource: resourceOf(started), instrumentationScope: { name: 'aisbf-check', version: started.tool } };
-  const times = timesOf(assessment, contexts.keys());
+  const times = timesOf(assessment, contextBySentProbe.keys());
   for (const traceId of ids.traceIds) {
-    const run = runSpan(assessment, ids.run(traceId), times, (key) => contextOf(lastObservationByKey.get(key)));
-    yield readableSpan(run, producer);
+    const rootSpan = runSpan(assessment, ids.run(traceId), times, (key) => contextOf(lastObservationByKey.get(key)));
+    yield readableSpan(rootSpan, producer);
   }
   // Some probes consist of several requests. The span of such an outer probe is the parent of the spans of its requests.
   const outerProbeOf = outerProbes(observations);
-  // The usage of a probe lists the checks that read its response, and the test cases whose result it `decided`.
+  // The usage of a probe lists the checks that read its response. Its field `decided` lists the test cases whose result came from that response.
   const usageByKey = probeUsageByKey(testCases);
-  for (const [observation, context] of contexts) {
+  for (const [observation, context] of contextBySentProbe) {
     const { question: request } = observation;
     const usage = usageByKey.get(request.key);
     // If a probe was sent several times, only its last response decides test cases.

@@ -10,10 +10,10 @@ import { type Failure, ServiceError } from './service-error.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Parses the proxy variables, as `--proxy env` does. That setting names no file, so `folder` and `readFile` are placeholders. */
+/** Parses the proxy variables as if the user had passed the option `--proxy env`. No file is read, so `folder` and `readFile` are placeholders. */
 const proxySettingOf = (env: Environment) => resolveProxy(FROM_ENVIRONMENT, 'option', { env, folder: '.', readFile: () => '' });
 
-/** Lists proxy variables that name no HTTP proxy, such as ALL_PROXY=socks5://HOST. They may be meant for other programs, so they must not block an alert. */
+/** Lists the proxy variables that name no HTTP proxy, such as ALL_PROXY=socks5://HOST. We ignore these, because they may be meant for other programs. */
 export const unusableProxyVariables = (env: Environment): readonly string[] =>
   PROXY_VARIABLES.filter((name) => !proxySettingOf({ [name]: env[name] }).ok);
 

@@ -25,7 +25,7 @@ function openTunnel(proxy: ProxyServer, host: string, signal: AbortSignal | unde
   });
 }
 
-/** Patches an agent so that it connects through a tunnel to each host for which the environment selects a proxy. */
+/** Patches an agent so that it connects through a proxy tunnel, if the environment selects a proxy for the host. */
 function withTunnels<T extends PlainAgent>(agent: T, env: Environment, signal: AbortSignal | undefined): T {
   const connect = agent.createConnection.bind(agent);
   const isTls = agent instanceof TlsAgent;

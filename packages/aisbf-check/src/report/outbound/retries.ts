@@ -42,7 +42,10 @@ export function retryAfterMs(headers: IncomingHttpHeaders, body: string): number
   return wait === undefined ? undefined : Math.max(wait, FIRST_PAUSE_MS);
 }
 
-/** Retries `send` after temporary failures. A wait that the service requested does not count as an attempt. Gives up if a wait would pass the deadline. */
+/**
+ * Retries `send` after temporary failures, and gives up if a wait would pass the deadline. If the service says how long to wait, that failure does
+ * not count towards `MAX_ATTEMPTS`.
+ */
 export async function withRetries<T>(send: () => Promise<T>, limit: TimeLimit): Promise<T> {
   for (let failures = 0; ; ) {
     try {

@@ -28,7 +28,7 @@ export interface ServiceRequest {
   readonly body?: string | undefined;
 }
 
-/** The settings that all requests for one message share. */
+/** The settings for sending a request. */
 export interface SendContext {
   readonly env: Environment;
   readonly signal: AbortSignal;
@@ -54,11 +54,11 @@ function startRequest(url: URL, { method, headers: requestHeaders }: ServiceRequ
     ...(hasLogin ? { authorization: `Basic ${Buffer.from(login).toString('base64')}` } : {}),
     ...requestHeaders,
   };
-  const path = `${url.origin}${url.pathname}${url.search}`;
+  const urlWithoutLogin = `${url.origin}${url.pathname}${url.search}`;
   const proxy = forwardingProxy(url, env);
-  if (proxy !== undefined) return requestToProxy(proxy, { method, path, signal }, { ...headers, host: url.host });
-  if (url.protocol === 'http:') return plainRequest(path, { method, headers, signal, agent: false });
-  return tlsRequest(path, { method, headers, signal, agent: proxyAgents(env, {}, signal).httpsAgent });
+  if (proxy !== undefined) return requestToProxy(proxy, { method, path: urlWithoutLogin, signal }, { ...headers, host: url.host });
+  if (url.protocol === 'http:') return plainRequest(urlWithoutLogin, { method, headers, signal, agent: false });
+  return tlsRequest(urlWithoutLogin, { method, headers, signal, agent: proxyAgents(env, {}, signal).httpsAgent });
 }
 
 function noResponseError(url: URL, reason: string, cause: unknown, env: Environment): ServiceError {
@@ -73,12 +73,12 @@ function noResponseError(url: URL, reason: string, cause: unknown, env: Environm
   return new ServiceError(`no response from ${url.host} (${reason})${notes.join('')}`, { cause, isTemporary: true });
 }
 
-async function sendOnce(url: URL, request: ServiceRequest, { env, signal: limit }: SendContext): Promise<Reply> {
+async function sendOnce(url: URL, request: ServiceRequest, { env, signal: callerSignal }: SendContext): Promise<Reply> {
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
   try {
-    const sent = startRequest(url, request, { env, signal: AbortSignal.any([limit, timeout]) });
+    const clientRequest = startRequest(url, request, { env, signal: AbortSignal.any([callerSignal, timeout]) });
     const response = await new Promise<IncomingMessage>((resolve, reject) =>
-      sent.on('response', resolve).on('error', reject).end(request.body),
+      clientRequest.on('response', resolve).on('error', reject).end(request.body),
     );
     let body = '';
     for await (const chunk of response.setEncoding('utf8')) {
@@ -88,7 +88,7 @@ async function sendOnce(url: URL, request: ServiceRequest, { env, signal: limit 
     return { status: response.statusCode ?? 0, headers: response.headers, body };
   } catch (cause) {
     if (cause instanceof ServiceError) throw cause;
-    throw noResponseError(url, timeout.aborted || limit.aborted ? 'timed out' : causeOf(cause), cause, env);
+    throw noResponseError(url, timeout.aborted || callerSignal.aborted ? 'timed out' : causeOf(cause), cause, env);
   }
 }
 
@@ -104,7 +104,7 @@ function maskUrl(text: string, { pathname, search }: URL): string {
 function rejectionError(url: URL, { status, headers, body }: Reply, { env, redact = (text) => text }: SendContext): ServiceError {
   const proxy = forwardingProxy(url, env);
   if (proxy !== undefined && status === 407) return proxyRefusal(proxy, url.host, status);
-  const wait = [403, 429, 503].includes(status) ? retryAfterMs(headers, body) : undefined;
+  const waitMs = [403, 429, 503].includes(status) ? retryAfterMs(headers, body) : undefined;
   const text = redact(body).trim();
   // Error pages repeat the path or the query, which hold a webhook's secret.
   const masked = maskUrl(text, url);
@@ -116,10 +116,10 @@ function rejectionError(url: URL, { status, headers, body }: Reply, { env, redac
     `HTTP ${status}`,
     quote === '' ? '' : ` (${quote})`,
     proxy === undefined ? '' : ` through the proxy ${proxy.url}`,
-    wait === undefined ? '' : `, retry after ${Math.ceil(wait / 1000)} s`,
+    waitMs === undefined ? '' : `, retry after ${Math.ceil(waitMs / 1000)} s`,
   ];
-  const isTemporary = wait !== undefined || status === 408 || status === 429 || status >= 500;
-  return new ServiceError(messageParts.join(''), { status, isTemporary, retryAfterMs: wait });
+  const isTemporary = waitMs !== undefined || status === 408 || status === 429 || status >= 500;
+  return new ServiceError(messageParts.join(''), { status, isTemporary, retryAfterMs: waitMs });
 }
 
 function parseHttpUrl(address: string, base?: string): URL {

@@ -6,7 +6,7 @@ export interface Failure extends ErrorOptions {
   readonly isTemporary?: boolean;
   /** How long the service wants us to wait. */
   readonly retryAfterMs?: number | undefined;
-  /** What the user should do, such as `check HTTPS_PROXY`. It is set if the service's own settings are not at fault, for example if a proxy failed. */
+  /** What the user should do, such as `check HTTPS_PROXY`. It replaces the default advice if the fault lies elsewhere, for example in a proxy. */
   readonly advice?: string | undefined;
 }
 

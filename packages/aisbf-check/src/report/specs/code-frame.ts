@@ -1,6 +1,6 @@
 import type { ShortForm, SourceLocation, Spec } from '../../model/spec.js';
 
-// Shows the lines of a spec (a test that the user wrote in YAML) at which it failed. A `ShortForm` is a spec without steps in the cluster file.
+// Shows the source lines at which a spec failed. A spec is a test that the user wrote in YAML. A `ShortForm` is a spec that has no steps.
 
 /** Longer lines are cut, because a spec in YAML's flow style or in JSON can be one very long line. */
 const MAX_LINE_LENGTH = 110;
@@ -27,15 +27,16 @@ function excerpt({ text, column }: SourceLocation): { readonly text: string; rea
 export function codeFrame(spec: Spec | ShortForm, failed: SourceLocation): string | undefined {
   if (failed.text === '') return undefined;
   const steps = 'steps' in spec ? [...spec.steps, ...spec.cleanup] : [];
-  const stepStart = steps.findLast(({ at }) => at.line <= failed.line)?.at;
-  const hasStepOnOwnLine = stepStart !== undefined && stepStart.line > spec.at.line;
-  const starts = hasStepOnOwnLine ? [spec.at, stepStart] : [spec.at];
-  const above = starts.filter(({ line }) => line < failed.line);
+  const specStart = spec.at;
+  const stepStart = steps.map(({ at }) => at).findLast(({ line }) => line <= failed.line);
+  const hasStepOnOwnLine = stepStart !== undefined && stepStart.line > specStart.line;
+  const starts = hasStepOnOwnLine ? [specStart, stepStart] : [specStart];
+  const startsAboveFailure = starts.filter(({ line }) => line < failed.line);
   const width = String(failed.line).length;
   const row = (mark: string, number: string, text: string): string => `${mark} ${number.padStart(width)} | ${text}`.trimEnd();
   const { text, offset } = excerpt(failed);
   return [
-    ...above.map((location) => row(' ', String(location.line), excerpt(location).text)),
+    ...startsAboveFailure.map((location) => row(' ', String(location.line), excerpt(location).text)),
     row('>', String(failed.line), text),
     row(' ', '', `${' '.repeat(offset)}^`),
   ].join('\n');

@@ -10,7 +10,7 @@ interface FindingsWithCauses {
   readonly causes: readonly Cause[];
 }
 
-/** Returns a copy of the diagnosis in which each finding lists the specs (tests that the user wrote in YAML) whose failures it explains. */
+/** Returns a copy of the diagnosis, and adds to each finding the names of the failed specs that it explains. A spec is a test that the user wrote in YAML. */
 export function withExplainedSpecs<T extends FindingsWithCauses>(diagnosis: T, view: RunView): T {
   const specNameByCase = new Map<string, string>();
   for (const { spec, cases } of casesBySpec(view)) {

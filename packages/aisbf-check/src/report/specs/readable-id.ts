@@ -14,7 +14,7 @@ const decodeField = (field: string): string | undefined => (field === '-' ? unde
  */
 export function readableCaseId(id: CaseId): string {
   if (!id.startsWith(`${SPECS_CHECK}/`)) return id;
-  // `entry` is `direct` or `balancer`, `part` is the name of the spec, and `vantage` names the machine that sent the probes.
-  const [_check, node, identity, _route, entry, part, vantage] = id.split('/').map(decodeField);
-  return part === undefined ? id : oneLine(specTestName({ node, identity, entry, part, vantage }), NO_LENGTH_LIMIT);
+  // `entry` is `direct` or `balancer`. `vantage` names the machine that sent the probes.
+  const [_check, node, identity, _route, entry, specName, vantage] = id.split('/').map(decodeField);
+  return specName === undefined ? id : oneLine(specTestName({ node, identity, entry, part: specName, vantage }), NO_LENGTH_LIMIT);
 }

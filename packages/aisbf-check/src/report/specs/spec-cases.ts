@@ -5,14 +5,11 @@ import { type ShortForm, type SourceLocation, SPECS_CHECK, type Spec } from '../
 import type { Json, TestResult } from '../../model/test-result.js';
 import { declaredSpecNameOf, failedKeyOf } from '../../specs/short-forms.js';
 
-/*
- * Links the test cases of a run to the specs that they come from. A spec is a test that the user wrote in YAML. A short form is a `routes` or
- * `consistency` item of the cluster file, which reports show like a spec. A `JudgedCase` is a test case (`cell`) with its result (`verdict`).
- */
+// Links the test cases of a run to the specs that they come from. A spec is a test that the user wrote in YAML.
 
-export const isSpecCase = ({ cell }: JudgedCase): boolean => cell.check === SPECS_CHECK;
+export const isSpecCase = ({ cell: testCase }: JudgedCase): boolean => testCase.check === SPECS_CHECK;
 
-/** Returns the cluster of a run. A merged run adds the cluster of each machine (vantage) that took part, because their files may differ. */
+/** Returns the clusters of a run. A run that was merged from several machines (`vantages`) has one for each machine, because their files may differ. */
 const clustersOf = (view: RunView) => [view, ...(view.vantages ?? [])].map(({ ctx }) => ctx.cluster);
 
 /** Indexes the specs of a run by name. `memoizePerObject` caches the result for each run. */
@@ -28,6 +25,7 @@ export function specOf(testCase: JudgedCase, view: RunView): Spec | undefined {
   return specName === undefined ? undefined : specsByName(view).get(specName);
 }
 
+/** A short form is a `routes` or `consistency` item of the cluster file. Reports show such an item like a spec. */
 const shortFormsByName = memoizePerObject((view: RunView): ReadonlyMap<string, ShortForm> => {
   const shortForms = clustersOf(view).flatMap((cluster) => cluster.shortForms ?? []);
   return new Map(shortForms.map((form) => [form.name, form]));
@@ -63,21 +61,22 @@ export const casesBySpec = memoizePerObject((view: RunView): readonly SpecCases[
 });
 
 /** Returns the position of the expectation that a test did not meet. If that is unknown, it returns the position of the spec. */
-export function failureLocationOf(spec: Spec | ShortForm, { cell, verdict }: JudgedCase): SourceLocation {
+export function failureLocationOf(spec: Spec | ShortForm, { cell: testCase, verdict: result }: JudgedCase): SourceLocation {
   if ('keys' in spec) {
     // Only a short form has `keys`, which hold the position of each of its YAML keys.
-    const failedKey = failedKeyOf(cell, verdict.data['unmet']);
+    const unmetExpectation = result.data['unmet'];
+    const failedKey = failedKeyOf(testCase, unmetExpectation);
     const keyPosition = failedKey === undefined ? undefined : spec.keys[failedKey];
     return keyPosition ?? spec.at;
   }
-  const { line, column = 1, sourceLine = '' } = specDataOf(verdict);
+  const { line, column = 1, sourceLine = '' } = specDataOf(result);
   return line === undefined ? spec.at : { line, column, text: sourceLine };
 }
 
 const isNumberMap = (value: Json | undefined): value is Readonly<Record<string, number>> =>
   isMap(value) && Object.values(value).every((item) => typeof item === 'number');
 
-/** Reads the fields that reports show from the data of a spec's result. A generic result, such as a time-out, lacks some of them. */
+/** Extracts the fields that reports show from a spec's result. A generic result, such as a time-out, lacks some of these fields. */
 export function specDataOf({ data }: TestResult) {
   const text = (value: unknown) => (typeof value === 'string' ? value : undefined);
   const number = (value: unknown) => (typeof value === 'number' ? value : undefined);

@@ -7,13 +7,11 @@ import { codeFrame } from './code-frame.js';
 import { casesBySpec, failureLocationOf, specDataOf, specOrShortFormOf } from './spec-cases.js';
 import { targetText } from './test-name.js';
 
-/*
- * Collects what reports show about failed specs. A spec is a test that the user wrote in YAML, and a `ShortForm` is a spec without steps in the
- * cluster file. A spec has a test for each node and identity. Each is a `JudgedCase`: a test case (`cell`) with its result (`verdict`).
- */
+// Collects what reports show about failed specs. A spec is a test that the user wrote in YAML. It runs as one test for each node and identity.
 
 /** The tests of one spec that failed, or were inconclusive, at the same position in its file. */
 export interface SpecFailure {
+  /** A `ShortForm` is a spec that has no steps, and is declared in the cluster file. */
   readonly spec: Spec | ShortForm;
   /** The test whose values and command are shown. */
   readonly first: JudgedCase;
@@ -41,16 +39,16 @@ const MAX_RECEIVED_VALUES = 3;
 const MAX_TEXT_LENGTH = 1_000;
 
 /**
- * Groups the failed tests of specs by their position, followed by the inconclusive ones.
+ * Groups the failed tests of each spec by the position at which they failed. Groups of inconclusive tests come last.
  * @param separately true puts each test into a group of its own
  */
 export function specFailures(view: RunView, separately = false): readonly SpecFailure[] {
-  // `unmet` names the failed expectation of a short form, whose result has no line.
+  // The result of a `ShortForm` has no line or column. Its field `unmet` names the failed expectation instead.
   const groupKeyOf = ({ id, verdict: { code, data } }: JudgedCase): string =>
     separately ? id : `${code} ${data['line']} ${data['column']} ${data['unmet']}`;
   const failuresWith = (status: 'fail' | 'unknown'): readonly SpecFailure[] =>
     casesBySpec(view).flatMap(({ spec, cases }) => {
-      const withStatus = cases.filter(({ verdict }) => verdict.status === status);
+      const withStatus = cases.filter(({ verdict: result }) => result.status === status);
       const groups = [...groupedBy(withStatus, groupKeyOf).values()];
       return groups.flatMap((group) => (group[0] ? [{ spec, first: group[0], cases: group }] : []));
     });
@@ -58,7 +56,7 @@ export function specFailures(view: RunView, separately = false): readonly SpecFa
 }
 
 function targetsOf(cases: readonly JudgedCase[]): string {
-  const shown = cases.slice(0, MAX_TARGETS).map(({ cell }) => targetText(cell));
+  const shown = cases.slice(0, MAX_TARGETS).map(({ cell: testCase }) => targetText(testCase));
   return `${shown.join(', ')}${cases.length > shown.length ? ` and ${cases.length - shown.length} more` : ''}`;
 }
 

@@ -40,7 +40,7 @@ export function renderSpecsMarkdown(view: RunView, { specs, verdict }: Document)
   const failures = specFailures(view);
   return [
     `### Specs: ${statusCounts(specs)}`,
-    // The report's headline normally counts the specs that were skipped for lack of a permission. A failed run has no headline.
+    // The report's headline normally counts the specs that were skipped for lack of a permission. A failed run has no headline, so the count goes here.
     verdict === 'fail' ? lackingPermissionText(specs) : '',
     table.map(markdownRow).join('\n'),
     hiddenRowsNote,

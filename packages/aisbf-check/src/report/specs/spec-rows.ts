@@ -11,7 +11,7 @@ export interface SpecRow {
   readonly result: string;
   /** For example `48–61 ms`. It is empty if nothing was sent. */
   readonly latency: string;
-  /** How long each node took to meet a step that polls (`within`), such as `met after 340 ms on aisbf-3`. It is empty without such a step. */
+  /** If the spec polls until a condition is met, this says how long each node took, such as `met after 340 ms on aisbf-3`. Otherwise it is empty. */
   readonly convergence: string;
 }
 
@@ -28,7 +28,7 @@ const MAX_NODES_IN_ROW = 8;
 /** Describes the result of a spec. A spec has one test for each node and identity, and its status is the worst of their statuses. */
 function resultText({ status, severity, tests }: SpecSummary): string {
   const matching = tests.filter((test) => test.status === status);
-  const share = matching.length === tests.length ? '' : `${matching.length} of ${tests.length} `;
+  const countPrefix = matching.length === tests.length ? '' : `${matching.length} of ${tests.length} `;
   if (status === 'pass') {
     const flaky = matching.filter((test) => test.flaky).length;
     return `${matching.length} passed${flaky === 0 ? '' : `, ${flaky} flaky`}`;
@@ -40,7 +40,7 @@ function resultText({ status, severity, tests }: SpecSummary): string {
   const [first] = matching;
   const reasonWithoutPrefix = (first?.reason ?? '').replace(/^skipped:? /, '');
   const reason = first?.allow === undefined ? reasonWithoutPrefix : `needs --allow ${first.allow}`;
-  return `${share}${STATUS_WORDS[status]}: ${reason}`;
+  return `${countPrefix}${STATUS_WORDS[status]}: ${reason}`;
 }
 
 /** Returns the range of the tests' latencies, such as `48–61 ms`. */
@@ -52,7 +52,7 @@ export function latencyText(tests: readonly SpecTestSummary[]): string {
   return fastest === slowest ? `${fastest} ms` : `${fastest}–${slowest} ms`;
 }
 
-/** Lists the longest time that each node took to meet a `within` step in any of these tests, the slowest node first. */
+/** Lists the longest time that each node took to meet a polled condition in these tests. The slowest node comes first. */
 export function convergenceText(tests: readonly SpecTestSummary[], maxNodes = Number.POSITIVE_INFINITY): string {
   const longest = new Map<string, number>();
   for (const { convergedAfterMs = {} } of tests)

@@ -24,7 +24,7 @@ export interface SpecTestSummary {
   readonly flaky?: true;
   /** The permissions that a skipped test needs, as the value of `--allow`. */
   readonly allow?: string;
-  /** For a step that polls (`within`): how long each node took to meet its expectations. */
+  /** If a step polls until its expectations are met, this holds how long each node took. */
   readonly convergedAfterMs?: Readonly<Record<string, number>>;
   /** The expectation or step that failed. */
   readonly failure?: {
@@ -54,16 +54,18 @@ function durationOf({ evidence: [probeKey] }: TestResult, { seen: observationsBy
   return durationMs === undefined ? undefined : Math.round(durationMs);
 }
 
-/** Summarises one test. A `ShortForm` is a spec without steps in the cluster file, whose result has no latency of its own. */
+/** Summarises one test of a spec. */
 function testSummary(spec: Spec | ShortForm, judged: JudgedCase, view: RunView): SpecTestSummary {
   const { id, cell: testCase, verdict: result } = judged;
   const { node, entry, identity, vantage } = testCase;
   const { status, reason, flaky, data } = result;
   const { file = spec.file, expected, received, convergedAfterMs } = specDataOf(result);
   const { line, column } = failureLocationOf(spec, judged);
+  // A `ShortForm` is a spec that has no steps. Its result stores no latency, so the duration of its probe is used.
   const latencyMs = 'steps' in spec ? specDataOf(result).latencyMs : durationOf(result, view);
+  const missingPermissions = data['because'] === 'effect-not-allowed' ? data['allow'] : undefined;
   // The result lists missing permissions as `spends and mutates`, but `--allow` takes `spends,mutates`.
-  const allow = data['because'] === 'effect-not-allowed' ? data['allow'] : undefined;
+  const allow = typeof missingPermissions === 'string' ? missingPermissions.replaceAll(' and ', ',') : undefined;
   const failure = { file, line, column, ...omitUndefined({ expected, received }) };
   return {
     id,
@@ -72,8 +74,7 @@ function testSummary(spec: Spec | ShortForm, judged: JudgedCase, view: RunView):
     latencyMs: status === 'not-evaluated' ? null : (latencyMs ?? null),
     reason,
     ...(flaky === true ? { flaky } : {}),
-    ...(typeof allow === 'string' ? { allow: allow.replaceAll(' and ', ',') } : {}),
-    ...omitUndefined({ convergedAfterMs }),
+    ...omitUndefined({ allow, convergedAfterMs }),
     ...(status === 'fail' ? { failure } : {}),
   };
 }

@@ -13,7 +13,7 @@ import { lackingPermissionText, specRows, statusCounts } from './spec-rows.js';
 const MAX_ROWS = 50;
 const MAX_FAILURES = 10;
 const LABEL_WIDTH = 10;
-/** A longer name pushes its own result to the right, instead of widening every row. */
+/** The widest name column. A longer name shifts only its own row, instead of widening every row. */
 const MAX_NAME_COLUMN = 60;
 const CONVERGENCE_INDENT = 6;
 
@@ -28,10 +28,10 @@ export function renderSpecList({ specs, verdict }: Document, { style, width }: C
     const columns = [oneLine(spec.name).padEnd(nameWidth), paint(oneLine(result)), ...(latency === '' ? [] : [style.dim(latency)])];
     const row = `  ${paint(MARKS[spec.status])} ${columns.join('  ')}`;
     if (convergence === '') return [row];
-    // A second line says how long each node took to meet a step that polls.
+    // If the spec polls until a condition is met, a second line says how long each node took.
     return [row, style.dim(`${' '.repeat(CONVERGENCE_INDENT)}${wrap(convergence, width, CONVERGENCE_INDENT)}`)];
   });
-  // The report's headline normally counts the specs that were skipped for lack of a permission. A failed run has no headline.
+  // The report's headline normally counts the specs that were skipped for lack of a permission. A failed run has no headline, so the count goes here.
   const skipped = verdict === 'fail' ? lackingPermissionText(specs) : '';
   const heading = `${style.bold(plural(specs.length, 'spec'))}: ${statusCounts(specs)}${skipped === '' ? '' : `. ${skipped}`}`;
   const footer = hiddenRowsNote === '' ? [] : [style.dim(`  ${hiddenRowsNote}; --all lists each`)];

@@ -11,10 +11,10 @@ import type { RunSnapshot } from '../../probe/interim.js';
 import { CERTAIN_AFTER_MS, certainAfterMs, decisiveCases } from './certainty.js';
 import { collectEvidence } from './evidence.js';
 
-// Diagnoses a run while it is still in progress, so that findings can be reported early. Each such diagnosis is called an inspection.
+// Diagnoses a run while it is still in progress, so that findings can be reported early.
 
-/** A definite finding names a suspect and has no alternative. A mere correlation is not definite, because a later result may explain it. */
-function isDefinite({ finding: { culprits: suspects, rivals: alternatives }, isCorrelation }: Cause): boolean {
+/** Whether a finding names a suspect and has no alternative. A mere correlation does not count, because a later result may explain the failures. */
+function hasClearSuspect({ finding: { culprits: suspects, rivals: alternatives }, isCorrelation }: Cause): boolean {
   if (isCorrelation === true) return false;
   return suspects.length > 0 && alternatives.length === 0;
 }
@@ -24,40 +24,39 @@ function withoutSpecTests(record: RunSnapshot['record']): RunSnapshot['record'] 
   const { planned, started } = record;
   if (planned === undefined || started.cluster.specs === undefined) return record;
   const testCases = planned.cells.filter(({ check }) => check !== SPECS_CHECK);
-  // `isGeneralEvidence` drops the requests of specs, except those that built-in checks may draw conclusions from.
+  // Built-in checks can use some requests of specs as evidence. `isGeneralEvidence` keeps those, and drops the other requests of specs.
   return { ...record, planned: { ...planned, cells: testCases }, observations: record.observations.filter(isGeneralEvidence) };
 }
 
 /** A finding of an unfinished run. */
 export interface Candidate {
   readonly finding: Finding;
-  /** The finding is certain once every inspection has shown it for this long. */
+  /** The finding counts as certain once every diagnosis has shown it for this long. */
   readonly afterMs: number;
 }
 
 /**
- * Diagnoses an unfinished run as if it ended now, and returns its definite findings with the time that each must persist. Unfinished test cases
- * are evaluated with the responses so far.
+ * Diagnoses an unfinished run as if it ended now. Returns the findings with a clear suspect, and how long each must persist to count as certain.
  *
- * @param interim a snapshot of the run
  * @param now decides which waivers still hold
  * @param onlyTiming keeps only findings about late or lost responses
  */
-export function candidatesIn(interim: RunSnapshot, checks: readonly Check[], now: Date, onlyTiming: boolean): readonly Candidate[] {
-  const view = judgeRecord(withoutSpecTests(interim.record), checks, contractOf, interim.verdicts);
-  const evidence = collectEvidence(view, interim, checks);
-  // A settled test case did not pass, and needs no more probes.
-  if (evidence.settled.size + evidence.failed.size === 0) return [];
+export function candidatesIn(snapshot: RunSnapshot, checks: readonly Check[], now: Date, onlyTiming: boolean): readonly Candidate[] {
+  const { record, verdicts: finalResults } = snapshot;
+  const view = judgeRecord(withoutSpecTests(record), checks, contractOf, finalResults);
+  const evidence = collectEvidence(view, snapshot, checks);
+  const { settled: notPassedAndComplete, failed: failedSoFar } = evidence;
+  if (notPassedAndComplete.size === 0 && failedSoFar.size === 0) return [];
   const { causes } = diagnoseFully(view, now);
   // The decisive test cases of a cause show the cause itself, and not only its effects.
   const isWanted = (cause: Cause): boolean => !onlyTiming || decisiveCases(view, cause).every(isTimingFailure);
   const candidates = causes
-    .filter((cause) => isDefinite(cause) && isWanted(cause))
+    .filter((cause) => hasClearSuspect(cause) && isWanted(cause))
     .map((cause) => {
       const { finding, cells: explainedCases } = cause;
       return { finding, afterMs: certainAfterMs(cause, evidence), hasOneCase: explainedCases.length === 1 };
     });
-  // While a wider error is still uncertain, a finding about a single test case is held back, because that error may turn out to explain it.
+  // An error that covers several test cases may turn out to explain a single failure too. Findings about one test case wait until that error is likely.
   const widerErrors = candidates.filter(({ finding, hasOneCase }) => !hasOneCase && finding.severity !== 'warning');
   const hasUncertainError = widerErrors.some(({ afterMs }) => afterMs > CERTAIN_AFTER_MS.likely);
   return candidates.map(({ finding, afterMs, hasOneCase }) => ({

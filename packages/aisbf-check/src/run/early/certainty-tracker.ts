@@ -16,10 +16,10 @@ export class CertaintyTracker {
   /** When the next finding will become certain, if it persists. */
   nextCertainAtMs = Number.POSITIVE_INFINITY;
   #spentMs = 0;
-  /** Maps a finding's fingerprint to the time since which every inspection has shown it. */
+  /** Maps a finding's fingerprint to the time when the finding appeared. A finding is forgotten if an inspection does not show it. */
   #sinceMs: ReadonlyMap<string, number> = new Map();
 
-  /** @param clock returns milliseconds, and times the inspections */
+  /** @param clock returns the current time in milliseconds, to measure how long each inspection takes */
   constructor(readonly clock: () => number) {}
 
   /** Whether the time allowance permits another inspection. */
@@ -31,11 +31,11 @@ export class CertaintyTracker {
   inspect(atMs: number, findCandidates: () => readonly Candidate[]): readonly Finding[] {
     this.lastMs = atMs;
     this.nextCertainAtMs = Number.POSITIVE_INFINITY;
-    const fromMs = this.clock();
+    const startMs = this.clock();
     const candidates = findCandidates();
-    const tookMs = this.clock() - fromMs;
+    const tookMs = this.clock() - startMs;
     this.#spentMs += tookMs;
-    // A new finding persists from the end of this inspection, because the run is paused during the inspection.
+    // The run is paused during an inspection, so the time of a new finding starts when the inspection ends.
     const firstShownMs = (finding: Finding): number => this.#sinceMs.get(fingerprintOf(finding)) ?? atMs + tookMs;
     this.#sinceMs = new Map(candidates.map(({ finding }) => [fingerprintOf(finding), firstShownMs(finding)]));
     // `afterMs` is how long the candidate must persist. A candidate with 0 is certain at once.

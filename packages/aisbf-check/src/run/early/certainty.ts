@@ -9,20 +9,19 @@ import type { FactorName, Finding } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
 import type { InterimEvidence } from './evidence.js';
 
-/*
- * Decides when a finding is certain enough to be reported before the run ends.
- * A cause pairs a finding with the test cases that it explains (`cells`). A test case is settled if it did not pass and needs no more probes.
- * A check is open while it has unfinished test cases. The suspect `everything` means all nodes alike.
- */
+// Decides when a finding is certain enough to be reported before the run ends. A `Cause` is a finding with the test cases that it explains.
 
 /** How long a finding must persist before it is certain. Lost responses take longest, because many different faults begin with them. */
 export const CERTAIN_AFTER_MS = { proven: 0, likely: 500, lostResponses: 2000, never: Number.POSITIVE_INFINITY } as const;
 
-/** Slow reads show a slow component only if they span this long, because a healthy node is briefly slow in a burst of probes. */
+/** Reads must be slow for this long before a component counts as slow, because a healthy node is briefly slow in a burst of probes. */
 export const MIN_SLOW_PERIOD_MS = 2000;
 
 /** One failed test case shows no pattern, so a repeated failure needs this many. */
 const MIN_REPEATED_CASES = 2;
+
+/** A timing failure means that responses were either late or lost. `failedOnlyByTiming` is true if they were merely late. */
+const hasLostResponse = (testCase: JudgedCase): boolean => isTimingFailure(testCase) && !failedOnlyByTiming(testCase);
 
 /** Returns how long a finding must persist before it is certain. The first condition that holds decides. */
 export function certainAfterMs(cause: Cause, evidence: InterimEvidence): number {
@@ -30,23 +29,27 @@ export function certainAfterMs(cause: Cause, evidence: InterimEvidence): number 
   if (support !== undefined && isBeyondDoubt(cause, support, evidence)) return CERTAIN_AFTER_MS.proven;
   if (support !== undefined && isCompleteOrRepeated(cause, support, evidence)) return CERTAIN_AFTER_MS.likely;
   if (!explainsEveryFailure(cause, evidence)) return CERTAIN_AFTER_MS.never;
-  const hasLostResponses = decisiveCases(evidence.view, cause).some(
-    (testCase) => isTimingFailure(testCase) && !failedOnlyByTiming(testCase),
-  );
+  const hasLostResponses = decisiveCases(evidence.view, cause).some(hasLostResponse);
   return hasLostResponses ? CERTAIN_AFTER_MS.lostResponses : CERTAIN_AFTER_MS.likely;
 }
 
-/** Returns the test cases that identify a cause, as opposed to those that it merely explains. */
-export const decisiveCases = (view: RunView, { cells, restsOn = cells }: Cause): readonly JudgedCase[] => casesWithIds(view, restsOn);
+/** Returns the test cases that show the cause itself, and not only its effects. By default these are all test cases that the cause explains. */
+export function decisiveCases(view: RunView, cause: Cause): readonly JudgedCase[] {
+  const { cells: explainedIds, restsOn: decisiveIds = explainedIds } = cause;
+  return casesWithIds(view, decisiveIds);
+}
 
-/** How well the settled test cases support a cause. */
+/** How well the results so far support a cause. */
 interface Support {
+  /** The number of the cause's test cases that are settled: they did not pass, and need no more probes. */
   readonly settledCases: number;
+  /** The number of settled test cases that were late or timed out. */
   readonly lateCases: number;
-  /** The suspects have responded to nothing. */
+  /** The suspects have not responded to any probe. */
   readonly isSilent: boolean;
   /** The suspects are silent, or gave more wrong responses than late ones. */
   readonly isProven: boolean;
+  /** A check behind the finding still has unfinished test cases. */
   readonly hasOpenChecks: boolean;
 }
 
@@ -58,12 +61,13 @@ function supportOf(cause: Cause, evidence: InterimEvidence): Support | undefined
   // A warning counts only test cases that have ended. It is not urgent, and is often a side effect of a failure that shows later.
   const isCounted = (id: CaseId): boolean => finding.severity !== 'warning' || evidence.ended.has(id);
   const settled = explainedIds.filter((id) => evidence.settled.has(id) && isCounted(id));
+  // A pattern says how a node fails over time, for example with `outages` or `pauses`.
   const claimsPatternOnNode = hasSuspect(finding, 'node') && finding.pattern !== undefined;
   if (claimsPatternOnNode && settled.length < MIN_REPEATED_CASES) return undefined;
   const wrongCases = settled.filter((id) => evidence.wrong.has(id)).length;
   const lateCases = settled.filter((id) => evidence.late.has(id)).length;
   const isSilent = finding.culprits.every((suspect) => evidence.silentComponents().some((silent) => isEqual(silent, suspect)));
-  // Among the first probes of a run any failure looks like an outage, so an outage needs a decisive test case that is settled.
+  // At the start of a run, any failure looks like an outage. So an outage is proven only after one of its decisive test cases has settled.
   const hasDirectEvidence = !isOutage(finding) || decisiveIds.some((id) => evidence.settled.has(id));
   return {
     settledCases: settled.length,
@@ -77,25 +81,22 @@ function supportOf(cause: Cause, evidence: InterimEvidence): Support | undefined
 /** Returns true if the cause is proven, and nothing that is still to come can change it. */
 function isBeyondDoubt({ finding }: Cause, { isProven, isSilent, hasOpenChecks }: Support, { isIdle }: InterimEvidence): boolean {
   const mayBeContradicted = !isIdle && !isSilent;
-  // If all nodes fail, an open check may still trace that to a shared component, such as the database.
+  // The suspect `everything` means that all nodes fail. An open check may still trace the failure to a shared component, such as the database.
   const mayBeNarrowedDown = hasOpenChecks && hasSuspect(finding, 'everything');
   return isProven && !mayBeContradicted && !mayBeNarrowedDown;
 }
 
 /** Returns true for an error whose checks have ended, or that has made at least 2 test cases fail. */
-function isCompleteOrRepeated({ finding, cells }: Cause, support: Support, { failed }: InterimEvidence): boolean {
+function isCompleteOrRepeated({ finding, cells: explainedIds }: Cause, support: Support, { failed }: InterimEvidence): boolean {
   if (finding.severity === 'warning') return false;
   const isComplete = support.settledCases > 0 && support.lateCases === 0 && !support.hasOpenChecks;
-  const failedCases = cells.filter((id) => failed.has(id)).length;
+  const failedCases = explainedIds.filter((id) => failed.has(id)).length;
   const isRepeated = support.settledCases >= MIN_REPEATED_CASES && failedCases >= MIN_REPEATED_CASES;
   const blamesNodeWithoutProof = hasSuspect(finding, 'node') && !support.isProven;
   return isComplete || (isRepeated && !blamesNodeWithoutProof);
 }
 
-/**
- * Returns true if the cause accounts for every failure so far, and all of its decisive test cases have failed. An unfinished test case counts only
- * if it found reads to be slow. A slow chat must first be repeated, because the provider may have had a cold start.
- */
+/** Returns true if the cause accounts for every failure so far, and all of its decisive test cases have failed. */
 function explainsEveryFailure(cause: Cause, evidence: InterimEvidence): boolean {
   const { view, ended, failed } = evidence;
   if (cause.isGeneral || isOutage(cause.finding) || awaitsStores(cause.finding, evidence)) return false;
@@ -105,6 +106,7 @@ function explainsEveryFailure(cause: Cause, evidence: InterimEvidence): boolean 
   const { seen: observationsByKey } = view;
   const hasSlowReads = (testCase: JudgedCase): boolean =>
     isTimingFailure(testCase) && areSustainedReads(observationsOf(testCase, observationsByKey));
+  // An unfinished test case counts only if its reads were slow. A slow chat must first be repeated, because the provider may have had a cold start.
   const hasReliablyFailed = (testCase: JudgedCase): boolean =>
     failed.has(testCase.id) && (ended.has(testCase.id) || hasSlowReads(testCase));
   const decisive = decisiveCases(view, cause);
@@ -117,11 +119,11 @@ const hasSuspect = ({ culprits }: Finding, kind: FactorName): boolean => culprit
 const isOutage = (finding: Finding): boolean =>
   hasSuspect(finding, 'node') && (finding.pattern === 'outages' || finding.pattern === 'stopped');
 
-/** A cache may lose any entry, so missing entries count against nodes only after the cache itself has been tested. */
+/** A cache may lose any entry. So nodes are blamed for missing entries only after the checks of the cache have ended. */
 const awaitsCache = (finding: Finding, { openLayers }: InterimEvidence): boolean =>
   (hasSuspect(finding, 'everything') || hasSuspect(finding, 'node')) && finding.layer === 'cache' && openLayers.has('cache');
 
-/** An AISBF node freezes while it waits for Redis or MySQL, so its pauses count against it only after those stores have been tested. */
+/** An AISBF node freezes while it waits for Redis or MySQL. So a node is blamed for pauses only after the checks of both stores have ended. */
 const awaitsStores = (finding: Finding, { openLayers }: InterimEvidence): boolean =>
   hasSuspect(finding, 'node') && finding.pattern === 'pauses' && (openLayers.has('cache') || openLayers.has('database'));
 
@@ -133,14 +135,14 @@ function areSustainedReads(probes: readonly Observation[]): boolean {
   return lastEndedMs - firstSentMs >= MIN_SLOW_PERIOD_MS;
 }
 
-/** Returns true if Redis accepted the canary keys and kept them until after the decisive probes of the cause. */
+/** A background monitor writes test keys (canaries) to Redis. Returns true if Redis still held them all after the decisive probes were sent. */
 function hasRedisKeptKeys(view: RunView, cause: Cause): boolean {
-  // The watch is this tool's background monitor of Redis, which writes the canary keys.
-  const report = view.record.observations.findLast(isRedisMonitor);
-  const response = report?.outcome.kind === 'answered' ? report.outcome.answer : undefined;
-  const watch = response?.kind === 'redis' ? response.watch : undefined;
-  if (report === undefined || watch === undefined) return false;
+  const lastReading = view.record.observations.findLast(isRedisMonitor);
+  const response = lastReading?.outcome.kind === 'answered' ? lastReading.outcome.answer : undefined;
+  const monitorResult = response?.kind === 'redis' ? response.watch : undefined;
+  if (lastReading === undefined || monitorResult === undefined) return false;
   const probes = decisiveCases(view, cause).flatMap((testCase) => observationsOf(testCase, view.seen));
-  const isIntact = watch.canaries.written > 0 && watch.canaries.gone + watch.writes.refused + watch.lost.times === 0;
-  return isIntact && probes.every(({ atMs }) => atMs <= report.atMs);
+  const { canaries, writes, lost: lostConnections } = monitorResult;
+  const isIntact = canaries.written > 0 && canaries.gone === 0 && writes.refused === 0 && lostConnections.times === 0;
+  return isIntact && probes.every(({ atMs }) => atMs <= lastReading.atMs);
 }

@@ -10,13 +10,9 @@ import { candidatesIn } from './certain-findings.js';
 import { MIN_SLOW_PERIOD_MS } from './certainty.js';
 import { CertaintyTracker } from './certainty-tracker.js';
 
-/*
- * An inspection diagnoses a snapshot (`RunSnapshot`) of a run in progress. Some test cases end only with the run, because they evaluate all its responses.
- * `atMs` counts from the start of the run, and `isIdle` means that no probe is pending. `waiting` describes the requests in flight: `long` if all have
- * waited for a while, `flowing` if some were only just sent, and undefined if there are none.
- */
+// An inspection diagnoses a snapshot of a run in progress. Each inspection looks either for failures or for slowness.
 
-/** Inspections also repeat on a timer, because a test case that ends only with the run gains evidence without producing a result. */
+/** Inspections also repeat on a timer. Some test cases evaluate all responses of the run, so their evidence grows while no new result arrives. */
 const INSPECTION_INTERVAL_MS = 1000;
 /** A healthy cluster may be slow all the time, so the next inspection for slowness waits until the elapsed time has grown by this factor. */
 const SLOWNESS_BACKOFF_FACTOR = 1.25;
@@ -34,7 +30,7 @@ export class EarlyFindings implements RunSnapshotReader {
   /** How many test cases had ended at the last inspection for failures. */
   #endedCaseCount = 0;
 
-  /** @param clock returns milliseconds, and times the inspections */
+  /** @param clock returns the current time in milliseconds, to measure how long each inspection takes */
   constructor(
     readonly checks: readonly Check[],
     readonly options: EarlyOptions,
@@ -44,7 +40,13 @@ export class EarlyFindings implements RunSnapshotReader {
     this.#slownessTracker = new CertaintyTracker(clock);
   }
 
-  /** Whether to inspect the run now. `results` holds the test cases that have ended. */
+  /**
+   * Whether to inspect the run now.
+   * @param results the results of the test cases that have ended
+   * @param atMs the time since the start of the run
+   * @param isIdle true if no probe is pending
+   * @param waiting `long` if all requests in flight have waited for a while, `flowing` if some were only just sent, undefined if there are none
+   */
   isDue(results: RunSnapshot['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean {
     return this.#areFailuresDue(results, atMs, isIdle, waiting) || (waiting !== undefined && this.#isSlownessDue(atMs));
   }
@@ -55,11 +57,11 @@ export class EarlyFindings implements RunSnapshotReader {
     const hasReportedNothing = this.#reported.size === 0;
     if (hasReportedNothing && atMs >= tracker.nextCertainAtMs) return true;
     const hasNewResults = results.size > this.#endedCaseCount;
-    // An unfinished test case may be failing although no result shows it. That is rare, so it is checked only when the number of results has doubled.
+    // An unfinished test case may be failing even if all results are passes. This is rare, so we look only when the number of results has doubled.
     const hasDoubled = hasNewResults && results.size >= 2 * this.#endedCaseCount;
     if (isIdle && hasDoubled) return true;
     const isTimerDue = atMs >= tracker.lastMs + INSPECTION_INTERVAL_MS;
-    // After the first finding, the others can wait until no probe is pending.
+    // Once a finding has been reported, further inspections wait until no probe is pending.
     const isWanted = hasReportedNothing ? hasNewResults || isTimerDue : hasNewResults && isIdle;
     return isWanted && [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown');
   }
@@ -73,28 +75,28 @@ export class EarlyFindings implements RunSnapshotReader {
   }
 
   /** Inspects a snapshot and reports its new certain findings. Returns the reason for ending the run, or undefined to let it continue. */
-  read(interim: RunSnapshot): string | undefined {
-    const { onFinding, first, failOn } = this.options;
-    const findings = this.#certainIn(interim);
+  read(snapshot: RunSnapshot): string | undefined {
+    const { onFinding, first: stopsAtFirstFailure, failOn } = this.options;
+    const findings = this.#findCertainFindings(snapshot);
     for (const finding of findings) {
       if (finding.waived !== null || this.#reported.has(fingerprintOf(finding))) continue;
       this.#reported.add(fingerprintOf(finding));
       onFinding?.(finding);
     }
-    if (first !== true || !findings.some((finding) => failsRun(finding, failOn))) return undefined;
+    if (stopsAtFirstFailure !== true || !findings.some((finding) => failsRun(finding, failOn))) return undefined;
     this.endedWith = findings.map(fingerprintOf);
     return 'at the first finding';
   }
 
-  #certainIn(interim: RunSnapshot): readonly Finding[] {
+  #findCertainFindings(snapshot: RunSnapshot): readonly Finding[] {
     const { baseline, now = new Date() } = this.options;
-    const { record, verdicts: results, isIdle, waiting } = interim;
+    const { record, verdicts: results, isIdle, waiting } = snapshot;
     // The record of a snapshot ends at the moment of the snapshot.
     const atMs = record.ended?.durationMs ?? 0;
     const isForSlowness = waiting !== undefined && !this.#areFailuresDue(results, atMs, isIdle, waiting);
     if (!isForSlowness) this.#endedCaseCount = results.size;
     const tracker = isForSlowness ? this.#slownessTracker : this.#failureTracker;
-    const findings = tracker.inspect(atMs, () => candidatesIn(interim, this.checks, now, isForSlowness));
+    const findings = tracker.inspect(atMs, () => candidatesIn(snapshot, this.checks, now, isForSlowness));
     return baseline === undefined ? findings : applyBaseline(findings, baseline, now);
   }
 }

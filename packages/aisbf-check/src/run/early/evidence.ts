@@ -20,9 +20,9 @@ export interface InterimEvidence {
   readonly isIdle: boolean;
   /** Test cases that failed, provisionally or finally. */
   readonly failed: ReadonlySet<CaseId>;
-  /** Test cases that did not pass and need no more probes. The same test must also have a result on all other nodes and for all other identities. */
+  /** Test cases that did not pass and need no more probes. A test case is settled only once its test has a result for every node and identity. */
   readonly settled: ReadonlySet<CaseId>;
-  /** The settled test cases that got a wrong response. The others are inconclusive or late, which many causes can explain. */
+  /** The settled test cases that got a wrong response. This is stronger evidence than a late or inconclusive result, which can have many causes. */
   readonly wrong: ReadonlySet<CaseId>;
   /** The settled test cases that were late or timed out. */
   readonly late: ReadonlySet<CaseId>;
@@ -41,7 +41,7 @@ const hasWrongResponse = (testCase: JudgedCase): boolean => testCase.verdict.sta
 
 const idsOf = (cases: readonly JudgedCase[]): ReadonlySet<CaseId> => new Set(cases.map(({ id }) => id));
 
-/** Probes of our background monitor of Redis (the watch) do not count as responses, because they have a result even if Redis is silent. */
+/** Probes of our background monitor of Redis do not count as responses, because they have a result even if Redis is silent. */
 const silentComponentsIn = (view: RunView): readonly Suspect[] =>
   groupProbesByComponent(view, targetOf)
     .filter(({ probes }) => probes.every((probe) => probe.outcome.kind === 'unanswered' || isRedisMonitor(probe)))
@@ -50,11 +50,11 @@ const silentComponentsIn = (view: RunView): readonly Suspect[] =>
 /** Sorts the results of an unfinished run by how far they can be relied on. */
 export function collectEvidence(view: RunView, { verdicts: ended, isIdle }: RunSnapshot, checks: readonly Check[]): InterimEvidence {
   const { cells: testCases, seen: observationsByKey } = view;
-  const open = testCases.filter(({ id }) => !ended.has(id));
-  const incompleteTests = new Set(open.filter(({ verdict: result }) => result.status === 'not-evaluated').map(testKeyOf));
-  // Checks cache their work for each context object. A copy keeps the evaluation below from using that cache.
+  const openCases = testCases.filter(({ id }) => !ended.has(id));
+  const incompleteTests = new Set(openCases.filter(({ verdict: result }) => result.status === 'not-evaluated').map(testKeyOf));
+  // Checks cache their work for each context object. This copy keeps `hasAllResponses` from using that cache.
   const ctx = { ...view.ctx };
-  // Evaluates a test case against the recorded responses, without sending anything, to see whether it needs further ones.
+  // `replay` evaluates a test case against the recorded responses, and counts the responses that are missing. It sends nothing.
   const hasAllResponses = ({ cell: testCase }: JudgedCase): boolean =>
     checks.some((check) => {
       if (check.id !== testCase.check) return false;
@@ -68,7 +68,7 @@ export function collectEvidence(view: RunView, { verdicts: ended, isIdle }: RunS
     return ended.has(testCase.id) || (hasWrongResponse(testCase) && hasAllResponses(testCase));
   };
   const settled = testCases.filter(isSettled);
-  const openChecks = new Set(open.map(({ cell: testCase }) => testCase.check));
+  const openChecks = new Set(openCases.map(({ cell: testCase }) => testCase.check));
   return {
     view,
     ended,

@@ -17,19 +17,16 @@ import { caseDetails } from './allure-details.js';
 import { caseResult, plainOutcome, withRepeatCommand } from './case-result.js';
 import type { TestOutcome } from './test-outcome.js';
 
-/*
- * Decides how Vitest shows each test case of a run. A `JudgedCase` is a test case with its result (`verdict`). It belongs either to a check, or to a
- * spec, which is a test that the user wrote in YAML.
- */
+// Decides how Vitest shows each test case of a run. A test case belongs either to a check or to a spec. A spec is a test that the user wrote in YAML.
 
 export interface OutcomeOptions {
   /** The lowest severity that fails the run. */
   readonly failOn?: Severity | undefined;
   /** Adds the metadata for Allure. Building it takes longer than everything else, so it is done only if the Allure reporter is used. */
   readonly withAllure: boolean;
-  /** Adds a code frame to each failure. Without our Vitest plugin this is needed, because Vitest prints frames only for files that it has loaded. */
+  /** Adds the failed source lines to each failure. This is needed without our Vitest plugin, because Vitest prints only files that it has loaded. */
   readonly withCodeFrame?: boolean;
-  /** If true, a failed test of a check is shown as skipped if its findings are only warnings or are waived. Specs are always treated this way. */
+  /** A failed spec is shown as skipped if all its findings are warnings or are waived. True applies that rule to the test cases of checks too. */
   readonly excusesChecks?: boolean;
 }
 
@@ -40,7 +37,7 @@ export const NOT_IN_RUN: TestOutcome = { state: 'broken', message: 'no result: t
 /** Turns the results of a run into the outcomes of Vitest tests. */
 export class CaseOutcomes {
   readonly #cases: ReadonlyMap<CaseId, JudgedCase>;
-  /** The report's findings by fingerprint. Unlike the findings in `assessment.causes`, they count as waived if an earlier run (the baseline) had them. */
+  /** The report's findings by fingerprint. These also count as waived if the baseline run had them. The findings in `assessment.causes` do not. */
   readonly #findings: ReadonlyMap<string, Finding>;
 
   constructor(
@@ -67,9 +64,9 @@ export class CaseOutcomes {
     const judged = this.#cases.get(id);
     if (judged === undefined) return NOT_IN_RUN;
     const spec = specOf(judged, this.assessment.view);
-    const result =
+    const outcome =
       hasSpecResult(judged) && spec !== undefined ? this.#specOutcome(judged, judged.verdict, spec) : this.#checkOutcome(judged);
-    return this.options.withAllure ? { ...result, allure: caseDetails(judged, this.assessment) } : result;
+    return this.options.withAllure ? { ...outcome, allure: caseDetails(judged, this.assessment) } : outcome;
   }
 
   #checkOutcome(judged: JudgedCase): TestOutcome {
@@ -122,13 +119,13 @@ export class CaseOutcomes {
   }
 
   /** Returns why a test that did not pass is tolerated: it is only a warning, or it is waived. Returns undefined if it must fail. */
-  #reasonToTolerate({ id, verdict }: JudgedCase, spec?: Spec): string | undefined {
+  #reasonToTolerate({ id, verdict: result }: JudgedCase, spec?: Spec): string | undefined {
     const { failOn } = this.options;
-    const causes = (this.assessment.causes.get(id) ?? []).map((finding) => this.#findings.get(fingerprintOf(finding)) ?? finding);
-    const isFailedWarningSpec = verdict.status === 'fail' && spec?.severity === 'warning';
+    const findings = (this.assessment.causes.get(id) ?? []).map((finding) => this.#findings.get(fingerprintOf(finding)) ?? finding);
+    const isFailedWarningSpec = result.status === 'fail' && spec?.severity === 'warning';
     if (isFailedWarningSpec && failOn !== 'warning') return 'warning';
-    const [cause] = causes;
-    if (cause === undefined || causes.some((finding) => failsRun(finding, failOn))) return undefined;
-    return cause.waived === null ? 'warning' : `waived ${waivedText(cause.waived)}`;
+    const [firstFinding] = findings;
+    if (firstFinding === undefined || findings.some((finding) => failsRun(finding, failOn))) return undefined;
+    return firstFinding.waived === null ? 'warning' : `waived ${waivedText(firstFinding.waived)}`;
   }
 }

@@ -25,10 +25,7 @@ export function caseResult(judged: JudgedCase, view: RunView): CaseResult | unde
 export const withRepeatCommand = (message: string, command: string | undefined): string =>
   terminalText(command === undefined ? message : `${message}\nRepeat it with:\n${command}`);
 
-/**
- * Maps a result to a Vitest outcome by its status alone. `not-evaluated` skips the test. `fail` fails it, and so does `unknown` (inconclusive),
- * whose state is called `broken`.
- */
+/** Maps a result to a Vitest outcome by its status alone. An inconclusive result (`unknown`) gets the state `broken`, which also fails the test. */
 export function plainOutcome({ status, code, reason, command }: CaseResult): TestOutcome {
   if (status === 'pass') return { state: 'passed', message: '' };
   if (status === 'not-evaluated') return { state: 'skipped', message: terminalText(reason) };

@@ -5,7 +5,7 @@ import type { AllureDetails, CaseTest, FindingTest, Retry, TestOutcome } from '.
 /** Vitest's time-out is disabled, because a retry probes the cluster and is already bounded by the limits of the cluster file. */
 const NO_TIMEOUT = { timeout: 0 };
 
-/** allure-vitest sets this global before the first test of a file. Without it, every call of its API prints a warning. */
+/** allure-vitest sets this global before the first test of a file. If the global is missing, every call of the Allure API prints a warning. */
 const usesAllure = (): boolean => 'allureTestRuntime' in globalThis;
 
 async function reportToAllure(details: AllureDetails): Promise<void> {
@@ -31,19 +31,19 @@ function defineTest(name: string, firstOutcome: TestOutcome, outcomeOfRetry: (re
     const retryNumber = context.task.result?.retryCount ?? 0;
     const outcome = retryNumber === 0 ? firstOutcome : await outcomeOfRetry(retryNumber);
     if (retryNumber === 0 && outcome.allure !== undefined && usesAllure()) await reportToAllure(outcome.allure);
-    const flaky = retryNumber > 0 && outcome.state === 'passed' ? `passed on retry ${retryNumber}` : outcome.flaky;
-    if (flaky !== undefined) await markFlaky(context, flaky);
+    const flakyReason = retryNumber > 0 && outcome.state === 'passed' ? `passed on retry ${retryNumber}` : outcome.flaky;
+    if (flakyReason !== undefined) await markFlaky(context, flakyReason);
     endTest(outcome, context);
   });
 }
 
 /** Defines the Vitest test of one test case. `retry` probes the cluster again. */
 export function defineCaseTest(caseTest: CaseTest, retry: Retry): void {
-  async function retried(retryNumber: number): Promise<TestOutcome> {
+  async function outcomeOfRetry(retryNumber: number): Promise<TestOutcome> {
     const [outcome] = await retry([caseTest.id], retryNumber);
     return outcome ?? caseTest.outcome;
   }
-  defineTest(caseTest.name, caseTest.outcome, retried);
+  defineTest(caseTest.name, caseTest.outcome, outcomeOfRetry);
 }
 
 /** Defines the test of a finding. On a retry it passes if all the test cases that the finding explains now pass. */

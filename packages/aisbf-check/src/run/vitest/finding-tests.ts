@@ -15,10 +15,10 @@ const TEXT_WIDTH = 100;
 const USE_COLOR = false;
 
 /** A finding that fails the run also fails its test. A warning or a waived finding skips the test. */
-function outcomeOf(finding: Finding, record: string | null, failOn: OutcomeOptions['failOn']): TestOutcome {
+function outcomeOf(finding: Finding, recordPath: string | null, failOn: OutcomeOptions['failOn']): TestOutcome {
   // `runnable` adapts the commands in a text to how the user starts aisbf-check, and `terminalText` removes unsafe control characters.
   if (failsRun(finding, failOn)) {
-    const text = renderFinding(finding, { style: styleOf(USE_COLOR), width: TEXT_WIDTH, record });
+    const text = renderFinding(finding, { style: styleOf(USE_COLOR), width: TEXT_WIDTH, record: recordPath });
     return { state: 'failed', message: terminalText(runnable(text)) };
   }
   const reason = finding.waived === null ? `warning: ${runnable(finding.firstCheck)}` : `waived ${waivedText(finding.waived)}`;
