@@ -1,16 +1,16 @@
 /**
- * A value with a stack of named edits. Each fault adds its edit under its own key and can remove it in any order, so faults can be
- * combined and reverted exactly.
+ * A base value with a list of named edits. Each fault adds an edit under its own key, and removes the edit when the fault is reverted.
+ * Edits can be removed in any order.
  */
 export interface EditableValue<T> {
-  /** Adds or replaces an edit. It receives the result of the earlier edits. */
+  /** Adds or replaces an edit. The edit receives the result of the earlier edits. */
   put(key: string, edit: (value: T) => T): void;
   drop(key: string): void;
   /** Returns the value with all edits applied. */
   current(): T;
 }
 
-/** Creates an empty stack of edits on a base value. `onChange` is called whenever the result may have changed. */
+/** Creates an editable value that has no edits yet. `onChange` is called whenever the result may have changed. */
 export function createEditableValue<T>(base: T, onChange: (value: T) => void = () => undefined): EditableValue<T> {
   const edits = new Map<string, (value: T) => T>();
   const current = (): T => [...edits.values()].reduce((value, edit) => edit(value), base);

@@ -22,13 +22,13 @@ export interface LabPlan {
   readonly containers?: ContainerChoices;
   readonly mysql?: StoreServer;
   readonly redis?: StoreServer;
-  /** The components to omit from the lab's cluster file. */
+  /** The components to omit from the cluster file, which describes the lab to aisbf-check. */
   readonly undeclared?: readonly Undeclared[];
 }
 
 /** A lab whose stores, proxies, providers and balancer are running. The caller starts its nodes after preparing the faults. */
 export interface RunningLab extends Lab {
-  /** Records the faults that the lab starts with. The caller injects them. */
+  /** Only records which faults the lab starts with. The caller must inject them. */
   place(faults: readonly TargetedFault[]): void;
 }
 

@@ -16,12 +16,12 @@ export async function chooseEngine(
   containers?: ContainerChoices,
   engines: readonly Engine[] = allEngines,
 ): Promise<Engine> {
-  const tried = engines.filter(({ name }) => wanted === 'auto' || name === wanted);
+  const candidates = engines.filter(({ name }) => wanted === 'auto' || name === wanted);
   const reasons: string[] = [];
-  for (const engine of tried) {
-    const available = await engine.available(containers);
-    if (available === true) return engine;
-    reasons.push(`${engine.name}: ${available}.`);
+  for (const engine of candidates) {
+    const trueOrReason = await engine.available(containers);
+    if (trueOrReason === true) return engine;
+    reasons.push(`${engine.name}: ${trueOrReason}.`);
   }
   throw new LabNotStarted(`Failed to start the lab: no engine can be used here.\n${reasons.map((line) => `  ${line}`).join('\n')}`);
 }

@@ -8,27 +8,27 @@ import type { LabWatchdog } from './process/warden.js';
 import type { ProviderSettings } from './upstreams/provider-settings.js';
 
 /**
- * The parts of a lab that only the author of a fault needs. A lab is a disposable local AISBF cluster with fake AI providers. A fault is a
- * defect that is injected into a lab on purpose, to test that aisbf-check diagnoses it. A `TargetedFault` is a fault with its target.
+ * The parts of a lab that only the author of a fault needs. A fault is a defect that is injected into the lab on purpose, to test that
+ * aisbf-check diagnoses it.
  */
 export interface LabInternals {
   /** Every token and password of the lab. */
   readonly secrets: LabSecrets;
   /** The watchdog. When the lab stops, it kills the processes that faults have started. Its `dir` is the lab's temporary folder. */
   readonly warden: LabWatchdog;
-  /** The SQL that creates the tables which this lab's nodes need. */
+  /** The SQL that creates the nodes' tables. */
   readonly tables: string;
-  /** Starts an additional, empty database server that the node can reach, besides the one that all nodes share. */
+  /** Starts a second, empty database server that the given node can reach. */
   secondMysql(node: LabNode, name: string): Promise<SecondMysql>;
   /** The lab's containers and networks. It is undefined if the lab runs as local processes instead of in Docker. */
   readonly docker?: DockerHandles;
-  /** The content of the cluster file, which describes the lab to aisbf-check. Faults change addresses and credentials in it with revertible edits. */
+  /** The content of the cluster file, which describes the lab to aisbf-check. Some faults edit its addresses or credentials. */
   readonly cluster: EditableValue<ClusterDocument>;
   /** Saves and restores the settings of the fake providers. */
   readonly providerSettings: Pick<ProviderSettings, 'save' | 'restore'>;
   /** The faults that the lab was started with, in the given order. */
   readonly startFaults: readonly TargetedFault[];
-  /** The finding (the diagnosed problem) that each of `startFaults` should cause. It names components as the lab's cluster file does. */
+  /** The diagnosis that each of `startFaults` should produce. Nodes and other components have their names from the cluster file. */
   readonly expected: readonly Expected[];
   /** The faults that are injected and not yet reverted, oldest first. A fault adds and removes itself. */
   readonly activeFaults: Set<TargetedFault>;

@@ -57,8 +57,8 @@ export interface LabOptions {
   /** Whether the nodes behave as released (`aisbf-0.99`, the default) or as documented (`playbook`). */
   readonly contract?: LabContract;
   /** The AISBF release that the nodes run or imitate. The default is the one marked in `releases/`. */
-  readonly release?: string;
-  /** Patches, in memory, a release that cannot connect to MySQL. By default the release runs as shipped. */
+  /** The AISBF release that the nodes run or imitate. The folder `releases/` marks one release as the default. */
+  /** Some AISBF releases cannot connect to MySQL. This option patches that bug in memory. By default the release runs as shipped. */
   readonly repair?: boolean;
   /** Keeps only the identities (callers) with these ids, and drops the routes that none of them uses. By default all are kept. */
   readonly identities?: readonly string[];
@@ -69,11 +69,11 @@ export interface LabOptions {
   /** Rules for what the fake providers return (`docs/lab.md`). `lab.upstreams.script` changes them later. */
   readonly script?: readonly ScriptRule[];
   /**
-   * The id of a change that makes the cluster unusual but leaves it healthy (`docs/variations.md`). Some variations have numeric
-   * parameters. A seed picks those at random; without a seed, each is the middle of its range.
+   * The id of a variation: a change that makes the cluster unusual but leaves it healthy (`docs/variations.md`). Some variations have
+   * numeric parameters. With a seed, their values are random. Without a seed, each value is the middle of its range.
    */
   readonly variation?: string | { readonly id: string; readonly seed: number };
-  /** Set it to false for a balancer that does not name the upstream in a response header. */
+  /** Whether the balancer adds a response header that names the node that responded. The default is true. */
   readonly upstreamHeader?: boolean;
   /**
    * Gives nodes, identities and routes random names and a random order, to show that no result depends on them.

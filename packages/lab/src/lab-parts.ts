@@ -14,11 +14,11 @@ export interface LabNode {
   readonly spec: SpecNode;
   /** The node's home directory. */
   readonly home: string;
-  /** The address on which the node itself listens. It bypasses every proxy. */
+  /** The address on which the node's process listens. A connection to this address bypasses every proxy. */
   readonly own: Endpoint;
   /** The URL at which aisbf-check calls the node. It points to the TCP proxy `wires.client`. */
   readonly url: string;
-  /** A TCP proxy for each of the node's links. Faults use them to delay or break one link. */
+  /** A TCP proxy between the node and each of these 4 peers. Faults use the proxies to delay or break the traffic with one peer. */
   readonly wires: {
     readonly client: StartedTcpFaultProxy;
     readonly balancer: StartedTcpFaultProxy;
@@ -43,7 +43,7 @@ export interface LabNode {
   log(): string;
   /**
    * Starts a second process of this node on another port, with a changed configuration. It stops with the lab.
-   * Only the native engine supports it.
+   * Only a lab that runs as local processes supports this.
    */
   startWorker?(change: (setup: NodeSetup) => NodeSetup): Promise<NodeWorker>;
   /** Closes the node's proxies and releases its port. The lab calls it when it stops, and kills the process separately. */
@@ -67,11 +67,11 @@ export interface LabBalancer {
   dropRequestHeader(name: string, on?: boolean): void;
   /** Sets whether responses are buffered until they are complete. */
   bufferResponses(on: boolean): void;
-  /** Installs a middleware that sees every request first, or removes it with `undefined`. Only the native engine supports it. */
+  /** Installs a middleware that sees every request first, or removes it with `undefined`. A lab in Docker does not support this. */
   interpose(hop: BalancerMiddleware | undefined): void;
   /**
    * Starts health checks of this path, or stops them with `undefined`. The checks carry no token, and a failing node gets no traffic.
-   * Only the native engine (local processes) supports health checks.
+   * A lab in Docker does not support this.
    */
   checkHealth(path: string | undefined): Promise<void>;
 }

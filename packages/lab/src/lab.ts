@@ -12,7 +12,7 @@ import type { Mariadb } from './stores/mariadb.js';
 import type { RedisServer } from './stores/redis.js';
 import type { Upstreams } from './upstreams/start-upstreams.js';
 
-/** The result of testing whether a fault has taken effect. */
+/** The result of testing whether a fault is active. */
 export interface Proof {
   /** Whether the fault is active. */
   readonly inForce: boolean;
@@ -20,7 +20,7 @@ export interface Proof {
   readonly seen: string;
 }
 
-/** The finding that a fault should cause. Tests and `aisbf-check score` compare a diagnosis with it; the diagnosis never reads it. */
+/** The diagnosis that a fault should produce. Tests and `aisbf-check score` compare it with the actual diagnosis. */
 export interface Expected {
   /** What clients notice of the fault. */
   readonly symptom: string | null;
@@ -50,7 +50,7 @@ export interface InjectedFault extends AsyncDisposable {
 /** A running AISBF cluster on this machine: nodes, a balancer, MySQL, Redis and fake providers. `await using` stops it. */
 export interface Lab extends DeprecatedNames, AsyncDisposable {
   /**
-   * Injects a fault, and resolves once it is proven to be active. Cached responses are deleted first, because they would hide it.
+   * Injects a fault, and resolves once the fault is proven to be active. Cached responses would hide the fault, so they are deleted first.
    *
    * ```ts
    * const fault = await lab.inject('node-lacks-rotation', { on: 'aisbf-2' });
@@ -80,7 +80,7 @@ export interface Lab extends DeprecatedNames, AsyncDisposable {
   diagnose(options?: DiagnoseOptions): Promise<Diagnosis>;
   /**
    * Returns the API token of an identity.
-   * @param identity in the default lab `ops` (a global token, the default), `admin`, `alice`, `bob` or `probe`
+   * @param identity the id of a caller. The default lab has `ops` (a global token), `admin`, `alice`, `bob` and `probe`. The default is `ops`.
    */
   token(identity?: string): string;
   /**
@@ -130,7 +130,7 @@ export interface Lab extends DeprecatedNames, AsyncDisposable {
 /** A fault that is bound to one target in one lab. */
 export interface TargetedFault {
   readonly id: string;
-  /** The target's original id, even in a lab with random names. It is null for a fault that takes no target. */
+  /** The id of the target, such as `aisbf-2`, or null for a fault without a target. A lab with random names keeps these ids. */
   readonly place: string | null;
   /** The values chosen for the fault's numeric parameters, such as the length of a delay. */
   readonly drawn: DrawnParameters;
@@ -141,7 +141,7 @@ export interface TargetedFault {
   finish(): Promise<void>;
   /** Runs `prepare` and `finish` on a running lab, and restarts the affected nodes in between. */
   inject(): Promise<void>;
-  /** Tests from outside whether the fault is in force, without using any check. */
+  /** Tests from outside whether the fault is active. The test is independent of aisbf-check's diagnosis. */
   prove(): Promise<Proof>;
   revert(): Promise<void>;
   /** @deprecated Use {@link revert}. */

@@ -11,14 +11,14 @@ const STREAMS_EVERY = 5;
 /** Further requests are dropped while a slow cluster has this many in flight. */
 const MAX_REQUESTS_IN_FLIGHT = 16;
 
-/** A caller (identity) together with a model that it may request (route). */
-interface Call {
+/** A caller of the cluster (`identity`), and a model that the caller may request (`route`). */
+interface CallerAndRoute {
   readonly identity: SpecIdentity;
   readonly route: SpecRoute;
 }
 
 /** Lists every pair of an identity and one of its routes. `spec` describes the lab's cluster. */
-const callsOf = ({ spec }: Lab): readonly Call[] =>
+const listCallersAndRoutes = ({ spec }: Lab): readonly CallerAndRoute[] =>
   spec.routes.flatMap((route) =>
     spec.identities.filter(({ id }) => route.identities.includes(id)).map((identity) => ({ identity, route })),
   );
@@ -30,15 +30,15 @@ const callsOf = ({ spec }: Lab): readonly Call[] =>
 const canStream = ({ spec }: Lab, { model }: SpecRoute): boolean =>
   spec.providers.some(({ id, type }) => type === 'kilo' && model.startsWith(`${id}/`));
 
-/** Sends the nth request of the background traffic through the balancer. */
-function sendRequest(lab: Lab, { identity, route }: Call, nth: number): Promise<Reply> {
+/** Sends one request of the background traffic through the balancer. */
+function sendRequest(lab: Lab, { identity, route }: CallerAndRoute, requestNumber: number): Promise<Reply> {
   const { url } = lab.balancer;
   const token = lab.token(identity.id);
-  if (nth % LISTS_EVERY === 0) return send(`${url}/api/models`, { token });
+  if (requestNumber % LISTS_EVERY === 0) return send(`${url}/api/models`, { token });
   const path = identity.kind === 'user' ? `/api/u/${identity.username ?? ''}/chat/completions` : '/api/v1/chat/completions';
-  const messages = [{ role: 'user', content: `application ${nth % DISTINCT_PROMPTS}` }];
-  const stream = nth % STREAMS_EVERY === 0 && canStream(lab, route);
-  // A route writes `rotation:NAME`, but the API expects `rotation/NAME`.
+  const messages = [{ role: 'user', content: `application ${requestNumber % DISTINCT_PROMPTS}` }];
+  const stream = requestNumber % STREAMS_EVERY === 0 && canStream(lab, route);
+  // The lab writes a model as `rotation:NAME`, but the API expects `rotation/NAME`.
   const model = route.model.replace(':', '/');
   return send(`${url}${path}`, { token, json: { model, messages, stream } });
 }
@@ -50,18 +50,18 @@ function sendRequest(lab: Lab, { identity, route }: Call, nth: number): Promise<
  * @param perSecond the number of requests per second
  */
 export function startOtherClients(lab: Lab, perSecond: number): AsyncDisposable {
-  const calls = callsOf(lab);
+  const pairs = listCallersAndRoutes(lab);
   const stop = new AbortController();
   const inFlight = new Set<Promise<unknown>>();
 
   async function run(): Promise<void> {
-    let nth = 0;
+    let requestNumber = 0;
     for await (const _ of setInterval(1000 / perSecond, undefined, { signal: stop.signal, ref: false })) {
-      const call = calls[nth % calls.length];
-      nth += 1;
-      if (call === undefined || inFlight.size >= MAX_REQUESTS_IN_FLIGHT) continue;
+      const pair = pairs[requestNumber % pairs.length];
+      requestNumber += 1;
+      if (pair === undefined || inFlight.size >= MAX_REQUESTS_IN_FLIGHT) continue;
       // Failures are ignored, because some requests are expected to fail while a fault is in force.
-      const request: Promise<unknown> = sendRequest(lab, call, nth)
+      const request: Promise<unknown> = sendRequest(lab, pair, requestNumber)
         .catch(() => undefined)
         .finally(() => inFlight.delete(request));
       inFlight.add(request);

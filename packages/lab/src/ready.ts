@@ -1,12 +1,12 @@
-/** Verifies that a lab's nodes are ready for tests. `lab.spec` describes the cluster, and its identities are the holders of API tokens. */
+/** Verifies that a lab's nodes are ready for tests. */
 import { canBind } from 'fake-aisbf/net';
 import type { Lab } from './lab.js';
 import type { LabNode } from './lab-parts.js';
 import { send } from './send.js';
 
 /**
- * Returns a path whose status shows whether a node accepts a token.
- * On nodes that behave as AISBF is documented (the contract `playbook`), `/health` needs no token.
+ * Returns a path whose status shows whether a node accepts a token. Nodes that follow AISBF's documentation (`playbook`) serve
+ * `/health` without a token, so `/version` is used for them.
  */
 export function tokenCheckPath(lab: Lab): string {
   return lab.contract === 'playbook' ? '/version' : '/health';
@@ -40,8 +40,8 @@ async function findRedisProblem(node: LabNode, lab: Lab): Promise<string | undef
 
 /** Returns why a node does not handle the lab's tokens as it should, or undefined if it does. */
 async function findTokenProblem(node: LabNode, lab: Lab): Promise<string | undefined> {
-  const root = await send(`${node.url}/`);
-  if (root.status !== 200) return `GET / returns ${root.status}`;
+  const rootResponse = await send(`${node.url}/`);
+  if (rootResponse.status !== 200) return `GET / returns ${rootResponse.status}`;
   const globalIdentity = node === lab.staging ? lab.spec.stagingIdentity : lab.spec.identities.find(({ kind }) => kind === 'global');
   const checkUrl = `${node.url}${tokenCheckPath(lab)}`;
   if (globalIdentity !== undefined) {
@@ -50,13 +50,13 @@ async function findTokenProblem(node: LabNode, lab: Lab): Promise<string | undef
       return `the global token of ${globalIdentity.id} gets ${globalResponse.status} ${globalResponse.text}`;
   }
   // `harness` marks the dedicated test user, who exists only in production.
-  const user = lab.spec.identities.find(({ harness }) => harness === true);
-  if (user === undefined) return undefined;
+  const testUser = lab.spec.identities.find(({ harness }) => harness === true);
+  if (testUser === undefined) return undefined;
   if (node === lab.staging || lab.spec.authentication === false) return undefined;
-  const userResponse = await send(checkUrl, { token: lab.token(user.id) });
-  // This 403 shows that the node found the token in MySQL.
+  const userResponse = await send(checkUrl, { token: lab.token(testUser.id) });
+  // Users may not access this path. A 403 with this text shows that the node found the token in MySQL.
   if (userResponse.status === 403 && userResponse.text.includes('User tokens cannot access')) return undefined;
-  return `the token of ${user.id}, which is stored in MySQL, gets ${userResponse.status} ${userResponse.text}`;
+  return `the token of ${testUser.id}, which is stored in MySQL, gets ${userResponse.status} ${userResponse.text}`;
 }
 
 /**
@@ -68,12 +68,12 @@ export async function assertNodeReady(lab: Lab, node: LabNode): Promise<void> {
   if (why !== undefined) throw new Error(`Failed to prove ${node.spec.id} ready: ${why}. Please read its log:\n${node.log()}`);
 }
 
-/** The most times that a node is started before its lack of Redis counts as a failure. */
+/** A node that fails to connect to Redis is started at most this many times. */
 const MAX_STARTS = 3;
 
 /**
- * Verifies that a node that has just started is ready. On a busy machine a node can hit its 5 s timeout for Redis and never
- * try again, so such a node is restarted.
+ * Verifies that a newly started node is ready. On a busy machine, a node's connection to Redis can time out after 5 s.
+ * The node never tries to connect again, so this function restarts it.
  * @throws if it is still not ready
  */
 export async function ensureStartedNodeReady(lab: Lab, node: LabNode): Promise<void> {

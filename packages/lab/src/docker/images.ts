@@ -33,6 +33,7 @@ export interface LabImages {
   readonly node: ChosenImage;
 }
 
+/** An image is neither present nor can be pulled. The message has no final full stop, so that callers can embed it. */
 export class ImageMissing extends Error {}
 
 /** Returns the name of the environment variable that overrides a role's image. */
@@ -50,12 +51,12 @@ function configuredImage(role: ImageRole, choices: ContainerChoices): string | u
   return image === '' ? undefined : image;
 }
 
-/** Returns a role's image if it is present locally: the configured one or, if none is configured, the default or a substitute. */
-function localImage(role: ImageRole, choices: ContainerChoices, tags: readonly string[]): string | undefined {
+/** Returns a role's image if it is present locally. A configured image is the only candidate. Otherwise the default or a substitute is used. */
+function localImage(role: ImageRole, choices: ContainerChoices, localTags: readonly string[]): string | undefined {
   const configured = configuredImage(role, choices);
-  if (configured !== undefined) return tags.includes(withDefaultTag(configured)) ? configured : undefined;
-  if (tags.includes(PUBLIC_IMAGES[role])) return PUBLIC_IMAGES[role];
-  return tags.find((tag) => tag.startsWith(`${SUBSTITUTE_TAG_PREFIX}${role}:`));
+  if (configured !== undefined) return localTags.includes(withDefaultTag(configured)) ? configured : undefined;
+  if (localTags.includes(PUBLIC_IMAGES[role])) return PUBLIC_IMAGES[role];
+  return localTags.find((tag) => tag.startsWith(`${SUBSTITUTE_TAG_PREFIX}${role}:`));
 }
 
 async function pullImage(docker: Docker, image: string): Promise<void> {
@@ -64,19 +65,19 @@ async function pullImage(docker: Docker, image: string): Promise<void> {
 }
 
 /**
- * Picks the first of these alternative roles whose image is present locally, or else pulls the image of the first.
- * If an image is configured for any of them, only the configured roles are considered.
+ * Picks one of several interchangeable roles, such as `mysql` and `mariadb`. The first role with a local image wins.
+ * If no role has a local image, the first role's image is pulled. Roles with a configured image rule out the other roles.
  */
 async function chooseImage<R extends ImageRole>(
   docker: Docker,
   roles: readonly R[],
   choices: ContainerChoices,
-  tags: readonly string[],
+  localTags: readonly string[],
 ): Promise<{ readonly role: R; readonly image: string }> {
   const configuredRoles = roles.filter((role) => configuredImage(role, choices) !== undefined);
   const candidates = configuredRoles.length > 0 ? configuredRoles : roles;
   for (const role of candidates) {
-    const image = localImage(role, choices, tags);
+    const image = localImage(role, choices, localTags);
     if (image !== undefined) return { role, image };
   }
   const [role] = candidates;
@@ -87,9 +88,11 @@ async function chooseImage<R extends ImageRole>(
     return { role, image };
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause);
+    const remedyInRepository = 'run npm run images';
+    const remedyInPackage = 'pull it';
+    const remedy = adviceForRepositoryOrPackage(remedyInRepository, remedyInPackage);
     throw new ImageMissing(
-      // `adviceForRepositoryOrPackage` picks the first wording in the source repository, and the second in an installed package.
-      `the image ${image} is not here and cannot be fetched (${why.trim()}). Please ${adviceForRepositoryOrPackage('run npm run images', 'pull it')}, or name another by ${imageVariable(role)}`,
+      `the image ${image} is not here and cannot be fetched (${why.trim()}). Please ${remedy}, or name another by ${imageVariable(role)}`,
       { cause },
     );
   }
@@ -98,14 +101,14 @@ async function chooseImage<R extends ImageRole>(
 /**
  * Chooses the image of each component. The order of preference is the configured image, the default image if it is present, a local
  * substitute, and the default image pulled from its registry. If no database is chosen, MariaDB can replace MySQL.
- * @throws ImageMissing, whose message lacks the final full stop
+ * @throws ImageMissing
  */
 export async function chooseImages(docker: Docker, choices: ContainerChoices): Promise<LabImages> {
-  const tags = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);
-  const pick = <R extends ImageRole>(...roles: readonly R[]) => chooseImage(docker, roles, choices, tags);
-  const database = choices.database === undefined ? pick('mysql', 'mariadb') : pick(choices.database);
-  const cache = choices.cache === undefined ? pick('redis', 'valkey') : pick(choices.cache);
-  const pendingImages = [database, cache, pick(choices.balancer ?? 'nginx'), pick(choices.node ?? 'node')] as const;
+  const localTags = (await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []);
+  const pick = <R extends ImageRole>(...roles: readonly R[]) => chooseImage(docker, roles, choices, localTags);
+  const pendingDatabase = choices.database === undefined ? pick('mysql', 'mariadb') : pick(choices.database);
+  const pendingCache = choices.cache === undefined ? pick('redis', 'valkey') : pick(choices.cache);
+  const pendingImages = [pendingDatabase, pendingCache, pick(choices.balancer ?? 'nginx'), pick(choices.node ?? 'node')] as const;
   const [databaseImage, cacheImage, balancer, node] = await Promise.all(pendingImages);
   return { database: databaseImage, cache: cacheImage, balancer, node };
 }

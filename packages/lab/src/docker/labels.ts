@@ -3,7 +3,7 @@ import path from 'node:path';
 /** Every container and network of a lab has this Docker label. Its value is the lab's folder. */
 export const LAB_LABEL = 'dev.aisbf-check.lab';
 
-/** This label names the component that a container runs, for people who list containers. */
+/** This label names the part of the lab, such as `mysql`, for people who list containers. */
 export const PART_LABEL = 'dev.aisbf-check.part';
 
 /** Returns the labels of a container or network. `part` is its name within the lab, such as `mysql`. */

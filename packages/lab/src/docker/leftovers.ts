@@ -22,13 +22,16 @@ export async function removeLabContainers(docker: Docker, folder: string): Promi
   await rm(markerPath(folder), { force: true });
 }
 
-/** Removes the containers and networks of a lab whose process has died. If Docker does not respond, a later `removeContainersOfAllDeadLabs` does it. */
+/**
+ * Removes the containers and networks of a lab whose process has died.
+ * If Docker does not respond, they remain until `removeContainersOfAllDeadLabs` runs.
+ */
 export async function removeContainersOfDeadLab(folder: string): Promise<void> {
   if (!existsSync(markerPath(folder))) return;
   const docker = await connectDocker().catch(() => undefined);
   if (docker === undefined) return;
   await removeLeftovers(docker, folder);
-  // Docker may still be creating what the process requested just before it died.
+  // Docker may still be creating a container that the process requested just before it died, so the removal is repeated.
   await sleep(1000);
   await removeLeftovers(docker, folder);
 }

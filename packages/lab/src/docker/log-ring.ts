@@ -13,8 +13,8 @@ export class LogTailBuffer {
     stream.on('data', (chunk: Buffer | string) => this.#add(chunk.toString()));
     // Docker breaks the connection when a container is removed. The lines read so far are kept.
     stream.on('error', () => undefined);
-    const read = finished(stream).catch(() => undefined);
-    this.#streamsEnded = Promise.all([this.#streamsEnded, read]).then(() => undefined);
+    const streamEnded = finished(stream).catch(() => undefined);
+    this.#streamsEnded = Promise.all([this.#streamsEnded, streamEnded]).then(() => undefined);
   }
 
   /** Waits until every followed stream has ended. A container's last lines can arrive after its exit is reported. */
@@ -22,8 +22,9 @@ export class LogTailBuffer {
     await this.#streamsEnded;
   }
 
-  tail(lines = 20): string {
-    return [...this.#lines, ...(this.#partialLine === '' ? [] : [this.#partialLine])].slice(-lines).join('\n');
+  tail(lineCount = 20): string {
+    const allLines = this.#partialLine === '' ? this.#lines : [...this.#lines, this.#partialLine];
+    return allLines.slice(-lineCount).join('\n');
   }
 
   #add(text: string): void {

@@ -22,5 +22,6 @@ export async function makeNetwork(docker: Docker, folder: string, shortName: str
   if (gateway === undefined) {
     throw new Error(`Failed to make the network ${name}: the engine gave it no gateway. Please report this with docker network inspect.`);
   }
+  // The gateway may end in a prefix length, as in `172.18.0.1/16`.
   return { name, id: Id, gateway: gateway.replace(/\/\d+$/, '') };
 }

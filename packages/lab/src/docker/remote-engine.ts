@@ -9,7 +9,9 @@ export async function isRemoteHost(dockerHost: string | undefined): Promise<bool
   const { protocol, hostname } = new URL(dockerHost);
   if (protocol === 'ssh:') return true;
   const isNetworkAddress = ['tcp:', 'http:', 'https:'].includes(protocol) && hostname !== '';
-  return isNetworkAddress && !(await canBind(hostname.replace(/^\[|\]$/g, '')));
+  // A URL puts an IPv6 address in brackets, as in `[::1]`.
+  const bareHostname = hostname.replace(/^\[|\]$/g, '');
+  return isNetworkAddress && !(await canBind(bareHostname));
 }
 
 /** Whether the engine's default network is on another machine, as when a local port or socket is forwarded to a remote engine. */

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Docker } from './connect.js';
 import { LAB_LABEL } from './labels.js';
 
-// Every container and network of a lab has a Docker label whose value is the lab's folder. These functions find and remove them by it.
+// Every container and network of a lab has a Docker label whose value is the lab's folder. These functions select by that label.
 
 /** A busy Docker engine can be slow, and giving up early would leave containers behind. */
 const TIMEOUT_MS = 120_000;
@@ -11,11 +11,12 @@ const TIMEOUT_MS = 120_000;
 export async function listLabFoldersInDocker(docker: Docker): Promise<readonly string[]> {
   const filters = { label: [LAB_LABEL] };
   const [containers, networks] = await Promise.all([docker.listContainers({ all: true, filters }), docker.listNetworks({ filters })]);
-  const folders = [...containers.map(({ Labels }) => Labels), ...networks.map(({ Labels }) => Labels)].map((labels) => labels?.[LAB_LABEL]);
+  const allLabels = [...containers.map(({ Labels }) => Labels), ...networks.map(({ Labels }) => Labels)];
+  const folders = allLabels.map((labels) => labels?.[LAB_LABEL]);
   return [...new Set(folders.filter((folder) => folder !== undefined))];
 }
 
-/** Ignores errors that mean the object is gone, still in use or being removed. The caller lists the objects again to see what is left. */
+/** Ignores 404 (already gone), and 409 and 403 (in use or being removed). The caller lists the resources again to see what is left. */
 const ignoreTransientError = (error: unknown): void => {
   const status = typeof error === 'object' && error !== null && 'statusCode' in error ? error.statusCode : undefined;
   if (status !== 404 && status !== 409 && status !== 403) throw error;
@@ -42,18 +43,19 @@ async function removeOnce(docker: Docker, folder: string): Promise<FoundCounts> 
  */
 export async function removeDockerResourcesOfLab(docker: Docker, folder: string): Promise<void> {
   const deadline = Date.now() + TIMEOUT_MS;
-  // Repeat until nothing is found, because a container may still have been under creation when the lab's process died.
+  // Repeat until nothing is found, because Docker may still have been creating a container during the previous attempt.
   for (;;) {
     const { containers, networks } = await removeOnce(docker, folder);
-    if (containers + networks === 0) return;
+    if (containers === 0 && networks === 0) return;
     if (Date.now() > deadline) throw new Error(removalFailureMessage(folder, containers));
     await sleep(50);
   }
 }
 
 /**
- * Like {@link removeDockerResourcesOfLab}, for a lab whose process has died, but does not wait for networks. Docker may keep the endpoint of a
- * container that exited while it was being connected. Such a network cannot be removed until Docker restarts, and harms no other lab.
+ * Removes the containers and networks of a lab whose process has died. Unlike {@link removeDockerResourcesOfLab}, it accepts that a
+ * network remains. If a container exits while it joins a network, Docker may refuse to remove that network until Docker restarts.
+ * Such a network harms no other lab.
  */
 export async function removeLeftovers(docker: Docker, folder: string): Promise<void> {
   const deadline = Date.now() + TIMEOUT_MS;
@@ -65,9 +67,9 @@ export async function removeLeftovers(docker: Docker, folder: string): Promise<v
   }
 }
 
-function removalFailureMessage(folder: string, containers: number): string {
-  const prefix = `Failed to remove the ${containers === 0 ? 'networks' : 'containers'} of ${folder}: `;
-  return containers === 0
+function removalFailureMessage(folder: string, containerCount: number): string {
+  const prefix = `Failed to remove the ${containerCount === 0 ? 'networks' : 'containers'} of ${folder}: `;
+  return containerCount === 0
     ? `${prefix}the engine keeps a network although no container is left in it. Please restart the Docker engine.`
     : `${prefix}some still exist after their removal. Please look at docker ps -a.`;
 }

@@ -28,58 +28,59 @@ export interface DockerShared {
 const CLOSED_ENDPOINT: Endpoint = { host: LOOPBACK, port: 1 };
 
 /**
- * Creates a container node with its TCP proxies ("wires") and its outbound HTTP proxy ("egress"). The proxies run in this process.
- * The proxies to the stores (MySQL and Redis) connect from the host's address in the node's private network. That address differs for
- * each node, so the stores can identify the node by it.
+ * Creates a node that runs in a container, with the node's TCP proxies and its outbound HTTP proxy. The proxies run in this process.
+ * `network` is the node's private network. The host has a different address in each such network. The proxies to the stores (MySQL and
+ * Redis) connect from that address, so the stores can tell the nodes apart.
  */
-export async function setUpDockerNode(spec: SpecNode, network: LabNetwork, shared: DockerShared): Promise<DockerNode> {
+export async function setUpDockerNode(node: SpecNode, network: LabNetwork, shared: DockerShared): Promise<DockerNode> {
   const { context, plan } = shared;
   const hostAddress = network.gateway;
-  const startStoreWire = async (name: string, store: StoreContainer) => {
-    const wire = await startTcpFaultProxy({
-      name: `${spec.id}->${name}`,
+  const startStoreProxy = async (name: string, store: StoreContainer) => {
+    const proxy = await startTcpFaultProxy({
+      name: `${node.id}->${name}`,
       to: store.endpointIn(network),
       from: hostAddress,
       listen: hostAddress,
     });
-    store.onMoved(() => wire.retarget(store.endpointIn(network)));
-    return wire;
+    store.onMoved(() => proxy.retarget(store.endpointIn(network)));
+    return proxy;
   };
-  const [client, balancer, mysql, redis, egress] = await Promise.all([
-    startTcpFaultProxy({ name: `client->${spec.id}`, to: CLOSED_ENDPOINT }),
-    startTcpFaultProxy({ name: `balancer->${spec.id}`, to: CLOSED_ENDPOINT, listen: context.front.gateway }),
-    startStoreWire('mysql', shared.mysql),
-    startStoreWire('redis', shared.redis),
+  const balancerNetwork = context.front;
+  const [clientProxy, balancerProxy, mysqlProxy, redisProxy, outboundProxy] = await Promise.all([
+    startTcpFaultProxy({ name: `client->${node.id}`, to: CLOSED_ENDPOINT }),
+    startTcpFaultProxy({ name: `balancer->${node.id}`, to: CLOSED_ENDPOINT, listen: balancerNetwork.gateway }),
+    startStoreProxy('mysql', shared.mysql),
+    startStoreProxy('redis', shared.redis),
     startOutboundProxy({
-      node: spec.id,
-      hosts: fakeProvidersByHostName(spec, { spec: plan.spec, upstreams: shared.upstreams }),
+      node: node.id,
+      hosts: fakeProvidersByHostName(node, { spec: plan.spec, upstreams: shared.upstreams }),
       listen: hostAddress,
     }),
   ]);
   const { dir: labFolder } = context.warden;
-  const home = dockerNodeHomeDir(labFolder, spec);
-  const setup = buildSetup(plan.spec, spec, {
+  const home = dockerNodeHomeDir(labFolder, node);
+  const setup = buildSetup(plan.spec, node, {
     folder: `${home}/.aisbf`,
     port: NODE_PORT,
     listen: '0.0.0.0',
-    mysql: { host: hostAddress, port: mysql.port },
-    redis: { host: hostAddress, port: redis.port },
-    mysqlPassword: plan.secrets.nodes[spec.environment],
-    globalTokens: globalTokensOf(plan.spec, plan.secrets, spec.environment),
+    mysql: { host: hostAddress, port: mysqlProxy.port },
+    redis: { host: hostAddress, port: redisProxy.port },
+    mysqlPassword: plan.secrets.nodes[node.environment],
+    globalTokens: globalTokensOf(plan.spec, plan.secrets, node.environment),
     dashboardPassword: plan.secrets.dashboard,
   });
   return createDockerNode(context, {
     lab: plan.spec,
     kind: plan.nodeKind,
     // The stores see the node under this address.
-    spec: { ...spec, host: hostAddress },
+    spec: { ...node, host: hostAddress },
     image: shared.image,
     network,
-    // `front` is the network of the balancer. A staging node is not behind the balancer.
-    front: spec.environment === plan.spec.staging.environment ? undefined : context.front,
+    // A staging node is not behind the balancer.
+    front: node.environment === plan.spec.staging.environment ? undefined : balancerNetwork,
     home,
-    wires: { client, balancer, mysql, redis },
-    egress,
+    wires: { client: clientProxy, balancer: balancerProxy, mysql: mysqlProxy, redis: redisProxy },
+    egress: outboundProxy,
     setup,
     sessionSecret: plan.secrets.session,
   });

@@ -18,6 +18,7 @@ export interface StoreContainer {
   moved(): Promise<void>;
   stop(): Promise<void>;
   start(): Promise<void>;
+  /** Pauses the container until `thaw` is called. */
   freeze(): Promise<void>;
   thaw(): Promise<void>;
   /** Closes the proxy. The lab removes the container separately. */
@@ -36,16 +37,16 @@ export async function startStoreContainer(
   component: ContainerComponent,
   plan: StorePlan,
 ): Promise<StoreContainer> {
-  const { port, ready, ...rest } = plan;
+  const { port, ready, ...containerOptions } = plan;
   const { dir: labFolder } = context.warden;
   const { front: sharedNetwork } = context;
   const container = await startContainer(labFolder, {
-    ...rest,
+    ...containerOptions,
     part: component.name,
     image: component.image.image,
     networks: [sharedNetwork, ...component.reachedFrom],
     ports: [port],
-    ready: (starting) => ready({ host: starting.addressIn(sharedNetwork), port }),
+    ready: (startingContainer) => ready({ host: startingContainer.addressIn(sharedNetwork), port }),
   });
   // The proxy connects to the container's address in the shared network. The published port may lead through a node's network, and the
   // store would then mistake clients for that node.

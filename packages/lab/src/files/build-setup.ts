@@ -124,6 +124,7 @@ export function buildSetup(spec: LabSpec, node: SpecNode, surroundings: NodeSurr
     providers: byId(spec.providers, providerJson),
     rotations: byId(spec.rotations, rotationJson),
     autoselects: byId(spec.autoselects, autoselectJson),
+    // A quirk is a switch that makes a fake node misbehave.
     quirks: [],
   };
 }

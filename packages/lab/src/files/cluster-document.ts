@@ -44,7 +44,7 @@ export interface ClusterDocument {
     readonly maxTtlSeconds: number;
     readonly responseCache?: boolean;
   };
-  /** Other environments that share the same Redis. `probe` says how to send a chat request to such an environment. */
+  /** Other environments that share the cluster's Redis. `probe` says how to send a chat request to such an environment. */
   readonly neighbours: readonly {
     readonly name: string;
     readonly cachePrefix: string;
@@ -54,9 +54,11 @@ export interface ClusterDocument {
   readonly rateLimit?: {
     readonly requests: number;
     readonly windowSeconds: number;
+    /** Whether each node counts requests separately, or the cluster counts them together. */
     readonly counted: 'node' | 'cluster';
     readonly identity: Omit<ClusterIdentity, 'token'> & { readonly token: { readonly file: string } };
   };
+  /** The models that clients request, each with the identities that may request it. */
   readonly routes: readonly {
     readonly id: string;
     readonly model: string;
@@ -103,7 +105,7 @@ export interface LabAddresses {
   readonly redis: Endpoint;
 }
 
-/** What every route is expected to return. The limits are loose enough for a busy machine, and tight enough for faults to exceed them. */
+/** The status and the token limit that every route must meet. */
 const ROUTE_EXPECTATIONS = { status: 200, maxTokens: 2000 } as const;
 
 function variableName(...words: readonly string[]): string {
@@ -134,7 +136,7 @@ function clusterIdentity(identity: SpecIdentity): ClusterIdentity {
 const passwordVariable = (identity: SpecIdentity): string => variableName('PASSWORD', identity.name);
 
 /** Returns the dashboard login of the dedicated test user. */
-const userAccount = (identity: SpecIdentity): ClusterAccount => ({
+const testUserAccount = (identity: SpecIdentity): ClusterAccount => ({
   id: `${identity.name}-dashboard`,
   kind: 'dashboard',
   username: identity.username ?? '',
@@ -157,6 +159,7 @@ function inOrder<T extends { readonly id: string }>(items: readonly T[], order: 
   return [...items].sort((left, right) => order.indexOf(left.id) - order.indexOf(right.id));
 }
 
+/** Returns the name of the item with that id, or the id if there is no such item. */
 function nameOf(items: readonly { readonly id: string; readonly name: string }[], id: string): string {
   return items.find((item) => item.id === id)?.name ?? id;
 }
@@ -167,7 +170,7 @@ export const MAX_BODY_BYTES = 2_000_000;
 /** Builds the cluster file with which aisbf-check tests a healthy lab. */
 export function clusterDocument(spec: LabSpec, addresses: LabAddresses): ClusterDocument {
   const { production, staging } = spec.environments;
-  const url = (node: string): string => addresses.nodes[node] ?? '';
+  const nodeUrl = (nodeId: string): string => addresses.nodes[nodeId] ?? '';
   const firstProvider = spec.providers[0];
   return {
     name: spec.cluster,
@@ -179,11 +182,12 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
       ...omitUndefined({ upstreamHeader: addresses.upstreamHeader }),
       maxBodyBytes: MAX_BODY_BYTES,
     },
-    nodes: inOrder(spec.nodes, spec.order?.nodes).map((node) => ({ id: node.name, url: url(node.id), mysqlHost: node.host })),
+    // The `name` of a node, identity or route in the lab becomes its `id` in the cluster file.
+    nodes: inOrder(spec.nodes, spec.order?.nodes).map((node) => ({ id: node.name, url: nodeUrl(node.id), mysqlHost: node.host })),
     identities: [
       ...inOrder(spec.identities, spec.order?.identities).map(clusterIdentity),
       nodeAccount(spec),
-      ...spec.identities.filter(isTestUser).map(userAccount),
+      ...spec.identities.filter(isTestUser).map(testUserAccount),
     ],
     mysql: { url: `\${AISBF_MYSQL_URL}`, writeUrl: `\${AISBF_MYSQL_WRITE_URL}`, nodesAccount: `\${AISBF_MYSQL_NODES_URL}` },
     redis: {
@@ -198,7 +202,7 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
         cachePrefix: staging.cachePrefix,
         responsePrefix: staging.responsePrefix,
         probe: {
-          url: url(spec.staging.id),
+          url: nodeUrl(spec.staging.id),
           identity: clusterIdentity(spec.stagingIdentity),
           model: firstProvider === undefined ? '' : `${firstProvider.id}/${firstProvider.model}`,
         },
@@ -219,23 +223,24 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
 /** Returns the value of every `${NAME}` variable in the cluster file. */
 export function clusterEnv(spec: LabSpec, secrets: LabSecrets, addresses: LabAddresses): Readonly<Record<string, string>> {
   const { production } = spec.environments;
-  const mysql = (account: string, password: string): string =>
+  const mysqlUrl = (account: string, password: string): string =>
     `mysql://${account}:${password}@${addresses.mysql.host}:${addresses.mysql.port}/${production.schema}`;
+  const allIdentities = [...spec.identities, spec.stagingIdentity];
+  const tokenEntries = allIdentities.map((identity) => [tokenVariable(identity), tokenOf(secrets, identity.id)] as const);
+  // A user's dashboard password is their token (see seed-sql.ts).
+  const passwordEntries = spec.identities.filter(isTestUser).map((user) => [passwordVariable(user), tokenOf(secrets, user.id)] as const);
   return {
-    ...Object.fromEntries(
-      [...spec.identities, spec.stagingIdentity].map((identity) => [tokenVariable(identity), tokenOf(secrets, identity.id)]),
-    ),
+    ...Object.fromEntries(tokenEntries),
     AISBF_DASHBOARD_PASSWORD: secrets.dashboard,
-    // A user's dashboard password is their token (see seed-sql.ts).
-    ...Object.fromEntries(spec.identities.filter(isTestUser).map((user) => [passwordVariable(user), tokenOf(secrets, user.id)])),
-    AISBF_MYSQL_URL: mysql(READ_ONLY_MYSQL_ACCOUNT, secrets.reader),
-    AISBF_MYSQL_WRITE_URL: mysql(WRITING_MYSQL_ACCOUNT, secrets.writer),
-    AISBF_MYSQL_NODES_URL: mysql(production.account, secrets.nodes.production),
+    ...Object.fromEntries(passwordEntries),
+    AISBF_MYSQL_URL: mysqlUrl(READ_ONLY_MYSQL_ACCOUNT, secrets.reader),
+    AISBF_MYSQL_WRITE_URL: mysqlUrl(WRITING_MYSQL_ACCOUNT, secrets.writer),
+    AISBF_MYSQL_NODES_URL: mysqlUrl(production.account, secrets.nodes.production),
     AISBF_REDIS_URL: `redis://${addresses.redis.host}:${addresses.redis.port}/0`,
   };
 }
 
-/** Renders the cluster file as YAML, without the `undeclared` components. */
+/** Renders the cluster file as YAML. `undeclared` lists the top-level keys to omit, such as `redis`. */
 export function clusterText(document: ClusterDocument, undeclared: readonly Undeclared[] = []): string {
   const omittedKeys: readonly string[] = undeclared;
   const declared = Object.fromEntries(Object.entries(document).filter(([key]) => !omittedKeys.includes(key)));

@@ -1,4 +1,4 @@
-/** The types of the configuration files that AISBF reads from `$HOME/.aisbf`. Fake and released nodes get the same files. */
+/** The types of the configuration files that AISBF reads from `$HOME/.aisbf`. Fake and real nodes get the same files. */
 
 export interface MysqlSettings {
   readonly mysql_host: string;
@@ -77,9 +77,9 @@ export interface NodeSetup {
   readonly rotationsText?: string;
   /** The key that signs dashboard sessions. By default all nodes share the lab's key. */
   readonly sessionSecret?: string;
-  /** Switches that make a fake node misbehave. Released nodes have none. */
+  /** Switches that make a fake node misbehave. Real nodes have none. */
   readonly quirks: readonly string[];
-  /** How many processes serve the node's port. Only a fake node of the native engine can have several. */
+  /** How many processes serve the node's port. Only a fake node that runs outside Docker can have several. */
   readonly workers?: number;
   /** The node's AISBF release. The default is the lab's. */
   readonly release?: string;

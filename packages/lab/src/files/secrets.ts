@@ -44,13 +44,14 @@ export function makeSecrets(spec: LabSpec): LabSecrets {
 /** Returns the global tokens that the nodes of an environment accept. */
 export function globalTokensOf(spec: LabSpec, secrets: LabSecrets, environment: EnvironmentName): readonly string[] {
   if (environment === 'staging') return [tokenOf(secrets, spec.stagingIdentity.id)];
-  return [...spec.identities.filter(({ kind }) => kind === 'global').map(({ id }) => tokenOf(secrets, id)), secrets.own];
+  const identityTokens = spec.identities.filter(({ kind }) => kind === 'global').map(({ id }) => tokenOf(secrets, id));
+  return [...identityTokens, secrets.own];
 }
 
 /** Returns the token of the identity with that id. */
-export function tokenOf(secrets: LabSecrets, identity: string): string {
-  const token = secrets.tokens[identity];
+export function tokenOf(secrets: LabSecrets, identityId: string): string {
+  const token = secrets.tokens[identityId];
   if (token === undefined)
-    throw new Error(`Failed to find the token of ${identity}: the lab has no such identity. Please use one of its own.`);
+    throw new Error(`Failed to find the token of ${identityId}: the lab has no such identity. Please use one of its own.`);
   return token;
 }

@@ -1,4 +1,4 @@
-/** Generates the SQL that fills a new lab's MySQL server. `spec` describes the lab's cluster, and `tables` is the SQL for AISBF's tables. */
+/** Generates the SQL that fills a new lab's MySQL server. `spec` describes the lab's cluster, and `tablesSql` creates AISBF's tables. */
 import type { EnvironmentName, LabSpec, SpecIdentity } from '../spec/spec.js';
 import { providerJson } from './build-setup.js';
 import { type LabSecrets, READ_ONLY_MYSQL_ACCOUNT, tokenOf, WRITING_MYSQL_ACCOUNT } from './secrets.js';
@@ -9,8 +9,8 @@ export function sqlStringLiteral(text: string): string {
 }
 
 /**
- * Joins statements or scripts, each with exactly one semicolon. Empty parts are dropped, because MySQL rejects them.
- * A lab without users has such a part.
+ * Joins statements or scripts, and ends each with exactly one semicolon. MySQL rejects empty statements, so empty parts are dropped.
+ * For example, the script that inserts the rows is empty in a lab without users.
  */
 function joinStatements(...parts: readonly string[]): string {
   return parts
@@ -24,13 +24,13 @@ function joinStatements(...parts: readonly string[]): string {
  * Returns SQL that creates a schema, its tables, and an account that can access only this schema.
  * The restriction matters: a node of released AISBF falls back to SQLite if its account sees 2 schemas.
  */
-export function schemaSeed(tables: string, schema: string, account: string, password: string): string {
+export function schemaSeed(tablesSql: string, schema: string, account: string, password: string): string {
   return joinStatements(
     `CREATE DATABASE ${schema}`,
     `CREATE USER ${sqlStringLiteral(account)}@'%' IDENTIFIED BY ${sqlStringLiteral(password)}`,
     `GRANT ALL ON ${schema}.* TO ${sqlStringLiteral(account)}@'%'`,
     `USE ${schema}`,
-    tables,
+    tablesSql,
   );
 }
 
@@ -40,27 +40,27 @@ const usernameOf = (user: SpecIdentity): string => user.username ?? user.id;
  * Returns SQL that inserts a user, their token and their private provider. `tier_id` stays NULL, because released AISBF returns 500 for
  * nearly every request of a user who has an account tier.
  *
- * @param userExists whether an earlier identity has already inserted this user, with another token
+ * @param userExists whether the row in `users` already exists, because the user has several tokens
  */
-function userSeed(user: SpecIdentity, id: number, token: string, userExists: boolean): string {
+function userSeed(user: SpecIdentity, userId: number, token: string, userExists: boolean): string {
   const name = sqlStringLiteral(usernameOf(user));
   const insertUser = `INSERT INTO users (id, username, password_hash, role, created_by, email_verified, display_name, tier_id)
-      VALUES (${id}, ${name}, SHA2(${sqlStringLiteral(token)}, 256), ${sqlStringLiteral(user.role ?? 'user')}, 'seed', 1, ${name}, NULL)`;
-  const rows = [
+      VALUES (${userId}, ${name}, SHA2(${sqlStringLiteral(token)}, 256), ${sqlStringLiteral(user.role ?? 'user')}, 'seed', 1, ${name}, NULL)`;
+  const inserts = [
     ...(userExists ? [] : [insertUser]),
     `INSERT INTO user_api_tokens (user_id, token, description, scope)
-      VALUES (${id}, ${sqlStringLiteral(token)}, 'seed', ${sqlStringLiteral(user.scope ?? 'both')})`,
+      VALUES (${userId}, ${sqlStringLiteral(token)}, 'seed', ${sqlStringLiteral(user.scope ?? 'both')})`,
   ];
   const { own: privateProvider } = user;
-  if (privateProvider === undefined) return joinStatements(...rows);
+  if (privateProvider === undefined) return joinStatements(...inserts);
   const config = sqlStringLiteral(JSON.stringify(providerJson(privateProvider)));
   return joinStatements(
-    ...rows,
-    `INSERT INTO user_providers (user_id, provider_id, config) VALUES (${id}, ${sqlStringLiteral(privateProvider.id)}, ${config})`,
+    ...inserts,
+    `INSERT INTO user_providers (user_id, provider_id, config) VALUES (${userId}, ${sqlStringLiteral(privateProvider.id)}, ${config})`,
   );
 }
 
-/** Returns the rows of the table `providers`. Only nodes that behave as AISBF is documented (the contract `playbook`) need them. */
+/** Returns SQL that fills the table `providers`. Only nodes that follow AISBF's documentation (`playbook`) need that table. */
 function providersSeed(spec: LabSpec): readonly string[] {
   if (spec.contract !== 'playbook') return [];
   return spec.providers.map(
@@ -81,22 +81,22 @@ function rowsSeed(spec: LabSpec, secrets: LabSecrets): string {
   return joinStatements(...seeds, ...providersSeed(spec));
 }
 
-function environmentSeed(spec: LabSpec, secrets: LabSecrets, tables: string, name: EnvironmentName): string {
+function environmentSeed(spec: LabSpec, secrets: LabSecrets, tablesSql: string, name: EnvironmentName): string {
   const { schema, account } = spec.environments[name];
-  return schemaSeed(tables, schema, account, secrets.nodes[name]);
+  return schemaSeed(tablesSql, schema, account, secrets.nodes[name]);
 }
 
-/** Returns SQL that creates the production schema with its users, tokens and account, on the lab's server or on a clone. */
-export function productionSeed(spec: LabSpec, secrets: LabSecrets, tables: string): string {
-  return joinStatements(environmentSeed(spec, secrets, tables, 'production'), rowsSeed(spec, secrets));
+/** Returns SQL that creates the production schema with its users, tokens and MySQL account. */
+export function productionSeed(spec: LabSpec, secrets: LabSecrets, tablesSql: string): string {
+  return joinStatements(environmentSeed(spec, secrets, tablesSql, 'production'), rowsSeed(spec, secrets));
 }
 
-/** Returns SQL that seeds the lab's MySQL server with both environments and the accounts of the cluster file. */
-export function serverSeed(spec: LabSpec, secrets: LabSecrets, tables: string): string {
+/** Returns SQL that creates the production and staging schemas, and the 2 MySQL accounts that aisbf-check uses. */
+export function serverSeed(spec: LabSpec, secrets: LabSecrets, tablesSql: string): string {
   const { schema } = spec.environments.production;
   return joinStatements(
-    productionSeed(spec, secrets, tables),
-    environmentSeed(spec, secrets, tables, 'staging'),
+    productionSeed(spec, secrets, tablesSql),
+    environmentSeed(spec, secrets, tablesSql, 'staging'),
     `CREATE USER ${sqlStringLiteral(READ_ONLY_MYSQL_ACCOUNT)}@'%' IDENTIFIED BY ${sqlStringLiteral(secrets.reader)}`,
     `GRANT SELECT ON ${schema}.* TO ${sqlStringLiteral(READ_ONLY_MYSQL_ACCOUNT)}@'%'`,
     `CREATE USER ${sqlStringLiteral(WRITING_MYSQL_ACCOUNT)}@'%' IDENTIFIED BY ${sqlStringLiteral(secrets.writer)}`,

@@ -23,51 +23,53 @@ const DEFAULT_MAX_CONNECTIONS = 151;
 const CONNECTIONS_PER_NODE = 10;
 
 /**
- * Starts MySQL, Redis, the fake providers (`upstreams`), the nodes' proxies and the balancer. The nodes themselves are started later.
- * @param warden the watchdog that kills all processes when the lab ends
+ * Starts MySQL, Redis, the fake providers, the nodes' proxies and the balancer. The nodes themselves are started later.
+ * @param watchdog kills all processes when the lab ends
  */
-async function buildLab(plan: LabPlan, warden: LabWatchdog): Promise<RunningLab> {
+async function buildLab(plan: LabPlan, watchdog: LabWatchdog): Promise<RunningLab> {
   const { spec, secrets, nodeKind: kind } = plan;
-  const connections = Math.max(DEFAULT_MAX_CONNECTIONS, CONNECTIONS_PER_NODE * spec.nodes.length);
+  const maxConnections = Math.max(DEFAULT_MAX_CONNECTIONS, CONNECTIONS_PER_NODE * spec.nodes.length);
   // The binary log is on, so that a replica can follow this server.
-  const args = ['--log-bin=binlog', `--max-connections=${connections}`, ...(plan.mysql?.args ?? [])];
-  const [{ mysql, tables }, redis, upstreams] = await Promise.all([
-    startMariadb(warden, { name: 'mysql', program: plan.mysql?.program, args }).then(async (server) => {
-      const tablesSql = await kind.tables(spec, server, warden);
-      await server.script(serverSeed(spec, secrets, tablesSql));
-      return { mysql: server, tables: tablesSql };
-    }),
-    startRedis(warden, { name: 'redis', ...plan.redis }),
-    startUpstreams(warden, upstreamNames(spec)),
+  const mysqlArgs = ['--log-bin=binlog', `--max-connections=${maxConnections}`, ...(plan.mysql?.args ?? [])];
+  const startSeededMysql = async () => {
+    const server = await startMariadb(watchdog, { name: 'mysql', program: plan.mysql?.program, args: mysqlArgs });
+    const tablesSql = await kind.tables(spec, server, watchdog);
+    await server.script(serverSeed(spec, secrets, tablesSql));
+    return { mysql: server, tables: tablesSql };
+  };
+  const [{ mysql, tables }, redis, fakeProviders] = await Promise.all([
+    startSeededMysql(),
+    startRedis(watchdog, { name: 'redis', ...plan.redis }),
+    startUpstreams(watchdog, upstreamNames(spec)),
   ]);
-  const shared = { spec, secrets, kind, warden, mysql: mysql.endpoint, redis: redis.endpoint, upstreams };
+  const shared = { spec, secrets, kind, warden: watchdog, mysql: mysql.endpoint, redis: redis.endpoint, upstreams: fakeProviders };
   const [staging, ...nodes] = await Promise.all([spec.staging, ...spec.nodes].map((node) => setUpNativeNode(node, shared)));
   if (staging === undefined) throw new Error('Failed to start the lab: it has no staging node. Please report this.');
   const balancedNodes = balancerUpstreams(spec, nodes, '127.0.0.1');
-  const proxy = await startBalancer({ upstreams: balancedNodes, ...omitUndefined({ header: plan.upstreamHeader }) });
+  const balancerServer = await startBalancer({ upstreams: balancedNodes, ...omitUndefined({ header: plan.upstreamHeader }) });
   const balancer = {
-    url: proxy.url,
-    upstreams: createEditableValue<readonly BalancerUpstream[]>(balancedNodes, (edited) => proxy.setUpstreams(edited)),
-    dropRequestHeader: proxy.dropRequestHeader,
-    bufferResponses: proxy.bufferResponses,
-    interpose: proxy.interpose,
-    checkHealth: proxy.checkHealth,
+    url: balancerServer.url,
+    upstreams: createEditableValue<readonly BalancerUpstream[]>(balancedNodes, (edited) => balancerServer.setUpstreams(edited)),
+    dropRequestHeader: balancerServer.dropRequestHeader,
+    bufferResponses: balancerServer.bufferResponses,
+    interpose: balancerServer.interpose,
+    checkHealth: balancerServer.checkHealth,
   };
   return assembleLab({
     engine: 'native',
     plan,
-    warden,
+    warden: watchdog,
     mysql,
     tables,
     redis,
-    upstreams,
+    upstreams: fakeProviders,
     nodes,
     staging,
     balancer,
-    serversToClose: [proxy],
+    serversToClose: [balancerServer],
     // Starts an additional database server, and a TCP proxy (`wire`) through which the node reaches it.
     async secondMysql(node, name) {
-      const server = await startMariadb(warden, { name });
+      const server = await startMariadb(watchdog, { name });
       const wire = await startTcpFaultProxy({ name: `${node.spec.id}->${name}`, to: server.endpoint, from: node.spec.host });
       return { server, wire, close: async () => void (await Promise.all([wire.close(), server.stop()])) };
     },
@@ -84,11 +86,11 @@ export const nativeEngine: Engine = {
     return `${missing.join(', ')} not found. Please ${installAdvice({ apt: 'mariadb-server redis-server', brew: 'mariadb redis' })}`;
   },
   async start(plan) {
-    const warden = await startLabWatchdog();
+    const watchdog = await startLabWatchdog();
     try {
-      return await buildLab(plan, warden);
+      return await buildLab(plan, watchdog);
     } catch (error) {
-      await warden.release();
+      await watchdog.release();
       throw error;
     }
   },

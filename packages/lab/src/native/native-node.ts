@@ -10,13 +10,18 @@ import type { LabChildProcess } from '../process/child.js';
 import type { LabWatchdog } from '../process/warden.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 
-/** `own` is the address on which the node listens, `wires` are the TCP proxies on its links, and `egress` is its outbound HTTP proxy. */
-export interface NativeNodeOptions extends Pick<LabNode, 'home' | 'own' | 'wires' | 'egress'> {
+export interface NativeNodeOptions extends Pick<LabNode, 'home'> {
+  /** The address on which the node listens. */
+  readonly own: LabNode['own'];
+  /** The TCP proxies between the node and its clients, the balancer, MySQL and Redis. */
+  readonly wires: LabNode['wires'];
+  /** The node's outbound HTTP proxy. */
+  readonly egress: LabNode['egress'];
   /** The description of the whole cluster. */
   readonly lab: LabSpec;
   /** The description of this node. */
   readonly spec: SpecNode;
-  /** Starts the process of a fake or a released node. */
+  /** Starts the process of a fake or a real node. */
   readonly kind: NodeKind;
   /** The content of the node's configuration files. */
   readonly setup: NodeSetup;
@@ -28,8 +33,8 @@ export interface NativeNodeOptions extends Pick<LabNode, 'home' | 'own' | 'wires
 }
 
 /** Returns a node's home directory inside the lab's folder. */
-export function nativeNodeHomeDir(warden: LabWatchdog, node: SpecNode): string {
-  return path.join(warden.dir, 'nodes', node.id);
+export function nativeNodeHomeDir(watchdog: LabWatchdog, node: SpecNode): string {
+  return path.join(watchdog.dir, 'nodes', node.id);
 }
 
 /** Creates a lab node that runs as a local process. It does not start the node. */
@@ -42,8 +47,11 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
   async function startProcess(id: string, homeFolder: string, port: number, nodeSetup: NodeSetup): Promise<LabChildProcess> {
     await writeHome(homeFolder, nodeSetup, options.sessionSecret);
     const release = nodeSetup.release ?? options.lab.release;
+    // `quirks` make a fake node misbehave, and `workers` is its number of processes.
     const { quirks, workers } = nodeSetup;
-    return kind.start({ id, home: homeFolder, port, contract: options.lab.contract, release, quirks, workers, proxy: egress.url, warden });
+    // `contract` says whether the node behaves as AISBF was released or as it is documented.
+    const { contract } = options.lab;
+    return kind.start({ id, home: homeFolder, port, contract, release, quirks, workers, proxy: egress.url, warden });
   }
 
   const node: LabNode = {
@@ -68,10 +76,10 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
     thaw: () => child?.thaw(),
     log: () => child?.logTail() ?? '',
     // Starts a second process of this node on another port, with a changed configuration.
-    async startWorker(change) {
-      const hold = await holdPort();
-      const workerSetup = change(setup.current());
-      const { port } = hold;
+    async startWorker(changeSetup) {
+      const portReservation = await holdPort();
+      const workerSetup = changeSetup(setup.current());
+      const { port } = portReservation;
       const server = { ...workerSetup.aisbf.server, port };
       const worker = await startProcess(`${spec.id}-worker`, `${home}-worker`, port, {
         ...workerSetup,
@@ -81,7 +89,7 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
         own: { host: own.host, port },
         async stop() {
           await worker.stop();
-          hold.release();
+          portReservation.release();
         },
       };
     },

@@ -17,7 +17,7 @@ export interface NativeShared {
   /** The description of the cluster. */
   readonly spec: LabSpec;
   readonly secrets: LabSecrets;
-  /** Starts the process of a fake or a released node. */
+  /** Starts the process of a fake or a real node. */
   readonly kind: NodeKind;
   /** The watchdog that owns the lab's folder and kills all processes when the lab ends. */
   readonly warden: LabWatchdog;
@@ -27,13 +27,13 @@ export interface NativeShared {
   readonly upstreams: Upstreams;
 }
 
-/** Creates a native node with its TCP proxies ("wires"), its outbound HTTP proxy and its configuration. It does not start the node. */
+/** Creates a native node with its TCP proxies, its outbound HTTP proxy and its configuration. It does not start the node. */
 export async function setUpNativeNode(node: SpecNode, shared: NativeShared): Promise<LabNode> {
   const { spec, secrets, kind, warden } = shared;
   // The port stays reserved for the life of the lab, so that no other process takes it while the node is down.
-  const hold = await holdPort();
-  const nodeEndpoint: Endpoint = { host: '127.0.0.1', port: hold.port };
-  const [client, balancer, mysql, redis, egress] = await Promise.all([
+  const portReservation = await holdPort();
+  const nodeEndpoint: Endpoint = { host: '127.0.0.1', port: portReservation.port };
+  const [clientProxy, balancerProxy, mysqlProxy, redisProxy, outboundProxy] = await Promise.all([
     startTcpFaultProxy({ name: `client->${node.id}`, to: nodeEndpoint }),
     startTcpFaultProxy({ name: `balancer->${node.id}`, to: nodeEndpoint }),
     startTcpFaultProxy({ name: `${node.id}->mysql`, to: shared.mysql, from: node.host }),
@@ -44,8 +44,8 @@ export async function setUpNativeNode(node: SpecNode, shared: NativeShared): Pro
   const setup = buildSetup(spec, node, {
     folder: `${home}/.aisbf`,
     port: nodeEndpoint.port,
-    mysql: { host: '127.0.0.1', port: mysql.port },
-    redis: { host: '127.0.0.1', port: redis.port },
+    mysql: { host: '127.0.0.1', port: mysqlProxy.port },
+    redis: { host: '127.0.0.1', port: redisProxy.port },
     mysqlPassword: secrets.nodes[node.environment],
     globalTokens: globalTokensOf(spec, secrets, node.environment),
     dashboardPassword: secrets.dashboard,
@@ -56,11 +56,11 @@ export async function setUpNativeNode(node: SpecNode, shared: NativeShared): Pro
     kind,
     home,
     own: nodeEndpoint,
-    wires: { client, balancer, mysql, redis },
-    egress,
+    wires: { client: clientProxy, balancer: balancerProxy, mysql: mysqlProxy, redis: redisProxy },
+    egress: outboundProxy,
     setup,
     sessionSecret: secrets.session,
     warden,
-    hold,
+    hold: portReservation,
   });
 }

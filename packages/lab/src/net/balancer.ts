@@ -31,8 +31,8 @@ export interface Balancer {
   /** Installs a middleware that sees every request first, or removes it with `undefined`. */
   interpose(hop: BalancerMiddleware | undefined): void;
   /**
-   * Requests this path from every upstream now and then every second, without a token. An upstream that returns neither 2xx nor 3xx
-   * gets no traffic. `undefined` turns health checks off. Resolves after the first round.
+   * Starts health checks, or stops them with `undefined`. The balancer requests the path from every upstream once a second, without
+   * a token. An upstream that returns neither 2xx nor 3xx gets no traffic. Resolves after the first round of checks.
    */
   checkHealth(path: string | undefined): Promise<void>;
   /** Restores the initial upstreams and header, and undoes every other setting. */
@@ -55,7 +55,7 @@ async function isHealthy({ endpoint }: BalancerUpstream, path: string): Promise<
 /** Starts a balancer on a free loopback port. It returns 502 if an upstream is unreachable or disconnects before it responds. */
 export async function startBalancer(options: BalancerOptions): Promise<Balancer> {
   let upstreams = options.upstreams;
-  let header = options.header;
+  let upstreamHeader = options.header;
   let requestCount = 0;
   let isBuffering = false;
   /** The upstreams that failed their last health check. */
@@ -70,7 +70,8 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
 
   const balance: RequestListener = (request, response) => {
     const healthy = upstreams.filter((candidate) => !ejected.includes(candidate));
-    const upstream = healthy[requestCount++ % Math.max(1, healthy.length)];
+    const nextIndex = requestCount++ % Math.max(1, healthy.length);
+    const upstream = healthy[nextIndex];
     if (upstream === undefined) {
       if (ejected.length === 0) return badGateway(response, 'no upstream');
       response
@@ -78,10 +79,10 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
         .end('503 Service Unavailable: no server is available to handle this request.\n');
       return;
     }
-    if (header !== undefined) response.setHeader(header, upstream.name);
+    if (upstreamHeader !== undefined) response.setHeader(upstreamHeader, upstream.name);
     for (const name of droppedHeaders) delete request.headers[name];
-    const forwarding = { to: upstream.endpoint, held: isBuffering };
-    return forward(request, response, forwarding);
+    // `held` holds the response back until it is complete.
+    return forward(request, response, { to: upstream.endpoint, held: isBuffering });
   };
   const getMiddleware = (): BalancerMiddleware | undefined => middleware;
   const getPort = (): number => listeningPort;
@@ -90,10 +91,10 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
 
   async function runHealthChecks(path: string, generation: number): Promise<void> {
     const checked = upstreams;
-    const healthy = await Promise.all(checked.map((upstream) => isHealthy(upstream, path)));
+    const isHealthyByIndex = await Promise.all(checked.map((upstream) => isHealthy(upstream, path)));
     // The health checks were stopped or restarted in the meantime.
     if (generation !== currentGeneration) return;
-    ejected = checked.filter((_upstream, index) => healthy[index] === false);
+    ejected = checked.filter((_upstream, index) => isHealthyByIndex[index] === false);
   }
 
   async function checkHealth(path: string | undefined): Promise<void> {
@@ -114,7 +115,7 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
       upstreams = list;
     },
     setHeader(name) {
-      header = name;
+      upstreamHeader = name;
     },
     dropRequestHeader(name, on = true) {
       if (on) droppedHeaders.add(name.toLowerCase());
@@ -123,15 +124,15 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
     bufferResponses(on) {
       isBuffering = on;
     },
-    interpose(hop) {
-      middleware = hop;
+    interpose(newMiddleware) {
+      middleware = newMiddleware;
     },
     checkHealth,
     revert() {
       middleware = undefined;
       void checkHealth(undefined);
       upstreams = options.upstreams;
-      header = options.header;
+      upstreamHeader = options.header;
       isBuffering = false;
       droppedHeaders.clear();
     },

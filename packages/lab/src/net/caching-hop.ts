@@ -22,7 +22,7 @@ interface CachedResponse {
  */
 export function urlCachingMiddleware({ afterUses, forMs }: CachingOptions): BalancerMiddleware {
   const cache = new Map<string, CachedResponse>();
-  const uses = new Map<string, number>();
+  const requestCountByUrl = new Map<string, number>();
 
   async function respond(request: IncomingMessage, response: ServerResponse, sendToBalancer: SendToBalancer): Promise<void> {
     const url = request.url ?? '/';
@@ -32,13 +32,13 @@ export function urlCachingMiddleware({ afterUses, forMs }: CachingOptions): Bala
       response.writeHead(200, { ...cached.headers, age }).end(cached.body);
       return;
     }
-    const received = await sendToBalancer(await bufferRequest(request));
+    const balancerResponse = await sendToBalancer(await bufferRequest(request));
     // These 3 headers apply to one connection only, so they are not passed on.
-    const { 'transfer-encoding': _chunked, connection: _connection, 'keep-alive': _keepAlive, ...headers } = received.headers;
-    const body = await buffer(received);
-    const status = received.statusCode ?? 502;
-    const count = (uses.get(url) ?? 0) + 1;
-    uses.set(url, count);
+    const { 'transfer-encoding': _chunked, connection: _connection, 'keep-alive': _keepAlive, ...headers } = balancerResponse.headers;
+    const body = await buffer(balancerResponse);
+    const status = balancerResponse.statusCode ?? 502;
+    const count = (requestCountByUrl.get(url) ?? 0) + 1;
+    requestCountByUrl.set(url, count);
     if (status === 200 && count >= afterUses) cache.set(url, { atMs: Date.now(), headers, body });
     response.writeHead(status, headers).end(body);
   }

@@ -24,7 +24,7 @@ export type FaultyProxyBehaviour =
   | { readonly kind: 'reject'; readonly status: number; readonly method?: string }
   /** Rejects requests whose body exceeds `maxBytes`. */
   | { readonly kind: 'small'; readonly maxBytes: number }
-  /** Drops the connections of a user agent that has sent more than `after` requests. Several proxies can share the counts in `sent`. */
+  /** Drops the connections of a user agent after it has sent `after` requests. `sent` counts them for each user agent, and can be shared. */
   | { readonly kind: 'ban'; readonly after: number; readonly sent: Map<string, number> }
   /** Removes that header from requests. */
   | { readonly kind: 'drop'; readonly header: string }
@@ -80,13 +80,13 @@ function createRejectionFilter(behaviour: FaultyProxyBehaviour): (request: Incom
     const lastUsedAt = new Map<number, number>();
     let requestCount = 0;
     return () => {
-      const connection = requestCount++ % behaviour.connections;
+      const connectionIndex = requestCount++ % behaviour.connections;
       const now = performance.now();
-      const previousUseAt = lastUsedAt.get(connection);
+      const previousUseAt = lastUsedAt.get(connectionIndex);
       const isDead = previousUseAt !== undefined && now - previousUseAt > behaviour.afterMs;
       // A dead connection is replaced by a new one, which has not been used yet.
-      if (isDead) lastUsedAt.delete(connection);
-      else lastUsedAt.set(connection, now);
+      if (isDead) lastUsedAt.delete(connectionIndex);
+      else lastUsedAt.set(connectionIndex, now);
       return isDead ? 502 : undefined;
     };
   }
@@ -95,10 +95,10 @@ function createRejectionFilter(behaviour: FaultyProxyBehaviour): (request: Incom
 }
 
 /** Forwards the first `bytes` bytes of a stream, then ends the response. */
-async function forwardTruncated(received: IncomingMessage, response: ServerResponse, bytes: number): Promise<void> {
+async function forwardTruncated(upstreamResponse: IncomingMessage, response: ServerResponse, bytes: number): Promise<void> {
   let remaining = bytes;
-  for await (const piece of received) {
-    const part = Buffer.from(piece).subarray(0, remaining);
+  for await (const chunk of upstreamResponse) {
+    const part = Buffer.from(chunk).subarray(0, remaining);
     response.write(part);
     remaining -= part.length;
     if (remaining === 0) break;
@@ -106,19 +106,23 @@ async function forwardTruncated(received: IncomingMessage, response: ServerRespo
   response.end();
 }
 
-async function forwardResponse(received: IncomingMessage, response: ServerResponse, behaviour: FaultyProxyBehaviour): Promise<void> {
+async function forwardResponse(
+  upstreamResponse: IncomingMessage,
+  response: ServerResponse,
+  behaviour: FaultyProxyBehaviour,
+): Promise<void> {
   // These 2 headers apply to one connection only, so they are not passed on.
-  const { connection: _connection, 'keep-alive': _alive, ...headers } = received.headers;
-  const status = received.statusCode ?? 502;
+  const { connection: _connection, 'keep-alive': _alive, ...headers } = upstreamResponse.headers;
+  const status = upstreamResponse.statusCode ?? 502;
   const isStream = headers['content-type']?.startsWith('text/event-stream') === true;
   if (isStream && behaviour.kind === 'hold') {
-    const body = await buffer(received);
+    const body = await buffer(upstreamResponse);
     response.writeHead(status, headers).end(body);
     return;
   }
   response.writeHead(status, headers);
-  if (isStream && behaviour.kind === 'cut') await forwardTruncated(received, response, behaviour.afterBytes);
-  else received.pipe(response);
+  if (isStream && behaviour.kind === 'cut') await forwardTruncated(upstreamResponse, response, behaviour.afterBytes);
+  else upstreamResponse.pipe(response);
 }
 
 /** Counts a request, and returns whether its client has sent too many. */
@@ -153,17 +157,15 @@ export async function startFaultyHttpProxy(to: Endpoint, behaviour: FaultyProxyB
   const forward = (request: IncomingMessage, response: ServerResponse): void => {
     const headers = behaviour.kind === 'drop' ? withoutHeader(request.headers, behaviour.header) : request.headers;
     const outgoing = send({ ...to, method: request.method, path: request.url, headers, agent: false });
-    const gatewayTimeout =
-      behaviour.kind === 'give-up'
-        ? setTimeout(() => {
-            sendErrorPage(response, 504);
-            outgoing.destroy();
-          }, behaviour.afterMs)
-        : undefined;
-    outgoing.on('response', (received) => {
+    const giveUp = (): void => {
+      sendErrorPage(response, 504);
+      outgoing.destroy();
+    };
+    const gatewayTimeout = behaviour.kind === 'give-up' ? setTimeout(giveUp, behaviour.afterMs) : undefined;
+    outgoing.on('response', (upstreamResponse) => {
       clearTimeout(gatewayTimeout);
-      received.on('error', () => response.destroy());
-      forwardResponse(received, response, behaviour).catch(() => response.destroy());
+      upstreamResponse.on('error', () => response.destroy());
+      forwardResponse(upstreamResponse, response, behaviour).catch(() => response.destroy());
     });
     outgoing.on('error', () => {
       clearTimeout(gatewayTimeout);
@@ -179,9 +181,9 @@ export async function startFaultyHttpProxy(to: Endpoint, behaviour: FaultyProxyB
       // Read the whole body first. Closing earlier would break the connection and lose the response.
       return void request.resume().on('end', () => sendErrorPage(response, status));
     }
-    const ms = delayMsFor(request.socket);
-    if (ms === 0) return forward(request, response);
-    const timer = setTimeout(() => forward(request, response), ms);
+    const delayMs = delayMsFor(request.socket);
+    if (delayMs === 0) return forward(request, response);
+    const timer = setTimeout(() => forward(request, response), delayMs);
     response.on('close', () => clearTimeout(timer));
   });
   return { endpoint: { host: '127.0.0.1', port }, url: `http://127.0.0.1:${port}`, close };

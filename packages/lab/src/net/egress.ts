@@ -16,13 +16,13 @@ export interface EgressOptions {
   readonly listen?: string;
 }
 
-/** One node's outbound HTTP proxy. Each host has its own TCP proxy (a "wire") behind it, so a fault can break a single link. */
+/** One node's outbound HTTP proxy. It reaches each host through a separate TCP proxy (a wire), so a fault can cut off a single host. */
 export interface OutboundProxy {
   /** The value for the node's HTTP_PROXY. */
   readonly url: string;
   /** Redirects a known host to another address. */
   setHost(host: string, endpoint: Endpoint): void;
-  /** Returns the TCP proxy on the link to that host. */
+  /** Returns the wire to that host. */
   wire(host: string): StartedTcpFaultProxy;
   close(): Promise<void>;
 }
@@ -32,7 +32,7 @@ const TUNNEL_FAILED_RESPONSE = 'HTTP/1.1 502 Bad Gateway\r\ncontent-length: 0\r\
 /**
  * Starts a forward proxy on a free port. It handles requests for a full URL and CONNECT to port 80, and returns 502 for an unknown host.
  * If a host refuses or resets the connection, the node's connection is reset too, as it would be without a proxy.
- * A failed CONNECT gets 502 instead, because clients reconnect forever when a connection closes before any response.
+ * A failed CONNECT gets 502 instead of a reset, because clients would otherwise reconnect forever.
  */
 export async function startOutboundProxy(options: EgressOptions): Promise<OutboundProxy> {
   const { listen = LOOPBACK } = options;
@@ -73,7 +73,7 @@ export async function startOutboundProxy(options: EgressOptions): Promise<Outbou
     setHost: (host, endpoint) => wireOf(host).retarget(endpoint),
     wire: wireOf,
     async close() {
-      // The server and the wires close together: the server waits for its CONNECT tunnels, and those end only when the wires close.
+      // The server waits for its CONNECT tunnels to end, and a tunnel ends only when its wire closes. So all must close together.
       await Promise.all([close(), ...[...wires.values()].map((wire) => wire.close())]);
     },
   };

@@ -1,4 +1,4 @@
-/** Lets a fault put a middleware (a "hop") in front of the lab's load balancer, for example to cache or duplicate requests. */
+/** Lets a fault put a middleware in front of the lab's load balancer, for example to cache or duplicate requests. */
 import { randomUUID } from 'node:crypto';
 import { request as httpRequest, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
@@ -25,8 +25,8 @@ export async function bufferRequest(request: IncomingMessage): Promise<Passed> {
 }
 
 /**
- * Puts a middleware in front of the balancer's listener. Requests that the middleware sends come back to the same port with a marker
- * header, which makes them bypass it.
+ * Puts a middleware in front of the balancer's listener. The middleware sends its own requests to the balancer's port.
+ * These requests carry a marker header, so that they bypass the middleware.
  */
 export function withMiddleware(
   balance: RequestListener,
@@ -36,10 +36,10 @@ export function withMiddleware(
   const markerHeader = `x-${randomUUID()}`;
   const sendToBalancer: SendToBalancer = ({ method, url, headers, body }) =>
     new Promise((resolve, reject) => {
-      const { 'transfer-encoding': _chunked, ...others } = headers;
-      const length = body.length > 0 ? { 'content-length': String(body.length) } : {};
-      const to = { host: LOOPBACK, port: getPort(), method, path: url, agent: false };
-      httpRequest({ ...to, headers: { ...others, ...length, [markerHeader]: '1' } }, resolve)
+      const { 'transfer-encoding': _chunked, ...forwardedHeaders } = headers;
+      const lengthHeader = body.length > 0 ? { 'content-length': String(body.length) } : {};
+      const requestOptions = { host: LOOPBACK, port: getPort(), method, path: url, agent: false };
+      httpRequest({ ...requestOptions, headers: { ...forwardedHeaders, ...lengthHeader, [markerHeader]: '1' } }, resolve)
         .on('error', reject)
         .end(body);
     });

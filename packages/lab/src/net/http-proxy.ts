@@ -14,19 +14,20 @@ export interface Forwarding {
 export type Forward = (request: IncomingMessage, response: ServerResponse, forwarding: Forwarding) => void;
 
 /**
- * Creates a forwarder. Each request gets a new upstream connection, and streams are forwarded as they arrive. Headers that are already
- * set on the response override the upstream's. If the upstream aborts its response, the client's is aborted too.
+ * Creates a forwarder. Each request gets a new upstream connection, and streams are forwarded as they arrive. The upstream cannot
+ * overwrite a header that is already set on the client's response. If the upstream aborts, the client's response is aborted too.
  * @param onFailure is called if the upstream is unreachable or disconnects before it responds
  */
 export function createHttpForwarder(onFailure: (response: ServerResponse, error: Error) => void): Forward {
   const proxy = createProxyServer({ agent: false });
   const bufferedResponses = new WeakSet<object>();
 
-  proxy.on('proxyRes', (received, _request, response) => {
-    // The upstream connection closes after each request, but the client's should stay open.
-    // Headers that are already set on the client's response are removed too, so that the upstream cannot overwrite them.
-    for (const name of ['connection', 'keep-alive', ...response.getHeaderNames()]) delete received.headers[name];
-    if (bufferedResponses.has(response)) void forwardBuffered(received, response);
+  proxy.on('proxyRes', (upstreamResponse, _request, response) => {
+    // The upstream connection closes after each request, but the client's connection should stay open.
+    const connectionHeaders = ['connection', 'keep-alive'];
+    const headersAlreadySet = response.getHeaderNames();
+    for (const name of [...connectionHeaders, ...headersAlreadySet]) delete upstreamResponse.headers[name];
+    if (bufferedResponses.has(response)) void forwardBuffered(upstreamResponse, response);
   });
   proxy.on('error', (error, _request, response) => {
     const isHttpResponse = response !== undefined && 'writeHead' in response;
@@ -44,11 +45,11 @@ export function createHttpForwarder(onFailure: (response: ServerResponse, error:
   };
 }
 
-async function forwardBuffered(received: IncomingMessage, response: ServerResponse): Promise<void> {
+async function forwardBuffered(upstreamResponse: IncomingMessage, response: ServerResponse): Promise<void> {
   try {
-    const body = await buffer(received);
-    const { 'transfer-encoding': _chunked, ...headers } = received.headers;
-    response.writeHead(received.statusCode ?? 502, { ...headers, 'content-length': body.length }).end(body);
+    const body = await buffer(upstreamResponse);
+    const { 'transfer-encoding': _chunked, ...headers } = upstreamResponse.headers;
+    response.writeHead(upstreamResponse.statusCode ?? 502, { ...headers, 'content-length': body.length }).end(body);
   } catch {
     // The upstream aborted. The client must see that, not a partial response that looks complete.
     response.destroy();

@@ -9,17 +9,21 @@ import type { Endpoint } from './endpoint.js';
 /** A MySQL packet begins with the length of its payload (3 bytes) and a sequence number (1 byte). */
 const LENGTH_BYTES = 3;
 const HEADER_BYTES = LENGTH_BYTES + 1;
-/** The first byte of the payload of a query, and of an error. */
+/** The payload of a query begins with this byte. */
 const COM_QUERY = 0x03;
+/** The payload of an error begins with this byte. */
 const ERROR_MARKER = 0xff;
 
 /** The error numbers and messages come from https://proxysql.com/documentation/error-codes */
 export const LOCKED_TO_HOSTGROUP = 9006;
 const LOCKED_MESSAGE = 'ProxySQL Error: connection is locked to hostgroup 10 but trying to reach hostgroup 20';
-const CONNECT_TIMEOUT = 9001;
+const NO_SERVER_ERROR_NUMBER = 9001;
 const NO_SERVER_MESSAGE = 'Max connect timeout reached while reaching hostgroup 10 after 10000ms';
 
-/** A `SET` of a variable that ProxySQL tracks. Any other `SET` locks the connection: https://github.com/sysown/proxysql/issues/3940 */
+/**
+ * Matches a `SET` of a single variable that ProxySQL tracks, such as `SET NAMES utf8mb4`. ProxySQL handles it without a server.
+ * Any other `SET` locks the connection: https://github.com/sysown/proxysql/issues/3940
+ */
 const TRACKED_SET = /^SET (SESSION |@@session\.)?(NAMES|autocommit|sql_mode|time_zone|TRANSACTION)\b[^,]*$/i;
 
 /** A `SELECT` that ProxySQL sends to the readers: any without `FOR UPDATE`. */
@@ -68,7 +72,7 @@ function serve(client: Socket, database: Endpoint, hasServers: boolean): void {
     const needsServer = statement !== '' && !TRACKED_SET.test(statement);
     const isUntrackedSet = /^SET /i.test(statement) && !TRACKED_SET.test(statement);
     if (isUntrackedSet) isLocked = true;
-    if (needsServer && !hasServers) client.write(errorPacket(CONNECT_TIMEOUT, 'HY000', NO_SERVER_MESSAGE));
+    if (needsServer && !hasServers) client.write(errorPacket(NO_SERVER_ERROR_NUMBER, 'HY000', NO_SERVER_MESSAGE));
     else if (isLocked && READ_ONLY_SELECT.test(statement)) client.write(errorPacket(LOCKED_TO_HOSTGROUP, 'Y0000', LOCKED_MESSAGE));
     else server.write(packet);
   });
@@ -78,16 +82,16 @@ function serve(client: Socket, database: Endpoint, hasServers: boolean): void {
  * Starts the imitation. The real ProxySQL is not used, because neither Debian nor conda-forge packages it.
  * One MariaDB server acts as both hostgroups, and connections are not multiplexed.
  *
- * @param socket the path to listen on
+ * @param socketPath the Unix socket to listen on
  * @param hasServers if false, logins succeed but statements fail at once, as they do when no server is online
  */
-export async function startProxysqlStandIn(socket: string, database: Endpoint, { hasServers = true } = {}): Promise<Disposable> {
+export async function startProxysqlStandIn(socketPath: string, database: Endpoint, { hasServers = true } = {}): Promise<Disposable> {
   const clients = new Set<Socket>();
   const listener = createServer((client) => {
     clients.add(client.on('close', () => clients.delete(client)));
     serve(client, database, hasServers);
   });
-  await once(listener.listen(socket).unref(), 'listening');
+  await once(listener.listen(socketPath).unref(), 'listening');
   return {
     [Symbol.dispose]() {
       listener.close();

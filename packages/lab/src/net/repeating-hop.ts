@@ -14,20 +14,23 @@ async function respond(request: IncomingMessage, response: ServerResponse, sendT
   const second = new Promise<IncomingMessage>((resolve, reject) => {
     timer = setTimeout(() => sendToBalancer(buffered).then(resolve, reject), afterMs);
   });
-  const received = await Promise.any([first, second]);
+  const fasterResponse = await Promise.any([first, second]);
   clearTimeout(timer);
   // The slower response is read and discarded, so that its connection can close.
   for (const attempt of [first, second]) {
-    attempt.then((attemptResponse) => (attemptResponse === received ? undefined : attemptResponse.resume())).catch(() => undefined);
+    const discardIfSlower = (attemptResponse: IncomingMessage): void => {
+      if (attemptResponse !== fasterResponse) attemptResponse.resume();
+    };
+    attempt.then(discardIfSlower).catch(() => undefined);
   }
-  const { connection: _connection, 'keep-alive': _keepAlive, ...headers } = received.headers;
-  response.writeHead(received.statusCode ?? 502, headers);
-  pipeline(received, response, () => undefined);
+  const { connection: _connection, 'keep-alive': _keepAlive, ...headers } = fasterResponse.headers;
+  response.writeHead(fasterResponse.statusCode ?? 502, headers);
+  pipeline(fasterResponse, response, () => undefined);
 }
 
 /**
- * Creates a middleware for the balancer, which duplicates a POST to the next node if the first has not responded within
- * `afterMs`. The middleware returns true for the requests that it handles.
+ * Creates a middleware for the balancer. If a node has not responded to a POST within `afterMs`, the middleware sends the POST again,
+ * and the next node receives it. The middleware returns true for the requests that it handles.
  */
 export const duplicatingMiddleware =
   (afterMs: number): BalancerMiddleware =>

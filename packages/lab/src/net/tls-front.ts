@@ -5,7 +5,7 @@ import { LOOPBACK, portOf } from 'fake-aisbf/net';
 import type { CertificateAndKey } from './certificate.js';
 import type { Endpoint } from './endpoint.js';
 
-/** A TLS-terminating proxy in front of a plain TCP server, like one on a node's machine. */
+/** A proxy that terminates TLS in front of a plain TCP server, as a proxy on a node's machine would. */
 export interface TlsFront {
   readonly port: number;
   close(): void;
@@ -18,10 +18,10 @@ function pipeUntilClosed(source: Socket, destination: Socket): void {
   source.once('close', () => destination.destroy());
 }
 
-/** Starts the proxy on a free loopback port, with the certificate and key in `pems`. It does not keep this process alive. */
-export async function startTlsFront(to: Endpoint, pems: CertificateAndKey): Promise<TlsFront> {
+/** Starts the proxy on a free loopback port. The proxy does not keep this process alive. */
+export async function startTlsFront(to: Endpoint, certificateAndKey: CertificateAndKey): Promise<TlsFront> {
   const openSockets = new Set<Socket>();
-  const server = createServer(pems, (client) => {
+  const server = createServer(certificateAndKey, (client) => {
     const upstream = connect({ ...to, noDelay: true });
     pipeUntilClosed(client, upstream);
     pipeUntilClosed(upstream, client);

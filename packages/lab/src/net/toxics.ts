@@ -1,4 +1,4 @@
-/** The network faults that a TCP proxy currently injects (Toxiproxy calls them toxics). Callers can wait for them to change. */
+/** The network faults that a TCP proxy currently injects. Callers can wait for the faults to change. */
 export class NetworkFaults {
   #delayMs = 0;
   #silent = false;
@@ -25,11 +25,11 @@ export class NetworkFaults {
     return this.#longestResponse;
   }
 
-  set(toxics: { delayMs?: number; silent?: boolean; bytesPerSecond?: number; longestResponse?: number }): void {
-    this.#delayMs = toxics.delayMs ?? this.#delayMs;
-    this.#silent = toxics.silent ?? this.#silent;
-    this.#bytesPerSecond = toxics.bytesPerSecond ?? this.#bytesPerSecond;
-    this.#longestResponse = toxics.longestResponse ?? this.#longestResponse;
+  set(changes: { delayMs?: number; silent?: boolean; bytesPerSecond?: number; longestResponse?: number }): void {
+    this.#delayMs = changes.delayMs ?? this.#delayMs;
+    this.#silent = changes.silent ?? this.#silent;
+    this.#bytesPerSecond = changes.bytesPerSecond ?? this.#bytesPerSecond;
+    this.#longestResponse = changes.longestResponse ?? this.#longestResponse;
     this.wake();
   }
 

@@ -6,7 +6,7 @@ import type { Endpoint } from './endpoint.js';
 import { forwardWithNetworkFaults } from './pump.js';
 import { NetworkFaults } from './toxics.js';
 
-/** A TCP proxy on the link between 2 components of the lab. Its methods inject network faults, which last until {@link revert}. */
+/** A TCP proxy between 2 components of the lab. Its methods inject network faults, which last until {@link revert}. */
 export interface TcpFaultProxy {
   readonly name: string;
   readonly port: number;
@@ -56,12 +56,12 @@ export interface StartedTcpFaultProxy extends TcpFaultProxy {
  */
 export async function startTcpFaultProxy(options: WireOptions): Promise<StartedTcpFaultProxy> {
   const canBindFrom = options.from !== undefined && (await canBind(options.from));
-  const wire = new ProxyWire(options, canBindFrom ? options.from : undefined);
-  await wire.listen(options.port ?? 0);
-  return wire;
+  const proxy = new FaultProxyServer(options, canBindFrom ? options.from : undefined);
+  await proxy.listen(options.port ?? 0);
+  return proxy;
 }
 
-class ProxyWire implements StartedTcpFaultProxy {
+class FaultProxyServer implements StartedTcpFaultProxy {
   readonly name: string;
   readonly #from: string | undefined;
   readonly #listen: string;
@@ -71,12 +71,13 @@ class ProxyWire implements StartedTcpFaultProxy {
   #to: Endpoint;
   #port = 0;
   #accepted = 0;
-  /** The settings of `reset` and `divert`. `seen` counts the connections since the call. */
+  /** The settings of `reset`. `seen` counts the connections since `reset` was called. */
   #resets: { readonly everyKth: number; seen: number } | undefined;
+  /** The settings of `divert`. `seen` counts the connections since `divert` was called. */
   #diverted: { readonly to: Endpoint; readonly everyKth: number; seen: number } | undefined;
-  /** It is undefined while the wire refuses connections, and after it is closed. */
+  /** The server is undefined while the proxy refuses connections, and after the proxy is closed. */
   #server: Server | undefined;
-  /** Reserves the port while the wire refuses connections. */
+  /** Reserves the port while the proxy refuses connections. */
   #hold: PortHold | undefined;
 
   constructor(options: WireOptions, from: string | undefined) {
@@ -198,10 +199,11 @@ class ProxyWire implements StartedTcpFaultProxy {
       responseBytes += bytes;
       return responseBytes > this.#toxics.longestResponse;
     };
-    // Each call forwards one direction and applies the injected faults.
-    const isDelayed = { requests: false, responses: true };
-    forwardWithNetworkFaults(client, target, this.#toxics, isDelayed.requests);
-    forwardWithNetworkFaults(target, client, this.#toxics, isDelayed.responses, isLost);
+    // Each call forwards one direction and applies the injected faults. Only responses are delayed or lost.
+    const delayRequests = false;
+    const delayResponses = true;
+    forwardWithNetworkFaults(client, target, this.#toxics, delayRequests);
+    forwardWithNetworkFaults(target, client, this.#toxics, delayResponses, isLost);
   }
 
   #nextTarget(): Endpoint {

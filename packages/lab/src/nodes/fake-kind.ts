@@ -5,12 +5,13 @@ import { packageMounts } from '../process/package-mounts.js';
 import { send } from '../send.js';
 import type { ContainerNodeStart, NodeKind } from './node-kind.js';
 
-/** Returns the command line of a fake node. A quirk is a named misbehaviour that the node imitates. */
+/** Returns the command line of a fake node. A quirk is a named bug that the node imitates. */
 function scriptAndArgs(node: ContainerNodeStart, repair: boolean): readonly string[] {
   return [
     fakeAisbfScriptPath('node/main.js'),
     '--port',
     String(node.port),
+    // The contract says whether the node behaves as AISBF was released or as it is documented.
     '--contract',
     node.contract,
     '--release',
@@ -34,7 +35,7 @@ export function fakeNodeKind({ repair }: { readonly repair: boolean } = { repair
         name: node.id,
         command: process.execPath,
         args: scriptAndArgs(node, repair),
-        // Like a released node, the process inherits no other variables. NODE_EXTRA_CA_CERTS would add 0.15 s of CPU time to each start.
+        // The process inherits no other variables, just like a real node. An inherited NODE_EXTRA_CA_CERTS would cost 0.15 s of CPU time.
         env: {
           PATH: process.env['PATH'],
           HOME: node.home,
@@ -47,7 +48,7 @@ export function fakeNodeKind({ repair }: { readonly repair: boolean } = { repair
         ready: async () => (await send(`http://127.0.0.1:${node.port}/`, { timeoutMs: 2000 })).status === 200,
         readyTimeoutMs: 20_000,
       }),
-    // In a container, a fake node runs in the Node.js image with the following command.
+    // In Docker, a fake node runs in the Node.js image, and `contained` returns the settings of its container.
     imageRole: 'node',
     contained: async (node) => ({
       command: ['node', ...scriptAndArgs(node, repair)],

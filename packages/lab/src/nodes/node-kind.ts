@@ -12,7 +12,7 @@ export interface NodeStart {
   /** Whether the node behaves as AISBF was released or as it is documented. */
   readonly contract: LabContract;
   readonly release: string;
-  /** Switches that make a fake node misbehave. Released nodes have none. */
+  /** Switches that make a fake node misbehave. Real nodes have none. */
   readonly quirks: readonly string[];
   /** The number of processes that serve a fake node's port. The default is 1. */
   readonly workers?: number | undefined;
@@ -35,12 +35,12 @@ export interface ContainerLaunch {
   readonly readyTimeoutMs: number;
 }
 
-/** Knows how to start one kind of node: this project's fake, or released AISBF. Both read the same configuration files. */
+/** Starts one kind of node: this project's fake, or real AISBF. Both kinds read the same configuration files. */
 export interface NodeKind {
   readonly name: NodeKindName;
   /** Returns true, or the reason why such nodes cannot be started here and what to do about it. */
   available(spec: Pick<LabSpec, 'contract' | 'release'>): Promise<true | string>;
-  /** Returns SQL for an empty schema that creates the nodes' tables and the rows that a first start inserts. */
+  /** Returns SQL that fills an empty schema with the tables and rows that a node creates at its first start. */
   tables(spec: LabSpec, server: Mariadb, warden: LabWatchdog): Promise<string>;
   /** Starts a node as a local process, and resolves once `GET /` succeeds. */
   start(node: NodeStart): Promise<LabChildProcess>;

@@ -8,14 +8,14 @@ import type { NodeKind, NodeStart } from './node-kind.js';
 /** Starting 3 nodes at once on 2 busy cores takes up to 50 s. */
 const READY_TIMEOUT_MS = 150_000;
 
-/** @throws with how to install the node's release, if it is missing */
+/** Throws if the node's release is not installed. The error says how to install it. */
 function assertInstalled(node: Pick<NodeStart, 'id' | 'release'>): void {
   const trueOrReason = installed(node.release);
   if (trueOrReason !== true) throw new Error(`Failed to start ${node.id}: ${trueOrReason}.`);
 }
 
 /** Starts a node as a local process. `warden` is the watchdog that kills the process when the lab ends. */
-async function start(node: NodeStart, options: LaunchOptions) {
+async function startLocalNode(node: NodeStart, options: LaunchOptions) {
   assertInstalled(node);
   return startChild({
     ...(await localLaunchCommand(node, options)),
@@ -34,13 +34,13 @@ export function realNodeKind(options: LaunchOptions = { repair: false }): NodeKi
   return {
     name: 'real',
     async available({ contract, release }) {
-      // The other contract, `playbook`, is the documented behaviour, which only fake nodes have.
+      // A contract describes how nodes behave. Real nodes behave as `aisbf-0.99`; only fake nodes can follow the documentation instead.
       if (contract !== 'aisbf-0.99') return `no released AISBF keeps the contract ${contract}. Please use --node-kind fake`;
       return installed(release);
     },
-    // A release that cannot connect to MySQL creates no tables there, so the schema always comes from a patched node.
-    tables: (spec, server, warden) => realTables({ spec, server, warden, start: (node) => start(node, { repair: true }) }),
-    start: (node) => start(node, options),
+    // An unpatched release may be unable to create its tables in MySQL. So the tables always come from a patched node.
+    tables: (spec, server, warden) => realTables({ spec, server, warden, start: (node) => startLocalNode(node, { repair: true }) }),
+    start: (node) => startLocalNode(node, options),
     // In a container, the node runs in the image `aisbf`, and `contained` returns its command.
     imageRole: 'aisbf',
     async contained(node) {

@@ -49,18 +49,18 @@ export async function startChild(options: ChildOptions): Promise<LabChildProcess
   const { name, warden } = options;
   mkdirSync(join(warden.dir, 'logs'), { recursive: true });
   const logFile = join(warden.dir, 'logs', `${name}.log`);
-  const child = await spawnLogged(options, logFile);
-  const started = createHandle(name, child.process, child.pid, child.exited, logFile);
+  const spawned = await spawnLogged(options, logFile);
+  const child = createHandle(name, spawned.process, spawned.pid, spawned.exited, logFile);
   try {
-    await waitUntilReady(options, started);
+    await waitUntilReady(options, child);
   } catch (cause) {
-    await started.kill();
+    await child.kill();
     const why = cause instanceof Error ? cause.message : String(cause);
-    throw new Error(`Failed to start ${name}: ${why}. Please look at its last lines:\n${started.logTail() || '(it wrote nothing)'}`, {
+    throw new Error(`Failed to start ${name}: ${why}. Please look at its last lines:\n${child.logTail() || '(it wrote nothing)'}`, {
       cause,
     });
   }
-  return started;
+  return child;
 }
 
 interface Spawned {
@@ -84,7 +84,7 @@ async function spawnLogged({ name, command, args, env, cwd, warden }: ChildOptio
     if (pid !== undefined) warden.adopt(pid);
     const exited = new Promise<number | null>((resolve) =>
       child.once('exit', (code) => {
-        // Kill the rest of the group now, because the pid may later be reused.
+        // Kill the rest of the process group now. The group's id is this pid, which the system may reuse later.
         if (pid !== undefined) signalGroup(pid, 'SIGKILL');
         resolve(code);
       }),
@@ -101,16 +101,17 @@ async function spawnLogged({ name, command, args, env, cwd, warden }: ChildOptio
 
 function createHandle(name: string, child: ChildProcess, pid: number, exited: Promise<number | null>, logFile: string): LabChildProcess {
   const alive = () => child.exitCode === null && child.signalCode === null;
-  const signal = (kind: NodeJS.Signals) => {
-    if (alive()) signalGroup(pid, kind);
+  const signalIfAlive = (signalName: NodeJS.Signals) => {
+    if (alive()) signalGroup(pid, signalName);
   };
   const kill = async () => {
-    signal('SIGKILL');
+    signalIfAlive('SIGKILL');
     await exited;
   };
-  const freezeOrThaw = (kind: 'SIGSTOP' | 'SIGCONT') => {
-    if (!alive()) throw new Error(`Failed to ${kind === 'SIGSTOP' ? 'freeze' : 'thaw'} ${name}: it has ended. Please start it first.`);
-    signal(kind);
+  const freezeOrThaw = (signalName: 'SIGSTOP' | 'SIGCONT') => {
+    if (!alive())
+      throw new Error(`Failed to ${signalName === 'SIGSTOP' ? 'freeze' : 'thaw'} ${name}: it has ended. Please start it first.`);
+    signalIfAlive(signalName);
   };
   return {
     name,
@@ -120,8 +121,8 @@ function createHandle(name: string, child: ChildProcess, pid: number, exited: Pr
     logTail: (lines = DEFAULT_LOG_TAIL_LINES) => readFileSync(logFile, 'utf8').trimEnd().split('\n').slice(-lines).join('\n'),
     async stop() {
       // A suspended process handles SIGTERM only after SIGCONT.
-      signal('SIGTERM');
-      signal('SIGCONT');
+      signalIfAlive('SIGTERM');
+      signalIfAlive('SIGCONT');
       const gracePeriod = new AbortController();
       await Promise.race([exited, sleep(TERM_TIMEOUT_MS, undefined, { signal: gracePeriod.signal }).catch(() => undefined)]);
       gracePeriod.abort();
@@ -133,9 +134,9 @@ function createHandle(name: string, child: ChildProcess, pid: number, exited: Pr
   };
 }
 
-function signalGroup(pid: number, kind: NodeJS.Signals): void {
+function signalGroup(pid: number, signalName: NodeJS.Signals): void {
   try {
-    process.kill(-pid, kind);
+    process.kill(-pid, signalName);
   } catch (error) {
     // ESRCH means that the whole group has already exited.
     if (!(error instanceof Error && 'code' in error && error.code === 'ESRCH')) throw error;
@@ -161,7 +162,7 @@ async function waitUntilReady({ ready, readyTimeoutMs }: ChildOptions, child: La
   const timeout = sleep(readyTimeoutMs, undefined, { signal: finished.signal }).then(() => {
     throw new Error(`it was not ready within ${readyTimeoutMs} ms`, { cause: lastError });
   });
-  // The losers of the race must not become unhandled rejections.
+  // `exit` and `timeout` may reject after the race is over, and must not become unhandled rejections.
   for (const loser of [exit, timeout]) loser.catch(() => undefined);
   try {
     await Promise.race([polling, exit, timeout]);

@@ -28,8 +28,8 @@ export async function destroyLab(folder: string): Promise<void> {
 }
 
 /**
- * Returns the lab's processes that still run. Not all are registered in the lab's folder: grandchildren are not, nor are children that
- * started just as their parent was killed. Those are found by an environment variable that names the folder.
+ * Returns the lab's processes that still run. The lab's folder lists most of them. The list lacks grandchildren, and any child that
+ * started just as the lab was killed. These processes are found by an environment variable that names the folder.
  */
 function runningProcessesOf(folder: string): readonly ProcessIdentity[] {
   const registered = registeredLabProcesses(folder).filter(isAlive);
@@ -37,7 +37,7 @@ function runningProcessesOf(folder: string): readonly ProcessIdentity[] {
   return [...registered, ...foundByVariable];
 }
 
-/** Kills a process and its group (`-pid`). The caller has just verified the start time, so the pid has not been reused. */
+/** Kills a process group (`-pid`) and the process itself. The caller has just checked the process's start time, so the pid is not stale. */
 function killGroup({ pid }: ProcessIdentity): void {
   for (const target of [-pid, pid]) {
     try {

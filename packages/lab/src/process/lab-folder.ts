@@ -16,8 +16,8 @@ const MAX_PATH_LENGTH = 60;
 const RANDOM_SUFFIX_LENGTH = 6;
 
 /**
- * Creates a lab's temporary folder. Its name identifies the owning process (pid namespace, pid and start time), so that the folder never
- * exists without a known owner.
+ * Creates a lab's temporary folder. The folder's name identifies this process as the owner, by pid namespace, pid and start time.
+ * So the owner is known from the moment at which the folder exists.
  */
 export function makeLabFolder(): string {
   const owner = identifyProcess(process.pid);
@@ -31,8 +31,8 @@ export function makeLabFolder(): string {
 
 /** Returns the lab folders of this user and pid namespace whose owning process has died. */
 export function abandonedFolders(): readonly string[] {
-  const folders = new Set([tmpdir(), '/tmp'].filter((folder) => existsSync(folder)));
-  return [...folders].flatMap((folder) =>
+  const parentFolders = new Set([tmpdir(), '/tmp'].filter((folder) => existsSync(folder)));
+  return [...parentFolders].flatMap((folder) =>
     readdirSync(folder)
       .filter(isAbandoned)
       .map((name) => join(folder, name))

@@ -4,20 +4,20 @@ import { releasesFolder } from 'fake-aisbf/releases';
 import { fakeAisbfPackageFolder } from './package-files.js';
 
 /**
- * Returns the `node_modules` folder that holds the fake node's dependencies, by locating one of them.
- * It takes the outermost such folder, because an inner one would lack the symlinks that pnpm creates.
+ * Returns the `node_modules` folder that holds the fake node's dependencies. It is found from the path of one dependency.
+ * With pnpm, that path contains `node_modules` twice. The outer folder is returned, because only it contains pnpm's symlinks.
  */
-function packagesFolder(root: string): string {
-  const file = createRequire(path.join(root, 'package.json')).resolve('node-sqlite3-wasm');
+function nodeModulesFolder(packageFolder: string): string {
+  const dependencyPath = createRequire(path.join(packageFolder, 'package.json')).resolve('node-sqlite3-wasm');
   const marker = `${path.sep}node_modules${path.sep}`;
-  const trailingSeparatorAt = file.indexOf(marker) + marker.length - 1;
-  return file.slice(0, trailingSeparatorAt);
+  const trailingSeparatorAt = dependencyPath.indexOf(marker) + marker.length - 1;
+  return dependencyPath.slice(0, trailingSeparatorAt);
 }
 
 /** Returns the host folders that a container needs to run a fake node. They are mounted at the same paths, so no path needs translating. */
 export function packageMounts(): readonly string[] {
-  const root = fakeAisbfPackageFolder();
-  const folders = [packagesFolder(root), root, releasesFolder()];
+  const packageFolder = fakeAisbfPackageFolder();
+  const folders = [nodeModulesFolder(packageFolder), packageFolder, releasesFolder()];
   const isInsideAnother = (folder: string): boolean => folders.some((other) => folder.startsWith(`${other}${path.sep}`));
   return folders.filter((folder) => !isInsideAnother(folder));
 }

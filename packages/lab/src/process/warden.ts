@@ -31,7 +31,8 @@ export async function startLabWatchdog(): Promise<LabWatchdog> {
   const script = labScript('process/warden-main.js');
   await cleanUpAbandonedLabs();
   const dir = makeLabFolder();
-  // This process may itself belong to another lab, which kills every process that has its AISBF_CHECK_LAB_DIR. So only PATH is passed on.
+  // This process may itself belong to another lab. That lab kills every process that inherits its AISBF_CHECK_LAB_DIR variable.
+  // The watchdog must survive, so it inherits only PATH.
   const env = { PATH: process.env['PATH'] };
   const watchdog = spawn(process.execPath, [script, dir], { detached: true, stdio: ['pipe', 'ignore', 'ignore'], cwd: '/', env });
   const ended = once(watchdog, 'exit');

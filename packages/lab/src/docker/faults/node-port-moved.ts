@@ -7,9 +7,8 @@ import { nodeContainerControls } from './lab-containers.js';
 const MAX_RESTARTS = 5;
 
 /**
- * Fault: a node's container was restarted and got a new published port, so clients that use the old port cannot connect. The lab notes the
- * old port, restarts the container, and points the TCP proxies (`wires`) of clients and the balancer at the old port. The proof shows that
- * the old port is closed and the new port is open.
+ * Fault: a node's container was restarted and got a new published port, so clients that use the old port cannot connect.
+ * Clients and the balancer reach the node through TCP proxies (`wires`), so the fault points these proxies at the old port.
  */
 export const nodePortMoved = defineBuiltInFault<number>({
   id: 'node-port-moved',
@@ -17,6 +16,7 @@ export const nodePortMoved = defineBuiltInFault<number>({
   worksOnRealNodes: true,
   requiresLabEngine: 'docker',
   targetKind: 'node',
+  // The later steps receive the result as `oldPort`.
   async injectBeforeNodesStart({ lab, target }) {
     return nodeContainerControls(lab, target).container().published(NODE_PORT);
   },
@@ -28,14 +28,14 @@ export const nodePortMoved = defineBuiltInFault<number>({
       await container().stop();
       await container().start();
     }
-    // First point all of the node's proxies at its new addresses, then point the 2 incoming ones back at the old port.
+    // Point all of the node's proxies at its new addresses. Then point the client's and the balancer's proxy back at the old port.
     updateProxyAddresses();
     if (oldPort !== undefined)
-      for (const link of [node.wires.client, node.wires.balancer]) link.retarget({ host: '127.0.0.1', port: oldPort });
+      for (const proxy of [node.wires.client, node.wires.balancer]) proxy.retarget({ host: '127.0.0.1', port: oldPort });
   },
   async revert({ lab, target }) {
-    // Points the proxies at the container's current addresses.
-    nodeContainerControls(lab, target).follow();
+    const { follow: updateProxyAddresses } = nodeContainerControls(lab, target);
+    updateProxyAddresses();
   },
   async proveActive({ lab, target }, oldPort) {
     const newPort = nodeContainerControls(lab, target).container().published(NODE_PORT);

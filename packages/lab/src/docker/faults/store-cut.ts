@@ -48,7 +48,7 @@ function defineStoreCutFault({ store, title }: CutOptions): Fault {
         observed: `${store} ${responds ? 'responds to clients' : 'does not respond'} and is ${isInNetwork ? '' : 'not '}in the network of ${target}`,
       };
     },
-    // The node waits for the store in every request, so from outside it is the node that hangs or fails.
+    // The node waits for the store in every request. To clients, the node therefore seems to hang or fail.
     expectedDiagnosis: (labSpec: LabSpec, target: string): Expected =>
       expectedFinding({
         symptom: symptoms.everyOtherRequestFails,
