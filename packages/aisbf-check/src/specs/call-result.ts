@@ -41,7 +41,10 @@ function diffOf({ diff }: Mismatch): SpecResult['data'] {
   return expectedJson.length + receivedJson.length > MAX_DIFF_CHARS ? {} : { expectedJson, receivedJson };
 }
 
-/** Turns the passed result `base` into a failed one for a mismatch, or an inconclusive one for an undecided expectation. It keeps the evidence and data. */
+/**
+ * Turns the passed result `base` into a failure for a mismatch, or into an inconclusive result for an undecided expectation.
+ * The evidence and data of `base` are kept.
+ */
 export function withEvaluation(
   base: SpecResult,
   evaluation: Mismatch | Undecided,

@@ -16,17 +16,18 @@ import { isSingleStepReadSpec } from './test-run.js';
 
 /*
  * Estimates how many requests and completions a spec (a test that the user wrote in YAML) sends, for dry runs and budgets.
- *
- * Before a chat, each node gets some preparation: listings of its routes, and control chats. A control chat goes directly to one provider, to prove
- * that the provider works. It precedes a stream, and any route that chooses among several providers (its members).
- * A cost is a list of parts. Parts with the same `sharedAs` key are counted once in a run.
+ * The estimate is a list of `CostPart` items, which the caller adds up. Items with the same `sharedAs` key are counted only once in a run.
  */
 
-/** A chat may be sent under 2 names: as a global route, and as the user's own route. */
+/** A chat may be sent twice, under 2 route names: as a global route, and as the user's own route. */
 const MAX_ROUTE_NAMES = 2;
 
-/** Returns the maximum number of control chats that one node receives before this step. */
-function maxControls({ ctx }: SpecTest, { action }: SpecStep): number {
+/**
+ * Returns the maximum number of control chats that one node receives before this step. A control chat goes directly to one provider, to prove
+ * that the provider works. A route that chooses among providers needs a control chat for each provider, up to `MAX_MEMBERS`.
+ * A route with a single provider needs a control chat only before a stream.
+ */
+function maxControlChats({ ctx }: SpecTest, { action }: SpecStep): number {
   if (action.kind !== 'chat') return MAX_MEMBERS;
   const model = ctx.contract.parseModel(action.model);
   const namesOneProvider = model !== undefined && providerRoutingKind(model) === 'direct';
@@ -37,7 +38,7 @@ function maxControls({ ctx }: SpecTest, { action }: SpecStep): number {
 const comparesNodes = ({ expect }: SpecStep): boolean => expect.some(({ kind }) => kind === 'sameOnAllNodes');
 
 /**
- * Returns a key for the step's route, because all specs that call the route as the same identity share its preparation.
+ * Returns a key for the step's route. All specs that call the route as the same identity share the cost of preparing it.
  * Returns undefined if the model contains a `{{variable}}`, which may change the route.
  */
 function routeKey({ identity }: SpecTest, { action, as }: SpecStep): string | undefined {
@@ -45,66 +46,66 @@ function routeKey({ identity }: SpecTest, { action, as }: SpecStep): string | un
   return JSON.stringify([as ?? identity, action.model, action.fields['stream'] === true]);
 }
 
-/** Returns the cost of preparing the nodes that a step's chat may reach. */
-function preparationParts(test: SpecTest, step: SpecStep, targets: readonly Destination[]): readonly CostPart[] {
+/** Returns the cost of preparing each node that a step's chat may reach. Preparing a node means listing its routes and sending control chats. */
+function preparationCost(test: SpecTest, step: SpecStep, targets: readonly Destination[]): readonly CostPart[] {
   const { ctx } = test;
-  const controls = maxControls(test, step);
+  const controlChats = maxControlChats(test, step);
   const route = routeKey(test, step);
-  const partFor = (scope: string, nodes: number): CostPart => ({
-    requests: nodes * (controls + readCountBeforeChat(ctx)),
-    completions: nodes * controls,
+  const costOnNodes = (scope: string, nodeCount: number): CostPart => ({
+    requests: nodeCount * (controlChats + readCountBeforeChat(ctx)),
+    completions: nodeCount * controlChats,
     sharedAs: route && `route ${route} on ${scope}`,
   });
-  if (comparesNodes(step)) return [partFor('all nodes', probedNodes(ctx.cluster).length)];
-  return targets.flatMap((to) => nodesReachedThrough(ctx, to)).map((node) => partFor(`node ${node}`, 1));
+  if (comparesNodes(step)) return [costOnNodes('all nodes', probedNodes(ctx.cluster).length)];
+  return targets.flatMap((to) => nodesReachedThrough(ctx, to)).map((node) => costOnNodes(`node ${node}`, 1));
 }
 
 /** Returns the maximum cost of one step. Queries to MySQL or Redis are not counted. */
-function maxPartsOfStep(test: SpecTest, step: SpecStep, index: number): readonly CostPart[] {
+function maxCostOfStep(test: SpecTest, step: SpecStep, index: number): readonly CostPart[] {
   const { ctx, spec, identity, origin } = test;
   if (isStoreAction(step.action)) return [];
   const targets = stepTargets(ctx, step, origin);
   const isPaid = step.effect === 'spends';
   const attempts = spec.passes?.attempts ?? 1;
-  const routeNames = isPaid ? MAX_ROUTE_NAMES : 1;
-  const partFor = (targetCount: number): Cost => {
-    const requestCount = targetCount * maxPolls(step) * attempts * routeNames;
+  const routeNameCount = isPaid ? MAX_ROUTE_NAMES : 1;
+  const costOnTargets = (targetCount: number): Cost => {
+    const requestCount = targetCount * maxPolls(step) * attempts * routeNameCount;
     // A step that runs as a dashboard account must log in on each target.
     const logins = dashboardAccountOf(ctx, step.as ?? identity) === undefined ? 0 : targetCount;
     return { requests: requestCount + logins, completions: isPaid ? requestCount : 0 };
   };
-  // `sameOnAllNodes` sends the step to every node. A plain spec has one step that is the same everywhere, so its tests share those requests.
+  // `sameOnAllNodes` sends the step to every node. If the spec is a single read-only step, all its tests share those requests.
   const sharedAs = isSingleStepReadSpec(spec) ? JSON.stringify(['comparison', spec.name, identity, index]) : undefined;
   return [
-    partFor(targets.length),
-    ...(comparesNodes(step) ? [{ ...partFor(probedNodes(ctx.cluster).length), sharedAs }] : []),
-    ...(isPaid ? preparationParts(test, step, targets) : []),
+    costOnTargets(targets.length),
+    ...(comparesNodes(step) ? [{ ...costOnTargets(probedNodes(ctx.cluster).length), sharedAs }] : []),
+    ...(isPaid ? preparationCost(test, step, targets) : []),
   ];
 }
 
 /** Returns the maximum cost of a test. */
 export function maxCostParts(test: SpecTest): readonly CostPart[] {
-  // After each attempt of a test that changes the cluster, the affected nodes reload their configuration. That needs 1 login on each node.
+  // After each attempt of a test that changes the cluster, the affected nodes reload their configuration. Each node also needs 1 login in total.
   const reloadedNodes = planReloadAfter(test)?.nodes.length ?? 0;
   const attempts = test.spec.passes?.attempts ?? 1;
   const reloadsAndLogins = reloadedNodes * (attempts + 1);
-  return [...allStepsOf(test.spec).flatMap((step, index) => maxPartsOfStep(test, step, index)), costOfReads(reloadsAndLogins)];
+  return [...allStepsOf(test.spec).flatMap((step, index) => maxCostOfStep(test, step, index)), costOfReads(reloadsAndLogins)];
 }
 
-function usualPartsOfStep(test: SpecTest, step: SpecStep): readonly CostPart[] {
+function usualCostOfStep(test: SpecTest, step: SpecStep): readonly CostPart[] {
   const { ctx, spec, origin } = test;
   if (isStoreAction(step.action)) return [];
   const targets = stepTargets(ctx, step, origin);
   const otherNodesCompared = comparesNodes(step) && !isSingleStepReadSpec(spec) ? probedNodes(ctx.cluster).length - 1 : 0;
   const requestCount = (targets.length + otherNodesCompared) * (spec.passes?.attempts ?? 1);
   if (step.effect !== 'spends') return [costOfReads(requestCount)];
-  const mayReachSeveralProviders = maxControls(test, step) === MAX_MEMBERS;
+  const mayReachSeveralProviders = maxControlChats(test, step) === MAX_MEMBERS;
   const nodes = mayReachSeveralProviders ? targets.flatMap((to) => nodesReachedThrough(ctx, to)) : [];
   return [costOfChats(requestCount), ...nodes.flatMap((node) => usualControlChatsCost(ctx, node))];
 }
 
-/** Returns what a test sends if every step passes at once. */
+/** Returns the cost of a test whose steps all pass at the first try. */
 export const usualCostParts = (test: SpecTest): readonly CostPart[] => [
-  ...allStepsOf(test.spec).flatMap((step) => usualPartsOfStep(test, step)),
+  ...allStepsOf(test.spec).flatMap((step) => usualCostOfStep(test, step)),
   costOfReads(planReloadAfter(test)?.nodes.length ?? 0),
 ];

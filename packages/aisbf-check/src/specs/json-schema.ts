@@ -29,8 +29,8 @@ function loadAjv(draft: Draft): new (options: Options) => Ajv {
 const compilers = new Map<Draft, Ajv>();
 
 function compilerFor(draft: Draft): Ajv {
-  const known = compilers.get(draft);
-  if (known !== undefined) return known;
+  const cached = compilers.get(draft);
+  if (cached !== undefined) return cached;
   // Strict mode stays on for keywords, because a misspelt `requierd` would otherwise accept every value.
   const options: Options = { allErrors: true, strictTypes: false, strictTuples: false, logger: false };
   const ajv = new (loadAjv(draft))({ ...options, allowMatchingProperties: true });
@@ -42,10 +42,10 @@ function compilerFor(draft: Draft): Ajv {
   return ajv;
 }
 
-/** A schema without `$schema` is read as 2020-12, unless it has the tuples of draft 07. */
-function draftOf(declared: unknown, text: string): Draft {
-  if (declared === undefined) return /"items":\[|"additionalItems":/.test(text) ? '07' : '2020-12';
-  const draft = /\/draft[-/](07|2019-09|2020-12)\/schema#?$/.exec(String(declared))?.[1];
+/** A schema without `$schema` is read as 2020-12, unless it uses the tuple syntax of draft 07: a list under `items`, or `additionalItems`. */
+function draftOf(schemaUri: unknown, schemaText: string): Draft {
+  if (schemaUri === undefined) return /"items":\[|"additionalItems":/.test(schemaText) ? '07' : '2020-12';
+  const draft = /\/draft[-/](07|2019-09|2020-12)\/schema#?$/.exec(String(schemaUri))?.[1];
   if (draft === '07' || draft === '2019-09' || draft === '2020-12') return draft;
   throw new Error('$schema must name draft 07, 2019-09 or 2020-12');
 }
@@ -76,8 +76,8 @@ const validators = new Map<string, SchemaValidator>();
  */
 export function compileJsonSchema(schema: JsonSchema): SchemaValidator {
   const text = JSON.stringify(schema);
-  const known = validators.get(text);
-  if (known !== undefined) return known;
+  const cached = validators.get(text);
+  if (cached !== undefined) return cached;
   const validate = compile(schema, text);
   const validator: SchemaValidator = (value) =>
     validate(value)

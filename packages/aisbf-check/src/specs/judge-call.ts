@@ -20,8 +20,8 @@ import { sendStep } from './send/send-step.js';
 import { isStoreAction } from './send/store-request.js';
 import type { SentStep, StepCall } from './step-call.js';
 
-// A spec is a test that the user wrote, and a call is one of its steps, sent to one node or to the balancer. This file evaluates a call.
-// A `Judging` function is a generator: it yields requests to the runner and is resumed with their outcomes, so `yield*` reads like `await`.
+// Evaluates a call: one step of a spec (a test that the user wrote in YAML), sent to one node or to the balancer.
+// A function that returns `Judging` is a generator. It yields requests and is resumed with their outcomes, so read `yield*` like `await`.
 
 /** A passed result has no reason to report. `withEvaluation` adds one if it turns the result into a failure. */
 const NO_REASON = '';
@@ -46,44 +46,50 @@ function resultWithoutResponse(call: StepCall, request: ProbeRequest, observatio
 function* resultOfLogin(call: StepCall): Judging<SpecResult | undefined> {
   const account = isStoreAction(call.step.action) ? undefined : dashboardAccountOf(call.ctx, call.identity);
   if (account === undefined) return undefined;
-  const login = yield* logInAndReturnFailure(call.ctx, account, call.to);
-  if (login === undefined) return undefined;
-  const observation = yield* observe(login);
-  const { status } = exchangeOf(login, observation).reading;
+  const failedLogin = yield* logInAndReturnFailure(call.ctx, account, call.to);
+  if (failedLogin === undefined) return undefined;
+  const observation = yield* observe(failedLogin);
+  const { status } = exchangeOf(failedLogin, observation).reading;
   const rejected = mismatch(`${call.identity} to log in`, `status ${status} without a session`);
-  return resultWithoutResponse(call, login, observation) ?? withEvaluation(pass(NO_REASON, [login.key]), rejected, 'refused');
+  return resultWithoutResponse(call, failedLogin, observation) ?? withEvaluation(pass(NO_REASON, [failedLogin.key]), rejected, 'refused');
 }
 
-/** Copies the provider, or else the possible providers, from the labels (`factors`) of a request. The diagnosis groups results by them. */
+/** Returns the label of a request that names its provider, or else its possible providers. The diagnosis groups results by these labels (`factors`). */
 function providersIn({ factors: { provider, candidates } }: ProbeRequest): Pick<SpecResult, 'factors'> {
   if (provider !== undefined) return { factors: { provider } };
   return candidates === undefined ? {} : { factors: { candidates } };
 }
 
-/** Lists the providers against which the node counts this call as a failure. */
+/** If the call failed at a provider or timed out, returns the providers that the node may blame for the failure. */
 function failedProvidersOf(request: HttpRequest, observation: Observation): SpecResult['data'] {
   const { chat } = request;
   const { lost: connectionFailure, reading: parsedResponse } = exchangeOf(request, observation);
   const { code, reachedProvider, isEmpty } = parsedResponse.meaning;
   const failedAtProvider = reachedProvider && code !== 'completed' && isEmpty !== true;
   const hasFailed = connectionFailure === undefined ? failedAtProvider : isTimeout(connectionFailure);
-  // If the providers are unknown, the name of the chat's group (`sentinel`) stands in for them.
+  // If the providers are unknown, `sentinel` stands in for them. It names the group that the chat belongs to.
   const group = chat?.sentinel === undefined ? [] : [chat.sentinel];
   const providers = chat?.providers ?? group;
   return hasFailed && providers.length > 0 ? { failedProviders: uniq(providers) } : {};
 }
 
-/** Returns `base`, a passed result that names the node and provider of a response. For a failed chat, `chatCode` is the failure code. */
-function* describeExchange(
+/**
+ * Returns `base`: a passed result that names the node and provider of a response. A later step of the evaluation may turn it into a failure.
+ * For a failed chat, `chatCode` is the failure code.
+ */
+function* baseResultOf(
   { ctx }: StepCall,
   { request, http }: ExchangeWithResponse,
 ): Judging<{ base: SpecResult; chatCode?: SpecResult['code'] }> {
   const servedNode = http.servedBy?.node;
   const base = pass(NO_REASON, [request.key], { status: http.status, ...omitUndefined({ servedNode }) });
+  // Embeddings and other inference requests also have the field `chat`, but are not evaluated as chats.
   if (request.chat === undefined || request.chat.isOtherInference === true) return { base };
   const { status, code, data } = yield* sendAndJudgeChat(ctx, request);
+  // `judgeCall` adds its own list of failed providers.
   const { failedProviders: _listedInResponse, ...chatData } = data;
-  return { base: { ...base, data: { ...base.data, ...chatData } }, ...(status !== 'pass' && { chatCode: code }) };
+  const chatResult = { ...base, data: { ...base.data, ...chatData } };
+  return status === 'pass' ? { base: chatResult } : { base: chatResult, chatCode: code };
 }
 
 /** Returns a failure if the response lacks a value that the step should capture as a variable. */
@@ -100,9 +106,9 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   const httpExchange = request.kind === 'http' ? exchangeOf(request, observation) : undefined;
   const exchange = httpExchange !== undefined && hasResponse(httpExchange) ? httpExchange : undefined;
   // SQL and Redis steps have no HTTP exchange.
-  let described: { base: SpecResult; chatCode?: SpecResult['code'] } = { base: pass(NO_REASON, [request.key]) };
-  if (exchange !== undefined) described = yield* describeExchange(call, exchange);
-  const { base, chatCode } = described;
+  let baseAndChatCode: { base: SpecResult; chatCode?: SpecResult['code'] } = { base: pass(NO_REASON, [request.key]) };
+  if (exchange !== undefined) baseAndChatCode = yield* baseResultOf(call, exchange);
+  const { base, chatCode } = baseAndChatCode;
   const wrongStatus = exchange && evaluateStatus(step, exchange);
   if (wrongStatus !== undefined) {
     return locatedAt(withEvaluation(base, wrongStatus.mismatch, chatCode ?? wrongStatus.code), spec, wrongStatus.at);
@@ -113,7 +119,7 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
       evaluateResponse({ ctx, response, durationMs, variables }, assertion) ?? (completion && evaluateCompletion(completion, assertion));
     return evaluation === undefined ? [] : [locatedAt(withEvaluation(base, evaluation), spec, assertion.at)];
   });
-  // A wrong response is reported before a late one, and both before an expectation that could not be evaluated.
+  // A wrong response is reported before a late response. Both come before an expectation that could not be evaluated.
   const failure = problems.find(({ code }) => code === 'unmet-expectation') ?? problems.find(({ status }) => status === 'fail');
   return failure ?? missingCapture(call, response, base) ?? problems[0] ?? base;
 }
@@ -122,8 +128,8 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
 export function* judgeCall(call: StepCall): Judging<CallResult> {
   const { spec, step, to } = call;
   const notSent = (result: SpecResult): CallResult => ({ to, result: locatedAt(result, spec, step.at) });
-  const login = yield* resultOfLogin(call);
-  if (login !== undefined) return notSent(login);
+  const loginFailure = yield* resultOfLogin(call);
+  if (loginFailure !== undefined) return notSent(loginFailure);
   // `sendStep` ends early, with a result (`verdict`), if the step cannot be sent safely. `attempt` catches that.
   const sending = yield* attempt(sendStep(call));
   if (sending.kind === 'ended') return notSent(sending.verdict);

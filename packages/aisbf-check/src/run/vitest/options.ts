@@ -4,7 +4,7 @@ import type { BuiltInCheckName } from './check-names.js';
 /** What a re-run in watch mode does: reuse the responses of the first run, or probe the cluster again. */
 export type OnRerun = 'reuse' | 'probe';
 
-/** The options of `clusterTests` that can be passed on to `runChecks`. */
+/** The options of `clusterTests`, the function with which a Vitest file tests a cluster. These options can be passed on to `runChecks`. */
 export interface ClusterTestsOptions extends RunChecksOptions {
   /**
    * Applies only in watch mode. `reuse` evaluates the record of the session's first run again, so that saving a file sends nothing to the
@@ -64,7 +64,7 @@ export function sharesRun(options: SuiteOptions<string>): boolean {
   if (needsThisProcess) return false;
   const usesNewerOptions = names !== undefined || checks?.some((check) => typeof check === 'string') === true;
   if (usesNewerOptions) return true;
-  // A suite written for an earlier version expects its filters to limit which paid requests are sent, so it keeps its own run.
+  // Suites in the older style expect their filters to limit which paid requests are sent. Only a run of their own does that.
   const hasFilters = (checks ?? nodes ?? routes ?? identities) !== undefined;
   return !hasFilters;
 }

@@ -22,9 +22,9 @@ interface History {
 }
 
 /**
- * Creates the function that probes test cases again when Vitest retries a test. The test of a finding and the tests of its test cases share their
- * attempts, so each test case is sent at most once for each retry number.
- * @param probe runs these test cases and no others
+ * Creates the function that probes test cases again when Vitest retries a test. Two Vitest tests may retry the same test case: its own test, and
+ * the test of a finding (a diagnosed cause of failures). They share their attempts, so a test case is sent at most once for each retry number.
+ * @param probe runs the given test cases and no others
  */
 export function createRetry(initialRun: CaseOutcomes, probe: (cases: ReadonlySet<CaseId>) => Promise<Assessment>): Retry {
   // The permission `harm` allows calls that may make AISBF disable a provider for a while (a cooldown).
@@ -50,13 +50,13 @@ export function createRetry(initialRun: CaseOutcomes, probe: (cases: ReadonlySet
       history.outcomes.push(notRepeated(history.lastSent, why));
       return;
     }
-    // A retry has too few test cases for a sound diagnosis. If its findings would excuse the failure as skipped, the earlier outcome stays.
+    // A failure is shown as skipped if its diagnosis is tolerated. A retry has too few test cases for a sound diagnosis, so a skip is ignored.
     if (outcome.state !== 'skipped') history.lastSent = outcome;
     history.failedProviders = attempt.failedProvidersOf(id);
     history.outcomes.push(history.lastSent);
   }
 
-  async function attemptOnce(cases: readonly CaseId[], retryNumber: number): Promise<void> {
+  async function runAttemptIfMissing(cases: readonly CaseId[], retryNumber: number): Promise<void> {
     const toSend = new Set<CaseId>();
     for (const id of cases) {
       const { outcomes, lastSent, failedProviders } = historyOf(id);
@@ -77,7 +77,7 @@ export function createRetry(initialRun: CaseOutcomes, probe: (cases: ReadonlySet
   return async (cases, retryNumber) => {
     await mutex.acquire();
     try {
-      await attemptOnce(cases, retryNumber);
+      await runAttemptIfMissing(cases, retryNumber);
       return cases.map((id) => historyOf(id).outcomes[retryNumber] ?? historyOf(id).lastSent);
     } finally {
       mutex.release();

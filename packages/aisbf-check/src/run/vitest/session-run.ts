@@ -14,18 +14,18 @@ export type SessionRunOptions = Omit<RunChecksOptions, 'cluster'> & { readonly c
  * @param folder the folder that all workers of this Vitest process share
  */
 export function runInSession(folder: string, options: SessionRunOptions): Promise<RunChecksResult> {
-  const failed = new FailedProviders(folder, options.cluster);
+  const failedProviders = new FailedProviders(folder, options.cluster);
   return withCleanupOnInterrupt(options.cluster, async ({ signal, onTestData }) => {
     const result = await runChecks({
       ...options,
-      failedProviders: [...failed.recent(), ...(options.failedProviders ?? [])],
+      failedProviders: [...failedProviders.recent(), ...(options.failedProviders ?? [])],
       signal: AbortSignal.any([signal, options.signal].filter((given) => given !== undefined)),
       onTestData(event) {
         onTestData?.(event);
         options.onTestData?.(event);
       },
     });
-    failed.add(failedCalls(result.view.record));
+    failedProviders.add(failedCalls(result.view.record));
     return result;
   });
 }
@@ -49,8 +49,8 @@ function remainingBudget(budget: Budget, spent: Spent): Budget {
 }
 
 /**
- * Returns the options of a run that follows another one, such as a retry. It gets the remaining budget, and reuses the AISBF release that the first
- * run detected, with its expected behaviour (the contract). `disambiguate: false` keeps the run from repeating failed test cases by itself.
+ * Returns the options of a run that follows a first run, such as a retry. The follow-up run gets the remaining budget.
+ * It reuses the first run's contract, which describes the API of the detected AISBF release.
  */
 export function followUpOptions(first: SessionRunOptions, { ctx: { contract } }: RunView, spent: Spent): SessionRunOptions {
   const { budget } = first.cluster;
@@ -60,5 +60,6 @@ export function followUpOptions(first: SessionRunOptions, { ctx: { contract } }:
     contract: contract.id,
     release: contract.release,
   };
+  // `disambiguate: false` keeps the run from repeating failed test cases by itself. `vantage` names the machine that probes.
   return { ...pick(first, ['signal', 'onTestData', 'timeoutMs', 'vantage']), cluster, disambiguate: false };
 }

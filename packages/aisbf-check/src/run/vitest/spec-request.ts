@@ -21,25 +21,40 @@ export interface RequestOptions {
   readonly timeoutMs?: number;
 }
 
-const OPTIONS: readonly string[] = ['as', 'headers', 'query', 'json', 'form', 'body', 'effect', 'mayFreezeConfig', 'timeoutMs'];
+const OPTION_NAMES: readonly string[] = ['as', 'headers', 'query', 'json', 'form', 'body', 'effect', 'mayFreezeConfig', 'timeoutMs'];
 
 /**
  * Wraps a test's request in a one-step spec that accepts every response, so that all permission and safety rules for specs apply to it.
- * @param line the method and path, such as `POST /api/v1/embeddings`
+ * @param methodAndPath the method and path, such as `POST /api/v1/embeddings`
  * @throws if the request would not be valid in a spec
  */
-export async function requestAsSpec(line: string, node: string, options: RequestOptions, cluster: Cluster): Promise<readonly Spec[]> {
-  const unknown = Object.keys(options).find((key) => !OPTIONS.includes(key));
-  if (unknown !== undefined)
-    throw new Error(`Failed to send ${line} to ${node}: there is no option ${unknown}. Please use one of ${OPTIONS.join(', ')}.`);
+export async function requestAsSpec(
+  methodAndPath: string,
+  node: string,
+  options: RequestOptions,
+  cluster: Cluster,
+): Promise<readonly Spec[]> {
+  const unknownOption = Object.keys(options).find((key) => !OPTION_NAMES.includes(key));
+  if (unknownOption !== undefined)
+    throw new Error(
+      `Failed to send ${methodAndPath} to ${node}: there is no option ${unknownOption}. Please use one of ${OPTION_NAMES.join(', ')}.`,
+    );
   const { specsOf } = await import('../../specs/file/load-specs.js');
-  const spec = { name: 'request of a test', request: line, on: [node], ...options, expect: { status: ['2xx', '3xx', '4xx', '5xx'] } };
+  const spec = {
+    name: 'request of a test',
+    request: methodAndPath,
+    on: [node],
+    ...options,
+    expect: { status: ['2xx', '3xx', '4xx', '5xx'] },
+  };
   try {
     return specsOf(JSON.stringify([spec]), cluster);
   } catch (cause) {
     if (!(cause instanceof ClusterFileError)) throw cause;
     // Each path begins with `[0].`, the index of our only spec, which means nothing to the user.
     const why = cause.problems.map(({ path, message }) => `${path.replace(/^\[0\]\./, '')}: ${message}`).join('; ');
-    throw new Error(`Failed to send ${line} to ${node}: ${why}. Please change the request: the rules for specs apply to it.`, { cause });
+    throw new Error(`Failed to send ${methodAndPath} to ${node}: ${why}. Please change the request: the rules for specs apply to it.`, {
+      cause,
+    });
   }
 }

@@ -14,14 +14,14 @@ import { addSpent, NOTHING_SPENT } from './session-run.js';
 const usageSchema = z.object({
   /** The calls of `clusterTests` that have used this run. */
   callers: z.array(z.string()),
-  /** The files that those calls named in their `record` option. */
+  /** The paths of the copies of the run's record. A call requests a copy with its `record` option. */
   records: z.array(z.string()),
   /** What tests and their retries sent after the run. */
   spent: z.object({ requests: z.number(), completions: z.number(), tokens: z.number().exactOptional(), cost: z.number().exactOptional() }),
 });
 type Usage = z.infer<typeof usageSchema>;
 
-/** A test file waits for up to 1 hour (36,000 retries of 100 ms) while another one probes. */
+/** A test file waits for the lock for up to 1 hour (36,000 retries of 100 ms) while another test file probes the cluster. */
 const LOCK_OPTIONS = { realpath: false, stale: 60_000, retries: { retries: 36_000, minTimeout: 10, maxTimeout: 100 } };
 const KEY_HASH_DIGITS = 32;
 
@@ -69,16 +69,16 @@ export class StoredRun {
     this.#save({ callers: [], records: [], spent: NOTHING_SPENT });
   }
 
-  /** Registers a caller, and copies the run to the `record` path that the caller gave. */
-  addCaller(caller: string, record: string | undefined): void {
-    const { callers, records, spent } = this.usage;
-    if (record !== undefined && !records.includes(resolve(record))) {
-      makeFolder(dirname(record));
-      // An earlier copy is preferred, because it also has the requests that tests sent after the run.
-      copyFileSync(records[0] ?? this.#recordPath, record);
-      records.push(resolve(record));
+  /** Registers a call of `clusterTests`. If the call gave a `copyPath`, the run's record is copied there. */
+  addCaller(caller: string, copyPath: string | undefined): void {
+    const { callers, records: copyPaths, spent } = this.usage;
+    if (copyPath !== undefined && !copyPaths.includes(resolve(copyPath))) {
+      makeFolder(dirname(copyPath));
+      // An earlier copy is the better source, because it also has the requests that tests sent after the run.
+      copyFileSync(copyPaths[0] ?? this.#recordPath, copyPath);
+      copyPaths.push(resolve(copyPath));
     }
-    this.#save({ callers: [...callers, caller], records, spent });
+    this.#save({ callers: [...callers, caller], records: copyPaths, spent });
   }
 
   /** Returns what the run and all later requests have spent together. */
@@ -92,7 +92,7 @@ export class StoredRun {
     this.#save({ ...usage, spent: addSpent(usage.spent, spent) });
     const observations = sent.map((observation, index) => {
       const { question: request } = observation;
-      // A unique key keeps this response from replacing one that a check has evaluated.
+      // Responses are looked up by request key. A unique key keeps this response from replacing a response of the run itself.
       const key = `${request.key}-later-${usage.spent.requests}-${index}`;
       // Probes are sent in numbered rounds. These requests get the round after the run's last one.
       const round = (run.observations.at(-1)?.round ?? 0) + 1;

@@ -16,10 +16,10 @@ export interface SuitePlan {
 }
 
 /** Returns the item with this id. If there is none, it throws an error that suggests the most similar id. */
-export function findByIdOrThrow<T extends { readonly id: string }>(kind: string, id: string, known: readonly T[]): T {
-  const found = known.find((item) => item.id === id);
+export function findByIdOrThrow<T extends { readonly id: string }>(kind: string, id: string, items: readonly T[]): T {
+  const found = items.find((item) => item.id === id);
   if (found !== undefined) return found;
-  const ids = known.map((item) => item.id);
+  const ids = items.map((item) => item.id);
   const advice = ids.length === 0 ? 'add it to the cluster file' : `correct the name: the nearest is '${closest(id, ids)}'`;
   throw new Error(`Failed to select the ${kind} '${id}': there is no such ${kind}. Please ${advice}.`);
 }
@@ -34,23 +34,24 @@ export async function planSuite(options: SuiteOptions<string>): Promise<SuitePla
   // Checks that are given by name must be looked up among all checks, including the custom ones on disk.
   const needsAllChecks = isShared || hasCheckNames;
   const { cluster, checks: knownChecks } = await subjectOf(needsAllChecks ? baseOptions : { ...baseOptions, checks: checkObjects });
-  const selected = options.checks?.map(
+  const selectedChecks = options.checks?.map(
     (check): CheckObject => (typeof check === 'string' ? findByIdOrThrow('check', check, knownChecks) : check),
   );
-  // Unknown ids in filters are rejected, except in calls that use only the older options, which must keep working.
-  if (needsAllChecks || options.run !== undefined) {
+  // Unknown ids in filters are rejected. A call that uses only the options of earlier versions is exempt, because it must keep working.
+  const usesNewerOptions = needsAllChecks || options.run !== undefined;
+  if (usesNewerOptions) {
     for (const id of options.nodes ?? []) findByIdOrThrow('node', id, cluster.nodes);
     for (const id of options.routes ?? []) findByIdOrThrow('route', id, cluster.routes);
     for (const id of options.identities ?? []) findByIdOrThrow('identity', id, cluster.identities);
   }
   // A check that is passed as an object replaces a known check with the same id.
   const withReplacements = knownChecks.map((check) => checkObjects?.find(({ id }) => id === check.id) ?? check);
-  const all = [...withReplacements, ...(checkObjects ?? [])];
-  const checksToRun = isShared ? all : (selected ?? all);
+  const allChecks = [...withReplacements, ...(checkObjects ?? [])];
+  const checksToRun = isShared ? allChecks : (selectedChecks ?? allChecks);
   const subject = await subjectOf({ cluster, checks: uniqBy(checksToRun, ({ id }) => id) });
   const probeOptions = isShared ? omit(baseOptions, ['nodes', 'routes', 'identities']) : baseOptions;
   const runOptions = { ...probeOptions, ...subject };
-  const checkFilter = selected === undefined ? {} : { check: selected.map(({ id }) => id) };
+  const checkFilter = selectedChecks === undefined ? {} : { check: selectedChecks.map(({ id }) => id) };
   const shown = { ...selectionOf(baseOptions), ...checkFilter };
   return { subject, runOptions, shown, isShared };
 }

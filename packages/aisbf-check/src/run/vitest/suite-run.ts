@@ -26,7 +26,10 @@ export interface SuiteRun {
   readonly folder: string;
 }
 
-/** Returns the cache key of a run. Runs with equal keys send the same probes with the same tokens. The key holds secrets, so only its digest is stored. */
+/**
+ * Returns the cache key of a run. Runs with equal keys send the same probes with the same tokens.
+ * The key holds secrets, so `StoredRun` writes only its hash to disk.
+ */
 const keyOf = ({ subject: { cluster, checks }, runOptions, isShared }: SuitePlan, caller: string): string =>
   JSON.stringify([
     { ...cluster, file: undefined, allow: cluster.allow.toSorted() },
@@ -34,16 +37,18 @@ const keyOf = ({ subject: { cluster, checks }, runOptions, isShared }: SuitePlan
     checks.map(({ id, version }) => [id, version]),
     selectionOf(runOptions),
     pick(runOptions, ['seed', 'shard', 'vantage', 'disambiguate', 'timeoutMs']),
-    // A run that is not shared belongs to one caller.
-    isShared || caller,
+    // A run that is not shared belongs to one caller, so the caller is part of its key.
+    isShared ? true : caller,
   ]);
 
 /** Returns the stored record if this call may reuse it. */
 async function reusableRecord(stored: StoredRun, caller: string, { onRerun, say }: Call): Promise<RunRecord | undefined> {
   const record = onRerun === 'probe' ? undefined : await stored.read();
   if (record === undefined || !stored.usage.callers.includes(caller)) return record;
-  // This caller has used the record before, so this is a repeated call. Only watch mode reuses the record then, and only if its run was complete.
-  if (onRerun === undefined || record.ended?.interrupted !== undefined) return undefined;
+  // This caller has used the record before. Only watch mode reuses the record for a repeated call, and only if the run was complete.
+  const isWatchMode = onRerun !== undefined;
+  const wasInterrupted = record.ended?.interrupted !== undefined;
+  if (!isWatchMode || wasInterrupted) return undefined;
   say(`aisbf-check: judging the run of ${record.started.at} again; no probe is sent. AISBF_CHECK_WATCH=probe probes on every re-run.\n`);
   stored.resetUsage();
   return record;
@@ -65,7 +70,10 @@ function assessStoredRecord(record: RunRecord, { subject, runOptions }: SuitePla
   return { ...assess(record, subject.checks, { now, recordPath, failOn, baseline }), recordPath };
 }
 
-/** Returns the run for one call of `clusterTests`. The first file of a suite probes the cluster. Other files, and re-runs in watch mode, evaluate its record. */
+/**
+ * Returns the run for one call of `clusterTests`. The first test file probes the cluster and stores the record of that run.
+ * Other test files, and re-runs in watch mode, evaluate the stored record.
+ */
 export function runForSuite(plan: SuitePlan, call: Call): Promise<SuiteRun> {
   // A caller is identified by its test file and its filters.
   const caller = JSON.stringify([call.testFile, plan.shown]);

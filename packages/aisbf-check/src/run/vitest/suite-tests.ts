@@ -13,15 +13,18 @@ import type { SuitePlan } from './suite-plan.js';
 import { runFollowUp, type SuiteRun } from './suite-run.js';
 import { readableCaseName } from './test-names.js';
 
-/** Defines a Vitest test for each finding, and then one for each selected test case. Throws if the filters of a shared run select nothing. */
-export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, names: SuiteOptions['names']): void {
+/**
+ * Defines a Vitest test for each finding (a diagnosed cause of failures), and then a test for each selected test case.
+ * @throws if all test files share the run, and the filters of this file select nothing
+ */
+export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: SuiteOptions['names']): void {
   const { view, document } = run.result;
   const { failOn } = plan.runOptions;
   const { shown: filters } = plan;
   const testCases = view.cells.map(({ id, cell, verdict }) => ({ id, testCase: cell, status: verdict.status }));
   const selected = testCases.filter(({ testCase, status }) => status !== 'not-applicable' && isCaseSelected(filters, testCase));
-  const filtersSharedRun = plan.isShared && Object.keys(filters).length > 0;
-  if (filtersSharedRun && selected.length === 0) {
+  const isFilteredSharedRun = plan.isShared && Object.keys(filters).length > 0;
+  if (isFilteredSharedRun && selected.length === 0) {
     // A check that did not run has a reason, which may explain why nothing is selected.
     const selectedChecks = document.checks.filter(({ id }) => filters['check']?.includes(id));
     const reasons = selectedChecks.flatMap(({ reason }) => reason ?? []);
@@ -33,12 +36,12 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, names: SuiteOpt
     runFollowUp(plan, run, (options) => ({ ...options, checks: onlyCases(plan.subject.checks, cases) })),
   );
   for (const finding of findingTests(run.result, failOn)) defineFindingTest(finding, retry);
-  // A run can be inconclusive although its tests are only skipped. This extra test keeps the suite from passing then.
+  // An inconclusive run may have only passed and skipped tests. This extra test makes the suite fail in that case.
   if (document.verdict === 'unknown') test('every required check was evaluated', () => expectNoFindings(document));
   // The tests follow the order in which the user listed the checks.
   const ordered = sortBy(selected, [({ testCase }) => filters['check']?.indexOf(testCase.check) ?? 0]);
   for (const { id, testCase } of ordered) {
-    const name = names === 'sentence' ? terminalText(readableCaseName(testCase, plan.subject.cluster)) : id;
+    const name = namingStyle === 'sentence' ? terminalText(readableCaseName(testCase, plan.subject.cluster)) : id;
     defineCaseTest({ id, name, outcome: outcomes.outcomeOf(id) }, retry);
   }
 }

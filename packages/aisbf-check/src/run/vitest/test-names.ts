@@ -9,7 +9,10 @@ const targetPhrases = ({ node, entry }: TestCase): readonly string[] => [
   ...(entry === 'balancer' ? ['through the balancer'] : []),
 ];
 
-/** Returns the name of one of a spec's tests, such as `on aisbf-1` or `as shop through the balancer`. A test without a target reads MySQL or Redis. */
+/**
+ * Returns the name of one of a spec's tests, such as `on aisbf-1` or `as shop through the balancer`.
+ * A test that goes to no node and no balancer reads only MySQL or Redis, and is named `in the stores`.
+ */
 export function specTestName(testCase: TestCase, { identities }: Pick<Spec, 'identities'>): string {
   const identity = identities.length > 1 ? [`as ${testCase.identity ?? NOBODY}`] : [];
   return [...identity, ...targetPhrases(testCase)].join(' ') || 'in the stores';
@@ -21,10 +24,11 @@ export function readableCaseName(testCase: TestCase, cluster: Cluster): string {
   const { check, node, identity, route, part } = testCase;
   const spec = check === SPECS_CHECK ? cluster.specs?.find(({ name }) => name === part) : undefined;
   if (spec !== undefined) return `${spec.name} ${specTestName(testCase, spec)}`;
-  const item = check === 'consistency' ? cluster.consistency.find(({ id }) => id === part) : undefined;
-  if (item !== undefined && node !== undefined)
-    return item.expect === 'agree' ? `${node} has the same ${part} as the other nodes` : `${node} has the expected ${part}`;
-  // `route-matrix` calls every route on every node, so the route alone names its tests.
-  const subject = check === 'route-matrix' ? [route] : [check.replaceAll('-', ' '), route && `of ${route}`];
-  return [...subject, part && `(${part})`, identity && `as ${identity}`, ...targetPhrases(testCase)].filter(Boolean).join(' ');
+  const consistencyItem = check === 'consistency' ? cluster.consistency.find(({ id }) => id === part) : undefined;
+  if (consistencyItem !== undefined && node !== undefined)
+    return consistencyItem.expect === 'agree' ? `${node} has the same ${part} as the other nodes` : `${node} has the expected ${part}`;
+  // `route-matrix` calls every route on every node. Its tests are named after the route, without the name of the check.
+  const leadingWords = check === 'route-matrix' ? [route] : [check.replaceAll('-', ' '), route && `of ${route}`];
+  const words = [...leadingWords, part && `(${part})`, identity && `as ${identity}`, ...targetPhrases(testCase)];
+  return words.filter(Boolean).join(' ');
 }

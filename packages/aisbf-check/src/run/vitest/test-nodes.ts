@@ -26,12 +26,12 @@ export interface TestNode {
 }
 
 /** Sends a plain GET directly. It needs no permission, so the overhead of running it as a spec is avoided. */
-async function sendGet(cluster: Cluster, { result: { view }, stored }: SuiteRun, get: GetOptions): Promise<Outcome> {
+async function sendGet(cluster: Cluster, { result: { view }, stored }: SuiteRun, getOptions: GetOptions): Promise<Outcome> {
   const { started } = view.record;
-  const limit = cluster.budget?.requests;
+  const maxRequests = cluster.budget?.requests;
   // A withheld outcome means that the request was not sent.
-  if (limit !== undefined && stored.totalSpent(view.record).requests >= limit)
-    return withheldOutcome('budget', `the budget of ${limit} requests is used up`);
+  if (maxRequests !== undefined && stored.totalSpent(view.record).requests >= maxRequests)
+    return withheldOutcome('budget', `the budget of ${maxRequests} requests is used up`);
   const neverAborted = new AbortController().signal;
   const ignoreEvent = (): undefined => undefined;
   const userAgent = `aisbf-check/${started.tool}`;
@@ -39,7 +39,7 @@ async function sendGet(cluster: Cluster, { result: { view }, stored }: SuiteRun,
   const hasCustomChecks = true;
   const session = new Session(cluster, neverAborted, ignoreEvent, userAgent, noExtraSecrets, hasCustomChecks, started);
   try {
-    const sent = await sendHttp(session, getRequest(view.ctx, get));
+    const sent = await sendHttp(session, getRequest(view.ctx, getOptions));
     stored.appendRequests(view.record, [sent], session.budget.spent);
     return sent.outcome;
   } finally {
@@ -57,7 +57,7 @@ async function sendAsSpec(plan: SuitePlan, run: SuiteRun, line: string, node: st
     checks: allChecks.filter(({ id }) => id === SPECS_CHECK),
   }));
   const { cells: testCases, seen: observationsByKey } = view;
-  // The run has one test case. The first key in its evidence is that of the request.
+  // The run has one test case. The `evidence` of its result lists the keys of requests, and our request comes first.
   const result = testCases[0]?.verdict;
   const requestKey = result?.evidence[0];
   const outcome = requestKey === undefined ? undefined : observationsByKey.get(requestKey)?.outcome;
@@ -71,14 +71,14 @@ export function testNodes(plan: SuitePlan, run: SuiteRun): readonly TestNode[] {
   const { cluster } = plan.subject;
 
   async function send(line: string, node: string, options: RequestOptions): Promise<Outcome> {
-    const { as, ...others } = options;
-    const path = /^GET\s+(\/\S*)$/.exec(line)?.[1];
-    // Only a spec understands a dashboard account, the explicit name for "no token", and options other than `as`.
+    const { as, ...otherOptions } = options;
+    const pathOfGet = /^GET\s+(\/\S*)$/.exec(line)?.[1];
+    // `sendGet` handles only a GET with an identity's token or without `as`. Everything else, including `as: 'nobody'`, needs a spec.
     const isDashboardAccount = cluster.dashboards?.some(({ id }) => id === as) === true;
-    const needsSpec = as === NOBODY || isDashboardAccount || Object.keys(others).length > 0;
-    if (path === undefined || needsSpec) return sendAsSpec(plan, run, line, node, options);
+    const needsSpec = as === NOBODY || isDashboardAccount || Object.keys(otherOptions).length > 0;
+    if (pathOfGet === undefined || needsSpec) return sendAsSpec(plan, run, line, node, options);
     const bearer = as === undefined ? asNobody : asIdentity(findByIdOrThrow('identity', as, cluster.identities).id);
-    return run.stored.locked(() => sendGet(cluster, run, { to: toNode(node), bearer, path }));
+    return run.stored.locked(() => sendGet(cluster, run, { to: toNode(node), bearer, path: pathOfGet }));
   }
 
   return probedNodes(cluster)

@@ -64,6 +64,7 @@ function evaluateToolCall(completion: Completion, expected: ExpectedCall): Evalu
   const calls = completionDetails(completion.http).toolCalls.filter((call) => call.name === name);
   if (calls.length === 0) return mismatch(`a call of ${name}`, describeAnswer(completion));
   const evaluations = calls.map((call) => evaluateArguments(call, expected, completion.variables));
+  // A call that meets all conditions evaluates to undefined.
   const hasMatchingCall = evaluations.includes(undefined);
   return hasMatchingCall ? undefined : evaluations[0];
 }

@@ -5,7 +5,7 @@ import { messageOf } from '../../record/record-error.js';
 /** The value that a JMESPath expression selects, or the reason why it could not be applied. */
 export type Projection = { readonly value: PlainJson } | { readonly error: string };
 
-/** JavaScript sorts strings without surrogates by code point, as JMESPath does. */
+/** JavaScript and JMESPath sort strings in the same order, unless a string has UTF-16 surrogates (as an emoji does). */
 const isTextWithoutSurrogates = (value: unknown): value is string => typeof value === 'string' && !/[\ud800-\udfff]/.test(value);
 
 /**

@@ -27,10 +27,10 @@ export function lengthOf(value: Json): number | undefined {
   return isJsonObject(value) ? Object.keys(value).length : undefined;
 }
 
-/** Matches an object partially: it needs only the fields of `part`. Other values must be equal. */
-function hasFields(value: Json | undefined, part: Json): boolean {
-  if (!isJsonObject(value) || !isJsonObject(part)) return isEqual(value, part);
-  return Object.entries(part).every(([key, field]) => Object.hasOwn(value, key) && hasFields(value[key], field));
+/** Matches an object partially: `value` needs only the fields of `expected`. Values that are not objects must be equal. */
+function hasFields(value: Json | undefined, expected: Json): boolean {
+  if (!isJsonObject(value) || !isJsonObject(expected)) return isEqual(value, expected);
+  return Object.entries(expected).every(([key, field]) => Object.hasOwn(value, key) && hasFields(value[key], field));
 }
 
 /** Looks for a substring in a string, an item in a list, or fields in an object. Returns undefined if the types do not fit. */
@@ -44,7 +44,7 @@ const negate = (holds: boolean | undefined): boolean | undefined => (holds === u
 
 /**
  * Tests a value against all conditions of a matcher. Returns undefined if a condition does not apply to the type of the value.
- * `not` passes undefined through, so that `not: { contains: x }` cannot pass on a misspelt field.
+ * The result stays undefined under `not`. Otherwise `not: { contains: x }` would pass on a misspelt field, whose value is null.
  */
 export function meetsMatcher(value: Json, matcher: Matcher): boolean | undefined {
   const { equals, matches, oneOf, min, max, length, type, not } = matcher;

@@ -18,7 +18,9 @@ export interface Mismatch {
 /** The response does not show whether the expectation is met. */
 export interface Undecided {
   readonly kind: 'undecided';
-  /** The reason as a code. `sweep-truncated` means that a scan of Redis keys was cut short. */
+  /**
+   * The reason as a code. `sweep-truncated` means that a scan of Redis keys was cut short. `busy` means that our run sent the request too late.
+   */
   readonly because: 'not-in-response' | 'body-truncated' | 'sweep-truncated' | 'nobody-to-compare-with' | 'busy';
   /** The reason as a sentence for the user. */
   readonly why: string;
@@ -37,19 +39,19 @@ export const undecided = (why: string, because: Undecided['because'] = 'not-in-r
 
 /**
  * Tests a value against the conditions of a matcher. Returns undefined if they are met.
- * @param subject what the value is, such as `header etag`
+ * @param label names the value in the message, such as `header etag`
  */
-export function evaluateMatcher(subject: string, value: Json, matcher: Matcher): Mismatch | undefined {
+export function evaluateMatcher(label: string, value: Json, matcher: Matcher): Mismatch | undefined {
   if (meetsMatcher(value, matcher) === true) return undefined;
   const length = matcher.length === undefined ? undefined : lengthOf(value);
   const received = length === undefined ? quote(value) : `a length of ${length}: ${quote(value)}`;
   const { equals } = matcher;
-  const result = mismatch(`${subject} ${describeMatcher(matcher)}`, received);
+  const result = mismatch(`${label} ${describeMatcher(matcher)}`, received);
   const expectsObjectOrList = typeof equals === 'object' && equals !== null;
   return expectsObjectOrList ? { ...result, diff: { expected: equals, received: value } } : result;
 }
 
 /** Tests a duration against a limit. A mismatch reads `expected a response within 100 ms, got it after 250 ms`. */
-export function evaluateTime(subject: string, ms: number, max: number): Mismatch | undefined {
-  return ms <= max ? undefined : { ...mismatch(`${subject} within ${max} ms`, `it after ${Math.round(ms)} ms`), late: { ms, max } };
+export function evaluateTime(label: string, ms: number, max: number): Mismatch | undefined {
+  return ms <= max ? undefined : { ...mismatch(`${label} within ${max} ms`, `it after ${Math.round(ms)} ms`), late: { ms, max } };
 }

@@ -39,7 +39,7 @@ function evaluateHeader({ headers }: HttpResponse, name: string, matcher: Matche
     const comparesAsNumber = isNumeric(matcher) && /^-?[\d.]+$/.test(text);
     return evaluateMatcher(`header ${name}`, comparesAsNumber ? Number(text) : text, matcher);
   }
-  // A missing header is tested as null. If the matcher does not apply to null, the header passes only if the matcher is a lone `not`.
+  // A missing header is tested as null. Some conditions, such as `contains`, do not apply to null. Then only a lone `not` passes.
   const onlyForbids = matcher.not !== undefined && Object.keys(matcher).length === 1;
   const isMet = meetsMatcher(null, matcher) ?? onlyForbids;
   return isMet ? undefined : mismatch(`header ${name} ${describeMatcher(matcher)}`, 'no such header');
@@ -56,11 +56,11 @@ function evaluateExpression({ response, variables }: ResponseToEvaluate, templat
   return mismatch(expected(), `a response that it does not apply to (${projection.error}): ${quote(toJson(json))}`);
 }
 
-/** @param subject what must fit the schema, such as `a body` */
-export function evaluateSchema(subject: string, value: unknown, schema: JsonSchema): Evaluation {
+/** @param label names the value in the message, such as `a body` */
+export function evaluateSchema(label: string, value: unknown, schema: JsonSchema): Evaluation {
   const [violation] = compileJsonSchema(schema)(value);
   if (violation === undefined) return undefined;
-  return mismatch(`${subject} that fits the schema`, `${quote(toJson(value))} (${violation.path || 'it'} ${violation.message})`);
+  return mismatch(`${label} that fits the schema`, `${quote(toJson(value))} (${violation.path || 'it'} ${violation.message})`);
 }
 
 /** Validates the body against a schema that aisbf-check ships for the tested AISBF release. */
@@ -72,12 +72,12 @@ function evaluateShippedSchema({ ctx, response }: ResponseToEvaluate, name: stri
   return mismatch(`a body that fits the schema ${name}`, `${issue.path.join('.') || 'the body'}: ${issue.message}`);
 }
 
-function evaluateBody(evaluated: ResponseToEvaluate, expected: Expected): Evaluation {
-  const { response, variables } = evaluated;
+function evaluateBody(input: ResponseToEvaluate, expected: Expected): Evaluation {
+  const { response, variables } = input;
   const json = jsonIn(response);
   switch (expected.kind) {
     case 'json':
-      return evaluateExpression(evaluated, expected.expression, fillMatcher(expected.matcher, variables));
+      return evaluateExpression(input, expected.expression, fillMatcher(expected.matcher, variables));
     case 'body':
       return evaluateMatcher('the body', response.kind === 'http' ? response.body : null, fillMatcher(expected.matcher, variables));
     case 'rows':
@@ -87,7 +87,7 @@ function evaluateBody(evaluated: ResponseToEvaluate, expected: Expected): Evalua
     case 'schema':
       return json === undefined ? mismatch('a JSON body', describeNonJson(response)) : evaluateSchema('a body', json, expected.schema);
     case 'shippedSchema':
-      return json === undefined ? mismatch('a JSON body', describeNonJson(response)) : evaluateShippedSchema(evaluated, expected.name);
+      return json === undefined ? mismatch('a JSON body', describeNonJson(response)) : evaluateShippedSchema(input, expected.name);
     default:
       return undefined;
   }
@@ -95,22 +95,22 @@ function evaluateBody(evaluated: ResponseToEvaluate, expected: Expected): Evalua
 
 const BODY_EXPECTATIONS: readonly Expected['kind'][] = ['json', 'body', 'rows', 'keys', 'ttl', 'schema', 'shippedSchema'];
 
-/** Returns true if a match on a truncated Redis scan also holds for the full scan. That is so only for `contains` and a minimum length. */
-function holdsForMoreKeys({ contains, length = {}, ...others }: Matcher): boolean {
-  return Object.keys(others).length === 0 && Object.keys(length).every((condition) => condition === 'min');
+/** Returns true if finding more Redis keys cannot break a match. That is so only for the conditions `contains` and `length: { min }`. */
+function holdsForMoreKeys({ contains, length = {}, ...otherConditions }: Matcher): boolean {
+  return Object.keys(otherConditions).length === 0 && Object.keys(length).every((condition) => condition === 'min');
 }
 
 /**
  * Evaluates one of a spec's expectations that apply to any response. Returns undefined if it is met.
  * Chat expectations, `status` and `sameOnAllNodes` are evaluated elsewhere.
  */
-export function evaluateResponse(evaluated: ResponseToEvaluate, expected: Expected): Evaluation {
-  const { response, durationMs, variables } = evaluated;
+export function evaluateResponse(input: ResponseToEvaluate, expected: Expected): Evaluation {
+  const { response, durationMs, variables } = input;
   if (expected.kind === 'maxLatencyMs') return evaluateTime('a response', durationMs, expected.limit);
   if (expected.kind === 'header' && response.kind === 'http')
     return evaluateHeader(response, expected.name, fillMatcher(expected.matcher, variables));
   if (!BODY_EXPECTATIONS.includes(expected.kind)) return undefined;
-  const evaluation = evaluateBody(evaluated, expected);
+  const evaluation = evaluateBody(input, expected);
   if (!isTruncated(response)) return evaluation;
   const isProvenByPartialScan = expected.kind === 'keys' && evaluation === undefined && holdsForMoreKeys(expected.matcher);
   if (isProvenByPartialScan) return undefined;

@@ -7,8 +7,8 @@ import type { SpecResult } from '../call-result.js';
 import { type Mismatch, mismatch } from './mismatch.js';
 
 /*
- * Evaluates the HTTP status that a step of a spec (a test that the user wrote in YAML) expects. An exchange holds a request, its response, and
- * a `reading`, which is our interpretation of that response. The reading's `meaning` classifies the body, for example as `completed`.
+ * Evaluates the HTTP status that a step of a spec (a test that the user wrote in YAML) expects.
+ * An exchange holds a request, its HTTP response (`http`), and what was parsed from that response (`reading`).
  */
 
 export interface StatusMismatch {
@@ -21,20 +21,20 @@ const describeResponse = ({ http, reading: { words: errorText } }: ExchangeWithR
   errorText === '' ? String(http.status) : `${http.status}: ${errorText}`;
 
 /** Returns the result code for a response whose status was not expected. */
-function codeOf({ http: { status }, reading }: ExchangeWithResponse): SpecResult['code'] {
+function resultCodeOf({ http: { status }, reading }: ExchangeWithResponse): SpecResult['code'] {
   if (reading.refusal !== undefined) return 'refused';
   if (status === 429) return 'rate-limited';
   return status >= 500 || reading.isFromGateway ? 'unexpected-status' : 'unmet-expectation';
 }
 
-/** Whether the request was refused: with 401 or 403, or with an error in which AISBF itself, and not a gateway, rejects it. */
+/** Whether the request was refused. That means status 401 or 403, or a rejection by AISBF itself and not by a gateway. */
 function isRefusal({ http: { status }, reading }: ExchangeWithResponse): boolean {
   if (status === 401 || status === 403) return true;
   const isErrorFromNode = status >= 400 && !reading.isFromGateway;
   return isErrorFromNode && REJECTIONS.includes(reading.meaning.code);
 }
 
-function mismatchOf(assertion: Assertion, exchange: ExchangeWithResponse): Mismatch | undefined {
+function statusMismatchOf(assertion: Assertion, exchange: ExchangeWithResponse): Mismatch | undefined {
   const { http, request, reading } = exchange;
   const isCompletion = request.chat !== undefined && reading.meaning.code === 'completed';
   const received = isCompletion ? `${http.status} with a completion` : describeResponse(exchange);
@@ -57,8 +57,8 @@ export function evaluateStatus(step: SpecStep, exchange: ExchangeWithResponse): 
   const declared = step.expect.filter(({ kind }) => kind === 'status' || kind === 'refused');
   const assertions: readonly Assertion[] = declared.length > 0 ? declared : [{ kind: 'status', accepted: ['2xx'], at: step.at }];
   for (const assertion of assertions) {
-    const found = mismatchOf(assertion, exchange);
-    if (found !== undefined) return { mismatch: found, code: codeOf(exchange), at: assertion.at };
+    const found = statusMismatchOf(assertion, exchange);
+    if (found !== undefined) return { mismatch: found, code: resultCodeOf(exchange), at: assertion.at };
   }
   const incomplete = incompleteResponse(exchange);
   // `garbage` is the result code for a truncated or malformed response.

@@ -22,15 +22,17 @@ function variableProblem(name: string, { cluster, identities, captured, allCaptu
   if (captured.has(name)) return undefined;
   if (allCaptures.has(name)) return `{{${name}}} is used before it is set: only a later step can use a capture`;
   if (name === 'username') {
-    const nameless = identities.find((identity) => usernameOf(identity, cluster) === undefined);
-    return nameless === undefined ? undefined : `{{username}} needs an identity with a username, and ${nameless} has none`;
+    const identityWithoutUsername = identities.find((identity) => usernameOf(identity, cluster) === undefined);
+    return identityWithoutUsername === undefined
+      ? undefined
+      : `{{username}} needs an identity with a username, and ${identityWithoutUsername} has none`;
   }
   if (name === 'cachePrefix' || name === 'responsePrefix') {
     return cluster.redis === undefined ? `{{${name}}} needs redis in the cluster file` : undefined;
   }
   if (RUN_VARIABLES.includes(name)) return undefined;
-  const known = [...eachNames, ...captured, ...RUN_VARIABLES];
-  return `unknown variable {{${name}}}${didYouMean(name, known) || `; use one of ${known.join(', ')}`}`;
+  const availableNames = [...eachNames, ...captured, ...RUN_VARIABLES];
+  return `unknown variable {{${name}}}${didYouMean(name, availableNames) || `; use one of ${availableNames.join(', ')}`}`;
 }
 
 /** Reports every variable that will have no value in the run. `field` is a YAML value, whose keys and nested values are checked too. */
@@ -38,13 +40,13 @@ export function checkVariables(field: Field, scope: VariableScope): void {
   const problemsIn = (text: string): readonly string[] => variablesIn(text).flatMap((name) => variableProblem(name, scope) ?? []);
   if (typeof field.value === 'string') {
     for (const problem of problemsIn(field.value)) field.fail(problem);
-    // For `{{user.name}}`, this captures `user`.
+    // For `{{user.name}}`, `variableWithField` is `user`.
     const variableWithField = /\{\{\s*(\w+)\.[\w.]+\s*\}\}/.exec(field.value)?.[1];
     if (variableWithField !== undefined && (scope.eachNames.includes(variableWithField) || scope.allCaptures.has(variableWithField))) {
       field.fail(`a variable has no fields: give each value of {{${variableWithField}}} a variable of its own`);
     }
-    if (/\$\{[A-Z_][A-Z0-9_]*\}/.test(field.value))
-      field.warn('environment variables are not expanded in specs, so this text is used as it is');
+    const hasEnvironmentVariable = /\$\{[A-Z_][A-Z0-9_]*\}/.test(field.value);
+    if (hasEnvironmentVariable) field.warn('environment variables are not expanded in specs, so this text is used as it is');
   } else if (Array.isArray(field.value)) {
     for (const item of field.items) checkVariables(item, scope);
   }

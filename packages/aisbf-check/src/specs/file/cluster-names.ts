@@ -15,7 +15,7 @@ function suggest(written: string, names: readonly string[]): string {
   return didYouMean(written, names) || `; use one of ${listed}${names.length > MAX_LISTED_NAMES ? ', ...' : ''}`;
 }
 
-/** Returns the names of a field that holds one or a list, and reports those for which `problemOf` has a message. */
+/** Reads a field that holds one name or a list of names, and returns the valid names. Duplicates, and names that `problemOf` rejects, are reported. */
 function readNames(field: Field, problemOf: (name: string) => string | undefined): readonly string[] {
   const names = new Set<string>();
   for (const item of field.items) {
@@ -33,8 +33,8 @@ export const usernameOf = (identity: string, cluster: Cluster): string | undefin
   accountsOf(cluster).find(({ id }) => id === identity)?.username;
 
 export function readIdentities(field: Field, cluster: Cluster): readonly string[] {
-  const known = [...accountsOf(cluster).map(({ id }) => id), NOBODY];
-  return readNames(field, (name) => (known.includes(name) ? undefined : `no identity has the id ${name}${suggest(name, known)}`));
+  const validNames = [...accountsOf(cluster).map(({ id }) => id), NOBODY];
+  return readNames(field, (name) => (validNames.includes(name) ? undefined : `no identity has the id ${name}${suggest(name, validNames)}`));
 }
 
 /**
@@ -42,19 +42,19 @@ export function readIdentities(field: Field, cluster: Cluster): readonly string[
  * @param keywords the words that are allowed besides node ids, `nodes` and `balancer`. A keyword must be the only target.
  */
 function readTargets(field: Field, cluster: Cluster, keywords: readonly string[]): readonly string[] {
-  const nodes = cluster.nodes.map(({ id }) => id);
-  const known = [...keywords, 'nodes', BALANCER, ...nodes];
+  const nodeIds = cluster.nodes.map(({ id }) => id);
+  const validNames = [...keywords, 'nodes', BALANCER, ...nodeIds];
   const hasBalancer = cluster.entry !== undefined;
   const names = readNames(field, (name) => {
-    if (nodes.includes(name)) return undefined;
+    if (nodeIds.includes(name)) return undefined;
     if (name === BALANCER && !hasBalancer) return 'the cluster file declares no balancer: add entry there';
     if (keywords.includes(name) && field.items.length > 1) return `${name} cannot be combined with other targets`;
-    if (known.includes(name)) return undefined;
+    if (validNames.includes(name)) return undefined;
     if (name === 'same' || name === 'others') return `${name} refers to the node of the first step, so only a later step can use it`;
-    return `no node has the id ${name}${suggest(name, known)}`;
+    return `no node has the id ${name}${suggest(name, validNames)}`;
   });
   if (names.length <= 1) return names;
-  const expanded = names.flatMap((name) => (name === 'nodes' ? nodes : [name]));
+  const expanded = names.flatMap((name) => (name === 'nodes' ? nodeIds : [name]));
   return [...new Set(expanded)];
 }
 

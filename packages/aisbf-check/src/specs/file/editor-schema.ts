@@ -16,6 +16,7 @@ import { isMap } from './variables.js';
 type Schema = Readonly<Record<string, unknown>>;
 
 const reference = (name: string): Schema => ({ $ref: `#/definitions/${name}` });
+/** Allows keys that begin with `x-`, below which users define YAML anchors. */
 const ANCHOR_KEYS = { patternProperties: { '^x-': { description: 'Free for YAML anchors.' } } };
 const VARIABLE = { type: 'string', pattern: String.raw`^\{\{\s*\w+\s*\}\}$` };
 
@@ -32,21 +33,23 @@ function allowingVariables(schema: Schema): Schema {
  * Converts a Zod schema to JSON Schema. Zod adds a definition of "any JSON value", with a name like `__schema0`. That definition and the
  * references to it are removed, because an empty schema means the same.
  */
-function convert(schema: z.ZodType): Schema {
+function toJsonSchema(schema: z.ZodType): Schema {
   const { $schema: _draft, definitions: _anyJson, ...converted } = z.toJSONSchema(schema, { io: 'input', target: 'draft-7' });
-  return JSON.parse(JSON.stringify(converted), (key, value) => (key === '$ref' && value.includes('__schema') ? undefined : value));
+  const isAnyJsonReference = (key: string, value: unknown): boolean => key === '$ref' && String(value).includes('__schema');
+  return JSON.parse(JSON.stringify(converted), (key, value) => (isAnyJsonReference(key, value) ? undefined : value));
 }
 
 /** Returns the definitions that a spec refers to. The cluster file's schema includes them too, for inline specs. */
 export const specDefinitions = (): Schema => ({
-  spec: { ...allowingVariables(convert(specSchema)), ...ANCHOR_KEYS, required: ['name'] },
-  step: allowingVariables(convert(stepSchema)),
-  chat: { ...allowingVariables(convert(chatSchema)), required: ['model'] },
-  expect: allowingVariables(convert(expectSchema)),
-  each: convert(eachSchema),
+  spec: { ...allowingVariables(toJsonSchema(specSchema)), ...ANCHOR_KEYS, required: ['name'] },
+  step: allowingVariables(toJsonSchema(stepSchema)),
+  chat: { ...allowingVariables(toJsonSchema(chatSchema)), required: ['model'] },
+  expect: allowingVariables(toJsonSchema(expectSchema)),
+  each: toJsonSchema(eachSchema),
+  // An expected value is either a map of conditions, such as `{ min: 1 }`, or any value that has no condition as a key.
   matcher: {
     anyOf: [
-      allowingVariables(convert(conditionsSchema)),
+      allowingVariables(toJsonSchema(conditionsSchema)),
       {
         description: 'A plain value, which must be equal.',
         not: { type: 'object', anyOf: Object.keys(conditionsSchema.shape).map((key) => ({ required: [key] })) },
@@ -57,12 +60,13 @@ export const specDefinitions = (): Schema => ({
 
 /** Returns the JSON Schema of a spec file, which editors use to complete and explain keys. The loader checks more than a schema can express. */
 export const specFileJsonSchema = (): Schema => ({
+  // A file is either a list of specs or a map with the key `specs`. An item of the list may also hold only YAML anchors.
   anyOf: [
     {
       type: 'array',
       items: { anyOf: [reference('spec'), { type: 'object', ...ANCHOR_KEYS, additionalProperties: false, minProperties: 1 }] },
     },
-    { ...convert(specFileSchema), ...ANCHOR_KEYS, required: ['specs'] },
+    { ...toJsonSchema(specFileSchema), ...ANCHOR_KEYS, required: ['specs'] },
   ],
-  definitions: { ...specDefinitions(), defaults: convert(defaultsSchema) },
+  definitions: { ...specDefinitions(), defaults: toJsonSchema(defaultsSchema) },
 });

@@ -3,7 +3,7 @@ import { MAX_SPECS } from './spec-limits.js';
 import { eachSchema } from './spec-schema.js';
 import { type Bindings, RUN_VARIABLES, VARIABLE_NAME } from './variables.js';
 
-function checkNames(field: Field): void {
+function checkVariableNames(field: Field): void {
   for (const name of field.keys) {
     if (!VARIABLE_NAME.test(name)) field.get(name).failKey('not a valid variable name: use letters, digits and _');
     if (RUN_VARIABLES.includes(name)) field.get(name).failKey(`{{${name}}} has a value already: choose another name`);
@@ -19,13 +19,13 @@ export function combinationsOf(each: Field): readonly Bindings[] {
   if (!each.exists) return [new Map()];
   const written = each.read(eachSchema);
   if (written === undefined) return [];
-  for (const field of each.items) checkNames(field);
+  for (const field of each.items) checkVariableNames(field);
   if (Array.isArray(written)) return written.map((row) => new Map(Object.entries(row)));
 
   const variables = Object.entries(written);
-  const count = variables.reduce((product, [, values]) => product * values.length, 1);
-  if (count > MAX_SPECS) {
-    each.fail(`makes ${count} specs, which exceeds the limit of ${MAX_SPECS}`);
+  const combinationCount = variables.reduce((product, [, values]) => product * values.length, 1);
+  if (combinationCount > MAX_SPECS) {
+    each.fail(`makes ${combinationCount} specs, which exceeds the limit of ${MAX_SPECS}`);
     return [];
   }
   let combinations: readonly Bindings[] = [new Map()];

@@ -79,7 +79,7 @@ export class Field {
     return bindings.size === 0 ? this : new Field(this.source, this.path, fillValue(this.written, bindings), this.written, bindings);
   }
 
-  /** Reports a mistake in the value. It returns undefined, so that a reader can give up with `return field.fail(...)`. */
+  /** Reports a mistake in the value. It returns undefined, so that a parser can give up with `return field.fail(...)`. */
   fail(message: string): undefined {
     this.source.errors.push({ path: this.path, at: 'value', message });
   }

@@ -19,6 +19,7 @@ type Warn = ((problem: Problem) => void) | undefined;
 function specsOrThrow(collector: SpecCollector, file: string, warn: Warn): readonly Spec[] {
   const problems = collector.sources.flatMap((source) => source.problems('errors'));
   if (problems.length > 0) {
+    // `name` and `page` only shape the message: it speaks of the "specs of" the file, and refers to the manual page `specs`.
     throw new ClusterFileError(file, problems, { summary: describeProblems({ file, name: 'specs of', page: 'specs' }, problems) });
   }
   for (const warning of collector.sources.flatMap((source) => source.problems('warnings'))) warn?.(warning);

@@ -11,9 +11,9 @@ const KNOWN_FIELDS = Object.keys(chatSchema.shape);
  * Reports a key of `chat` that is not a known field. A misspelt or misplaced key is an error. Any other key only gets a warning, and is
  * still sent, because real applications send such fields too.
  */
-function checkOtherField(field: Field, key: string): void {
-  const guess = didYouMean(key, KNOWN_FIELDS);
-  if (guess !== '') field.failKey(`unknown key${guess}`);
+function reportUnknownField(field: Field, key: string): void {
+  const suggestion = didYouMean(key, KNOWN_FIELDS);
+  if (suggestion !== '') field.failKey(`unknown key${suggestion}`);
   else if (Object.hasOwn(stepSchema.shape, key)) field.failKey('belongs beside chat, not inside it');
   else
     field.warn(
@@ -25,9 +25,9 @@ function checkOtherField(field: Field, key: string): void {
 export function readChat(chat: Field): ChatAction | undefined {
   const written = chat.readValidKeys(chatSchema);
   if (written === undefined) return undefined;
-  for (const key of chat.keys) if (!KNOWN_FIELDS.includes(key)) checkOtherField(chat.get(key), key);
-  // A misspelt key was reported above, so it does not count as missing too. `didYouMean` returns '' if no name is similar.
-  const lacks = (...keys: readonly string[]): boolean => chat.keys.every((key) => didYouMean(key, keys) === '');
+  for (const key of chat.keys) if (!KNOWN_FIELDS.includes(key)) reportUnknownField(chat.get(key), key);
+  // A misspelt key was reported above, and must not be reported as missing too. So a key is lacking only if no written key resembles it.
+  const lacks = (...wantedKeys: readonly string[]): boolean => chat.keys.every((key) => didYouMean(key, wantedKeys) === '');
   if (lacks('model')) chat.get('model').fail('is missing: which route does the chat call?');
   if (lacks('prompt', 'messages')) chat.get('prompt').fail('is missing: add prompt or messages');
   if (chat.get('prompt').exists && chat.get('messages').exists) chat.get('prompt').failKey('write prompt or messages, not both');

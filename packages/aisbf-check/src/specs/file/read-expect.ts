@@ -34,11 +34,14 @@ function listOf<T>(value: T | T[] | undefined): readonly T[] {
 /** The JMESPath expression that selects the whole document. */
 const WHOLE_BODY = '@';
 
-/** Reads a matcher for a header, body or completion. These are always text, so numbers and booleans, as in `content: 4`, become text too. */
+/**
+ * Reads the conditions (a matcher) for a header, body or completion. Those values are always text, so expected numbers and booleans become
+ * text too: `content: 4` expects "4".
+ */
 function readTextMatcher(field: Field): Matcher {
   const asText = <T>(value: T): T | string => (typeof value === 'number' || typeof value === 'boolean' ? String(value) : value);
-  const convert = ({ equals, contains, oneOf, not, ...rest }: Matcher): Matcher => ({
-    ...rest,
+  const convert = ({ equals, contains, oneOf, not, ...otherConditions }: Matcher): Matcher => ({
+    ...otherConditions,
     ...(equals === undefined ? {} : { equals: asText(equals) }),
     ...(contains === undefined ? {} : { contains: asText(contains) }),
     ...(oneOf === undefined ? {} : { oneOf: oneOf.map(asText) }),
@@ -52,9 +55,9 @@ function readTextMatcher(field: Field): Matcher {
 export function readAssertions(expect: Field): readonly { readonly key: string; readonly assertion: Assertion }[] {
   const written = expect.exists ? expect.readValidKeys(expectSchema) : undefined;
   if (written === undefined) return [];
-  const found: { key: string; assertion: Assertion }[] = [];
+  const assertions: { key: string; assertion: Assertion }[] = [];
   const add = (key: string, expected: Expected, field = expect.get(key)): void => {
-    found.push({ key, assertion: { ...expected, at: field.location } });
+    assertions.push({ key, assertion: { ...expected, at: field.location } });
   };
 
   if (written.status !== undefined) add('status', { kind: 'status', accepted: listOf(written.status).map(statusPattern) });
@@ -76,9 +79,12 @@ export function readAssertions(expect: Field): readonly { readonly key: string; 
     // `schema` may name one of the response schemas that ship with this tool.
     const shippedNames = kind === 'schema' ? judgedSchemaNames : [];
     const name = shippedNames.find((shipped) => shipped === value);
-    const schema = name === undefined ? readJsonSchema(expect.get(kind), value, shippedNames) : undefined;
-    if (name !== undefined) add(kind, { kind: 'shippedSchema', name });
-    else if (schema !== undefined) add(kind, { kind, schema });
+    if (name !== undefined) {
+      add(kind, { kind: 'shippedSchema', name });
+      continue;
+    }
+    const schema = readJsonSchema(expect.get(kind), value, shippedNames);
+    if (schema !== undefined) add(kind, { kind, schema });
   }
   const comparedFields = written.sameOnAllNodes === undefined ? [] : expect.get('sameOnAllNodes').items;
   for (const field of comparedFields) {
@@ -98,11 +104,11 @@ export function readAssertions(expect: Field): readonly { readonly key: string; 
     const limit = written[kind];
     if (limit !== undefined) add(kind, { kind, limit });
   }
-  return found.sort((a, b) => a.assertion.at.line - b.assertion.at.line || a.assertion.at.column - b.assertion.at.column);
+  return assertions.sort((a, b) => a.assertion.at.line - b.assertion.at.line || a.assertion.at.column - b.assertion.at.column);
 }
 
-/** A step's assertion replaces the default that has the same override key. Each header and each JMESPath expression has its own key. */
-function overrideKeyOf(assertion: Assertion, key: string): string {
+/** Returns an id such as `status` or `header etag`. A step's assertion replaces the default assertion that has the same id. */
+function overrideIdOf(assertion: Assertion, key: string): string {
   if (assertion.kind === 'header') return `header ${assertion.name}`;
   return assertion.kind === 'json' ? `json ${assertion.expression}` : key;
 }
@@ -110,30 +116,30 @@ function overrideKeyOf(assertion: Assertion, key: string): string {
 /** Reads the expectations of a step, and adds those of the file's defaults that fit the step. */
 export function readExpect(step: Field, kind: StepKind | undefined, defaults: Field | undefined): readonly Assertion[] {
   const expect = step.get('expect');
-  const written = readAssertions(expect);
+  const stepAssertions = readAssertions(expect);
   if (kind === undefined) return [];
   const isStream = step.get('chat').get('stream').value === true;
-  const isRefusal = expect.get('refused').value === true;
+  const expectsRefusal = expect.get('refused').value === true;
   const whyNotApplicable = (key: string): string | undefined => {
     if (!KEYS_BY_KIND[kind].includes(key)) {
-      const owners = Object.entries(KEYS_BY_KIND)
+      const allowingKinds = Object.entries(KEYS_BY_KIND)
         .filter(([, keys]) => keys.includes(key))
-        .map(([owner]) => owner);
-      return `applies to ${owners.join(' and ')} steps only; this ${kind} step can expect ${KEYS_BY_KIND[kind].join(', ')}`;
+        .map(([stepKind]) => stepKind);
+      return `applies to ${allowingKinds.join(' and ')} steps only; this ${kind} step can expect ${KEYS_BY_KIND[kind].join(', ')}`;
     }
-    if (isRefusal && COMPLETION_KEYS.includes(key)) return 'a refused chat has no completion: remove either this key or refused';
+    if (expectsRefusal && COMPLETION_KEYS.includes(key)) return 'a refused chat has no completion: remove either this key or refused';
     return key === 'maxFirstTokenMs' && !isStream ? 'needs a stream: add stream: true to the chat' : undefined;
   };
   for (const key of expect.keys.filter((name) => Object.hasOwn(expectSchema.shape, name))) {
     const reason = whyNotApplicable(key);
     if (reason !== undefined) expect.get(key).failKey(reason);
   }
-  const replaced = new Set(written.map(({ assertion, key }) => overrideKeyOf(assertion, key)));
+  const overriddenIds = new Set(stepAssertions.map(({ assertion, key }) => overrideIdOf(assertion, key)));
   // A chat that must be refused cannot have the default status.
-  if (isRefusal) replaced.add('status');
+  if (expectsRefusal) overriddenIds.add('status');
   const defaultAssertions = defaults === undefined ? [] : readAssertions(defaults);
   const inherited = defaultAssertions.filter(
-    ({ assertion, key }) => whyNotApplicable(key) === undefined && !replaced.has(overrideKeyOf(assertion, key)),
+    ({ assertion, key }) => whyNotApplicable(key) === undefined && !overriddenIds.has(overrideIdOf(assertion, key)),
   );
-  return [...written, ...inherited].map(({ assertion }) => assertion);
+  return [...stepAssertions, ...inherited].map(({ assertion }) => assertion);
 }

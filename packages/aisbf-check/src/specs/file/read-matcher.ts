@@ -11,19 +11,28 @@ import { isMap, withVariablePlaceholders } from './variables.js';
 
 const CONDITIONS = Object.keys(conditionsSchema.shape);
 
-/** Matches the conditions of other test tools, such as `$gt`, `startsWith` or `toEqual`. They are reported as unknown conditions. */
-const FOREIGN_CONDITION =
-  /^(\$\w+|eq|ne|neq|[gl]te?|[gl]e|in|is([A-Z]\w*)?|(greater|less)\w*|(starts|ends)_?with|regexp?|pattern|includes?|exists|empty|not_?(equals?|contains?|empty|null)|(min|max)(imum|length|items)|at(least|most)|(any|all)of|between|to(be|equal|have|contain|match)\w*)$/;
+/** Patterns for the conditions of other test tools, such as `$gt`, `startsWith` or `toEqual`. They are reported as unknown conditions. */
+const FOREIGN_CONDITIONS = [
+  /^\$\w+$/,
+  /^(eq|ne|neq|[gl]te?|[gl]e|in|between)$/,
+  /^((greater|less)\w*|at(least|most)|(min|max)(imum|length|items))$/,
+  /^((starts|ends)_?with|regexp?|pattern|includes?)$/,
+  /^(is([A-Z]\w*)?|exists|empty|(any|all)of)$/,
+  /^not_?(equals?|contains?|empty|null)$/,
+  /^to(be|equal|have|contain|match)\w*$/,
+];
+
+const isForeignCondition = (key: string): boolean => FOREIGN_CONDITIONS.some((pattern) => pattern.test(key));
 
 const looksLikeCondition = (key: string): boolean =>
-  didYouMean(key, CONDITIONS) !== '' || FOREIGN_CONDITION.test(key) || FOREIGN_CONDITION.test(key.toLowerCase());
+  didYouMean(key, CONDITIONS) !== '' || isForeignCondition(key) || isForeignCondition(key.toLowerCase());
 
-const json = z.json();
+const anyJsonSchema = z.json();
 const reasonOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Reports a JMESPath expression that does not compile. */
 export function checkExpression(expression: string, report: (message: string) => void): void {
-  // A `{{variable}}` may stand for a name or for an index, so both are tried as placeholders. One of them must compile.
+  // A `{{variable}}` may stand for a name or for an index, so the placeholders `x` and `0` are both tried. One of them must compile.
   const errors = ['x', '0'].map((standIn) => {
     try {
       compile(withVariablePlaceholders(expression, standIn));
@@ -40,58 +49,59 @@ function checkPattern(field: Field, pattern: string): void {
   try {
     new RegExp(withVariablePlaceholders(pattern));
   } catch (error) {
-    const reason = pattern.startsWith('(?i)')
-      ? 'JavaScript has no (?i); write [Pp]aris for either case'
-      : reasonOf(error).replace(/^.*: /s, '');
+    // The engine's message repeats the pattern before the last colon. Only the cause after that colon is kept.
+    const cause = reasonOf(error).replace(/^.*: /s, '');
+    const reason = pattern.startsWith('(?i)') ? 'JavaScript has no (?i); write [Pp]aris for either case' : cause;
     field.fail(`invalid regular expression: ${reason}`);
   }
 }
 
 /**
  * Reads an expected value in a spec file: either a plain value, or a map of conditions such as `{ min: 1 }`.
- * @param subject the type of the tested value, if it is known. A map is then always read as conditions. Otherwise it is read as a plain
- * value, unless one of its keys looks like a condition.
+ * @param valueType the type of the tested value, if it is known. With a known type, a map is always read as conditions.
+ * With an unknown type, a map is read as a plain value, unless one of its keys looks like a condition.
  */
-export function readMatcher(field: Field, subject?: JsonType): Matcher {
-  const isConditions = isMap(field.value) && (subject !== undefined || field.keys.some(looksLikeCondition));
-  if (!isConditions) return { equals: field.read(json) ?? null };
+export function readMatcher(field: Field, valueType?: JsonType): Matcher {
+  const isConditions = isMap(field.value) && (valueType !== undefined || field.keys.some(looksLikeCondition));
+  if (!isConditions) return { equals: field.read(anyJsonSchema) ?? null };
   if (field.keys.length === 0) field.fail(`needs a condition: one of ${CONDITIONS.join(', ')}`);
-  const unknown = field.keys.filter((key) => !CONDITIONS.includes(key));
-  const escapeHint = subject === undefined ? '. To compare with a map, write { equals: MAP }' : '';
-  for (const key of unknown) {
+  const unknownKeys = field.keys.filter((key) => !CONDITIONS.includes(key));
+  const escapeHint = valueType === undefined ? '. To compare with a map, write { equals: MAP }' : '';
+  for (const key of unknownKeys) {
     const suggestion = didYouMean(key, CONDITIONS) || `; use one of ${CONDITIONS.join(', ')}`;
     field.get(key).failKey(`unknown condition${suggestion}${escapeHint}`);
   }
-  if (unknown.length > 0) return {};
+  if (unknownKeys.length > 0) return {};
 
   // `length` and `not` hold nested matchers, which are read from their own fields below.
-  const { length: _length, not: _not, type, ...plain } = field.readValidKeys(conditionsSchema) ?? {};
-  if (plain.matches !== undefined) checkPattern(field.get('matches'), plain.matches);
-  if ((plain.min ?? -Infinity) > (plain.max ?? Infinity)) field.get('min').fail('is greater than max, so no value can pass');
+  const { length: _length, not: _not, type, ...simpleConditions } = field.readValidKeys(conditionsSchema) ?? {};
+  const { matches, min = -Infinity, max = Infinity } = simpleConditions;
+  if (matches !== undefined) checkPattern(field.get('matches'), matches);
+  if (min > max) field.get('min').fail('is greater than max, so no value can pass');
   const [length, not] = [field.get('length'), field.get('not')];
   return {
-    ...plain,
+    ...simpleConditions,
     // YAML reads `type: null` as null, not as the word.
     ...(type === undefined ? {} : { type: type ?? 'null' }),
     ...(length.exists ? { length: readMatcher(length, 'number') } : {}),
-    ...(not.exists ? { not: readMatcher(not, subject) } : {}),
+    ...(not.exists ? { not: readMatcher(not, valueType) } : {}),
   };
+}
+
+/** Moves the numeric conditions under `length`. For example, `{ min: 1 }` becomes `{ length: { min: 1 } }`. */
+function moveNumbersToLength({ min, max, not, ...conditions }: Matcher): Matcher {
+  const { equals, ...conditionsWithoutEquals } = conditions;
+  const exactLength = typeof equals === 'number' ? equals : undefined;
+  const lengthConditions = omitUndefined({ equals: exactLength, min, max });
+  const hasLengthConditions = Object.keys(lengthConditions).length > 0;
+  const length = hasLengthConditions ? { ...conditions.length, ...lengthConditions } : undefined;
+  const unmovedConditions = exactLength === undefined ? conditions : conditionsWithoutEquals;
+  const convertedNot = not === undefined ? undefined : moveNumbersToLength(not);
+  return { ...unmovedConditions, ...omitUndefined({ length, not: convertedNot }) };
 }
 
 /** Reads a matcher for a list of SQL rows or Redis keys. A plain number, `min` and `max` become conditions on the length of that list. */
 export function readListMatcher(field: Field): Matcher {
-  const moveNumbersToLength = ({ min, max, not, ...rest }: Matcher): Matcher => {
-    const { equals, ...others } = rest;
-    const count = {
-      ...(typeof equals === 'number' ? { equals } : {}),
-      ...omitUndefined({ min, max }),
-    };
-    return {
-      ...(typeof equals === 'number' ? others : rest),
-      ...(Object.keys(count).length === 0 ? {} : { length: { ...rest.length, ...count } }),
-      ...(not === undefined ? {} : { not: moveNumbersToLength(not) }),
-    };
-  };
   return moveNumbersToLength(readMatcher(field, 'array'));
 }
 

@@ -18,31 +18,32 @@ const METHODS: readonly HttpMethod[] = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', '
 export const BODY_KEYS = ['json', 'form', 'multipart', 'body'] as const;
 
 const CREDENTIAL_HEADERS = ['authorization', 'proxy-authorization', 'cookie', 'x-api-key', 'api-key'];
-/** The HTTP client sets these, and rejects a request that brings its own. */
+/** The HTTP client sets these headers itself, and rejects a request that sets them. */
 const TRANSPORT_HEADERS = ['content-length', 'transfer-encoding', 'connection', 'keep-alive', 'upgrade', 'expect'];
-/** A credential with one of these words is a deliberately wrong test value, not a secret. */
-const MADE_UP =
+/** A credential with one of these words, such as `wrong-token`, is a deliberately wrong test value and not a secret. */
+const MADE_UP_WORD =
   /(^|[-_ .])(wrong|invalid|bad|bogus|fake|dummy|expired|revoked|unknown|nonsense|garbage|nope|not|no|made.?up)(token)?($|[-_ .])/i;
 
-/** Replaces each `{{variable}}` in a header. No valid header contains this character. */
+/** A placeholder that stands in for each `{{variable}}` in a header. No valid header contains this character. */
 const VARIABLE_MARK = '\0';
 const ONLY_VARIABLE_MARKS = /^\0*$/;
 const AUTH_SCHEME = /^\s*(Bearer|Basic|Token)\b/i;
 const COOKIE_NAME = /^\s*[\w.-]+=(?=[^=])/;
 
-/** Returns true if a header may hold a real secret: anything besides an auth scheme, cookie names, variables and a made-up value. */
+/** Returns true if a header may hold a real secret. Auth schemes, cookie names, variables and made-up values are not secrets. */
 function holdsCredential(value: string): boolean {
   const credentials = withVariablePlaceholders(value, VARIABLE_MARK)
     .replace(AUTH_SCHEME, '')
     .split(';')
     .map((credential) => credential.replace(COOKIE_NAME, '').trim());
-  return credentials.some((credential) => !ONLY_VARIABLE_MARKS.test(credential) && !MADE_UP.test(credential));
+  return credentials.some((credential) => !ONLY_VARIABLE_MARKS.test(credential) && !MADE_UP_WORD.test(credential));
 }
 
 function headerProblem(name: string, value: string): string | undefined {
   if (!headerName.safeParse(name).success) return 'not a valid header name';
   if (TRANSPORT_HEADERS.includes(name)) return 'the HTTP client sets this header: remove it';
-  if (/[^\t\x20-\x7e\xa0-\xff]/.test(value)) return 'a header cannot hold line breaks or characters outside Latin-1';
+  const hasForbiddenCharacter = /[^\t\x20-\x7e\xa0-\xff]/.test(value);
+  if (hasForbiddenCharacter) return 'a header cannot hold line breaks or characters outside Latin-1';
   if (!CREDENTIAL_HEADERS.includes(name) || !holdsCredential(value)) return undefined;
   return 'a spec file holds no credential: name an identity with as, or use a captured {{variable}}. To test a rejection, write a made-up value such as wrong-token';
 }
@@ -50,10 +51,10 @@ function headerProblem(name: string, value: string): string | undefined {
 /** Reads a map of headers that has passed the schema, and reports forbidden headers. The names become lower case. */
 export function readHeaders(headers: Field): Readonly<Record<string, string>> {
   return Object.fromEntries(
-    headers.keys.map((written) => {
-      const [name, value] = [written.toLowerCase(), String(headers.get(written).value)];
+    headers.keys.map((writtenName) => {
+      const [name, value] = [writtenName.toLowerCase(), String(headers.get(writtenName).value)];
       const problem = headerProblem(name, value);
-      if (problem !== undefined) headers.get(written).fail(problem);
+      if (problem !== undefined) headers.get(writtenName).fail(problem);
       return [name, value];
     }),
   );
@@ -83,11 +84,12 @@ function readBody(step: Field, { json, form, multipart, body }: WrittenStep): Re
 
 /** Reads a line such as `GET /health`. */
 function readRequestLine(field: Field, line: string): Pick<RequestAction, 'method' | 'path'> | undefined {
-  const [, word = '', path = ''] = /^(\S+)\s+(\S.*)$/.exec(line.trim()) ?? [];
+  const [, writtenMethod = '', path = ''] = /^(\S+)\s+(\S.*)$/.exec(line.trim()) ?? [];
   if (/^\w+:\/\//.test(path)) return field.fail('a spec holds no address: write METHOD /path, and choose nodes with on');
   if (!path.startsWith('/')) return field.fail('not a valid request: write METHOD /path, such as GET /health');
-  const method = METHODS.find((known) => known === word.toUpperCase());
-  if (method === undefined) return field.fail(`unknown method${didYouMean(word, METHODS) || `; use one of ${METHODS.join(', ')}`}`);
+  const method = METHODS.find((known) => known === writtenMethod.toUpperCase());
+  if (method === undefined)
+    return field.fail(`unknown method${didYouMean(writtenMethod, METHODS) || `; use one of ${METHODS.join(', ')}`}`);
   if (/\s/.test(withVariablePlaceholders(path))) return field.fail('a path cannot hold spaces: write %20, or put parameters under query');
   if (/(?<!\{)\{username\}/.test(path)) return field.fail('a variable of a spec has two braces: write {{username}}');
   return { method, path };

@@ -47,20 +47,22 @@ function readName(field: Field, written: string | undefined): string | undefined
 const isHttpStep = (step: Field): boolean => !step.get('sql').exists && !step.get('redis').exists;
 
 /**
- * Returns the `as` key that lists the identities of a spec. The spec runs once for each of them. If every step that needs an identity
- * names its own, the file's default is ignored, because it would only repeat the same test.
+ * Returns the `as` key that lists the identities of a spec. The spec runs once for each identity.
+ * If every step that needs an identity has its own `as`, the file's default `as` is ignored. More identities would only repeat the same test.
  */
 function identityFieldOf(spec: Field, steps: readonly Field[], defaults: Defaults): Field {
-  const needingIdentity = steps.filter((step) => isHttpStep(step) || variablesIn(JSON.stringify(step.value)).includes('username'));
-  const [first = spec] = needingIdentity;
-  if (needingIdentity.every((step) => step.get('as').exists)) return spec.get('as').or(first.get('as'));
-  return spec.get('as').or(defaults.field.get('as')).or(first.get('as'));
+  const needsIdentity = (step: Field): boolean => isHttpStep(step) || variablesIn(JSON.stringify(step.value)).includes('username');
+  const stepsNeedingIdentity = steps.filter(needsIdentity);
+  const [firstStep = spec] = stepsNeedingIdentity;
+  if (stepsNeedingIdentity.every((step) => step.get('as').exists)) return spec.get('as').or(firstStep.get('as'));
+  return spec.get('as').or(defaults.field.get('as')).or(firstStep.get('as'));
 }
 
 /** Returns the `on` key that decides where the tests run. It may be on the first step instead of on the spec. */
 function targetFieldOf(spec: Field, firstStep: Field, defaults: Defaults): Field {
   const specTargets = spec.get('on');
   const stepTargets = firstStep.get('on');
+  // A spec without `steps` is its own first step. `on: same` only repeats the targets of the spec.
   const stepNamesTargets = firstStep !== spec && stepTargets.exists && stepTargets.value !== 'same';
   if (!stepNamesTargets) return specTargets.or(defaults.field.get('on'));
   if (specTargets.exists) stepTargets.failKey('the first step runs where its spec does: keep only one of the two on keys');
@@ -84,28 +86,28 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
   const listedSteps = written.steps === undefined ? [] : spec.get('steps').items;
   const stepFields = hasSteps ? listedSteps : [spec];
   const cleanupFields = written.cleanup === undefined ? [] : spec.get('cleanup').items;
-  const allFields = [...stepFields, ...cleanupFields];
+  const stepAndCleanupFields = [...stepFields, ...cleanupFields];
   const [firstStep = spec] = stepFields;
 
-  const identityField = identityFieldOf(spec, allFields, defaults);
+  const identityField = identityFieldOf(spec, stepAndCleanupFields, defaults);
   const identities = identityField.exists ? readIdentities(identityField, cluster) : [NOBODY];
   const on = readSpecTargets(targetFieldOf(spec, firstStep, defaults), cluster);
-  const hasOnlyStoreSteps = stepFields.length > 0 && !allFields.some(isHttpStep);
-  if (hasOnlyStoreSteps && spec.get('on').exists) spec.get('on').failKey('does not apply: sql and redis steps go to no node');
+  const hasOnlySqlOrRedisSteps = stepFields.length > 0 && !stepAndCleanupFields.some(isHttpStep);
+  if (hasOnlySqlOrRedisSteps && spec.get('on').exists) spec.get('on').failKey('does not apply: sql and redis steps go to no node');
 
   // A step can capture values from its response as variables for later steps. This set grows as the steps are read.
   const captured = new Set<string>();
   const inheritedBySteps = {
     cluster,
     captured,
-    allCaptures: new Set(allFields.flatMap((step) => step.get('capture').keys)),
+    allCaptures: new Set(stepAndCleanupFields.flatMap((step) => step.get('capture').keys)),
     eachNames,
     mayFreezeConfig: options.mayFreezeConfig === true,
     timeoutMs: options.timeoutMs,
     allowsCache: options.cache === 'allow',
     defaults,
   };
-  /** Returns the step as a list of one, or an empty list if the step is invalid. */
+  /** Returns a list with the parsed step, or an empty list if the step is invalid. `step === spec` holds for a spec without `steps`. */
   const readListedStep = (step: Field, { isCleanup }: { isCleanup: boolean }): readonly SpecStep[] => {
     const writtenStep = step === spec ? written : withoutMisplacedKeys(step).readValidKeys(stepSchema);
     if (writtenStep === undefined) return [];

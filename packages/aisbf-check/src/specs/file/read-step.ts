@@ -16,7 +16,7 @@ import { RUN_VARIABLES, VARIABLE_NAME } from './variables.js';
 
 /** The settings that a step inherits from its spec and from the defaults of its file. */
 export interface StepScope extends VariableScope {
-  /** True if the spec may request a listing after which an AISBF node no longer refreshes (freezes) the user's configuration. */
+  /** True if the spec may list a real user's models or routes. An AISBF node then caches that user's configuration and misses later changes. */
   readonly mayFreezeConfig: boolean;
   readonly timeoutMs: number | undefined;
   readonly allowsCache: boolean;
@@ -48,13 +48,13 @@ function readDurationMs(field: Field): number | undefined {
 }
 
 function readActionKind(step: Field): Action['kind'] | undefined {
-  const [kind, ...extra] = ACTIONS.filter((key) => step.get(key).exists);
+  const [kind, ...extraActions] = ACTIONS.filter((key) => step.get(key).exists);
   if (kind === undefined) {
     // A misspelt action has already been reported as an unknown key.
     const isMisspelt = step.keys.some((key) => didYouMean(key, [...ACTIONS, 'steps']) !== '');
     return isMisspelt ? undefined : step.fail(`needs one of ${ACTIONS.join(', ')}`);
   }
-  for (const key of extra) step.get(key).failKey(`a step does one thing, and this one has ${kind} already: list both under steps`);
+  for (const key of extraActions) step.get(key).failKey(`a step does one thing, and this one has ${kind} already: list both under steps`);
   for (const key of ACTION_OPTIONS) {
     if (step.get(key).exists && !KEYS_BY_ACTION[kind].includes(key)) step.get(key).failKey(`does not apply to a ${kind} step`);
   }
@@ -87,7 +87,10 @@ function readAction(step: Field, kind: Action['kind'], written: WrittenStep, sco
   }
 }
 
-/** Reads `capture`: the values that the step takes from its response, as variables for later steps. `eachNames` are variables in use. */
+/**
+ * Reads `capture`: the values that the step takes from its response, as variables for later steps.
+ * @param eachNames the variables of the spec's `each` table. A capture must not reuse their names.
+ */
 function readCaptures(field: Field, written: WrittenStep['capture'], isHttp: boolean, eachNames: readonly string[]): readonly Capture[] {
   return Object.entries(written ?? {}).flatMap(([name, value]): readonly Capture[] => {
     const entry = field.get(name);

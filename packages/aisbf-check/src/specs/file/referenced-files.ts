@@ -20,8 +20,8 @@ export function readReferencedFile(field: Field, path: string): Buffer | undefin
 const schemaDocument = z.union([z.boolean(), z.record(z.string(), z.json())]);
 
 function readSchemaFile(field: Field, path: string): JsonSchema | undefined {
-  const known = field.source.schemaFiles.get(path);
-  if (known !== undefined) return known;
+  const cached = field.source.schemaFiles.get(path);
+  if (cached !== undefined) return cached;
   const bytes = readReferencedFile(field, path);
   if (bytes === undefined) return undefined;
   const { value, problems } = readYaml(decodeText(bytes));
@@ -35,13 +35,13 @@ function readSchemaFile(field: Field, path: string): JsonSchema | undefined {
 
 /**
  * Reads a JSON Schema that is inline or in a file, and checks that it compiles.
- * @param names the built-in schemas, which the error message suggests
+ * @param builtInNames the names of the built-in schemas, which the error message suggests
  */
-export function readJsonSchema(field: Field, written: string | JsonSchema, names: readonly string[] = []): JsonSchema | undefined {
-  // A text without a dot or a slash is not taken for a path.
+export function readJsonSchema(field: Field, written: string | JsonSchema, builtInNames: readonly string[] = []): JsonSchema | undefined {
+  // A path must have a dot or a slash. Any other text is taken for a misspelt name of a built-in schema.
   if (typeof written === 'string' && !/[./\\]/.test(written)) {
-    const choices = names.length === 0 ? '' : `, or one of ${names.join(', ')}`;
-    return field.fail(`unknown schema${didYouMean(written, names)}: write a JSON Schema, the path of a file${choices}`);
+    const choices = builtInNames.length === 0 ? '' : `, or one of ${builtInNames.join(', ')}`;
+    return field.fail(`unknown schema${didYouMean(written, builtInNames)}: write a JSON Schema, the path of a file${choices}`);
   }
   // A file is named by its path, or by `{ file: PATH }`.
   const reference = typeof written === 'object' && typeof written['file'] === 'string' ? written['file'] : written;
@@ -52,11 +52,11 @@ export function readJsonSchema(field: Field, written: string | JsonSchema, names
     return schema;
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    // Keeps only the first problem of the validator's (Ajv's) message, without its prefixes.
-    const shortReason = reason
-      .replace(/^(strict mode|schema is invalid): /, '')
-      .replace(/, data\/.*| ignored(?= in schema)/s, '')
-      .replace(/^data\//, '');
+    // The validator (Ajv) writes messages such as `schema is invalid: data/type must be ..., data/type must ...`.
+    const withoutPrefix = reason.replace(/^(strict mode|schema is invalid): /, '');
+    // This drops all problems after the first. It also drops the word "ignored", because the schema is rejected.
+    const firstProblem = withoutPrefix.replace(/, data\/.*| ignored(?= in schema)/s, '');
+    const shortReason = firstProblem.replace(/^data\//, '');
     return field.fail(`invalid JSON Schema: ${shortReason}`);
   }
 }

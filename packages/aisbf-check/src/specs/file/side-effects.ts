@@ -30,7 +30,14 @@ export function effectOf(step: Field, action: Action, declared: Effect | undefin
   return declared ?? (['GET', 'HEAD', 'OPTIONS'].includes(action.method) ? 'read' : 'mutates');
 }
 
-const SQL_QUOTED_OR_COMMENT = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|`[^`]*`|\/\*(?!M?!).*?(?:\*\/|$)|(?:--\s|#)[^\n]*/gs;
+const SQL_IGNORED_TEXT_PATTERNS = [
+  /'(?:[^'\\]|\\.)*'/, // a string in single quotes
+  /"(?:[^"\\]|\\.)*"/, // a string in double quotes
+  /`[^`]*`/, // a quoted identifier
+  /\/\*(?!M?!).*?(?:\*\/|$)/, // a block comment, unless it begins with `!` or `M!`, because the database executes such comments
+  /(?:--\s|#)[^\n]*/, // a line comment
+];
+const SQL_QUOTED_OR_COMMENT = new RegExp(SQL_IGNORED_TEXT_PATTERNS.map(({ source }) => source).join('|'), 'gs');
 const SQL_WRITE = /\b(INTO|UPDATE|DELETE|LOCK|FOR\s+SHARE|GET_LOCK)\b/i;
 
 /** Reports a statement that does more than read. Even a SELECT or WITH can write a file, change rows or hold locks. */
@@ -64,12 +71,13 @@ export function checkMutation(request: Field, identity: string, cluster: Cluster
   );
 }
 
+// These patterns match the part of a path after `/api/u/USERNAME/`.
 const MODEL_LISTING = /^(models(\/.*)?|(providers|rotations|autoselects|autoselections)\/models)$/;
-const CONFIG_LISTING = /^(providers|rotations|autoselects)$/;
+const ROUTE_LISTING = /^(providers|rotations|autoselects)$/;
 
 /**
  * Reports a request that would freeze a real user's configuration. A released AISBF node caches that configuration when the user first lists
- * models or routes, and does not refresh it (see docs/internals/aisbf 12.B). A model listing is an error, and a route listing a warning.
+ * models or routes, and does not refresh it (see docs/internals/aisbf 12.B). Listing models is an error, and listing routes is a warning.
  */
 export function checkFreezesUserConfig(request: Field, { method, path }: RequestAction, identity: string, cluster: Cluster): void {
   const username = usernameOf(identity, cluster);
@@ -77,12 +85,12 @@ export function checkFreezesUserConfig(request: Field, { method, path }: Request
   if (username === testUserOf(cluster)?.username) return;
   // `routedPath` normalizes a path to the form that the node's router sees.
   const routed = routedPath(fillText(path, new Map([['username', username]])));
-  const prefix = [username, encodeURIComponent(username)]
+  const userPrefix = [username, encodeURIComponent(username)]
     .map((name) => `${routedPath(`/api/u/${name}`)}/`)
     .find((start) => routed.startsWith(start));
-  if (prefix === undefined) return;
-  const listing = routed.slice(prefix.length);
+  if (userPrefix === undefined) return;
+  const listing = routed.slice(userPrefix.length);
   const message = `this listing freezes the configuration of ${username} on a released node: later changes stay invisible there until a reload. List as the dedicated test user, or add mayFreezeConfig: true to the spec`;
   if (MODEL_LISTING.test(listing)) request.fail(message);
-  else if (CONFIG_LISTING.test(listing)) request.warn(message);
+  else if (ROUTE_LISTING.test(listing)) request.warn(message);
 }

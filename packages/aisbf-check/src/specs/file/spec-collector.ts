@@ -64,23 +64,23 @@ export class SpecCollector {
   }
 
   /** Stores the spec, or reports that its name is taken. `eachNames` are the variables of a parameterized spec. */
-  private register(spec: Spec, name: Field, eachNames: readonly string[]): void {
+  private register(spec: Spec, nameField: Field, eachNames: readonly string[]): void {
     this.limits.countLoaded(spec);
-    // The items of `routes` and `consistency` in the cluster file (short forms) are reported under spec names too.
+    // Reports show the items of `routes` and `consistency` in the cluster file like specs, so their names are taken too.
     if (checksByShortForm(this.cluster).has(spec.name)) {
-      name.fail(`${spec.name} of the cluster file has the same name`);
+      nameField.fail(`${spec.name} of the cluster file has the same name`);
       return;
     }
-    const first = this.byName.get(spec.name);
-    if (first === undefined) {
+    const existing = this.byName.get(spec.name);
+    if (existing === undefined) {
       this.byName.set(spec.name, spec);
       return;
     }
-    const isFromSameItem = first.file === spec.file && first.at.line === spec.at.line;
+    const isFromSameItem = existing.file === spec.file && existing.at.line === spec.at.line;
     if (eachNames.length > 0 && isFromSameItem) {
       const variables = eachNames.map((variable) => `{{${variable}}}`).join(', ');
-      name.fail(`each makes several specs of one name: use ${variables} in it, and list no value twice`);
-    } else name.fail(`the spec at ${first.file}:${first.at.line} has the same name`);
+      nameField.fail(`each makes several specs of one name: use ${variables} in it, and list no value twice`);
+    } else nameField.fail(`the spec at ${existing.file}:${existing.at.line} has the same name`);
   }
 }
 
@@ -97,5 +97,6 @@ function specListOf(root: Field): Field | undefined {
   const written = root.readValidKeys(specFileSchema);
   if (written === undefined) return undefined;
   if (written.specs !== undefined) return root.get('specs');
+  // Any key besides `defaults` has already been reported as an error.
   return root.keys.every((key) => key === 'defaults') ? root.fail(NO_SPECS) : undefined;
 }

@@ -10,7 +10,10 @@ export const MAX_SPECS = 20_000;
 const MAX_TESTS = 200_000;
 const MAX_CHARACTERS = 50_000_000;
 
-/** Estimates the size of a value in characters, as if its variables were filled in. Filling them in first could exhaust the memory. */
+/**
+ * Estimates the size of a value in characters, as if its variables were filled in. Really filling them in could exhaust the memory.
+ * Every value counts as at least 1 character.
+ */
 function sizeOf(value: unknown, variableSizes?: ReadonlyMap<string, number>): number {
   if (typeof value === 'string') {
     const variables = variableSizes === undefined || variableSizes.size === 0 ? [] : variablesIn(value);

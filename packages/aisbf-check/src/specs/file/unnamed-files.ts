@@ -12,9 +12,9 @@ const NEARBY_FILES = ['specs/**/*.{yaml,yml}', '*.{yaml,yml}', '*/*.{yaml,yml}']
 const MAX_FILES_READ = 200;
 
 /** Returns the items under the key `specs` of a parsed file, or the file's own items if it is a list. */
-const listIn = (file: unknown): readonly unknown[] => [isMap(file) ? file['specs'] : file].flat();
+const specItemsOf = (file: unknown): readonly unknown[] => [isMap(file) ? file['specs'] : file].flat();
 
-/** A step of a spec has one of these keys. They tell specs from CI workflows, which have names and steps too. */
+/** A step of a spec has one of these keys. The keys distinguish specs from CI workflows, which have names and steps too. */
 const hasAction = (step: unknown): boolean =>
   isMap(step) && (isMap(step['chat']) || isMap(step['redis']) || typeof step['request'] === 'string' || typeof step['sql'] === 'string');
 
@@ -35,14 +35,14 @@ const yamlOf = (path: string): Promise<unknown> =>
 export async function looksLikeSpecFile(path: string): Promise<boolean> {
   const value = await yamlOf(path);
   const isClusterFile = isMap(value) && 'nodes' in value;
-  return !isClusterFile && listIn(value).some(looksLikeSpec);
+  return !isClusterFile && specItemsOf(value).some(looksLikeSpec);
 }
 
 /** Lists the files near a cluster file that look like spec files, and that its `specs` key neither names nor excludes. */
 export async function unnamedSpecFiles(clusterFile: string): Promise<readonly string[]> {
   const folder = resolve(dirname(clusterFile));
-  const entries = listIn(await yamlOf(clusterFile)).filter((entry) => typeof entry === 'string');
-  // An entry that begins with `!` excludes files. The user knows those files too.
+  const entries = specItemsOf(await yamlOf(clusterFile)).filter((entry) => typeof entry === 'string');
+  // An entry that begins with `!` excludes files. Those files were not forgotten, so they count as named.
   const named = new Set([resolve(clusterFile), ...entries.flatMap((entry) => filesOfEntry(entry.replace(/^!/, ''), folder))]);
   const found = await Promise.all(NEARBY_FILES.map((pattern) => glob(pattern, { cwd: folder, ignore: ['**/node_modules/**'] })));
   const candidates = new Set(found.flatMap((files) => files.sort()).map((file) => resolve(folder, file)));

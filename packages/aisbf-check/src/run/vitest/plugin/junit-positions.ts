@@ -19,7 +19,7 @@ function addPositions(writer: JUnitWriter): void {
     writeElement(name, name === 'testcase' ? { ...attributes, ...position } : attributes, children);
   writer.writeTasks = async (tasks, filename) => {
     for (const task of tasks) {
-      // Only the tests of specs have a `specLine`. A failed test points at the line of its error instead.
+      // Only the tests of specs have a `specLine`. A failed test points at the line of its error, and any other test at its `specLine`.
       const { specLine } = task.meta;
       const [error] = task.result?.errors ?? [];
       const line = error?.stacks?.[0]?.line ?? specLine;

@@ -48,7 +48,8 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   let files: readonly SelectedFile[] = [];
   let runner: RunnerProcess | undefined;
 
-  // The runner starts at the first request of a worker, so the user's `globalSetup` has already run. For `vitest list`, `files` is empty and nothing is probed.
+  // The runner starts at the first request of a worker, so the user's `globalSetup` has already run.
+  // For `vitest list`, `files` is empty and nothing is probed.
   function startRunner(): RunnerProcess {
     const withAllure = project.config.setupFiles.some((file) => file.includes('allure-vitest'));
     const job = { options: { ...options, cluster }, sessionFolder: folder, withAllure, isWatching: vitest.config.watch, files };
@@ -86,8 +87,8 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
       files = await selectedFiles(context, specifications, specFiles.all);
     },
     onTestCaseReady({ id, module }) {
-      // Our workers run the tests of findings even if a name filter excludes them. The main process still has such a test marked as `skip`,
-      // so its mode is corrected here for the other reporters.
+      // A spec file also has a test for each finding (a diagnosed cause of failures). Our workers run those tests even if a name filter
+      // excludes them. Vitest's main process still has them marked as `skip`, so their mode is corrected here for the other reporters.
       const task = specFiles.all.has(module.moduleId) ? vitest.state.idMap.get(id) : undefined;
       if (task?.result !== undefined && task.result.state !== 'skip') task.mode = 'run';
     },

@@ -12,7 +12,7 @@ declare module 'vitest' {
     aisbfCheck: {
       /** The socket on which the plugin serves the requests of workers. */
       readonly socket: string;
-      /** Mirrors Vitest's option of the same name. Without it, tests get no location, because reporters would print the location in their names. */
+      /** Mirrors Vitest's option of the same name. If it is false, we give tests no location, because reporters would add it to the test names. */
       readonly includeTaskLocation: boolean;
     };
   }
@@ -51,7 +51,7 @@ export interface SpecSuite {
 
 /** The tests of one spec file. */
 export interface FileTests {
-  /** The tests of findings. Each finding of a run is assigned to one file. */
+  /** One test for each finding (a diagnosed cause of failures) that this file shows. Each finding appears in only one file. */
   readonly findings: readonly FindingTest[];
   readonly specs: readonly SpecSuite[];
 }

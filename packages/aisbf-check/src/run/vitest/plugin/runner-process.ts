@@ -13,7 +13,7 @@ const runnerExitReply = (why: string): Reply => ({
 /** A handle on the child process (the runner) that probes the cluster during one run of Vitest. The runner handles one request at a time. */
 export class RunnerProcess {
   readonly #child: ChildProcess;
-  /** The runner's reply to the initial job, which arrives when the run has finished or failed to start. */
+  /** The runner's reply to the initial job. Despite the name, it arrives only when the run has finished or has failed to start. */
   readonly started: Promise<Reply>;
   #lastReply: Promise<unknown>;
   #onReply: (reply: Reply) => void = () => undefined;
@@ -38,8 +38,8 @@ export class RunnerProcess {
   /** Queues a request behind the earlier ones. If the run could not start, every request gets that error. */
   request(request: WorkerRequest): Promise<Reply> {
     const reply = this.#lastReply.then(async () => {
-      const started = await this.started;
-      return started.type === 'error' ? started : this.#send(request);
+      const jobReply = await this.started;
+      return jobReply.type === 'error' ? jobReply : this.#send(request);
     });
     this.#lastReply = reply;
     return reply;

@@ -15,9 +15,9 @@ import type { SelectedFile } from './protocol.js';
 
 /** A spec and its tests. It may also be a short form: a `routes` or `consistency` item of the cluster file, which is shown like a spec. */
 export interface ListedSpec {
-  /** It is absent for a short form, whose tests belong to other checks. */
+  /** The parsed spec. A short form has none, because built-in checks run its tests. */
   readonly spec?: Spec;
-  /** The absolute path of its file. */
+  /** The absolute path of the file that declares the spec. */
   readonly file: string;
   readonly at: SourceLocation | undefined;
   readonly name: string;
@@ -25,20 +25,20 @@ export interface ListedSpec {
 }
 
 /** Lists the test cases of the checks with these ids. */
-function casesOf({ cluster, checks }: Subject, ids: readonly string[]): readonly TestCase[] {
+function casesOf({ cluster, checks }: Subject, checkIds: readonly string[]): readonly TestCase[] {
   // A contract is the expected behaviour of an AISBF release. The release is not detected yet, so the first possible contract is used.
   const [contract] = possibleContracts(cluster);
   if (contract === undefined) return [];
   // The seed is empty, because no probe is built here.
   const ctx = { cluster, contract, seed: '' };
-  return ids.flatMap((id) => {
+  return checkIds.flatMap((id) => {
     const applicableCheck = checks.find((check) => check.id === id && check.notApplicable(ctx) === undefined);
     // The `cells` function of a check lists its test cases.
     return applicableCheck?.cells(ctx) ?? [];
   });
 }
 
-/** A route has tests of several checks. The tests of these checks begin with the check's id, to keep their names distinct. */
+/** Several checks test the same route. To keep the test names distinct, the names for these checks begin with the check's id. */
 const CHECKS_NAMED_IN_TESTS = ['latency', 'cost', 'streaming'];
 
 function testName(testCase: TestCase, identities: readonly string[]): string {
@@ -48,12 +48,12 @@ function testName(testCase: TestCase, identities: readonly string[]): string {
   return variant === undefined ? `${check} ${name}` : `${check} (${variant}) ${name}`;
 }
 
-/** Lists the specs that have a test. A spec that targets only a drained node has none, and is omitted because Vitest fails an empty suite. */
-export function listSpecs(subject: Subject, clusterFile: string): readonly ListedSpec[] {
-  const { cluster } = subject;
+/** Lists the specs with their tests. A spec without tests (its only node is drained) is omitted, because Vitest fails an empty suite. */
+export function listSpecs(clusterAndChecks: Subject, clusterFile: string): readonly ListedSpec[] {
+  const { cluster } = clusterAndChecks;
   const shortFormChecks = [...checksByShortForm(cluster).values()].flat();
-  const checks = uniq([...shortFormChecks, SPECS_CHECK]);
-  const casesByName = groupedBy(casesOf(subject, checks), (testCase) => declaredSpecNameOf(cluster, testCase) ?? '');
+  const checkIds = uniq([...shortFormChecks, SPECS_CHECK]);
+  const casesByName = groupedBy(casesOf(clusterAndChecks, checkIds), (testCase) => declaredSpecNameOf(cluster, testCase) ?? '');
   const positions = new Map(cluster.shortForms?.map(({ name, at }) => [name, at]));
   const nameAndTests = (name: string, identities: readonly string[]) => ({
     name: terminalText(name),
@@ -76,8 +76,10 @@ export function selectTests(specs: readonly ListedSpec[], files: readonly Select
   const byFile = groupBy(specs, ({ file }) => file);
   return files.flatMap(({ file, namePattern, lines = [] }) =>
     (byFile[file] ?? []).flatMap((listed) => {
-      if (lines.length > 0 && !lines.some((line) => line === listed.at?.line)) return [];
-      const tests = listed.tests.filter(({ name }) => namePattern === undefined || `${listed.name} ${name}`.search(namePattern) >= 0);
+      const passesLineFilter = lines.length === 0 || lines.some((line) => line === listed.at?.line);
+      if (!passesLineFilter) return [];
+      const passesNameFilter = (name: string): boolean => namePattern === undefined || `${listed.name} ${name}`.search(namePattern) >= 0;
+      const tests = listed.tests.filter(({ name }) => passesNameFilter(name));
       return tests.length === 0 ? [] : [{ ...listed, tests }];
     }),
   );

@@ -1,5 +1,5 @@
 // This module runs in Vitest's workers, once for each spec file (a YAML file with the user's tests). It fetches the results from our plugin and
-// defines Vitest tests for them, so it loads no code that probes or evaluates.
+// defines Vitest tests for them. The module itself never probes the cluster.
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { beforeAll, describe, inject, test } from 'vitest';
@@ -22,21 +22,21 @@ const retry: Retry = async (cases, retryNumber) => {
 
 /** Defines a Vitest suite for one spec, and points the suite and its tests at the spec's line in the YAML file. */
 function defineSpec({ name, location, tests }: SpecSuite): ReturnType<typeof describe> {
-  const collector = describe(name, () => {
+  const specSuite = describe(name, () => {
     for (const caseTest of tests) defineCaseTest(caseTest, retry);
-    for (const task of [collector.suite, ...collector.tasks]) {
+    for (const task of [specSuite.suite, ...specSuite.tasks]) {
       if (location === undefined) continue;
-      // A collector is a nested `describe` that Vitest has not resolved yet.
+      // A task of type `collector` is a nested `describe` that Vitest has not resolved yet.
       if (task === undefined || task.type === 'collector') continue;
       task.meta.specLine = location.line;
       // Vitest would take the location from the generated code. Editors and `FILE:LINE` filters need the location in the YAML file.
       if (inject('aisbfCheck').includeTaskLocation) task.location = location;
     }
   });
-  return collector;
+  return specSuite;
 }
 
-/** Defines the tests of a spec file: its findings, then a suite for each spec. */
+/** Defines the tests of a spec file: first a top-level test for each finding (a diagnosed cause of failures), then a suite for each spec. */
 export async function defineSpecFile(file: string): Promise<void> {
   const reply = await requestFromPlugin({ type: 'tests', file });
   if (reply.type !== 'tests') return;
@@ -44,7 +44,7 @@ export async function defineSpecFile(file: string): Promise<void> {
   for (const finding of findings) defineFindingTest(finding, retry);
   const [firstSuite] = specs.map(defineSpec);
   if (firstSuite === undefined) test.skip('no spec of this file has a test');
-  // A name filter selects specs, but must not hide the findings about them. The tests at the top level of the file are those of the findings.
+  // A name filter selects specs, but must not hide findings. The top-level tests are the findings, so this hook forces them to run.
   beforeAll(() => {
     const topLevelTasks = firstSuite?.suite?.file.tasks ?? [];
     for (const task of topLevelTasks) if (task.type === 'test') task.mode = 'run';

@@ -10,7 +10,7 @@ const escapeGlob = (path: string): string => path.replace(/[()[\]{}*?!+@|\\]/g, 
 
 /** Keeps the spec files of a cluster (YAML files with the user's tests) registered as test files of a Vitest project, also in watch mode. */
 export class SpecFiles {
-  /** A file stays in this set when the cluster file no longer names it, because Vitest still treats it as a test file. */
+  /** Every spec file seen so far. A file stays here after the cluster file stops naming it, because Vitest still treats it as a test file. */
   readonly all = new Set<string>();
   /** True while a mistake in one file keeps all files from running. */
   haveMistakes = false;
@@ -22,7 +22,7 @@ export class SpecFiles {
     readonly clusterFile: string,
   ) {}
 
-  /** Appends the spec files to the project's `include` setting. Vitest has already filled in its default, so the existing patterns are kept. */
+  /** Appends the spec files to the project's `include` setting. The existing patterns, including Vitest's defaults, are kept. */
   static async include(project: TestProject, clusterFile: string): Promise<SpecFiles> {
     const files = new SpecFiles(project, clusterFile);
     await files.#refresh();
@@ -31,7 +31,7 @@ export class SpecFiles {
 
   /** Registers new spec files, and re-runs all spec files after a change that affects them all. Vitest re-runs a single saved file by itself. */
   watch(watcher: Watcher): void {
-    // The handler emits events on the watcher itself, and must ignore those.
+    // `onEvent` emits events on the same watcher, and must ignore its own events.
     let isEmitting = false;
     const onEvent = async (path: string): Promise<void> => {
       const isRelevant = path === this.clusterFile || /\.(ya?ml|json)$/i.test(path);
@@ -54,7 +54,7 @@ export class SpecFiles {
     const { config } = this.project;
     const added = this.#current.filter((file) => !this.all.has(file));
     for (const file of added) this.all.add(file);
-    // The list may be Vitest's shared default, so it is replaced and not changed.
+    // Vitest may share this array as its default value, so the array is replaced and not mutated.
     config.include = [...config.include, ...added.map((file) => escapeGlob(relative(config.dir || config.root, file)))];
     return added;
   }

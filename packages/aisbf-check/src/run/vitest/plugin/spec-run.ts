@@ -33,24 +33,29 @@ export interface SpecRun {
 
 const countTests = (specs: readonly ListedSpec[]): number => sumBy(specs, ({ tests }) => tests.length);
 
-/** Narrows the run to the selected tests. The extra checks of the plugin's options are included only if all specs are selected. */
-function narrow({ checks }: Subject, all: readonly ListedSpec[], selected: readonly ListedSpec[], { options }: RunJob): Selected {
+/** Returns the checks and specs to run for the selected tests. The plugin's `checks` option adds its checks only if every test is selected. */
+function narrowToSelectedTests(
+  { checks }: Subject,
+  allSpecs: readonly ListedSpec[],
+  selected: readonly ListedSpec[],
+  { options }: RunJob,
+): Selected {
   const extraChecks = options.checks === 'all' ? checks : (options.checks ?? []).map((id) => findByIdOrThrow('check', id, checks));
-  const isFullRun = countTests(selected) === countTests(all);
+  const isFullRun = countTests(selected) === countTests(allSpecs);
   const cases = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
   const runsInFull = (check: Subject['checks'][number]): boolean => isFullRun && (check.id === SPECS_CHECK || extraChecks.includes(check));
   const included = checks.flatMap((check) => (runsInFull(check) ? [check] : onlyCases([check], cases)));
-  const names = selected.map(({ spec }) => spec?.name).filter((name) => name !== undefined);
-  // A short form has no `spec`, so a selection with one cannot be expressed as a list of spec names.
-  const hasOnlySpecs = names.length === selected.length;
+  const specNames = selected.map(({ spec }) => spec?.name).filter((name) => name !== undefined);
+  // A short form has no `spec`. If a short form is selected, a list of spec names cannot describe the selection.
+  const hasOnlySpecs = specNames.length === selected.length;
   return {
     checks: included,
     skipped: idsOf(checks).filter((id) => !idsOf(included).includes(id)),
-    specs: !isFullRun && hasOnlySpecs ? names : undefined,
+    specs: !isFullRun && hasOnlySpecs ? specNames : undefined,
   };
 }
 
-/** Adds a failing test for each required check without a result. Such a check has no tests or only skipped ones, so it would go unnoticed. */
+/** Returns a failing test for each required check without a result. Such a check has no tests or only skipped tests, so it would go unnoticed. */
 const inconclusiveTests = ({ inconclusive = [] }: Document): readonly FindingTest[] =>
   inconclusive
     .filter(({ check }) => check !== SPECS_CHECK)
@@ -60,17 +65,20 @@ const inconclusiveTests = ({ inconclusive = [] }: Document): readonly FindingTes
       cases: [],
     }));
 
-/** Picks the file that shows a finding: normally the first file. In watch mode it is a file with an affected test, so that fixing that file clears the finding. */
+/**
+ * Picks the file that shows a finding (a diagnosed cause of failures). Normally that is the first selected file.
+ * Watch mode prefers a file with an affected test, so that fixing the file clears the finding.
+ */
 function fileFor({ cases }: FindingTest, selected: readonly ListedSpec[], { isWatching }: RunJob): string {
-  const explained = new Set(isWatching ? cases : []);
-  const affectedSpec = selected.find(({ tests }) => tests.some(({ id }) => explained.has(id)));
+  const affectedCases = new Set(isWatching ? cases : []);
+  const affectedSpec = selected.find(({ tests }) => tests.some(({ id }) => affectedCases.has(id)));
   const owner = affectedSpec ?? selected[0];
   return owner?.file ?? '';
 }
 
 function outcomeOf(id: CaseId, isShortForm: boolean, outcomes: CaseOutcomes | undefined): TestOutcome {
   if (outcomes === undefined) return NOT_IN_RUN;
-  // In a large cluster, the plan lets only some identities call a route on each node.
+  // A short form may have no result. In a large cluster, the run calls a route with only some identities on each node.
   if (isShortForm && outcomes.resultOf(id) === undefined) return { state: 'skipped', message: 'the plan of the run excludes it' };
   return outcomes.outcomeOf(id);
 }
@@ -94,22 +102,24 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const { allow, proxy, record, failOn, timeoutMs } = options;
   const warnings: string[] = [];
   const onWarning = (text: string): void => void warnings.push(terminalText(`Warning: ${text}`));
-  const subject = await subjectOf({ cluster: options.cluster, allow, proxy, onWarning });
-  const { cluster, checks } = subject;
-  const all = listSpecs(subject, job.options.cluster);
-  if (all.length === 0)
+  const clusterAndChecks = await subjectOf({ cluster: options.cluster, allow, proxy, onWarning });
+  const { cluster, checks } = clusterAndChecks;
+  const allSpecs = listSpecs(clusterAndChecks, job.options.cluster);
+  if (allSpecs.length === 0)
     throw new Error(`Failed to find a spec: ${options.cluster} names none. Please add the line "specs: [specs/]", and a spec file there.`);
-  const selected = selectTests(all, job.files);
-  const narrowed = narrow(subject, all, selected, job);
+  const selected = selectTests(allSpecs, job.files);
+  const narrowed = narrowToSelectedTests(clusterAndChecks, allSpecs, selected, job);
   if (selected.length === 0)
-    return { notices: warnings, testsOf: (file) => ({ findings: [], specs: suitesOf(all, file) }), retry: async () => [] };
+    return { notices: warnings, testsOf: (file) => ({ findings: [], specs: suitesOf(allSpecs, file) }), retry: async () => [] };
 
-  // The baseline is an earlier run, whose findings fail no test. `readBaseline` needs to know what this run covers, to compare the two.
-  const noVantage = undefined;
-  const currentRun = { cluster, checks, known: checks, narrowedTo: narrowedBy(narrowed, noVantage) };
+  // The baseline is an earlier run, whose findings fail no test. `readBaseline` needs to know what this run covers, to compare the two runs.
+  const noProbeLocation = undefined;
+  const allChecks = checks;
+  const currentRun = { cluster, checks, known: allChecks, narrowedTo: narrowedBy(narrowed, noProbeLocation) };
   const baseline = await readBaseline(options.baseline, currentRun, { cwd: process.cwd() });
   const runOptions = { cluster, ...narrowed, record, failOn, timeoutMs, baseline, signal };
   const result = await runInSession(sessionFolder, runOptions);
+  // With `excusesChecks`, a failed test of a check is shown as skipped if its findings are only warnings or are waived.
   const outcomes = new CaseOutcomes(result, { failOn, withAllure, excusesChecks: true });
   const findingsByFile = groupBy([...findingTests(result, failOn), ...inconclusiveTests(result.document)], (finding) =>
     fileFor(finding, selected, job),
@@ -130,7 +140,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   });
   return {
     notices: [...warnings, ...headlines],
-    testsOf: (file) => ({ findings: findingsByFile[file] ?? [], specs: suitesOf(all, file, outcomes) }),
+    testsOf: (file) => ({ findings: findingsByFile[file] ?? [], specs: suitesOf(allSpecs, file, outcomes) }),
     retry,
   };
 }

@@ -11,19 +11,19 @@ const lenientList = z
   .optional()
   .transform((value) => [value ?? []].flat());
 /** Reads only the keys of the cluster file that decide which files have tests, and never fails. */
-const outline = z
+const testKeysSchema = z
   .object({ specs: lenientList, routes: lenientList, consistency: lenientList })
   .catch({ specs: [], routes: [], consistency: [] });
 
 /**
- * Returns the absolute paths of the files that hold the specs (tests written in YAML) of a cluster. It validates no spec and reads no secret, so
- * such a mistake fails a test file later and does not keep Vitest from starting. The cluster file is included if it has tests itself, or if there is
- * no other file in which to show an error.
+ * Returns the absolute paths of the files that hold the specs (tests written in YAML) of a cluster.
+ * The function validates no spec and reads no secret, so Vitest can start even if a spec is invalid or a secret is missing.
+ * The cluster file is included if it has tests itself. It is also included if no spec file exists, because an error needs a file to appear in.
  */
 export async function testFilesOf(clusterFile: string): Promise<readonly string[]> {
   // A read error is ignored here, because the process that runs the specs reads the file again and reports the error.
   const text = await readConfigurationText(clusterFile).catch(() => '');
-  const { specs: entries, routes, consistency } = outline.parse(readYaml(text).value);
+  const { specs: entries, routes, consistency } = testKeysSchema.parse(readYaml(text).value);
   // An entry of `specs` is a path, a path to exclude (with a leading `!`), or a spec that is written inline.
   const paths = entries.filter((entry) => typeof entry === 'string');
   const [exclusions, inclusions] = partition(paths, (path) => path.startsWith('!'));
