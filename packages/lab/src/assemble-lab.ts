@@ -33,7 +33,7 @@ export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
   readonly nodes: readonly LabNode[];
   readonly staging: LabNode;
   readonly balancer: LabBalancer;
-  /** Servers that run in this process, apart from the nodes' TCP proxies. They are closed when the lab stops. */
+  /** Servers in this process that must be closed when the lab stops. The nodes' TCP proxies are closed separately. */
   readonly serversToClose: readonly { close(): Promise<void> }[];
   /** Runs after those servers are closed, and before the watchdog kills the remaining processes. */
   readonly removeContainers?: () => Promise<void>;
@@ -42,6 +42,7 @@ export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
 
 function addressesOf({ plan, mysql, redis, nodes, staging, balancer }: LabParts): LabAddresses {
   return {
+    // The cluster's entry point is the balancer.
     entry: balancer.url,
     ...omitUndefined({ upstreamHeader: plan.upstreamHeader }),
     nodes: Object.fromEntries([...nodes, staging].map((node) => [node.spec.id, node.url])),
@@ -60,7 +61,7 @@ export function assembleLab(parts: LabParts): RunningLab {
   const extraDatabases: SecondMysql[] = [];
   const startFaults: TargetedFault[] = [];
   const expectedFindings: Expected[] = [];
-  let stopped: Promise<void> | undefined;
+  let stopPromise: Promise<void> | undefined;
 
   async function stop(): Promise<void> {
     const reverted = await Promise.allSettled([injector.close()]);
@@ -100,8 +101,8 @@ export function assembleLab(parts: LabParts): RunningLab {
     token: (identity) => identityToken(lab, identity),
     clientOptions: (identity, options) => clientOptions(lab, identity, options),
     stop: () => {
-      stopped ??= stop();
-      return stopped;
+      stopPromise ??= stop();
+      return stopPromise;
     },
     [Symbol.asyncDispose]: () => lab.stop(),
     nodes,
@@ -115,6 +116,7 @@ export function assembleLab(parts: LabParts): RunningLab {
     redis: parts.redis,
     upstreams: parts.upstreams,
     get clusterFile() {
+      // `undeclared` lists the components to omit from the file.
       return clusterText(cluster.current(), plan.undeclared);
     },
     env: clusterEnv(plan.spec, plan.secrets, addresses),

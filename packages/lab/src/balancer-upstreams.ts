@@ -6,8 +6,8 @@ import type { LabSpec } from './spec/spec.js';
 export const UPSTREAM_HEADER = 'x-aisbf-upstream';
 
 /**
- * Lists the balancer's upstreams: for each node, the TCP proxy at `host` through which the balancer reaches it.
- * If the lab's description has an `order`, the upstreams are listed in that order.
+ * Lists the balancer's upstreams, one for each node. The balancer reaches each node through a TCP proxy that listens on `host`.
+ * If the lab's spec has an `order` of nodes, the upstreams follow that order.
  */
 export function balancerUpstreams({ order, nodes: specNodes }: LabSpec, nodes: readonly LabNode[], host: string): BalancerUpstream[] {
   const upstreams = nodes.map(({ spec: { name }, wires: proxies }) => ({ name, endpoint: { host, port: proxies.balancer.port } }));

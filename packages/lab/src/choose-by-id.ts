@@ -1,9 +1,9 @@
 import { closest } from 'fastest-levenshtein';
 import { LabUsageError } from './errors.js';
 
-/** Returns a sentence that names the nearest known word, with a leading space; it is empty if no word is known. */
-export function didYouMean(given: string, known: readonly string[]): string {
-  return known.length === 0 ? '' : ` Did you mean ${closest(given, [...known])}?`;
+/** Returns ` Did you mean X?`, where X is the candidate that is closest to the given word. Returns '' if there is no candidate. */
+export function didYouMean(given: string, candidates: readonly string[]): string {
+  return candidates.length === 0 ? '' : ` Did you mean ${closest(given, [...candidates])}?`;
 }
 
 /**

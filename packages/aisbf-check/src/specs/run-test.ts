@@ -17,6 +17,8 @@ interface StepResult {
   readonly calls: readonly CallResult[];
 }
 
+const STORE_NAMES = { sql: 'MySQL', redis: 'Redis' } as const;
+
 const hasPassed = ({ result }: CallResult): boolean => result.status === 'pass';
 
 function durationOf({ calls }: StepResult): number {
@@ -24,16 +26,18 @@ function durationOf({ calls }: StepResult): number {
   return times.length === 0 ? 0 : Math.max(...times.map(({ endMs }) => endMs)) - Math.min(...times.map(({ sentMs }) => sentMs));
 }
 
-/** Reports how long each target took to pass the steps that are polled until a deadline (`within`), fastest first. */
-function waitingTimes(steps: readonly StepResult[]): SpecResult['data'] {
-  const polled = steps
+/** Returns how long each target took to pass a step that is polled until a deadline (`within`). The fastest target comes first. */
+function convergenceTimes(steps: readonly StepResult[]): SpecResult['data'] {
+  const passedCalls = steps
     .filter(({ step }) => step.withinMs !== undefined)
     .flatMap(({ step, calls }) => calls.filter(hasPassed).map((call) => ({ step, call })));
-  const times = polled.map(({ step: { action }, call: { to, time } }) => {
-    const name = isStoreAction(action) ? { sql: 'MySQL', redis: 'Redis' }[action.kind] : destinationName(to);
-    return [name, time === undefined ? 0 : time.endMs - time.sentMs] as const;
+  const times = passedCalls.map(({ step: { action }, call: { to, time } }) => {
+    const targetName = isStoreAction(action) ? STORE_NAMES[action.kind] : destinationName(to);
+    const waitedMs = time === undefined ? 0 : time.endMs - time.sentMs;
+    return [targetName, waitedMs] as const;
   });
-  return times.length === 0 ? {} : { convergedAfterMs: Object.fromEntries(times.toSorted(([, a], [, b]) => a - b)) };
+  const fastestFirst = times.toSorted(([, leftMs], [, rightMs]) => leftMs - rightMs);
+  return times.length === 0 ? {} : { convergedAfterMs: Object.fromEntries(fastestFirst) };
 }
 
 /** Returns the worst result of a step, with the targets on which it failed. */
@@ -44,33 +48,37 @@ function resultOfStep({ origin }: SpecTest, { step, calls }: StepResult): SpecRe
     isStoreAction(step.action) ? [] : calls.filter((call) => call.result.status === status).map(({ to }) => destinationName(to));
   const [failedOn, passedOn] = [targetsWith('fail'), targetsWith('pass')];
   // The reason names the failed targets only if they differ from the test's own target (`origin`).
-  const isElsewhere = failedOn.some((name) => name !== destinationName(origin));
+  const failedOnOtherTarget = failedOn.some((name) => name !== destinationName(origin));
   return {
     ...result,
-    reason: isElsewhere ? `on ${failedOn.join(', ')}: ${result.reason}` : result.reason,
+    reason: failedOnOtherTarget ? `on ${failedOn.join(', ')}: ${result.reason}` : result.reason,
     data: { ...result.data, failedOn, passedOn },
   };
 }
 
+/** Combines the results of all steps into the result of one attempt. */
 function summarize(test: SpecTest, steps: readonly StepResult[]): SpecResult {
-  const results = steps.flatMap((step) => resultOfStep(test, step) ?? []);
-  const calls = steps.flatMap((step) => step.calls.map(({ result }) => result));
-  // The first problem decides the result. A passed test keeps the data of its last chat, whose labels (`factors`) name the provider.
-  const firstProblem = results.find(({ status }) => status !== 'pass');
-  const lastChat = results.findLast(({ factors }) => factors !== undefined);
-  const decisive = firstProblem ?? lastChat ?? results[0];
+  const stepResults = steps.flatMap((step) => resultOfStep(test, step) ?? []);
+  const callResults = steps.flatMap((step) => step.calls.map(({ result }) => result));
+  // The first problem decides the result. Without a problem, the last chat decides, because its labels (`factors`) name the provider.
+  const firstProblem = stepResults.find(({ status }) => status !== 'pass');
+  const lastChat = stepResults.findLast(({ factors }) => factors !== undefined);
+  const decisive = firstProblem ?? lastChat ?? stepResults[0];
   const mainSteps = steps.filter(({ step }) => test.spec.steps.includes(step));
   const stepWithoutTarget = mainSteps.find((mainStep) => mainStep.calls.length === 0)?.step;
   if (decisive === undefined || (decisive.status === 'pass' && stepWithoutTarget !== undefined))
     return notApplicable('inconclusive', `the step at line ${(stepWithoutTarget ?? test.spec).at.line} has no node to run on`);
-  const failedProviders = uniq(calls.flatMap(({ data }) => data.failedProviders ?? []));
+  const failedProviders = uniq(callResults.flatMap(({ data }) => data.failedProviders ?? []));
   return {
     ...decisive,
-    ...(decisive.status === 'pass' && { reason: 'every expectation is met', evidence: uniq(calls.flatMap(({ evidence }) => evidence)) }),
+    ...(decisive.status === 'pass' && {
+      reason: 'every expectation is met',
+      evidence: uniq(callResults.flatMap(({ evidence }) => evidence)),
+    }),
     data: {
       ...decisive.data,
       latencyMs: sumBy(steps, durationOf),
-      ...waitingTimes(steps),
+      ...convergenceTimes(steps),
       ...(failedProviders.length > 0 && { failedProviders }),
     },
   };
@@ -78,22 +86,22 @@ function summarize(test: SpecTest, steps: readonly StepResult[]): SpecResult {
 
 function* runAttempt(test: SpecTest, attempt: number): Judging<SpecResult> {
   const { spec } = test;
-  const run = new TestRun(test, attempt);
-  yield* run.logIn();
+  const testRun = new TestRun(test, attempt);
+  yield* testRun.logIn();
   const steps: StepResult[] = [];
   for (const step of spec.steps) {
-    const calls = yield* run.run(step);
+    const calls = yield* testRun.run(step);
     steps.push({ step, calls });
     if (!calls.every(hasPassed)) break;
   }
-  const cleanupSteps = run.hasSent ? spec.cleanup : [];
+  const cleanupSteps = testRun.hasSent ? spec.cleanup : [];
   for (const step of cleanupSteps) {
-    if (!run.canRun(step)) continue;
-    const calls = yield* run.run(step);
+    if (!testRun.canRun(step)) continue;
+    const calls = yield* testRun.run(step);
     steps.push({ step, calls });
   }
   // Nodes may still cache configuration that the cleanup has deleted.
-  yield* run.reloadTestUser();
+  yield* testRun.reloadTestUser();
   return summarize(test, steps);
 }
 
@@ -105,15 +113,15 @@ export function* runTest(test: SpecTest): Judging<SpecResult> {
   for (let attempt = 1; ; attempt++) {
     const result = yield* runAttempt(test, attempt);
     const lastFailure = failed.at(-1);
-    // The runner skips an attempt that could put a failing provider into cooldown. The previous failure is then the result.
+    // A node disables a provider that fails repeatedly (cooldown). If the runner skips an attempt to prevent that, the last failure stands.
     if (result.data.because === 'would-trip-cooldown' && lastFailure !== undefined) return lastFailure;
     const isConclusive = result.status === 'pass' || result.status === 'fail';
     if (attempts === 1 || !isConclusive) return result;
     if (result.status === 'pass') passed.push(result);
     else failed.push(result);
-    const count = `${passed.length} of ${attempt} attempts passed`;
+    const tally = `${passed.length} of ${attempt} attempts passed`;
     if (passed.length === needed)
-      return failed.length === 0 ? result : { ...result, reason: `${count}; ${failed[0]?.reason}`, flaky: true };
-    if (failed.length > attempts - needed) return { ...result, reason: `${result.reason} (${count}, and ${needed} of ${attempts} must)` };
+      return failed.length === 0 ? result : { ...result, reason: `${tally}; ${failed[0]?.reason}`, flaky: true };
+    if (failed.length > attempts - needed) return { ...result, reason: `${result.reason} (${tally}, and ${needed} of ${attempts} must)` };
   }
 }

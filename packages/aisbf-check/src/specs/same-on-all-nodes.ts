@@ -22,6 +22,7 @@ import { fillExpression } from './variables.js';
 /** Builds the call (one step, sent to one node or to the balancer) for the given target. */
 export type CallFor = (to: Destination) => StepCall;
 
+/** The maximum number of nodes or values that a message lists. */
 const MAX_LISTED = 3;
 
 const listNodes = (nodes: readonly string[]): string =>
@@ -39,16 +40,16 @@ interface ComparedStep {
   readonly expression: string;
 }
 
-/** Sends the step to every node and groups the values. Tests with the same requests share the result, which avoids quadratic work. */
+/** Sends the step to every node and groups the nodes by value. Each node has a test of its own, and all these tests share one comparison. */
 const comparisonOf = sharedAcrossCases(
   ({ call, expression }: ComparedStep) => JSON.stringify([call.id, call.identity, expression]),
   function* (ctx: CheckContext, { call, callFor, expression }): Judging<Comparison> {
     const values = yield* together(
       comparedNodes(ctx, call.spec).map(function* (node) {
         const callResult = yield* judgeCall({ ...callFor({ kind: 'node', id: node }), pauseMs: undefined });
-        // A node that returns an error fails its own test, and is excluded from the comparison.
-        const hasValue =
-          callResult.result.status === 'pass' || callResult.result.code === 'too-slow' || callResult.result.data.status === 200;
+        // A node that returns an error is excluded from the comparison. That node's own test reports the error.
+        const { result } = callResult;
+        const hasValue = result.status === 'pass' || result.code === 'too-slow' || result.data.status === 200;
         return hasValue ? [{ node, value: valueIn(callResult, expression) }] : [];
       }),
     );
@@ -56,25 +57,27 @@ const comparisonOf = sharedAcrossCases(
   },
 );
 
-/** Compares one target's value with that of the majority. `groups` holds the nodes by value, largest first. Returns undefined on a match. */
+/** Compares one target's value with the value of most nodes. Returns undefined if they are equal. */
 function evaluateAgreement(value: Json, expression: string, comparison: Comparison): Evaluation {
   const { asked: nodeCount, answered: valueCount, groups } = comparison;
-  const [largest] = groups;
+  // Each group holds the nodes that returned one value. The largest group comes first.
+  const [largestGroup] = groups;
   const lacksSecondValue = valueCount < 2 && nodeCount > 1;
-  if (largest === undefined || lacksSecondValue) return undecided('no other node gave a value to compare with', 'nobody-to-compare-with');
+  if (largestGroup === undefined || lacksSecondValue)
+    return undecided('no other node gave a value to compare with', 'nobody-to-compare-with');
   // A misspelt expression gives null on every node.
-  if (groups.length === 1 && largest.value === null) return mismatch(`a value of ${expression} to compare`, 'none');
-  const hasMajority = largest.nodes.length * 2 > valueCount;
+  if (groups.length === 1 && largestGroup.value === null) return mismatch(`a value of ${expression} to compare`, 'none');
+  const hasMajority = largestGroup.nodes.length * 2 > valueCount;
   if (!hasMajority) {
     const values = groups.slice(0, MAX_LISTED).map((group) => `${quote(group.value)} on ${listNodes(group.nodes)}`);
     return mismatch(`${expression} to be the same on all nodes`, values.join('; '));
   }
-  if (isEqual(value, largest.value)) return undefined;
+  if (isEqual(value, largestGroup.value)) return undefined;
   const differences = mismatch(
-    `${expression} to be the same as on ${listNodes(largest.nodes)}`,
-    structuralDiff(largest.value, value).join('; '),
+    `${expression} to be the same as on ${listNodes(largestGroup.nodes)}`,
+    structuralDiff(largestGroup.value, value).join('; '),
   );
-  return { ...differences, diff: { expected: largest.value, received: value } };
+  return { ...differences, diff: { expected: largestGroup.value, received: value } };
 }
 
 function* judgeAgreement(callResult: CallResult, call: StepCall, callFor: CallFor): Judging<SpecResult> {

@@ -10,15 +10,16 @@ export interface SpecFilter {
 }
 
 /** Returns the names of the specs that a filter selects, or undefined if it selects by neither name nor tag. */
-export function selectedSpecs(all: readonly Spec[] | undefined, { specs, tags }: SpecFilter): readonly string[] | undefined {
+export function selectedSpecs(allSpecs: readonly Spec[] | undefined, { specs, tags }: SpecFilter): readonly string[] | undefined {
   if (tags === undefined) return specs;
-  const tagged = (all ?? []).filter((spec) => spec.tags.some((tag) => tags.includes(tag))).map(({ name }) => name);
+  const tagged = (allSpecs ?? []).filter((spec) => spec.tags.some((tag) => tags.includes(tag))).map(({ name }) => name);
   return specs === undefined ? tagged : tagged.filter((name) => specs.includes(name));
 }
 
 /**
- * Returns the ids of the checks that run the named tests. One check, `SPECS_CHECK`, runs all specs. But a name may also refer to an item of
- * `routes` or `consistency` in the cluster file (a short form), which other checks run.
+ * Returns the ids of the checks that run the named tests. One check, `SPECS_CHECK`, runs all specs.
+ * A name such as `route chat` refers to a short form instead: a test that is written as an item of `routes` or `consistency` in the
+ * cluster file. Other checks run the short forms.
  */
 export function checksOfSpecs(cluster: Cluster | undefined, names: readonly string[]): readonly string[] {
   const checksOfName = (name: string): readonly string[] => {

@@ -4,15 +4,15 @@ import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 
 /*
- * A spec is a test that the user writes. A short form is a shorter way to write a common test: an item of `routes` or `consistency` in the
- * cluster file. Built-in checks test it, but it is selected and reported like a spec. This file maps between short forms and those checks.
+ * A spec is a test that the user writes. Common tests also have a short form: an item of `routes` or `consistency` in the cluster file.
+ * Built-in checks run a short form, but the user selects it and sees it in reports like a spec. This file maps short forms to their checks.
  */
 
 const CONSISTENCY_CHECK = 'consistency';
 const CHAT_CHECK = 'route-matrix';
 
-/** Maps each check to the key of a route's `expect` that it tests. `CHAT_CHECK` tests all other keys. */
-const KEY_OF_CHECK: ReadonlyMap<string, keyof Route['expect']> = new Map([
+/** Maps a check to the key that it tests in a route's `expect`. For example, `latency` tests `maxLatencyMs`. `CHAT_CHECK` tests all other keys. */
+const EXPECT_KEY_BY_CHECK: ReadonlyMap<string, keyof Route['expect']> = new Map([
   ['latency', 'maxLatencyMs'],
   ['cost', 'maxTokens'],
   ['streaming', 'streaming'],
@@ -23,7 +23,7 @@ export const consistencySpecName = (id: string): string => `consistency ${id}`;
 
 function checksOfRoute({ expect }: Route): readonly string[] {
   const isDeclared = (key: keyof Route['expect']): boolean => expect[key] !== undefined && expect[key] !== false;
-  const declaredChecks = [...KEY_OF_CHECK].filter(([, key]) => isDeclared(key)).map(([check]) => check);
+  const declaredChecks = [...EXPECT_KEY_BY_CHECK].filter(([, key]) => isDeclared(key)).map(([check]) => check);
   return [CHAT_CHECK, ...declaredChecks];
 }
 
@@ -40,7 +40,7 @@ export const checksByShortForm = memoizePerObject(
 export function specNameOf({ check, route = '', part: itemName = '' }: TestCase): string | undefined {
   if (check === SPECS_CHECK) return itemName;
   if (check === CONSISTENCY_CHECK) return consistencySpecName(itemName);
-  return check === CHAT_CHECK || KEY_OF_CHECK.has(check) ? routeSpecName(route) : undefined;
+  return check === CHAT_CHECK || EXPECT_KEY_BY_CHECK.has(check) ? routeSpecName(route) : undefined;
 }
 
 /**
@@ -55,10 +55,10 @@ export function declaredSpecNameOf(cluster: Cluster, testCase: TestCase): string
 }
 
 /**
- * Returns the YAML key of a short form whose expectation a failed test case did not meet, such as `maxLatencyMs`, if that key is known.
- * @param unmet the key that the result of a failed chat names, if any
+ * Returns the YAML key of the expectation that a test case failed, such as `maxLatencyMs`. Returns undefined if the key is unknown.
+ * @param keyFromResult the key that the failed result names. It is used for checks that test several keys.
  */
-export function failedKeyOf({ check }: TestCase, unmet: unknown): string | undefined {
+export function failedKeyOf({ check }: TestCase, keyFromResult: unknown): string | undefined {
   if (check === CONSISTENCY_CHECK) return 'expect';
-  return KEY_OF_CHECK.get(check) ?? (typeof unmet === 'string' ? unmet : undefined);
+  return EXPECT_KEY_BY_CHECK.get(check) ?? (typeof keyFromResult === 'string' ? keyFromResult : undefined);
 }

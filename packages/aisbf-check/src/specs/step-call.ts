@@ -13,7 +13,7 @@ export interface SpecTest {
   readonly origin: Destination;
 }
 
-/** One sending of a step to one target. A step is sent again if the test is retried (an attempt) or the step is repeated (a poll). */
+/** Everything that is needed to send a step once to one target. Each retry of the test and each repeat of the step is a new call. */
 export interface StepCall {
   readonly ctx: CheckContext;
   readonly spec: Spec;

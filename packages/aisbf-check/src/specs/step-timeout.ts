@@ -12,8 +12,8 @@ export function timeLimitsOf({ expect }: SpecStep): readonly number[] {
 }
 
 /**
- * Returns the time-out of a step, or undefined if the default time-out is long enough. Unless the step sets its own, the time-out exceeds
- * the step's latency limits, so that a late response is measured instead of aborted.
+ * Returns the time-out of a step, or undefined if the default time-out is long enough. The step's own `timeoutMs` takes precedence.
+ * Otherwise the time-out exceeds the step's latency limits, so that a late response is measured instead of aborted.
  */
 export function timeoutOf(limits: Limits, step: SpecStep): number | undefined {
   const { effect, timeoutMs } = step;

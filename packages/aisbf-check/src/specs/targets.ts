@@ -10,6 +10,7 @@ import { isStoreAction } from './send/store-request.js';
 
 const BALANCER: Destination = { kind: 'balancer' };
 
+/** The cluster's `entry` is the address of its load balancer. */
 const hasBalancer = ({ cluster }: CheckContext): boolean => cluster.entry !== undefined;
 
 const nodeIds = ({ cluster }: CheckContext): readonly string[] => probedNodes(cluster).map(({ id }) => id);
@@ -21,7 +22,7 @@ function targetsNamed(ctx: CheckContext, names: readonly string[]): readonly Des
   return [...nodes.map(toNode), ...(includesBalancer ? [BALANCER] : [])];
 }
 
-/** Returns the targets that get a test of this spec. */
+/** Returns the targets on which a spec is tested. `on` is a list of names or a keyword. Only the keyword `all` includes the balancer. */
 function specTargets(ctx: CheckContext, { on }: Spec): readonly Destination[] {
   if (typeof on !== 'string') return targetsNamed(ctx, on);
   const nodes = nodeIds(ctx).map(toNode);
@@ -37,7 +38,7 @@ export function stepTargets(ctx: CheckContext, { on, action }: SpecStep, origin:
   return nodes.map(toNode);
 }
 
-/** Returns the nodes that the expectation `sameOnAllNodes` compares: those that the spec names, if it names several, and otherwise all. */
+/** Returns the nodes that the expectation `sameOnAllNodes` compares. These are the spec's nodes, or all nodes if the spec has fewer than 2. */
 export function comparedNodes(ctx: CheckContext, spec: Spec): readonly string[] {
   const nodes = specTargets(ctx, spec)
     .filter((to) => to.kind === 'node')
@@ -45,12 +46,18 @@ export function comparedNodes(ctx: CheckContext, spec: Spec): readonly string[] 
   return nodes.length > 1 ? nodes : nodeIds(ctx);
 }
 
-/** Returns the test cases of a spec: one for each identity and target, or only for each identity if it sends no HTTP request. */
+/** Returns the test cases of a spec: one for each identity and target. A spec with only SQL and Redis steps gets one for each identity. */
 export function testCasesOf(ctx: CheckContext, spec: Spec): readonly TestCase[] {
   // In a test case, `part` holds the name of the spec, and `entry` says whether requests go to a node directly or through the balancer.
-  const tests = spec.identities.map((identity) => ({ check: SPECS_CHECK, ...(identity !== NOBODY && { identity }), part: spec.name }));
-  if ([...spec.steps, ...spec.cleanup].every(({ action }) => isStoreAction(action))) return tests;
+  const casesPerIdentity = spec.identities.map((identity) => ({
+    check: SPECS_CHECK,
+    ...(identity !== NOBODY && { identity }),
+    part: spec.name,
+  }));
+  if ([...spec.steps, ...spec.cleanup].every(({ action }) => isStoreAction(action))) return casesPerIdentity;
   return specTargets(ctx, spec).flatMap((to) =>
-    tests.map((test): TestCase => (to.kind === 'node' ? { ...test, node: to.id, entry: 'direct' } : { ...test, entry: 'balancer' })),
+    casesPerIdentity.map(
+      (test): TestCase => (to.kind === 'node' ? { ...test, node: to.id, entry: 'direct' } : { ...test, entry: 'balancer' }),
+    ),
   );
 }

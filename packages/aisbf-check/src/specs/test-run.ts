@@ -26,14 +26,14 @@ import { type Variables, variablesIn } from './variables.js';
 // A spec is a list of steps that the user wrote. A test runs a spec for one identity, starting on one node or the balancer (its `origin`).
 // A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
 
-/** Returns the names of the `{{variables}}` that a step uses. It skips `at`, the source position, which quotes a line of the file. */
+/** Returns the names of the `{{variables}}` that a step uses. An assertion's `at` quotes the spec file, so that field is not searched. */
 const variablesOf = memoizePerObject(({ action, expect }: SpecStep) =>
   variablesIn([action, expect.map((assertion) => omit(assertion, ['at']))]),
 );
 
 /**
- * A plain spec has one step, changes nothing, and sends the same request to every target.
- * Its tests can therefore share their responses, for example to compare the nodes with each other.
+ * Returns true if a spec has one step, changes nothing, and sends the same request to every target (no `{{unique}}` or `{{node}}`).
+ * The tests of such a spec can share their responses, for example to compare the nodes with each other.
  */
 export const isSingleStepReadSpec = memoizePerObject(
   (spec: Spec): boolean =>
@@ -65,6 +65,7 @@ export class TestRun {
     this.#variables = { ...this.#initialVariables };
   }
 
+  /** True once a step has sent a request. */
   get hasSent(): boolean {
     return this.#lastEndMs !== undefined;
   }
@@ -77,8 +78,8 @@ export class TestRun {
       return account === undefined ? [] : stepTargets(ctx, step, origin).map((to) => logInAndReturnFailure(ctx, account, to));
     });
     const reload = planReloadAfter(this.#test);
-    const forReload = reload?.nodes.map((node) => logInAndReturnFailure(ctx, reload.account, toNode(node))) ?? [];
-    yield* together([...logins, ...forReload]);
+    const reloadLogins = reload?.nodes.map((node) => logInAndReturnFailure(ctx, reload.account, toNode(node))) ?? [];
+    yield* together([...logins, ...reloadLogins]);
   }
 
   /** Makes the nodes reload the test user's configuration, so that their caches forget what the test created and deleted. */
@@ -96,12 +97,13 @@ export class TestRun {
   /** Runs a step on all of its targets at once. */
   *run(step: SpecStep): Judging<readonly CallResult[]> {
     const { ctx, origin } = this.#test;
-    const results = yield* together(
-      // On each target, `poll` repeats the step until it passes or its deadline expires. `judgeOnTarget` sends and evaluates it once.
-      stepTargets(ctx, step, origin).map((to) =>
-        poll(step, this.#lastEndMs, (count, pauseMs) => judgeOnTarget(to, (target) => this.#call(step, target, count, pauseMs))),
-      ),
-    );
+    // `judgeOnTarget` sends and evaluates the step once. `poll` repeats that until the step passes or its deadline expires.
+    const pollTarget = (to: Destination): Judging<CallResult> =>
+      poll(step, this.#lastEndMs, (pollCount, pauseMs) => {
+        const callFor = (target: Destination): StepCall => this.#call(step, target, pollCount, pauseMs);
+        return judgeOnTarget(to, callFor);
+      });
+    const results = yield* together(stepTargets(ctx, step, origin).map((to) => pollTarget(to)));
     for (const { time } of results) if (time !== undefined) this.#lastEndMs = Math.max(this.#lastEndMs ?? 0, time.endMs);
     this.#capture(step, results);
     return results;
@@ -110,7 +112,8 @@ export class TestRun {
   /** Stores the values that a step captures from its response. It does so after a failure too, because the cleanup may need a created id. */
   #capture({ captures }: SpecStep, results: readonly CallResult[]): void {
     const origin = destinationName(this.#test.origin);
-    const response = (results.find(({ to }) => destinationName(to) === origin) ?? results[0])?.response;
+    const resultOnOrigin = results.find(({ to }) => destinationName(to) === origin);
+    const response = (resultOnOrigin ?? results[0])?.response;
     if (response === undefined) return;
     for (const { name, from } of captures) {
       const value = capturedValue(from, response);
@@ -118,9 +121,9 @@ export class TestRun {
     }
   }
 
-  #variablesFor(step: SpecStep, to: Destination, known: Variables): Variables {
+  #variablesFor(step: SpecStep, to: Destination, values: Variables): Variables {
     const username = usernameOf(this.#test.ctx, step.as ?? this.#test.identity);
-    return { node: destinationName(to), ...omitUndefined({ username }), ...known };
+    return { node: destinationName(to), ...omitUndefined({ username }), ...values };
   }
 
   #call(step: SpecStep, to: Destination, pollCount: number, pauseMs: number | undefined): StepCall {
@@ -149,6 +152,7 @@ export class TestRun {
     const writes = removingSteps.flatMap((removal) => stepTargets(ctx, removal, origin).map((target) => this.#removedBy(removal, target)));
     const acceptedStatuses = step.expect.filter((expected) => expected.kind === 'status').flatMap(({ accepted }) => accepted);
     const isFollowUp = this.hasSent || pollCount > 0;
+    // The effect `spends` means that the step calls a paid provider. The effect `mutates` means that it changes the cluster.
     const callsProvider = step.effect === 'spends';
     const createsTestData = step.effect === 'mutates' && !isCleanup;
     return {
@@ -163,7 +167,7 @@ export class TestRun {
     };
   }
 
-  /** Describes the test data that a cleanup step removes. It omits captured values, because it is reported before they are known. */
+  /** Describes the test data that a cleanup step removes. The description is needed before the steps run, so it has no captured values. */
   #removedBy(step: SpecStep, to: Destination): TestData {
     const { spec, identity } = this.#test;
     const { action } = step;

@@ -26,13 +26,13 @@ export function fillText(
   variables: Variables,
   encode: (text: string, offset: number) => string = (text) => text,
 ): string {
-  return template.replace(VARIABLE, (written, name: string, offset: number) => {
+  return template.replace(VARIABLE, (placeholder, name: string, offset: number) => {
     const value = valueIn(variables, name);
-    return value === undefined ? written : encode(asText(value), offset);
+    return value === undefined ? placeholder : encode(asText(value), offset);
   });
 }
 
-/** A string that is nothing but a variable takes the type of its value, so that a captured number stays a number. */
+/** Fills in a JSON value. A string that consists of one variable takes the type of its value, so a captured number stays a number. */
 export function fillJson(template: Json, variables: Variables): Json {
   if (typeof template === 'string') {
     const name = ONLY_A_VARIABLE.exec(template)?.[1] ?? '';
@@ -47,17 +47,18 @@ export function fillJson(template: Json, variables: Variables): Json {
 /** Encodes a value as one segment of a path. `.` and `..` are encoded too, because they would move the request to another path. */
 const pathSegment = (text: string): string => (/^\.\.?$/.test(text) ? text.replaceAll('.', '%2E') : encodeURIComponent(text));
 
-/** Fills in a URL path, and then encodes what is left of spaces, non-ASCII characters and `#`. */
+/** Fills in a URL path. Spaces, non-ASCII characters and `#` in the path's own text are percent-encoded too. */
 export const fillPath = (template: string, variables: Variables): string =>
   fillText(template.toWellFormed(), variables, pathSegment).replace(/[^\x21-\x7e]|#/gu, encodeURIComponent);
 
-/** A header holds printable ASCII only. A line break in it would begin another header. */
+/** Fills in a header value. Everything but printable ASCII is percent-encoded, because a line break would begin another header. */
 export const fillHeader = (template: string, variables: Variables): string =>
   fillText(template.toWellFormed(), variables).replace(/[^\x20-\x7e]/gu, encodeURIComponent);
 
 export const fillTexts = (templates: Readonly<Record<string, string>>, variables: Variables): Record<string, string> =>
   mapValues(templates, (template) => fillText(template, variables));
 
+/** Matches text in single quotes, double quotes or backticks, with backslash escapes. */
 const QUOTED_IN_JMESPATH = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|`(?:[^`\\]|\\.)*`/g;
 
 /**
@@ -77,25 +78,27 @@ export function fillExpression(template: string, variables: Variables): string {
   });
 }
 
+/** Matches an SQL string in single or double quotes, or a variable outside any string. Only a variable fills the capture group. */
 const SQL_STRING_OR_VARIABLE = new RegExp(String.raw`'(?:[^'\\]|\\.|'')*'|"(?:[^"\\]|\\.|"")*"|${VARIABLE.source}`, 'gs');
 
 /** Removes the quotes and escapes from an SQL string literal. `\%` and `\_` keep their backslash, as in MySQL, because LIKE needs it. */
 function sqlStringValue(literal: string): string {
   const quote = literal.charAt(0);
-  return literal.slice(1, -1).replace(new RegExp(String.raw`\\([^%_])|${quote}${quote}`, 'gs'), (_, escaped?: string) => escaped ?? quote);
+  const escapeOrDoubledQuote = new RegExp(String.raw`\\([^%_])|${quote}${quote}`, 'gs');
+  return literal.slice(1, -1).replace(escapeOrDoubledQuote, (_, escaped?: string) => escaped ?? quote);
 }
 
-/** Turns each variable into a bound parameter. A string literal with a variable or a question mark in it becomes one parameter. */
+/** Turns each variable into a bound parameter. A whole string literal becomes a parameter if it contains a variable or a `?`. */
 export function bindStatement(
   template: string,
   variables: Variables,
 ): { readonly sql: string; readonly params: readonly (string | number)[] } {
   const params: (string | number)[] = [];
-  const sql = template.replace(SQL_STRING_OR_VARIABLE, (written, name?: string) => {
+  const sql = template.replace(SQL_STRING_OR_VARIABLE, (matched, name?: string) => {
     const isLiteral = name === undefined;
-    const needsParameter = !isLiteral || written.includes('?') || variablesIn(written).length > 0;
-    if (!needsParameter) return written;
-    const value = isLiteral ? fillText(sqlStringValue(written), variables) : fillJson(written, variables);
+    const needsParameter = !isLiteral || matched.includes('?') || variablesIn(matched).length > 0;
+    if (!needsParameter) return matched;
+    const value = isLiteral ? fillText(sqlStringValue(matched), variables) : fillJson(matched, variables);
     params.push(typeof value === 'number' ? value : asText(value));
     return '?';
   });

@@ -6,7 +6,7 @@ import type { Lab, TargetOptions } from '../lab.js';
 import type { SpecIdentity } from '../spec/spec.js';
 import { parseOptions, targetOptionsSchema } from './options.js';
 
-// This file gives tests the tokens and URLs with which they call a lab. An identity is a caller with its own token: global, or a user.
+// This file gives tests the tokens and URLs with which they call a lab. An identity is a caller with a global token or a user's token.
 
 /** Returns the identity with that id. The default is the first global identity, because a global token can call every global route. */
 function findIdentity(identities: readonly SpecIdentity[], id: string | undefined): SpecIdentity {

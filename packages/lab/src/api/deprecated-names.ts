@@ -5,7 +5,7 @@ import { omitUndefined } from '../omit-undefined.js';
 export interface DeprecatedNames {
   /** @deprecated Use `lab.token(identity)`, or `lab.internals.secrets`. */
   readonly secrets: LabInternals['secrets'];
-  /** @deprecated Use `lab.internals.warden`. */
+  /** @deprecated Use `lab.internals.warden`, the watchdog process that cleans up after the lab. */
   readonly warden: LabInternals['warden'];
   /** @deprecated Use `lab.internals.tables`. */
   readonly tables: LabInternals['tables'];

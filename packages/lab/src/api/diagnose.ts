@@ -16,8 +16,8 @@ const optionsSchema = z.strictObject({
 /** The checker is loaded on first use, so that a lab also runs without it. */
 async function loadChecker() {
   try {
-    const [{ allChecks }, { runChecksOnLab: checkLab }] = await Promise.all([import('aisbf-check'), import('../score/diagnose-lab.js')]);
-    return { allChecks, checkLab };
+    const [{ allChecks }, { runChecksOnLab }] = await Promise.all([import('aisbf-check'), import('../score/diagnose-lab.js')]);
+    return { allChecks, runChecksOnLab };
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause);
     throw new LabUsageError(`Failed to load aisbf-check: ${why}. Please install it beside the lab.`, { cause });
@@ -26,17 +26,18 @@ async function loadChecker() {
 
 /** Adds `suspects` to a finding: the components that it blames (`culprits`), grouped by kind, as in `{ node: ['aisbf-2'] }`. */
 export function withSuspects(finding: Finding): LabFinding {
+  // In a culprit, `factor` is the kind of component (`node`) and `level` is the component's id (`aisbf-2`).
   const byKind = groupBy(finding.culprits, ({ factor: kind }) => kind);
   return { ...finding, suspects: mapValues(byKind, (suspects) => suspects.map(({ level: componentId }) => componentId)) };
 }
 
 /** Implements {@link Lab.diagnose}: runs the checks against the lab and returns the report with its findings. */
 export async function diagnose(lab: Lab, options: DiagnoseOptions = {}): Promise<Diagnosis> {
-  const { checks: ids, observeMs, record } = parseOptions('diagnose', optionsSchema, options);
-  const { allChecks, checkLab } = await loadChecker();
+  const { checks: ids, observeMs, record: recordPath } = parseOptions('diagnose', optionsSchema, options);
+  const { allChecks, runChecksOnLab } = await loadChecker();
   const selectedChecks = ids?.map((id) => chooseById('check', id, allChecks));
   // The checks run in their usual order, whatever the order of the ids. Undefined selects all.
   const checks = selectedChecks && allChecks.filter((check) => selectedChecks.includes(check));
-  const { document } = await checkLab(lab, { checks, observeMs, record });
-  return { ...document, findings: document.findings.map(withSuspects) };
+  const { document: report } = await runChecksOnLab(lab, { checks, observeMs, record: recordPath });
+  return { ...report, findings: report.findings.map(withSuspects) };
 }

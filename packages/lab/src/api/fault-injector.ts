@@ -16,8 +16,8 @@ export class FaultInjector {
   readonly #lab: Lab;
   /** Runs changes one at a time. A test that timed out may still be injecting a fault when its cleanup begins. */
   readonly #serialize = limitAsync((change: () => Promise<void>) => change(), 1);
-  /** The faults that came from {@link inject}, until the first attempt to revert them. */
-  readonly #injected = new Set<TargetedFault>();
+  /** The faults that came from {@link inject}, unlike the faults that the lab started with. An attempt to revert a fault removes it. */
+  readonly #injectedByCaller = new Set<TargetedFault>();
   #isClosed = false;
 
   constructor(lab: Lab) {
@@ -27,7 +27,7 @@ export class FaultInjector {
   /** Implements {@link Lab.inject}. */
   async inject(fault: string | Fault, options: TargetOptions = {}): Promise<InjectedFault> {
     const targeted = this.#resolve(fault, parseOptions('inject', targetOptionsSchema, options).on);
-    this.#injected.add(targeted);
+    this.#injectedByCaller.add(targeted);
     await this.injectTargeted(targeted);
     const revert = (): Promise<void> => this.#revert((active) => active === targeted);
     return { id: targeted.id, on: targeted.place, revert, [Symbol.asyncDispose]: revert };
@@ -42,7 +42,8 @@ export class FaultInjector {
       if (active.some((other) => nameOf(other) === name)) {
         throw new LabUsageError(`Failed to inject ${name}: it is already in force. Please revert it first.`);
       }
-      // Cached responses would hide the new fault. But an active cache fault may have stopped Redis, or may consist of cache entries.
+      // Cached responses would hide the new fault, so they are cleared. That is skipped during a cache fault, which may have stopped Redis
+      // or may consist of cache entries.
       const hasCacheFault = active.some(({ expected }) => expected.layer === 'cache');
       if (!hasCacheFault) await clearResponseCaches(this.#lab);
       try {
@@ -62,7 +63,7 @@ export class FaultInjector {
 
   /** Reverts the faults that came from {@link inject}, so that custom faults can free their resources. Afterwards, nothing can be injected. */
   async close(): Promise<void> {
-    const reverted = this.#revert((fault) => this.#injected.has(fault));
+    const reverted = this.#revert((fault) => this.#injectedByCaller.has(fault));
     const closed = this.#serialize(async () => {
       this.#isClosed = true;
     });
@@ -75,7 +76,7 @@ export class FaultInjector {
       if (this.#isClosed) return;
       const failures: Error[] = [];
       for (const fault of [...this.#lab.internals.activeFaults].filter(isSelected).reverse()) {
-        this.#injected.delete(fault);
+        this.#injectedByCaller.delete(fault);
         await fault.revert().catch((cause: unknown) => {
           const why = cause instanceof Error ? cause.message : String(cause);
           failures.push(new Error(`Failed to revert ${nameOf(fault)}: ${why}. Please start a new lab.`, { cause }));
@@ -89,6 +90,7 @@ export class FaultInjector {
   /** Binds a fault, given as an object or as `ID[:TARGET]`, to this lab and a target. Throws if the lab cannot run the fault. */
   #resolve(request: string | Fault, requestedTarget: string | undefined): TargetedFault {
     const { spec, nodeKind, engine } = this.#lab;
+    // `place` is the fault's target, such as a node's id.
     const { fault, place: target } =
       typeof request === 'object'
         ? findTarget(request, requestedTarget, spec)

@@ -13,7 +13,7 @@ async function restoreNode(lab: Lab, node: LabNode, mustRestart: boolean): Promi
   await ensureStartedNodeReady(lab, node);
 }
 
-/** Implements {@link Lab.reset}: undoes everything that a test changed, and injects the faults that the lab was started with again. */
+/** Implements {@link Lab.reset}: undoes everything that a test changed, and then injects the lab's initial faults again. */
 export async function resetLab(lab: Lab, injector: FaultInjector): Promise<void> {
   await injector.revertAll();
   // `restore` reports whether a provider had been set to misbehave. Nodes count such failures in memory, and only a restart clears them.

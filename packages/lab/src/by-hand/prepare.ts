@@ -21,7 +21,7 @@ import { byHandAddresses, byHandSpec, composeStoreAddresses } from './addresses.
 
 const DATABASE_TIMEOUT_MS = 120_000;
 const POLL_INTERVAL_MS = 250;
-/** The lab uses this extra port of the balancer to detect reloads. Here the balancer is never reloaded, so any free port will do. */
+/** The configuration needs an extra port (`ownPort`) for detecting reloads. This balancer is never reloaded, so any free port will do. */
 const BALANCER_RELOAD_PORT = 8080;
 const OWNER_ONLY_MODE = 0o600;
 
@@ -60,9 +60,9 @@ async function prepare(outputFolder: string, rootPassword: string): Promise<void
     await writeHome(home, buildSetup(spec, node, nodeSettings), secrets.session);
   }
   const upstreams = spec.nodes.map(({ name, host }) => ({ name, endpoint: { host, port: NODE_PORT } }));
-  const healthyState = { dropped: [], buffering: false, ejecting: false, retrying: false, ownPort: BALANCER_RELOAD_PORT };
+  const faultlessSettings = { dropped: [], buffering: false, ejecting: false, retrying: false, ownPort: BALANCER_RELOAD_PORT };
   await mkdir(join(outputFolder, 'balancer'), { recursive: true });
-  const config = balancerPrograms.nginx.render({ ...healthyState, upstreams, header: UPSTREAM_HEADER });
+  const config = balancerPrograms.nginx.render({ ...faultlessSettings, upstreams, header: UPSTREAM_HEADER });
   await writeFile(join(outputFolder, 'balancer', balancerPrograms.nginx.file), config);
   const addresses = byHandAddresses(spec, UPSTREAM_HEADER);
   await writeFile(join(outputFolder, 'aisbf-check.yaml'), clusterText(clusterDocument(spec, addresses)), { mode: OWNER_ONLY_MODE });

@@ -8,7 +8,10 @@ import { scoreCommand } from './score.js';
 /** The commands that this package adds to `aisbf-check`. */
 export const commands = (kit: CommandKit): readonly Command[] => [labCommand(kit), reproduceCommand(kit), scoreCommand(kit)];
 
-/** Reports to `aisbf-check doctor` whether each way to run a lab (engine) is available here. A `Complaint` is one line of its report, good or bad. */
+/**
+ * Reports to `aisbf-check doctor` whether each lab engine (local processes or Docker) is available on this machine.
+ * A `Complaint` is one line of the doctor's report. Despite its name, it can also report success.
+ */
 export const examine = async (): Promise<readonly Complaint[]> =>
   Promise.all(
     allEngines.map(async (engine): Promise<Complaint> => {

@@ -17,15 +17,15 @@ interface RelatedOptions {
   readonly writeCluster?: string;
 }
 
-/** Returns whether the command passes this file as `--cluster`. It would then ignore the lab and send requests to the real cluster. */
-function namesClusterFile(command: readonly string[], path: string): boolean {
+/** Returns true if the command has `--cluster PATH` with this path. Such a command would ignore the lab and call the real cluster. */
+function usesRealClusterFile(command: readonly string[], path: string): boolean {
   // This splits `--cluster=PATH` into two words.
   const words = command.flatMap((word) => word.split(/(?<=^--cluster)=/));
   return words.some((word, index) => words[index - 1] === '--cluster' && resolve(word) === resolve(path));
 }
 
 /**
- * Plans the lab for `lab --cluster PATH`, and logs what the lab has to invent because the user's cluster file does not state it.
+ * Plans the lab for `lab --cluster PATH`. The lab invents the details that the user's cluster file does not state, and they are logged.
  * @param command the command that will run in the lab
  * @throws if the file or the test specs that it lists are invalid, or if the command would reach the real addresses in the file
  */
@@ -35,7 +35,7 @@ export async function planLabFromClusterFile(
   command: readonly string[],
   log: (line: string) => void,
 ): Promise<UserLab> {
-  if (namesClusterFile(command, path)) {
+  if (usesRealClusterFile(command, path)) {
     throw new LabUsageError(
       `Failed to run the command in the lab: it names ${path}, which has your own addresses. Please remove its --cluster.`,
     );

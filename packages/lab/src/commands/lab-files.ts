@@ -9,7 +9,7 @@ export interface LabFiles {
   readonly clusterFile: string;
   /** Lines of `export NAME='value'`, for `. FILE` in a shell. */
   readonly envFile: string;
-  /** The variables for the command: the cluster file's path, the secrets that the file refers to, and those that AISBF's debugging playbook uses. */
+  /** The command's environment: the cluster file's path, the secrets for that file, and the variables of AISBF's debugging playbook. */
   readonly env: Readonly<Record<string, string>>;
 }
 

@@ -21,9 +21,10 @@ export interface LabCommandOptions {
   readonly cache?: 'redis' | 'valkey';
   readonly balancer?: 'nginx' | 'haproxy';
   readonly nodeKind: NodeKindName;
+  /** The variant of AISBF's API that the nodes implement. */
   readonly contract: LabContract;
   readonly release?: string;
-  /** Patches the bug of releases that cannot open MySQL. */
+  /** Some AISBF releases have a bug that keeps them from opening MySQL. This option patches the bug. */
   readonly repair?: boolean;
   readonly fault: readonly string[];
   /** The id of an unusual but healthy cluster setup. */
@@ -39,7 +40,7 @@ export interface LabCommandOptions {
   readonly script?: string;
 }
 
-/** Writes a line to stderr. `runnable` adapts any command in the text so that the user can run it as shown. */
+/** Writes a line to stderr. If the line suggests an `aisbf-check` command, `runnable` rewrites the command to work as shown. */
 const log = (line: string): void => void process.stderr.write(runnable(`lab: ${line}\n`));
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -104,10 +105,10 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
     return 0;
   }
   const userLab = options.cluster === undefined ? undefined : await planLabFromClusterFile(options.cluster, options, command, log);
-  const rebuiltOptions = async (): Promise<LabOptions> => (options.from === undefined ? {} : labFrom(options.from));
-  const baseOptions = userLab?.options ?? (await rebuiltOptions());
+  const loadFromOption = async (): Promise<LabOptions> => (options.from === undefined ? {} : labFrom(options.from));
+  const baseOptions = userLab?.options ?? (await loadFromOption());
   const script = options.script === undefined ? [] : await readDataFile(options.script, 'script', scriptSchema);
-  const plan: LabOptions = {
+  const labOptions: LabOptions = {
     ...baseOptions,
     nodes: options.nodes,
     engine: options.engine,
@@ -123,7 +124,7 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
   };
   // A signal during startup must not end this process before the lab has been stopped.
   const startupSignal = listenForSignal();
-  const starting = startLab(plan);
+  const starting = startLab(labOptions);
   const labOrSignal = await Promise.race([starting, startupSignal.received]).finally(() => startupSignal.stop());
   if (typeof labOrSignal === 'string') {
     // A signal came first. The lab is stopped once it has started, and a failure to start is ignored.

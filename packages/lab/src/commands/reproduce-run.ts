@@ -29,7 +29,7 @@ export interface ReproduceCommandOptions {
   readonly json?: true;
 }
 
-/** A trial whose similarity to the record (from 0 to 1) is at most this far below the best one counts as an alternative. */
+/** Similarity to the record runs from 0 to 1. A trial counts as an alternative if it is within this distance of the best trial. */
 const SIMILARITY_TOLERANCE = 0.05;
 
 function describeMatch({ likeness }: ReproductionTrial): string {
@@ -43,11 +43,12 @@ function trialLine(trial: ReproductionTrial): string {
   return `${faults}: ${describeMatch(trial)}${trial.findsTheSame ? '; the same finding' : ''}`;
 }
 
-const defaultFolder = (record: string, cwd: string): string =>
-  join(cwd, 'reports', `reproduce-${basename(record).replace(/\.ndjson$/, '')}`);
+const defaultFolder = (recordPath: string, cwd: string): string =>
+  join(cwd, 'reports', `reproduce-${basename(recordPath).replace(/\.ndjson$/, '')}`);
 
-/** Returns the other trials that match the record almost as well as the best one, so that the record cannot rule them out. */
+/** Returns the other trials that match the record almost as well as the best trial. Their faults could be the cause too. */
 function alternativesIn({ best, trials }: Search): readonly ReproductionTrial[] {
+  // `likeness.share` is a trial's similarity. `findsTheSame` means that the trial led to the findings of the record.
   const minSimilarity = (best?.likeness.share ?? 1) - SIMILARITY_TOLERANCE;
   return trials.filter((trial) => trial !== best && trial.findsTheSame && trial.likeness.share >= minSimilarity);
 }
@@ -70,8 +71,8 @@ function formatResult(search: Search, folder: string): string {
 }
 
 /**
- * Evaluates the record. It may merge runs from several locations ("vantages"). A lab is seen from only one location, so the run with the
- * most failed test cases is used.
+ * Evaluates the record. A record may merge runs from several network locations (vantages). A lab can imitate only one location, so the
+ * run with the most failed test cases is used.
  */
 function assessWorstVantage(record: RunRecord): Assessment {
   const vantageRecords = record.merged?.by === 'vantage' ? record.merged.parts : [record];
@@ -114,13 +115,14 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
   const { best } = search;
   const [finding] = document.findings;
   const shouldMinimise = options.minimise === true && best?.findsTheSame === true && finding !== undefined;
+  const logReduction = (line: string): void => log(`still fails with ${line}`);
   const minimal = shouldMinimise
-    ? await minimiseReproduction(shape, best.faults, finding, best.checks ?? finding.checks, searchOptions, (line) =>
-        log(`still fails with ${line}`),
-      )
+    ? await minimiseReproduction(shape, best.faults, finding, best.checks ?? finding.checks, searchOptions, logReduction)
     : undefined;
-  if (best !== undefined)
-    await writeReproduction(folder, { ...shape, spec: minimal?.spec ?? shape.spec }, best, document, minimal?.checks ?? best.checks);
+  if (best !== undefined) {
+    const finalShape = { ...shape, spec: minimal?.spec ?? shape.spec };
+    await writeReproduction(folder, finalShape, best, document, minimal?.checks ?? best.checks);
+  }
   const displayPath = shortPath(folder, process.cwd());
   const result = {
     version: 1,

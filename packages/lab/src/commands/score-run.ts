@@ -19,15 +19,22 @@ export interface ScoreCommandOptions {
   readonly repair?: boolean;
   readonly fault: readonly string[];
   readonly sample?: number;
+  /** Injects each fault at one random target instead of every target. */
   readonly oneTarget?: boolean;
+  /** Gives each lab a random number of nodes, identities and routes. */
   readonly drawnSizes?: boolean;
+  /** The number of labs without a fault, which reveal false positives. */
   readonly healthy?: number;
   readonly seed?: number;
+  /** How many times each fault with parameters is injected, each time with random values. */
   readonly draws?: number;
+  /** Background traffic, in requests per second. */
   readonly otherClients?: number;
+  /** The budget of chat completions for each run. */
   readonly completions?: number;
   readonly jobs?: number;
   readonly records?: string;
+  /** A folder of stored runs. See {@link scoreStoredRuns}. */
   readonly withoutSignature?: string;
   readonly variations?: true;
   readonly variation: readonly string[];
@@ -49,7 +56,7 @@ export function concurrentLabCount({ engine, nodeKind }: ScoreCommandOptions): n
   return Math.max(1, Math.min(MAX_JOBS, byCores, Math.floor(freemem() / LAB_MEMORY_BYTES[nodeKind])));
 }
 
-/** Prints a line for each finished case. A fault passes if it is diagnosed correctly, and a healthy lab if it has no finding (`isHealthyCasePassed`). */
+/** Prints a line for each finished case. A fault passes if it is diagnosed correctly. A healthy lab passes if it has no finding. */
 function createProgressPrinter({ stderr }: Io): ScoreProgress {
   const counts = { done: 0, total: 0 };
   const printCase = (passed: boolean, text: string): void => {
@@ -62,8 +69,8 @@ function createProgressPrinter({ stderr }: Io): ScoreProgress {
       stderr.write(`score: ${faults} faults at their targets, ${healthy} healthy labs\n`);
     },
     fault(outcome) {
-      const { seconds, failed } = outcome;
-      printCase(isFaultCasePassed(outcome), `${caseName(outcome)} (${seconds} s)${failed === null ? '' : `: ${failed}`}`);
+      const { seconds, failed: error } = outcome;
+      printCase(isFaultCasePassed(outcome), `${caseName(outcome)} (${seconds} s)${error === null ? '' : `: ${error}`}`);
     },
     healthy(outcome) {
       printCase(isHealthyCasePassed(outcome), `healthy, ${outcome.options.contract}: ${sizeText(outcome.options)}`);
@@ -72,16 +79,16 @@ function createProgressPrinter({ stderr }: Io): ScoreProgress {
 }
 
 /**
- * Implements `--without-signature`, which tests how well unforeseen faults are located. It diagnoses the stored runs in a folder again,
- * each with the rules that recognise its fault disabled, and starts no lab.
+ * Implements `--without-signature`, which tests how well the diagnosis locates faults that it has no rule for. No lab is started.
+ * Each stored run in the folder is diagnosed again, without the rules that recognise the run's fault.
  * @returns 0 if the required share of faults was still located, otherwise 1
  */
-async function scoreStored(folder: string, { json }: ScoreCommandOptions, { stdout }: Io): Promise<number> {
+async function scoreStoredRuns(folder: string, { json }: ScoreCommandOptions, { stdout }: Io): Promise<number> {
   const outcomes: UnforeseenOutcome[] = [];
   for await (const outcome of scoreWithMatchingRulesDisabled(folder)) outcomes.push(outcome);
-  const rows = unforeseenTotals(outcomes);
-  stdout.write(json ? `${JSON.stringify({ version: 1, totals: rows, faults: outcomes }, null, 2)}\n` : unforeseenText(outcomes));
-  return rows.every(({ isEnough }) => isEnough) ? 0 : 1;
+  const totals = unforeseenTotals(outcomes);
+  stdout.write(json ? `${JSON.stringify({ version: 1, totals, faults: outcomes }, null, 2)}\n` : unforeseenText(outcomes));
+  return totals.every(({ isEnough }) => isEnough) ? 0 : 1;
 }
 
 /**
@@ -89,7 +96,7 @@ async function scoreStored(folder: string, { json }: ScoreCommandOptions, { stdo
  * @returns 0 if every fault was diagnosed correctly and no healthy lab had a finding, otherwise 1
  */
 export async function score(options: ScoreCommandOptions, io: Io): Promise<number> {
-  if (options.withoutSignature !== undefined) return await scoreStored(options.withoutSignature, options, io);
+  if (options.withoutSignature !== undefined) return await scoreStoredRuns(options.withoutSignature, options, io);
   const seed = options.seed ?? randomInt(2 ** 31);
   // By default, no healthy labs run if the user asked for specific faults or for faults with random parameters (`--draws`).
   const isFaultsOnly = options.fault.length > 0 || options.draws !== undefined;

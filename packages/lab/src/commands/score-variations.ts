@@ -14,12 +14,13 @@ import { StoredCases } from '../score/variations/stored-cases.js';
 import { concurrentLabCount, type ScoreCommandOptions } from './score-run.js';
 
 // A variation is an unusual but healthy cluster setup. `score --variations` tests the diagnosis on each variation alone, and on pairs of a
-// variation and a fault. With `--records`, each case's run is stored in a folder, so that a later call can resume or evaluate it again.
+// variation and a fault. With `--records`, each case's run is stored in a folder. A later call can resume that folder or evaluate it again.
 
 const DEFAULT_PAIR_COUNT = 150;
 
-/** Builds the plan from the options. When a folder is resumed, its stored plan supplies the defaults. `judgeOnly` means that no lab may start. */
+/** Builds the plan from the options. When a folder is resumed, its stored plan supplies the defaults. */
 function buildPlan(options: ScoreCommandOptions, storedPlan: VariationPlan | undefined): VariationPlan {
+  // `--judge-only` evaluates the stored runs and starts no lab.
   const { variation: variations, fault: faults, sample, records, judgeOnly } = options;
   if (options.engine !== 'native')
     throw new LabUsageError('Failed to score variations: containers cannot have them. Please use --engine native.');
@@ -33,10 +34,10 @@ function buildPlan(options: ScoreCommandOptions, storedPlan: VariationPlan | und
       `Failed to resume: ${records} was begun with --seed ${storedPlan.seed} --node-kind ${storedPlan.nodeKind}. Please use these, or another folder.`,
     );
   }
-  const isNarrowed = variations.length > 0 || faults.length > 0 || sample !== undefined;
-  if (storedPlan !== undefined && !isNarrowed) return { ...storedPlan, pairs: options.pairs ?? storedPlan.pairs };
-  // A selection of variations without any named fault runs no pairs by default.
-  const defaultPairs = isNarrowed && faults.length === 0 ? 0 : DEFAULT_PAIR_COUNT;
+  const hasSelection = variations.length > 0 || faults.length > 0 || sample !== undefined;
+  if (storedPlan !== undefined && !hasSelection) return { ...storedPlan, pairs: options.pairs ?? storedPlan.pairs };
+  // By default, no pairs run if the user selected some variations but named no fault.
+  const defaultPairs = hasSelection && faults.length === 0 ? 0 : DEFAULT_PAIR_COUNT;
   return {
     nodeKind,
     seed,
@@ -63,6 +64,7 @@ export async function scoreVariations(options: ScoreCommandOptions, { stdout, st
   for (const variationCase of cases) {
     // The outcome is undefined if the case has no stored run.
     const outcome = await storedCases?.judge(variationCase);
+    // `--repeat-wrong` runs a stored case again if its diagnosis was not correct.
     if (outcome === undefined || (options.repeatWrong && outcome.result !== 'right')) pending.push(variationCase);
     else outcomes.push(outcome);
   }
@@ -71,12 +73,12 @@ export async function scoreVariations(options: ScoreCommandOptions, { stdout, st
   if (options.judgeOnly) outcomes.push(...pending.map((variationCase) => notRunVariationOutcome(variationCase, 'it has no record')));
   else {
     using interrupt = onInterrupt(stderr);
-    const done = (outcome: VariationOutcome): void => {
+    const reportOutcome = (outcome: VariationOutcome): void => {
       outcomes.push(outcome);
       stderr.write(`score: ${outcomes.length}/${cases.length} ${outcomeText(outcome)}\n`);
     };
     const jobs = Math.max(1, options.jobs ?? concurrentLabCount(options));
-    await runCases(pending, { seed, nodeKind, kept: storedCases, done, signal: interrupt.signal, jobs });
+    await runCases(pending, { seed, nodeKind, kept: storedCases, done: reportOutcome, signal: interrupt.signal, jobs });
   }
   const document = { version: 1, seed, nodeKind, planned: cases.length, totals: variationTotals(outcomes), variations: outcomes };
   stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : variationsText(outcomes));

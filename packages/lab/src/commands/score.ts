@@ -6,7 +6,7 @@ import type { ScoreCommandOptions } from './score-run.js';
 
 const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
 
-/** These options cannot be combined with those that test variations, which are unusual but healthy cluster setups. */
+/** These options cannot be combined with `--variations`, which scores unusual but healthy cluster setups. */
 const FAULT_ONLY_OPTIONS = [
   'release',
   'repair',

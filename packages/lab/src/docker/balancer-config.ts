@@ -45,19 +45,20 @@ function nginxConfig(state: BalancerState): string {
   // nginx rejects an upstream block without a server, so an empty list becomes one server that is down.
   const servers =
     upstreams.length === 0 ? ['server 127.0.0.1:9 down;'] : upstreams.map((upstream) => `server ${addressOf(upstream)} ${options};`);
+  // nginx lists every address that it tried. Each of these lines matches the last address of that list and maps it to the node's name.
+  const nameMappings = upstreams.map((upstream) => {
+    const escapedAddress = addressOf(upstream).replaceAll('.', '\\.');
+    return `"~(^|[ ,])${escapedAddress}$" "${upstream.name}";`;
+  });
   return fillTemplate(readDockerFolderFile('nginx.conf.template'), {
     UPSTREAMS: indentLines('    ', servers),
-    NAMES: indentLines(
-      '    ',
-      // These lines map an address to a node's name. nginx lists every address that it tried, so the pattern matches the last one.
-      upstreams.map((upstream) => `"~(^|[ ,])${addressOf(upstream).replaceAll('.', '\\.')}$" "${upstream.name}";`),
-    ),
+    NAMES: indentLines('    ', nameMappings),
     HEADER: header === undefined ? '' : `      add_header ${header} $aisbf_node always;`,
     DROPPED: indentLines(
       '      ',
       dropped.map((name) => `proxy_set_header ${name} "";`),
     ),
-    // With HTTP/1.1 nginx forwards chunks as they arrive, even with buffering on. With 1.0, its default, it waits for a full buffer or the end.
+    // With HTTP/1.1, nginx forwards chunks as they arrive, even with buffering on. So buffering needs HTTP/1.0.
     HTTP: state.buffering ? '1.0' : '1.1',
     BUFFERING: state.buffering ? 'on' : 'off',
     RETRIES: state.retrying ? 'error timeout' : 'off',

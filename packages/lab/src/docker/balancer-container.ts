@@ -32,7 +32,7 @@ export interface BalancerContainer extends LabBalancer {
 const READY_TIMEOUT_MS = 30_000;
 const SIGNAL_INTERVAL_MS = 2000;
 
-/** Each version (generation) of the configuration listens on its own port, so a response on that port never comes from an outdated process. */
+/** Each version (generation) of the configuration listens on its own port. An open port therefore proves that this version is loaded. */
 const portOf = (generation: number): number => 10_000 + generation;
 const FIRST_GENERATION = 1;
 
@@ -44,6 +44,7 @@ const isLoaded = (host: string, generation: number): Promise<boolean> => accepts
  */
 export async function startBalancerContainer(context: ContainerContext, options: BalancerContainerOptions): Promise<BalancerContainer> {
   const program = balancerPrograms[options.image.role];
+  // The warden is the lab's watchdog process, which owns the temporary folder.
   const { dir: labFolder } = context.warden;
   const { front: sharedNetwork } = context;
   const folder = path.join(labFolder, 'balancer');
@@ -76,20 +77,20 @@ export async function startBalancerContainer(context: ContainerContext, options:
   let generation = FIRST_GENERATION;
   let pendingReloads = 0;
   let reloadFailed = false;
-  let reloads = Promise.resolve();
+  let reloadQueue = Promise.resolve();
   async function reload(text: string, targetGeneration: number): Promise<void> {
     // The rename is atomic, so the balancer never reads a partial file.
     await writeFile(`${file}.new`, text);
     await rename(`${file}.new`, file);
-    const since = Date.now();
+    const startMs = Date.now();
     // The signal is repeated, because a balancer that is still busy with the previous reload may miss it.
     let signalsSent = 0;
     while (!(await isLoaded(container.addressIn(sharedNetwork), targetGeneration))) {
-      if (Date.now() - since >= signalsSent * SIGNAL_INTERVAL_MS) {
+      if (Date.now() - startMs >= signalsSent * SIGNAL_INTERVAL_MS) {
         await container.signal(program.reload);
         signalsSent += 1;
       }
-      if (Date.now() - since > READY_TIMEOUT_MS) {
+      if (Date.now() - startMs > READY_TIMEOUT_MS) {
         throw new Error(
           `Failed to reload the balancer: it still uses its old configuration. Please look at its log:\n${container.logTail()}`,
         );
@@ -104,17 +105,18 @@ export async function startBalancerContainer(context: ContainerContext, options:
     state = { ...state, ...changes, ownPort: portOf(newGeneration) };
     const text = program.render(state);
     pendingReloads += 1;
+    // The proxy holds all traffic until `revert` is called.
     proxy.blackhole();
     // Open connections belong to the old configuration and are reset. New ones wait for the reload.
     proxy.retarget(endpointOf(newGeneration));
-    reloads = reloads
+    reloadQueue = reloadQueue
       .then(() => reload(text, newGeneration))
       .catch((error: unknown) => {
         // No caller awaits a change, so the failure becomes a warning. Connections are then reset rather than served with outdated settings.
         process.emitWarning(error instanceof Error ? error : new Error(String(error)));
         reloadFailed = true;
       });
-    reloads = reloads.finally(() => {
+    reloadQueue = reloadQueue.finally(() => {
       pendingReloads -= 1;
       if (pendingReloads > 0) return;
       // The proxy resumes forwarding.
@@ -140,7 +142,7 @@ export async function startBalancerContainer(context: ContainerContext, options:
     retry: (retrying) => change({ retrying }),
     async close() {
       await proxy.close();
-      await reloads;
+      await reloadQueue;
     },
   };
 }

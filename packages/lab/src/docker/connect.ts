@@ -16,8 +16,8 @@ export async function runtimeClient(): Promise<ContainerRuntimeClient> {
 const SOCKETS = ['/var/run/docker.sock', '~/.docker/run/docker.sock', '~/.docker/desktop/docker.sock'];
 
 /**
- * Whether any of the variables and files that Testcontainers looks at points to a container engine. This saves loading Testcontainers on
- * a machine that has none.
+ * Returns true if this machine has any variable or file through which Testcontainers could find a container engine.
+ * If there is none, the slow import of Testcontainers is avoided.
  */
 function mayHaveEngine(): boolean {
   const { DOCKER_HOST, TESTCONTAINERS_HOST_OVERRIDE, XDG_RUNTIME_DIR, USERPROFILE } = process.env;

@@ -6,7 +6,7 @@ import type { LabNetwork } from './networks.js';
 export interface ContainerContext {
   /** The watchdog that cleans up after the lab. Its `dir` is the lab's temporary folder. */
   readonly warden: LabWatchdog;
-  /** The network that MySQL, Redis, the balancer and its nodes share. In it, nodes have URLs such as `http://aisbf-1.internal:8080`. */
+  /** The network that MySQL, Redis, the balancer and the nodes share. There, a node has a URL such as `http://aisbf-1.internal:8080`. */
   readonly front: LabNetwork;
 }
 
@@ -15,6 +15,6 @@ export interface ContainerComponent {
   /** The component's name in the lab, such as `mysql`. */
   readonly name: string;
   readonly image: ChosenImage;
-  /** The networks of the nodes that must be able to reach it. */
+  /** The private networks of the nodes that use this component. */
   readonly reachedFrom: readonly LabNetwork[];
 }

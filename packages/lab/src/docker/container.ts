@@ -68,14 +68,16 @@ export interface LabContainer {
 }
 
 const GRACE_SECONDS = 5;
+const UNKNOWN_EXIT_CODE = -1;
+const MB_PER_GB = 1024;
 
 /** Returns the DNS names of the container in each of its networks. */
 const aliasesOf = ({ part, hostname }: ContainerPlan): string[] => (hostname === undefined ? [part] : [part, hostname]);
 
 /**
- * @param folder the lab's folder, from which the container's name and labels are derived
  * Starts a container through Testcontainers and waits until it is ready.
- * @throws with the last lines of its log if it exits or is not ready in time; the container is then removed
+ * @param folder the lab's folder, from which the container's name and labels are derived
+ * @throws if the container exits or is not ready in time. The error quotes the end of the log, and the container is removed.
  */
 export async function startContainer(folder: string, plan: ContainerPlan): Promise<LabContainer> {
   const [client, { GenericContainer }] = await Promise.all([runtimeClient(), import('testcontainers')]);
@@ -92,20 +94,20 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     for (const [name, { IPAddress }] of Object.entries(NetworkSettings.Networks))
       if (IPAddress !== '') state.addresses.set(name, IPAddress);
     for (const port of ports) {
-      const bound = NetworkSettings.Ports[`${port}/tcp`]?.[0]?.HostPort;
-      if (bound !== undefined) state.ports.set(port, Number(bound));
+      const hostPort = NetworkSettings.Ports[`${port}/tcp`]?.[0]?.HostPort;
+      if (hostPort !== undefined) state.ports.set(port, Number(hostPort));
     }
   }
 
   /** Resolves with the exit code as soon as the container exits, so that no caller waits for a dead container. */
   function watchExit(id: string): Promise<number> {
     state.alive = true;
-    const ended = docker
+    const exitCode = docker
       .getContainer(id)
       .wait()
       .then(({ StatusCode }: { readonly StatusCode: number }) => StatusCode)
-      .catch(() => -1);
-    return ended.then((code) => {
+      .catch(() => UNKNOWN_EXIT_CODE);
+    return exitCode.then((code) => {
       state.alive = false;
       return code;
     });
@@ -119,9 +121,9 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
       return address;
     },
     published(port: number): number {
-      const bound = state.ports.get(port);
-      if (bound === undefined) throw new Error(`Failed to find port ${port} of ${plan.part}: it is not published. Please report this.`);
-      return bound;
+      const hostPort = state.ports.get(port);
+      if (hostPort === undefined) throw new Error(`Failed to find port ${port} of ${plan.part}: it is not published. Please report this.`);
+      return hostPort;
     },
   };
 
@@ -132,8 +134,8 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     Object.keys((await docker.getContainer(id).inspect()).NetworkSettings.Networks);
 
   /**
-   * Docker also adds a container to its default network if it joins a second network before it starts. There, containers outside the
-   * lab could reach it, and its ports would be published on that network's address.
+   * If a container joins a second network before it starts, Docker also adds it to the default network. Containers outside the lab
+   * could then reach it, and its ports would be published through the default network.
    */
   async function leaveUnplannedNetworks(id: string): Promise<void> {
     const wanted = plan.networks.map(({ name }) => name);
@@ -152,10 +154,10 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     }
   }
   const strategy = toWaitStrategy(async (id) => {
-    const ended = watchExit(id);
+    const exited = watchExit(id);
     await refresh(id);
-    if (plan.ends !== true) return untilReady(plan, addressLookup, ended);
-    await ended;
+    if (plan.ends !== true) return untilReady(plan, addressLookup, exited);
+    await exited;
     await log.complete();
   }, plan.readyTimeoutMs);
   const builder = new NetworkedContainer(plan.image)
@@ -177,7 +179,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     .withWaitStrategy(strategy);
   if (plan.user !== undefined) builder.withUser(plan.user);
   if (plan.workingDir !== undefined) builder.withWorkingDir(plan.workingDir);
-  if (plan.memory !== undefined) builder.withResourcesQuota({ memory: plan.memory / 1024 });
+  if (plan.memory !== undefined) builder.withResourcesQuota({ memory: plan.memory / MB_PER_GB });
 
   let started: StartedTestContainer;
   try {
@@ -192,6 +194,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   const container = docker.getContainer(id);
   return {
     id,
+    // Docker puts a slash before the name.
     name: started.getName().replace(/^\//, ''),
     alive: () => state.alive,
     logTail: (lines) => log.tail(lines),
@@ -219,10 +222,10 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     async start() {
       const since = Math.floor(Date.now() / 1000);
       await container.start();
-      const ended = watchExit(id);
+      const exited = watchExit(id);
       log.follow(await client.container.logs(container, { since, stdout: true, stderr: true, follow: true }));
       await refresh(id);
-      await untilReady(plan, addressLookup, ended);
+      await untilReady(plan, addressLookup, exited);
     },
     networks: () => networksOf(id),
     async leave(network) {

@@ -36,7 +36,7 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
   const nodeSpecs = [plan.spec.staging, ...plan.spec.nodes];
   const { dir } = warden;
   const [sharedNetwork, ...nodeNetworks] = await Promise.all(
-    [SHARED_NETWORK, ...nodeSpecs.map(({ id }) => id)].map((part) => makeNetwork(docker, dir, part)),
+    [SHARED_NETWORK, ...nodeSpecs.map(({ id }) => id)].map((networkName) => makeNetwork(docker, dir, networkName)),
   );
   if (sharedNetwork === undefined) throw new Error('Failed to start the lab: it has no network. Please report this.');
   if (!(await canBind(sharedNetwork.gateway))) {
@@ -46,31 +46,33 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
   }
   const context = { warden, front: sharedNetwork };
   const password = randomBytes(24).toString('hex');
+  async function startSeededMysql() {
+    const server = await startMysqlContainer(context, { name: 'mysql', image: images.database, reachedFrom: nodeNetworks }, password);
+    const tablesSql = await plan.nodeKind.tables(plan.spec, server, warden);
+    await server.script(serverSeed(plan.spec, secrets, tablesSql));
+    return { mysql: server, tables: tablesSql };
+  }
   const [{ mysql, tables }, redis, upstreams] = await Promise.all([
-    startMysqlContainer(context, { name: 'mysql', image: images.database, reachedFrom: nodeNetworks }, password).then(async (server) => {
-      const tablesSql = await plan.nodeKind.tables(plan.spec, server, warden);
-      await server.script(serverSeed(plan.spec, secrets, tablesSql));
-      return { mysql: server, tables: tablesSql };
-    }),
+    startSeededMysql(),
     startRedisContainer(context, { name: 'redis', image: images.cache, reachedFrom: nodeNetworks }),
     startUpstreams(warden, upstreamNames(plan.spec)),
   ]);
-  const shared = { context, plan, image: images.node.image, mysql, redis, upstreams };
+  const sharedComponents = { context, plan, image: images.node.image, mysql, redis, upstreams };
   const [staging, ...nodes] = await Promise.all(
     nodeSpecs.map((spec, index) => {
       const network = nodeNetworks[index];
       if (network === undefined) throw new Error(`Failed to start the lab: ${spec.id} has no network. Please report this.`);
-      return setUpDockerNode(spec, network, shared);
+      return setUpDockerNode(spec, network, sharedComponents);
     }),
   );
   if (staging === undefined) throw new Error('Failed to start the lab: it has no staging node. Please report this.');
-  const nodeUpstreams = balancerUpstreams(plan.spec, nodes, sharedNetwork.gateway);
+  const balancerTargets = balancerUpstreams(plan.spec, nodes, sharedNetwork.gateway);
   const header = plan.upstreamHeader === undefined ? {} : { header: plan.upstreamHeader };
-  const balancer = await startBalancerContainer(context, { image: images.balancer, upstreams: nodeUpstreams, ...header });
+  const balancer = await startBalancerContainer(context, { image: images.balancer, upstreams: balancerTargets, ...header });
   const allNodes = [...nodes, staging];
   return assembleLab({
     engine: 'docker',
-    // The nodes' descriptions now hold the addresses that Docker chose, under which MySQL and Redis see each node.
+    // The plan gets the updated node specs. They hold the addresses that Docker chose, which MySQL and Redis see as the nodes' addresses.
     plan: { ...plan, spec: { ...plan.spec, nodes: nodes.map(({ spec }) => spec), staging: staging.spec } },
     warden,
     mysql,
@@ -160,9 +162,8 @@ export const dockerEngine: Engine = {
   async describe(choices: ContainerChoices = {}) {
     const docker = await connectDocker();
     const [{ Version }, images] = await Promise.all([docker.version(), chooseImages(docker, choices)]);
-    return `docker ${Version}: ${Object.values(images)
-      .map(({ image }) => image)
-      .join(', ')}`;
+    const imageNames = Object.values(images).map(({ image }) => image);
+    return `docker ${Version}: ${imageNames.join(', ')}`;
   },
   async start(plan) {
     const docker = await connectDocker();

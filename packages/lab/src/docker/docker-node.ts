@@ -15,7 +15,7 @@ import type { LabNetwork } from './networks.js';
 /** Where a node listens in its container. */
 export const NODE_PORT = 8080;
 
-/** A closed port, used as the address of a node that has none. */
+/** A closed port. It stands in for the address of a node whose container has no address. */
 const CLOSED_ENDPOINT: Endpoint = { host: LOOPBACK, port: 1 };
 
 /** `wires` are the node's TCP proxies, through which faults disturb its connections. `egress` is its proxy for outbound HTTP. */
@@ -26,8 +26,9 @@ export interface DockerNodeOptions extends Pick<LabNode, 'home' | 'wires' | 'egr
   readonly image: string;
   /** The node's private network, which carries its traffic to MySQL and Redis and from clients. */
   readonly network: LabNetwork;
-  /** The network that it shares with the balancer. It is undefined for a node that is not behind the balancer. */
+  /** The network that the node shares with the balancer. It is undefined for a node that is not behind the balancer. */
   readonly front: LabNetwork | undefined;
+  /** The configuration that is written to the node's home directory. */
   readonly setup: Parameters<typeof writeHome>[1];
   readonly sessionSecret: string;
 }
@@ -36,7 +37,7 @@ export interface DockerNodeOptions extends Pick<LabNode, 'home' | 'wires' | 'egr
 export interface NodeContainer {
   /** The node's private network, which carries its traffic to MySQL and Redis and from clients. */
   readonly network: LabNetwork;
-  /** The network that it shares with the balancer. It is undefined for a node that is not behind the balancer. */
+  /** The network that the node shares with the balancer. It is undefined for a node that is not behind the balancer. */
   readonly front: LabNetwork | undefined;
   /** Returns the container, and throws if it has never been started. */
   container(): LabContainer;
@@ -116,11 +117,13 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
         id: spec.id,
         home,
         port: NODE_PORT,
+        // The contract is the variant of AISBF's API to implement. The quirks are the known bugs to imitate.
         contract: options.lab.contract,
         release: currentSetup.release ?? options.lab.release,
         quirks: currentSetup.quirks,
       });
       await container?.remove();
+      // The warden is the lab's watchdog process, which owns the temporary folder.
       const { dir: labFolder } = context.warden;
       container = await startContainer(labFolder, {
         part: spec.id,
@@ -132,7 +135,7 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
         binds: [...launch.mounts.map((mount) => ({ path: mount })), { path: home, writable: extras.readOnlyHome !== true }],
         ports: [NODE_PORT],
         readyTimeoutMs: launch.readyTimeoutMs,
-        ready: async (view) => (await send(`http://${view.addressIn(network)}:${NODE_PORT}/`, { timeoutMs: 2000 })).status === 200,
+        ready: async (starting) => (await send(`http://${starting.addressIn(network)}:${NODE_PORT}/`, { timeoutMs: 2000 })).status === 200,
         ...omitUndefined({ workingDir: launch.workingDir, user, tmpfs: extras.tmpfs, memory: extras.memory, ends: extras.ends }),
       });
       retargetProxies();

@@ -11,7 +11,7 @@ export type JsonFields = { readonly [field: string]: Json };
 const DEFAULT_MAX_TOKENS = 256;
 const MARKER_DIGEST_LENGTH = 20;
 
-/** Adds `max_tokens` if it is missing. AISBF nodes drop `max_completion_tokens`, so the value of that field is used if there is one. */
+/** Adds `max_tokens` if it is missing. A `max_completion_tokens` is copied into `max_tokens`, because AISBF nodes drop that field. */
 export const withTokenLimit = (fields: JsonFields): JsonFields =>
   'max_tokens' in fields ? fields : { ...fields, max_tokens: fields['max_completion_tokens'] ?? DEFAULT_MAX_TOKENS };
 
@@ -30,7 +30,7 @@ export function withUniqueMarker(fields: JsonFields, { ctx, id, to, identity }: 
   const { messages } = fields;
   if (!isJsonList(messages)) return fields;
   const marker = `aisbf-check ${digest([ctx.seed, id, destinationName(to), identity], MARKER_DIGEST_LENGTH)}:`;
-  const lastOfUser = messages.findLastIndex((message) => isJsonObject(message) && message['role'] === 'user');
-  const position = Math.max(0, lastOfUser);
-  return { ...fields, messages: messages.map((message, index) => (index === position ? prependMarker(message, marker) : message)) };
+  const lastUserIndex = messages.findLastIndex((message) => isJsonObject(message) && message['role'] === 'user');
+  const markedIndex = Math.max(0, lastUserIndex);
+  return { ...fields, messages: messages.map((message, index) => (index === markedIndex ? prependMarker(message, marker) : message)) };
 }

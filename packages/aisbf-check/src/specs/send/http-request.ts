@@ -19,19 +19,19 @@ export type RequestParts = Pick<HttpRequest, 'method' | 'path' | 'headers' | 'bo
 export const sessionName = (account: string, to: Destination): string => `${account}'s spec session on ${destinationName(to)}`;
 
 /** The HTML standard escapes only these characters in the names of a multipart body. */
-const multipartName = (name: string): string => name.replace(/["\r\n]/g, encodeURIComponent);
+const escapeMultipartName = (name: string): string => name.replace(/["\r\n]/g, encodeURIComponent);
 
-function multipart(fields: readonly MultipartField[], variables: Variables): Pick<RequestParts, 'rawBody' | 'headers'> {
+function multipartBody(fields: readonly MultipartField[], variables: Variables): Pick<RequestParts, 'rawBody' | 'headers'> {
   // The boundary depends on the content, so no captured value can contain it.
   const boundary = `aisbf-check-${digest([fields, variables], BOUNDARY_DIGEST_LENGTH)}`;
-  const parts = fields.flatMap(({ name, value, file }) => {
-    const head = `--${boundary}\r\nContent-Disposition: form-data; name="${multipartName(name)}"`;
+  const chunks = fields.flatMap(({ name, value, file }) => {
+    const head = `--${boundary}\r\nContent-Disposition: form-data; name="${escapeMultipartName(name)}"`;
     if (file === undefined) return [`${head}\r\n\r\n${fillText(value, variables)}\r\n`];
-    // `fillHeader` only escapes the text here.
+    // Without variables, `fillHeader` only encodes the characters that a header cannot hold.
     const contentType = fillHeader(file.contentType, NO_VARIABLES);
-    return [`${head}; filename="${multipartName(file.name)}"\r\nContent-Type: ${contentType}\r\n\r\n`, { base64: value }, '\r\n'];
+    return [`${head}; filename="${escapeMultipartName(file.name)}"\r\nContent-Type: ${contentType}\r\n\r\n`, { base64: value }, '\r\n'];
   });
-  return { rawBody: [...parts, `--${boundary}--\r\n`], headers: { 'content-type': `multipart/form-data; boundary=${boundary}` } };
+  return { rawBody: [...chunks, `--${boundary}--\r\n`], headers: { 'content-type': `multipart/form-data; boundary=${boundary}` } };
 }
 
 function bodyParts(body: RequestBody | undefined, variables: Variables): Omit<RequestParts, 'method' | 'path'> {
@@ -41,7 +41,7 @@ function bodyParts(body: RequestBody | undefined, variables: Variables): Omit<Re
     case 'form':
       return { form: fillTexts(body.fields, variables) };
     case 'multipart':
-      return multipart(body.fields, variables);
+      return multipartBody(body.fields, variables);
     case 'text':
       return { rawBody: [fillText(body.text, variables)], headers: { 'content-type': 'text/plain; charset=utf-8' } };
     default:
@@ -65,19 +65,21 @@ export function requestParts(action: RequestAction, variables: Variables): Reque
 
 /** Builds the HTTP request for one step of a spec, with the token or the dashboard session of its identity. */
 export function httpRequest({ ctx, step, identity, to, id, options, pauseMs }: StepCall, parts: RequestParts): HttpRequest {
+  // `identity` names a dashboard account (which uses a cookie), an API caller (which uses a token), or nobody.
   const usesSession = ctx.cluster.dashboards?.some((account) => account.id === identity) === true;
   const bearer = usesSession || identity === NOBODY ? asNobody : asIdentity(identity);
-  const addressed = { to, bearer, ...(usesSession && { jar: sessionName(identity, to) }) };
+  const targetAndCredentials = { to, bearer, ...(usesSession && { jar: sessionName(identity, to) }) };
   const [pathWithoutQuery] = parts.path.split('?', 1);
   const { endpoints } = ctx.contract;
   return {
     kind: 'http',
-    // The key identifies the request within the run. It omits the headers and the body, because the call's id already determines them.
-    key: requestKey({ ...addressed, method: parts.method, path: parts.path, nth: id }),
+    // The key identifies the request within the run. The call's id (`nth`) stands in for the headers and the body.
+    key: requestKey({ ...targetAndCredentials, method: parts.method, path: parts.path, nth: id }),
+    // The effect says whether the request only reads, changes the cluster or calls a paid provider.
     effect: step.effect,
     // Factors are the labels, such as node and identity, by which failures are grouped later.
     factors: { ...factorsOf(to, bearer), ...(usesSession && { identity }) },
-    ...addressed,
+    ...targetAndCredentials,
     ...parts,
     step: options,
     ...omitUndefined({ pauseMs }),

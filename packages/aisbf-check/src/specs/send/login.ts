@@ -19,12 +19,12 @@ export const dashboardAccountOf = ({ cluster }: CheckContext, id: string): Dashb
  * This is a generator (`Judging`): `yield* observe(request)` lets the runner send the request, and waits for the outcome.
  */
 export function* logInAndReturnFailure(ctx: CheckContext, account: DashboardAccount, to: Destination): Judging<HttpRequest | undefined> {
-  const form = to.kind === 'node' ? loginRequest(ctx, to.id, account) : balancerLoginRequest(ctx, account);
-  const withCookieJar = { ...form, jar: sessionName(account.id, to) };
-  // The runner sends requests with the same key only once. `step` marks the request as part of a spec, here without special options.
+  const formRequest = to.kind === 'node' ? loginRequest(ctx, to.id, account) : balancerLoginRequest(ctx, account);
+  const withCookieJar = { ...formRequest, jar: sessionName(account.id, to) };
+  // The runner sends requests with the same key only once. An empty `step` marks a spec's request that needs no special scheduling.
   const request: HttpRequest = { ...withCookieJar, key: requestKey(withCookieJar), step: {} };
-  const http = httpResponseOf(yield* observe(request));
-  if (http === undefined) return request;
-  const isLoggedIn = classifyLoginResponse(responseView(http), http.headers['location']) === 'logged-in';
+  const response = httpResponseOf(yield* observe(request));
+  if (response === undefined) return request;
+  const isLoggedIn = classifyLoginResponse(responseView(response), response.headers['location']) === 'logged-in';
   return isLoggedIn ? undefined : request;
 }

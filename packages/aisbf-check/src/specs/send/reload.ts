@@ -30,13 +30,13 @@ export function planReloadAfter({ ctx, spec, origin }: SpecTest): Reload | undef
   return account && { account, nodes };
 }
 
-/** Yields the reload requests to the runner and waits for them. The responses are ignored: released nodes reload and then return 500. */
+/** Yields the reload requests to the runner and waits for them. The responses are ignored, because AISBF returns 500 even after it reloads. */
 export function* sendReload(ctx: CheckContext, { account, nodes }: Reload, testId: string): Judging<void> {
-  // These options make the runner treat the requests as the test's cleanup: they are not queued, and are sent even after an interruption.
+  // These options mark the requests as the test's cleanup. The runner sends a cleanup without queueing, even after Ctrl-C.
   const step = { isFollowUp: true, exclusiveTest: testId, cleanup: { acceptedStatuses: [] } } as const;
   const requests = nodes.map((node): HttpRequest => {
     const request = { ...reloadRequest(ctx, node, account, testId), jar: sessionName(account.id, toNode(node)) };
-    // `nth` makes the key unique to this test. The runner sends requests with the same key only once.
+    // The runner sends requests with the same key only once, so the test's id is added to the key (as `nth`).
     return { ...request, key: requestKey({ ...request, nth: testId }), step };
   });
   yield* observeAll(requests);

@@ -12,21 +12,22 @@ import { Secret } from '../../model/secret.js';
 import { NOBODY } from '../../model/spec.js';
 import type { StepCall } from '../step-call.js';
 
-// Finds the providers behind the route (the model name) of a chat in a user's test. A route is one provider, or a rotation or an autoselect,
-// which choose among several members. A `Judging` function is a generator that yields requests to the runner: `yield*` reads like `await`.
+// Finds the AI providers behind the model name (the route) of a chat in a user's test. A route may name a single provider. It may also
+// name a rotation or an autoselect, which are AISBF's ways to choose among several providers (the members).
+// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
 
-/** A caller without a token uses the same paths as an identity with a global token. This empty token is never sent. */
+/** A placeholder for a caller without a token. It selects the URL paths for global tokens. Its empty token is never sent. */
 const WITHOUT_TOKEN: Identity = { id: NOBODY, kind: 'global', token: new Secret(NOBODY, '') };
 
 export const callerOf = ({ ctx, identity }: StepCall): Identity => identityOf(ctx.cluster, identity) ?? WITHOUT_TOKEN;
 
 const isSingleProvider = (model: ModelRef): boolean => providerRoutingKind(model) === 'direct';
 
-/** The providers behind a route (the model name of a chat). Both lists are undefined if no node behind the target lists the route. */
+/** The providers behind a route. Both lists are undefined if no node reports the route. */
 export interface RouteMembers {
-  /** The providers that a chat may reach. The runner must not push them into cooldown. */
+  /** The providers that a chat may reach. A node disables a provider that fails repeatedly (cooldown), so the runner protects them. */
   readonly reachable: readonly string[] | undefined;
-  /** The providers that the nodes list as receivers of the prompt. */
+  /** The providers that may receive the prompt, according to the nodes' description of the route. */
   readonly listed: readonly string[] | undefined;
 }
 
@@ -38,22 +39,22 @@ function* membersOnNode(
   isStream: boolean,
 ): Judging<{ readonly members: RouteProviders; readonly reachable: readonly string[] }> {
   const { ctx } = call;
-  const members = yield* fetchRouteProviders(ctx, toNode(node), model, callerOf(call));
+  const route = yield* fetchRouteProviders(ctx, toNode(node), model, callerOf(call));
   if (!isSingleProvider(model)) {
-    const reachable = yield* reachableProviders(ctx, toNode(node), members);
-    return { members, reachable };
+    const reachable = yield* reachableProviders(ctx, toNode(node), route);
+    return { members: route, reachable };
   }
   if (isStream) {
-    // One failed stream already starts a cooldown, so a plain chat must first show that the provider works.
-    const plainChats = yield* controlChatsFor(ctx, toNode(node), members.members);
-    yield* observeAll(plainChats);
+    // One failed stream already starts a cooldown, so a non-streaming (control) chat must first show that the provider works.
+    const controlChats = yield* controlChatsFor(ctx, toNode(node), route.members);
+    yield* observeAll(controlChats);
   }
-  return { members, reachable: members.providers };
+  return { members: route, reachable: route.providers };
 }
 
 /**
- * Returns the providers of a route. Before a rotation, an autoselect or a stream, it also sends a plain chat to each provider, because the
- * runner requires proof that they work.
+ * Returns the providers of a route. For a rotation, an autoselect or a stream, it also sends a non-streaming chat to each provider.
+ * The runner requires that proof that the providers work.
  * Ends the test case if the target is a node that does not respond.
  */
 export function* routeMembers(call: StepCall, model: ModelRef, isStream: boolean): Judging<RouteMembers> {
@@ -63,10 +64,10 @@ export function* routeMembers(call: StepCall, model: ModelRef, isStream: boolean
   // `attempt` returns either a value, or the result (`verdict`) with which the lookup ended early.
   const gotNoResponse = first?.kind === 'ended' && first.verdict.code === 'no-answer';
   if (to.kind === 'node' && gotNoResponse) end(first.verdict);
-  const known = attempts.filter((lookup) => lookup.kind === 'value').map(({ value }) => value);
-  if (known.length === 0) return { reachable: undefined, listed: undefined };
-  const reachable = uniq(known.flatMap((onNode) => onNode.reachable));
+  const nodeResults = attempts.filter((lookup) => lookup.kind === 'value').map(({ value }) => value);
+  if (nodeResults.length === 0) return { reachable: undefined, listed: undefined };
+  const reachable = uniq(nodeResults.flatMap((nodeResult) => nodeResult.reachable));
   if (isSingleProvider(model)) return { reachable, listed: [model.id] };
-  const listed = uniq(known.flatMap(({ members }) => members.listed ?? members.providers));
+  const listed = uniq(nodeResults.flatMap(({ members }) => members.listed ?? members.providers));
   return { reachable, listed: listed.length === 0 ? undefined : listed };
 }

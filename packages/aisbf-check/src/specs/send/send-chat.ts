@@ -35,22 +35,23 @@ function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging
 
 /**
  * Sends the chat of a step. A model may be global or belong to the user, and the two kinds are addressed differently. So each combination
- * of path and model name is tried until the node accepts one. If the node accepts none, the first try is returned.
+ * of path and model name is tried until the node accepts one. If the node rejects them all, the first attempt is returned.
  */
 export function* sendChatStep(action: ChatAction, call: StepCall): Judging<SentStep> {
   const { contract } = call.ctx;
-  const name = fillText(action.model, call.variables);
-  const model = contract.parseModel(name);
+  const modelName = fillText(action.model, call.variables);
+  const model = contract.parseModel(modelName);
+  // The contract describes the API of this AISBF release. `chatWays` lists the combinations to try.
   const targets = model === undefined ? [] : contract.chatWays(model, callerOf(call));
-  let first: SentStep | undefined;
+  let firstRejected: SentStep | undefined;
   for (const target of targets) {
     const sent = yield* sendTo(target, action, call);
     if (sent.request.kind !== 'http') return sent;
     const classifiedResponse = yield* sendAndClassifyChat(sent.request);
     if (classifiedResponse === undefined || !isWrongTarget(classifiedResponse)) return sent;
-    first ??= sent;
+    firstRejected ??= sent;
   }
-  if (first !== undefined) return first;
+  if (firstRejected !== undefined) return firstRejected;
   // There was nothing to try, so the test ends without being evaluated.
-  return end(needMissing('a model that the identity can name', `${call.identity} has no endpoint for the model ${name}`));
+  return end(needMissing('a model that the identity can name', `${call.identity} has no endpoint for the model ${modelName}`));
 }

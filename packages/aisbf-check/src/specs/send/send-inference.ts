@@ -12,8 +12,8 @@ import type { SentStep, StepCall } from '../step-call.js';
 import { httpRequest, type RequestParts } from './http-request.js';
 import { callerOf, routeMembers } from './route-members.js';
 
-// Sends a step of a user's test that may reach an AI provider. After repeated failures, a node disables a provider for a while (cooldown),
-// for real users too. So each request describes its possible "harm": the providers that it may reach. The runner uses that to protect them.
+// Sends a step of a user's test that may reach an AI provider. After repeated failures, a node disables a provider for a while (cooldown).
+// That would hurt real users too. So each request carries a `ChatHarm`, which tells the runner which providers to protect.
 // A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
 
 /** A request that may reach a provider. If it fails, the node counts that towards the provider's cooldown. */
@@ -22,6 +22,7 @@ export interface Inference {
   readonly model: ModelRef | undefined;
   readonly isChat: boolean;
   readonly isStream: boolean;
+  /** True sends a stream even if it may put an Ollama provider into cooldown. */
   readonly forceStream: boolean;
   /** Builds the request for a call. Each target gets a unique marker in its prompt, which bypasses the response cache. */
   partsFor(call: StepCall): RequestParts;
@@ -39,8 +40,8 @@ export function inferenceRequest(call: StepCall, parts: RequestParts, chat: Chat
 }
 
 /**
- * Sends a chat for one provider to each node behind the balancer. The runner requires that before the chat goes through the balancer.
- * Returns true if all nodes rejected the chat without calling the provider.
+ * Sends the chat directly to each node behind the balancer. The runner requires this before a chat for a single provider goes through
+ * the balancer. Returns true if all nodes rejected the chat without calling the provider.
  */
 function* isRejectedByAllNodes(call: StepCall, inference: Inference): Judging<boolean> {
   const results = yield* together(
@@ -58,27 +59,30 @@ function* isRejectedByAllNodes(call: StepCall, inference: Inference): Judging<bo
 function* streamFlags(call: StepCall, model: ModelRef, { forceStream }: Inference): Judging<Pick<ChatHarm, 'stream' | 'mayEndEarly'>> {
   const { ctx, to, spec } = call;
   const chat = { identity: callerOf(call), model, stream: true } as const;
-  const unsafe = yield* whyNoStream(ctx, to, { id: spec.name, forceStream }, chat);
-  if (unsafe !== undefined) end(unsafe);
+  const skipResult = yield* whyNoStream(ctx, to, { id: spec.name, forceStream }, chat);
+  if (skipResult !== undefined) end(skipResult);
   const { mayEndEarly } = yield* withStreamEnding(ctx, to, chat);
-  // `stream` makes the runner wait for a successful plain chat first. A user's own provider gets no such chat, and never goes into cooldown.
-  return { ...(model.kind !== 'user-provider' && { stream: true }), ...(mayEndEarly && { mayEndEarly }) };
+  // With `stream`, the runner first waits for a successful non-streaming chat. A user's own provider needs none, because it has no cooldown.
+  const hasCooldown = model.kind !== 'user-provider';
+  return { ...(hasCooldown && { stream: true }), ...(mayEndEarly && { mayEndEarly }) };
 }
 
 /** Returns the possible harm of a request, and the providers (`members`) that the nodes list for its model. */
 function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm: ChatHarm; readonly members: SentStep['members'] }> {
   const { model, isStream } = inference;
-  // Requests with unknown providers get a group name (`sentinel`). The runner sends a group one by one, and stops at the first failure.
+  // Requests with unknown providers get a group name in `sentinel`. The runner sends a group's requests singly, until one fails.
   if (model === undefined)
     return { harm: { kind: 'direct', providers: undefined, sentinel: `spec ${call.spec.name}` }, members: undefined };
+  // The kind is `direct` if the model names a single provider.
   const kind = providerRoutingKind(model);
   let stream: Pick<ChatHarm, 'stream' | 'mayEndEarly'> = {};
   if (isStream) stream = yield* streamFlags(call, model, inference);
   const { reachable, listed } = yield* routeMembers(call, model, isStream);
   let isHarmless = false;
   if (call.to.kind === 'balancer' && kind === 'direct') isHarmless = yield* isRejectedByAllNodes(call, inference);
-  const group = reachable === undefined && { sentinel: providerGroupNameOf({ identity: callerOf(call), model }) };
-  return { harm: { kind, providers: isHarmless ? [] : reachable, ...group, ...stream }, members: listed };
+  const groupIfUnknown = reachable === undefined ? { sentinel: providerGroupNameOf({ identity: callerOf(call), model }) } : {};
+  const providersAtRisk = isHarmless ? [] : reachable;
+  return { harm: { kind, providers: providersAtRisk, ...groupIfUnknown, ...stream }, members: listed };
 }
 
 /** Sends a request that may reach a provider, under the same safety rules as the chats of the built-in checks. */

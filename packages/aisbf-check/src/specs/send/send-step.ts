@@ -16,13 +16,17 @@ import { isStoreAction, storeRequest } from './store-request.js';
 // care, because a node disables a provider for a while (cooldown) after repeated failures.
 // A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
 
-function fieldsOf({ body }: RequestParts): JsonFields | undefined {
+function bodyFieldsOf({ body }: RequestParts): JsonFields | undefined {
   const json = toJson(body);
   return isJsonObject(json) ? json : undefined;
 }
 
-/** Ends the test as skipped if a known AISBF bug makes every call of the path count as a provider failure, unless the user allows `harm`. */
+/**
+ * Skips the test if the path is broken in this AISBF release. Every call of a broken path counts as a failure of the provider.
+ * The user can accept that risk with `allow: [harm]`.
+ */
 function refuseBrokenEndpoint({ ctx }: StepCall, path: string): void {
+  // A quirk is a known bug. The contract lists the quirks of the cluster's release.
   const isBroken = quirkThatBreaks(path) === 'embeddings-fail' && ctx.contract.quirks.has('embeddings-fail');
   if (!isBroken || ctx.cluster.allow.includes('harm')) return;
   const defect = `on AISBF ${ctx.contract.release} ${path} always returns 500, and three such calls put the provider into cooldown for chats too`;
@@ -30,30 +34,31 @@ function refuseBrokenEndpoint({ ctx }: StepCall, path: string): void {
 }
 
 function* sendInferenceRequest(parts: RequestParts, call: StepCall): Judging<SentStep> {
-  // A node counts failures of `chat` and `handled` requests against the provider. It passes a `proxied` request on, and counts nothing.
+  // The node processes a `chat` or a `handled` request (such as embeddings) itself, and counts a failure against the provider.
+  // The node forwards a `proxied` request unchanged, and counts no failure.
   const kind = inferenceKindAt(parts.path);
-  const fields = fieldsOf(parts);
-  const name = fields?.['model'];
-  const model = typeof name === 'string' ? (modelInPath(parts.path, name) ?? call.ctx.contract.parseModel(name)) : undefined;
+  const fields = bodyFieldsOf(parts);
+  const modelName = fields?.['model'];
+  const model = typeof modelName === 'string' ? (modelInPath(parts.path, modelName) ?? call.ctx.contract.parseModel(modelName)) : undefined;
   // A node rejects a chat without a model before it calls a provider.
-  const isInvalidChat = kind === 'chat' && parts.rawBody === undefined && typeof name !== 'string';
+  const isInvalidChat = kind === 'chat' && parts.rawBody === undefined && typeof modelName !== 'string';
   if (kind === 'proxied' || isInvalidChat) {
     const provider = model?.kind === 'provider' ? model.id : undefined;
-    // The empty list of providers tells the runner that this request cannot cause a cooldown.
-    return { request: inferenceRequest(call, parts, { kind: 'direct', providers: [], isOtherInference: true }, provider) };
+    const cannotCauseCooldown = { kind: 'direct', providers: [], isOtherInference: true } as const;
+    return { request: inferenceRequest(call, parts, cannotCauseCooldown, provider) };
   }
   if (kind === 'handled') refuseBrokenEndpoint(call, parts.path);
   const isChat = kind === 'chat';
   const options = isChat ? call.options : { ...call.options, mayFailProvider: true as const };
-  const partsFor = (target: StepCall): RequestParts => {
+  const partsFor = (targetCall: StepCall): RequestParts => {
     if (!isChat || fields === undefined) return parts;
-    return isJsonList(fields['messages']) ? { ...parts, body: withUniqueMarker(withTokenLimit(fields), target) } : parts;
+    return isJsonList(fields['messages']) ? { ...parts, body: withUniqueMarker(withTokenLimit(fields), targetCall) } : parts;
   };
   return yield* sendInference({ ...call, options }, { model, isChat, isStream: fields?.['stream'] === true, forceStream: false, partsFor });
 }
 
-/** A brute-force guard may ban this client for rejected requests, so a step that expects a rejection is sent after all chats. */
-function mayTriggerGuard({ step, options }: StepCall): boolean {
+/** Returns true if the step expects a rejection. A brute-force guard may then ban this client, so such a step is sent after all chats. */
+function mayTriggerBan({ step, options }: StepCall): boolean {
   // A follow-up to an earlier step cannot be postponed.
   if (options.isFollowUp === true) return false;
   const expectedStatuses = step.expect.filter((expected) => expected.kind === 'status').flatMap(({ accepted }) => accepted);
@@ -62,11 +67,11 @@ function mayTriggerGuard({ step, options }: StepCall): boolean {
 
 function* sendRequestStep(action: RequestAction, call: StepCall): Judging<SentStep> {
   const parts = requestParts(action, call.variables);
-  // The effect `spends` (calls a provider) comes from the path as written. A variable may have changed the path, so it is checked again.
+  // A step has the effect `spends` if the path in the spec file calls a provider. A variable may change the path, so the path is tested again.
   const isInference = call.step.effect === 'spends' || (parts.method === 'POST' && isInferencePath(parts.path));
   if (isInference) return yield* sendInferenceRequest(parts, call);
   const request = httpRequest(call, parts);
-  return { request: mayTriggerGuard(call) ? { ...request, afterChats: true } : request };
+  return { request: mayTriggerBan(call) ? { ...request, afterChats: true } : request };
 }
 
 /** Prepares one step of a spec for its target, and returns the request whose response is evaluated. Ends the test case if it is unsafe to send. */

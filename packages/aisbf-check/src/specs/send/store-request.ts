@@ -11,8 +11,8 @@ export type StoreAction = Extract<Action, { kind: 'sql' | 'redis' }>;
 
 export const isStoreAction = (action: Action): action is StoreAction => action.kind === 'sql' || action.kind === 'redis';
 
-/** Fills in the step's `{{variables}}`. The call's `id` makes the request unique, because the runner sends equal requests only once. */
-function readOf(action: StoreAction, { spec, variables, id }: StepCall): ReadRequest {
+/** Builds the read with the step's `{{variables}}` filled in. The runner sends equal requests only once, so `id` (`nth`) makes it unique. */
+function buildReadRequest(action: StoreAction, { spec, variables, id }: StepCall): ReadRequest {
   if (action.kind === 'sql')
     return sqlRequest({ title: `of the spec ${spec.name}`, ...bindStatement(action.statement, variables), nth: id });
   if (action.command === 'ttl') return redisRequest({ name: 'ttl', key: fillText(action.key, variables) }, id);
@@ -23,5 +23,5 @@ function readOf(action: StoreAction, { spec, variables, id }: StepCall): ReadReq
 /** Builds the request of an SQL or Redis step. The runner sends SQL in a read-only transaction. */
 export function storeRequest(action: StoreAction, call: StepCall): ReadRequest {
   const { options, pauseMs } = call;
-  return { ...readOf(action, call), step: options, ...omitUndefined({ pauseMs }) };
+  return { ...buildReadRequest(action, call), step: options, ...omitUndefined({ pauseMs }) };
 }

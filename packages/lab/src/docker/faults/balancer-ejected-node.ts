@@ -8,7 +8,7 @@ import { labContainers } from './lab-containers.js';
 
 /**
  * Fault: the balancer ejected a node after one failure and never took it back. The lab causes that failure by briefly closing the TCP proxy
- * from the balancer to the node (`wires.balancer`). The proof shows that the node is up but gets no connection from the balancer.
+ * from the balancer to the node (`wires.balancer`). `proveActive` shows that the node is up but gets no connection from the balancer.
  */
 export const balancerEjectedNode = defineBuiltInFault({
   id: 'balancer-ejected-node',

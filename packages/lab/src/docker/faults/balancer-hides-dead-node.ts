@@ -7,7 +7,7 @@ import { allNodesIfAtLeast } from '../../faults/select-nodes.js';
 import { labContainers } from './lab-containers.js';
 
 /**
- * Fault: a node is dead, but the balancer retries on the next one, so clients notice nothing. The proof shows that the node's port is
+ * Fault: a node is dead, but the balancer retries on the next one, so clients notice nothing. `proveActive` shows that the node's port is
  * closed and that no request through the balancer fails.
  */
 export const balancerHidesDeadNode = defineBuiltInFault({

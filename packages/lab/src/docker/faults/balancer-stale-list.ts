@@ -6,12 +6,12 @@ import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js
 import { nodeOf } from '../../spec/spec.js';
 import { labContainers } from './lab-containers.js';
 
-/** Returns the key under which the edit of the balancer's upstreams is stored (`put`), so that it can be undone (`drop`). */
+/** Names this fault's edit of the balancer's upstreams. `put` applies the edit under this key, and `drop` undoes it. */
 const editKeyFor = (target: string): string => `balancer-stale-list:${target}`;
 
 /**
- * Fault: the balancer was reloaded with an outdated list of upstreams, so it sends one node's share of the requests to an address where
- * nothing listens. The proof finds that address in the balancer's configuration, and shows that requests fail although the node is up.
+ * Fault: the balancer was reloaded with an outdated list of upstreams. It sends one node's share of the requests to a closed port.
+ * `proveActive` finds that address in the balancer's configuration, and shows that requests fail although the node is up.
  */
 export const balancerStaleList = defineBuiltInFault({
   id: 'balancer-stale-list',

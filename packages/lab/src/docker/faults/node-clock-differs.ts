@@ -21,7 +21,7 @@ async function readContainerTimeMs(lab: Lab, target: string): Promise<number> {
 
 /**
  * Fault: the wall clock of a node's machine is 2 days ahead, while its timers run normally. The lab restarts the node with libfaketime in
- * its container's environment (`extras.env`). The proof reads the container's clock and shows that the node still responds.
+ * its container's environment (`extras.env`). `proveActive` reads the container's clock and shows that the node still responds.
  */
 export const nodeClockDiffers = defineBuiltInFault({
   id: 'node-clock-differs',

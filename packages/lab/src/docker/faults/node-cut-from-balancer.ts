@@ -8,7 +8,7 @@ import { NODE_PORT } from '../docker-node.js';
 import { nodeContainerControls } from './lab-containers.js';
 
 const MAX_WAIT_MS = 60_000;
-/** This exceeds the 3 s that the kernel takes to give up on an address that no host has. */
+/** The kernel takes 3 s to report an unused address as unreachable, so this time-out must be longer. */
 const CONNECT_TIMEOUT_MS = 5_000;
 
 /** Waits until connections to a removed address fail. They hang for as long as the kernel still has the address cached. */

@@ -70,7 +70,7 @@ export const nodeHomeReadOnly = defineUnwritableHomeFault({
 export const nodeDiskFull = defineUnwritableHomeFault({
   id: 'node-disk-full',
   title: "the disk under a node's HOME is full, and it does not come up again",
-  // This tmpfs has 1 inode, which its root folder uses up.
+  // The log folder becomes a tmpfs with 1 inode. The folder itself uses that inode, so no log file can be created.
   containerSettings: ({ home }) => ({ tmpfs: { [path.join(home, '.local', 'var', 'log')]: 'size=4k,nr_inodes=1' } }),
   errorPattern: /ENOSPC: no space left on device/,
 });

@@ -13,7 +13,7 @@ const LEAK_SCRIPT = `process.on('SIGUSR2',()=>{const kept=[];setInterval(()=>kep
 
 /**
  * Fault: a node leaks memory beyond its container's limit, and the kernel kills it. The lab restarts the container with a memory limit and
- * the leak script in its settings (`extras`), and then triggers the leak. The proof reads the cause of the exit from Docker.
+ * the leak script in its settings (`extras`), and then triggers the leak. `proveActive` reads the cause of the exit from Docker.
  */
 export const nodeOutOfMemory = defineBuiltInFault({
   id: 'node-out-of-memory',
