@@ -8,9 +8,7 @@ import { MAX_NODES } from '../spec/lab-spec.js';
 import type { SpecAutoselect, SpecProvider, SpecRotation } from '../spec/spec.js';
 import { type ModelCall, modelCallsInSpecs } from './spec-calls.js';
 
-// Designs a lab that imitates a user's cluster, so that the user's specs (test scenarios) can pass in it.
-// A route's model names a provider, a rotation (a weighted list of providers) or an autoselect (an AI model chooses among rotations).
-// A spec's `servedBy` assertion lists the providers that may serve a request.
+// Designs a lab that imitates a user's cluster, so that the user's specs (test scenarios) can pass in the lab.
 
 /** Nodes forward tools and streams to providers of this type. */
 const PROVIDER_TYPE = 'kilo';
@@ -25,7 +23,10 @@ const isChat = ({ messages }: ModelCall): boolean => messages.length > 0;
 /** A global model is configured on the nodes. The other models belong to one user. */
 const isGlobalModel = (model: string): boolean => parseModel(model)?.kind.startsWith('user-') === false;
 
-/** Returns the providers that every `servedBy` assertion of these calls accepts. If the assertions conflict, the first one wins. */
+/**
+ * A spec's `servedBy` assertion lists the providers that may serve a request. Returns the providers that all such assertions of the calls
+ * accept. If the assertions have no provider in common, the first assertion wins.
+ */
 function acceptedProviders(calls: readonly ModelCall[]): readonly string[] {
   const assertions = calls.flatMap(({ expect }) => expect);
   const lists = assertions.filter((assertion) => assertion.kind === 'servedBy').map(({ providers }) => providers);
@@ -34,7 +35,10 @@ function acceptedProviders(calls: readonly ModelCall[]): readonly string[] {
   return common.length > 0 ? common : first;
 }
 
-/** Returns the routes of that kind that have a `servedBy` assertion, each with the providers that it accepts. */
+/**
+ * Returns a pair `[id, accepted providers]` for each rotation or autoselect that has a `servedBy` assertion.
+ * A rotation is a weighted list of providers. In an autoselect, an AI model chooses among rotations.
+ */
 function restrictedRoutes(kind: 'rotation' | 'autoselect', calls: readonly ModelCall[]): readonly (readonly [string, readonly string[]])[] {
   const ofKind = calls.filter(({ model }) => parseModel(model)?.kind === kind);
   return Object.entries(groupBy(ofKind, ({ model }) => parseModel(model)?.id ?? ''))
@@ -53,32 +57,36 @@ function listingsFor(calls: readonly ModelCall[], routes: readonly Route[]): Rec
   const directProviders = routes
     .map(({ model }) => parseModel(model))
     .flatMap((target) => (target?.kind === 'provider' ? [target.id] : []));
-  const named = [...directProviders, ...rotations.flatMap(([, providers]) => providers)];
+  const namedProviders = [...directProviders, ...rotations.flatMap(([, providers]) => providers)];
   const memberOf = (provider: string, index: number) => ({
     provider,
     model: DEFAULT_MODEL,
     weight: index === 0 ? FIRST_MEMBER_WEIGHT : OTHER_MEMBER_WEIGHT,
   });
   return {
-    providers: new Map((named.length > 0 ? named : DEFAULT_PROVIDERS).map((id) => [id, { type: PROVIDER_TYPE, endpoint: '' }])),
+    providers: new Map(
+      (namedProviders.length > 0 ? namedProviders : DEFAULT_PROVIDERS).map((id) => [id, { type: PROVIDER_TYPE, endpoint: '' }]),
+    ),
     rotations: new Map(rotations.map(([id, providers]) => [id, providers.map(memberOf)])),
     autoselects: new Map(autoselects.map(([id]) => [id, { rotations: [rotationIdFor(id)] }])),
   };
 }
 
-/** Infers a user's role, which a cluster file need not state. Only administrators can call global routes. */
+/** Adds the user's role to an identity. If the cluster file states no role, it is inferred: only administrators can call global models. */
 function withRole(identity: Identity, { routes, identities }: Cluster, calls: readonly ModelCall[]): Identity {
   if (identity.kind === 'global') return identity;
   const identitiesOfUser = identities.filter(({ username }) => username === identity.username);
-  const callsGlobal = ({ model, identities: callers }: Route | ModelCall) =>
+  const isGlobalCallByUser = ({ model, identities: callers }: Route | ModelCall) =>
     isGlobalModel(model) && identitiesOfUser.some(({ id }) => callers.includes(id));
   // Only chats reveal the role. Other requests, such as embeddings, reach global providers with any role.
-  const globalChats = calls.filter(isChat).filter(callsGlobal);
-  const mayChatGlobally = globalChats.some(({ shouldSucceed }) => shouldSucceed);
-  // A route that lists no identities applies to all of them, even to one that a spec expects to be refused. The spec then decides.
-  const hasGlobalRoute = routes.some((route) => callsGlobal(route) && (route.listsIdentities === true || globalChats.length === 0));
+  const globalChats = calls.filter(isChat).filter(isGlobalCallByUser);
+  const specsImplyAdmin = globalChats.some(({ shouldSucceed }) => shouldSucceed);
+  // A route without a list of identities applies to every user, even to a user whom a spec expects to be refused.
+  // Such a route therefore counts only if the specs have no global chat for this user.
+  const revealsRole = (route: Route): boolean => route.listsIdentities === true || globalChats.length === 0;
+  const routesImplyAdmin = routes.some((route) => isGlobalCallByUser(route) && revealsRole(route));
   const declaredRole = identitiesOfUser.find(({ role }) => role !== undefined)?.role;
-  const inferredRole = mayChatGlobally || hasGlobalRoute ? 'admin' : 'user';
+  const inferredRole = specsImplyAdmin || routesImplyAdmin ? 'admin' : 'user';
   return { ...identity, role: declaredRole ?? inferredRole };
 }
 
@@ -95,8 +103,11 @@ function withAutoselect(routes: readonly Route[]): readonly Route[] {
   return [...routes, { id: SPARE_AUTOSELECT, model: SPARE_AUTOSELECT, identities: [], expect: { status: 200 } }];
 }
 
-/** Lets a provider of the autoselect's first rotation make the choice. The chooser sees the prompt too, so `servedBy` must accept it. */
-function withOwnSelector(autoselect: SpecAutoselect, rotations: readonly SpecRotation[]): SpecAutoselect {
+/**
+ * Sets the model that makes an autoselect's choice. That model sees the prompt too, so `servedBy` must accept its provider.
+ * The model is therefore taken from the autoselect's first rotation.
+ */
+function withSelectionModel(autoselect: SpecAutoselect, rotations: readonly SpecRotation[]): SpecAutoselect {
   const member = rotations.find(({ id }) => id === autoselect.choices[0])?.members[0];
   return member === undefined ? autoselect : { ...autoselect, selectionModel: `${member.provider}/${member.model}` };
 }
@@ -110,18 +121,18 @@ export function labShapeFromClusterFile(declared: Cluster): RecordedShape {
     throw new LabUsageError(`Failed to plan a lab of ${declared.nodes.length} nodes: the limit is ${MAX_NODES}. Please declare fewer.`);
   }
   const calls = modelCallsInSpecs(declared.specs ?? []);
-  const succeeding = calls.filter(({ model, shouldSucceed }) => shouldSucceed && parseModel(model) !== undefined);
+  const successfulCalls = calls.filter(({ model, shouldSucceed }) => shouldSucceed && parseModel(model) !== undefined);
   const routeOf = ({ model, identities }: ModelCall): Route => ({ id: model, model, identities, expect: { status: 200 } });
-  const routes = [...declared.routes, ...succeeding.map(routeOf)];
+  const allRoutes = [...declared.routes, ...successfulCalls.map(routeOf)];
   const cluster: Cluster = {
     ...declared,
     // Specs may name a drained node, so it runs like any other.
     nodes: declared.nodes.map(({ drain: _drain, ...node }) => node),
     identities: declared.identities.map((identity) => withRole(identity, declared, calls)),
-    // A provider's first model becomes a member of rotations, so it must not be one for embeddings.
-    routes: withAutoselect([...declared.routes, ...succeeding.filter(isChat).map(routeOf)]),
+    // A provider's first model is used in rotations, so it must be a chat model. The other models are added below.
+    routes: withAutoselect([...declared.routes, ...successfulCalls.filter(isChat).map(routeOf)]),
   };
-  const shape = labShapeFromListings(cluster, listingsFor(succeeding, routes), parseModel);
+  const shape = labShapeFromListings(cluster, listingsFor(successfulCalls, allRoutes), parseModel);
   const { spec } = shape;
   // A dashboard account that belongs to no declared user is the nodes' built-in account.
   const nodeAccount = declared.dashboards?.find((account) => !declared.identities.some(({ username }) => username === account.username));
@@ -129,13 +140,13 @@ export function labShapeFromClusterFile(declared: Cluster): RecordedShape {
     ...shape,
     spec: {
       ...spec,
-      providers: spec.providers.map((provider) => withAllModels(provider, routes)),
-      autoselects: spec.autoselects.map((autoselect) => withOwnSelector(autoselect, spec.rotations)),
+      providers: spec.providers.map((provider) => withAllModels(provider, allRoutes)),
+      autoselects: spec.autoselects.map((autoselect) => withSelectionModel(autoselect, spec.rotations)),
       // `own` is a user's private provider.
       identities: spec.identities.map(({ own, ...identity }) =>
         own === undefined ? identity : { ...identity, own: createLabProvider(own.id, PROVIDER_TYPE, own.model) },
       ),
-      // The routes that were added above only served to create providers and rotations.
+      // The lab keeps only the user's own routes. The extra routes above were needed only to create providers and rotations.
       routes: uniqBy(spec.routes, ({ id }) => id).filter(({ id }) => declared.routes.some((route) => route.id === id)),
       ...(nodeAccount === undefined ? {} : { dashboardUsername: nodeAccount.username }),
       ...(declared.authentication === false ? { authentication: false } : {}),

@@ -34,9 +34,10 @@ function responseFor(assertion: Assertion): ScriptRule | undefined {
 
 /**
  * Returns a text by which a provider can recognise the request: the longest part of the last message without a `{{variable}}`.
- * An exact match would fail, because the checker may add a marker to any message.
+ * Rules search for this text instead of comparing whole messages, because the test harness may add a marker to any message.
  */
 function promptOf(messages: readonly unknown[]): string {
+  // `readCompletion` parses the body of a chat request, and extracts the text of its messages.
   const { text } = readCompletion({ messages: messages.slice(-1) });
   return maxBy(text.split(/\{\{.*?\}\}/), (part) => part.trim().length)?.trim() ?? '';
 }
@@ -49,7 +50,7 @@ function rulesFor({ model, messages, expect }: ModelCall): readonly ScriptRule[]
   return responses.map((response) => ({ when, ...response }));
 }
 
-/** Builds a script for the fake providers that returns what the specs and routes expect, wherever an expectation implies a response. */
+/** Builds the rules that make the fake providers return what the user's specs and routes expect. Invalid rules are dropped. */
 export function expectedResponses({ specs = [], routes }: Cluster): readonly ScriptRule[] {
   const specRules = modelCallsInSpecs(specs)
     .filter(({ shouldSucceed }) => shouldSucceed)

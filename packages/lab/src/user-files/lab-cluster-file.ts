@@ -22,9 +22,12 @@ const FILE_NAME = 'aisbf-check.yaml';
 const CUSTOM_CHECKS_FOLDER = 'checks';
 
 /** Parses the user's file as it was written. Each item of `specs` is a path, a glob or an inline spec. */
-const writtenSchema = z.looseObject({ specs: z.array(z.unknown()).optional() });
+const userFileSchema = z.looseObject({ specs: z.array(z.unknown()).optional() });
 
-/** Maps the declared dashboard accounts to the lab. A lab user logs in with their token; any other account becomes the nodes' built-in one. */
+/**
+ * Maps the user's dashboard accounts to accounts in the lab. If the lab has a user of that name, the password is that user's token.
+ * Otherwise the account is replaced by the built-in account of the nodes.
+ */
 function accountsOf({ dashboards = [] }: Cluster, { spec }: Lab): readonly ClusterAccount[] {
   return dashboards.map(({ id, username }) => {
     const user = spec.identities.find((identity) => identity.username === username);
@@ -37,23 +40,25 @@ function absoluteEntry(entry: unknown, folder: string): unknown {
   if (typeof entry !== 'string' || isAbsolute(entry)) return entry;
   if (entry.startsWith('!')) return `!${absoluteEntry(entry.slice(1), folder)}`;
   const path = resolve(folder, entry.replaceAll('\\', '/'));
-  // A path that does not exist is a glob, so special characters in the folder's name are escaped.
-  return existsSync(path) ? path : join(folder.replaceAll(/[*?()[\]{}]/g, '[$&]'), entry);
+  if (existsSync(path)) return path;
+  // The entry is a glob. Glob characters in the folder's name are escaped with brackets: `*` becomes `[*]`.
+  const escapedFolder = folder.replaceAll(/[*?()[\]{}]/g, '[$&]');
+  return join(escapedFolder, entry);
 }
 
 /** Renders the user's file with the lab's addresses and secrets. Only chosen keys are copied, so no real address can get into the result. */
 function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): string {
-  const { specs, ...keys } = writtenSchema.parse(written);
+  const { specs, ...userSettings } = userFileSchema.parse(written);
   const { identities, allow, convergence } = lab.internals.cluster.current();
   return stringify({
-    ...pick(keys, KEPT_KEYS),
+    ...pick(userSettings, KEPT_KEYS),
     ...parse(lab.clusterFile),
     identities: [...identities.filter(({ kind }) => kind !== 'dashboard'), ...accountsOf(cluster, lab)],
     // A route keeps its identities only if the user listed them.
     routes: cluster.routes
       .filter(({ id }) => lab.spec.routes.some((route) => route.id === id))
       .map(({ listsIdentities, identities: callers, ...route }) => (listsIdentities ? { ...route, identities: callers } : route)),
-    // The convergence check changes the cluster. That is harmless in a lab, so the check may run in its production environment.
+    // The convergence check changes the cluster, so production needs `inProduction`. In a lab, the changes are harmless.
     convergence: { ...convergence, ...cluster.convergence, inProduction: true },
     allow: [...new Set([...allow, ...cluster.allow])],
     specs: specs?.map((entry) => absoluteEntry(entry, resolve(dirname(path)))),
@@ -67,14 +72,15 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): 
  */
 export async function writeLabClusterFile(lab: Lab, userFile: UserClusterFile): Promise<string> {
   const userFolder = resolve(dirname(userFile.path));
+  // The `warden` is the lab's watchdog. It owns the lab's temporary folder and removes that folder at the end.
   const labFolder = lab.internals.warden.dir;
-  const folder = await mkdtemp(join(labFolder, 'cluster-'));
-  const hasInlineSpecs = writtenSchema.parse(userFile.written).specs?.some((entry) => typeof entry !== 'string') === true;
+  const clusterFolder = await mkdtemp(join(labFolder, 'cluster-'));
+  const hasInlineSpecs = userFileSchema.parse(userFile.written).specs?.some((entry) => typeof entry !== 'string') === true;
   for (const name of await readdir(userFolder)) {
     const isNeeded = name === CUSTOM_CHECKS_FOLDER || (hasInlineSpecs && name.toLowerCase() !== FILE_NAME);
-    if (isNeeded) await symlink(join(userFolder, name), join(folder, name));
+    if (isNeeded) await symlink(join(userFolder, name), join(clusterFolder, name));
   }
-  const file = join(folder, FILE_NAME);
+  const file = join(clusterFolder, FILE_NAME);
   await writeFile(file, labClusterText(lab, userFile), { mode: 0o600, flag: 'wx' });
   return file;
 }

@@ -11,7 +11,7 @@ export type JsonValue = z.infer<ReturnType<typeof z.json>>;
 const SAMPLE_OF_ESCAPE: Readonly<Record<string, string>> = { b: '', d: '1', s: ' ', S: 'a', w: 'a' };
 const MAX_SAMPLE_ITEMS = 1000;
 
-/** Builds a text that matches a simple regular expression, from its first alternatives. Returns undefined if the attempt does not match. */
+/** Builds a text that matches a simple regular expression. Returns undefined if the expression is too complex for the steps below. */
 export function textMatching(pattern: string): string | undefined {
   const text = pattern
     // `(a|b)` becomes `a`.
@@ -37,6 +37,7 @@ export function valueMatching({ equals, oneOf, contains, matches, min, max, type
   return z.json().optional().parse(value) ?? SAMPLE_OF_TYPE[type ?? ''];
 }
 
+/** The JSON Schema keywords that are supported. The defaults lead to an array with 1 item, and to the number 1. */
 const keywordsSchema = z.object({
   const: z.json().optional(),
   enum: z.array(z.json()).optional(),

@@ -36,7 +36,10 @@ function expectsFailure(assertion: Assertion): boolean {
   return assertion.kind === 'status' && !assertion.accepted.some((status) => String(status).startsWith('2'));
 }
 
-/** Returns the spec steps that name a model: chats, and requests whose body has `model`. Names with a variable are skipped, as they are not known yet. */
+/**
+ * Returns the spec steps that name a model: chats, and requests whose body has `model`.
+ * A model name with a `{{variable}}` is skipped, because the value is not known until the spec runs.
+ */
 export function modelCallsInSpecs(specs: readonly Spec[]): readonly ModelCall[] {
   return specs.flatMap((spec) =>
     spec.steps.flatMap((step): readonly ModelCall[] => {

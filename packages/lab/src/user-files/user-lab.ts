@@ -11,8 +11,9 @@ export interface PlannedLab {
 
 /** Plans a lab that imitates a user's cluster, so that the user's routes and specs (test scenarios) can pass there. */
 export function planLabFor(cluster: Cluster): PlannedLab {
-  // `spec` describes the lab's nodes, users and providers. `undeclared` marks what the lab needs but the user's file does not name.
-  const { spec, undeclared, upstreamHeader, madeUp } = labShapeFromClusterFile(cluster);
+  // `spec` describes the lab's nodes, users and providers.
+  // `undeclared` lists the components that the user's cluster file omits. The lab's cluster file omits them too.
+  const { spec, undeclared, upstreamHeader, madeUp: notes } = labShapeFromClusterFile(cluster);
   const providerScript = expectedResponses(cluster);
-  return { options: { shape: { spec, undeclared }, upstreamHeader, script: providerScript }, madeUp };
+  return { options: { shape: { spec, undeclared }, upstreamHeader, script: providerScript }, madeUp: notes };
 }

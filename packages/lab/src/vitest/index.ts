@@ -10,7 +10,7 @@ export interface LabTestOptions extends LabOptions {
 }
 
 export interface LabFixtures {
-  /** The lab of this test file. Each test gets it in the state in which it started. */
+  /** The lab of this test file. It is reset to its initial state before each test. */
   lab: Lab;
 }
 

@@ -16,6 +16,7 @@ export const alertSchema = z.object({
   severity: z.enum(['critical', 'error', 'warning']),
   since: z.iso.datetime().describe('Start of the first run with the finding.'),
   runs: z.int().positive().describe('Runs with the finding.'),
+  // A green run is a run that passed. The suspects are the components that the finding blames, such as a node.
   changed: z.array(z.string()).exactOptional().describe('Changes since the last green run that touch its suspects, a line each.'),
   firstCheck: z.string().optional().describe('What to check first. Absent if it is resolved.'),
   next: z.string().optional().describe('The next command. Absent if it is resolved.'),

@@ -10,12 +10,13 @@ export interface Delivery {
   readonly failures: readonly string[];
 }
 
-/**
- * Returns whether further messages would fail too. An error has no status if the service is unreachable or rejects our login, and it has
- * `retryAfterMs` if the service rate-limits us.
- */
-const isOutage = (error: unknown): error is ServiceError =>
-  error instanceof ServiceError && (error.failure.status === undefined || error.failure.retryAfterMs !== undefined);
+/** Returns whether an error means that further alerts would fail too. */
+function isOutage(error: unknown): error is ServiceError {
+  if (!(error instanceof ServiceError)) return false;
+  const isUnreachableOrLoginRejected = error.failure.status === undefined;
+  const isRateLimited = error.failure.retryAfterMs !== undefined;
+  return isUnreachableOrLoginRejected || isRateLimited;
+}
 
 /** Sends the alerts of an outbox through a channel, one at a time and with retries, until the time limit. */
 export async function deliver(
@@ -46,8 +47,8 @@ export async function deliver(
     sent += 1;
   }
   const failures = [...titlesByCause].map(([cause, titles]) => {
-    const subject = titles.length === 1 ? `"${titles[0]}"` : plural(titles.length, 'message');
-    return `Failed to send ${subject} to ${channel.name}: ${cause}; the next run tries again.`;
+    const failedAlerts = titles.length === 1 ? `"${titles[0]}"` : plural(titles.length, 'message');
+    return `Failed to send ${failedAlerts} to ${channel.name}: ${cause}; the next run tries again.`;
   });
   return { sent, failures: [...failures, ...warnings] };
 }

@@ -44,7 +44,7 @@ function dueAlertKind(
  * Returns the alerts to send now: one for each finding that is new, worse, spreading, resolved or due for a reminder. Waived findings send none.
  *
  * @param episodes sorted so that the latest episode of each finding comes first
- * @param sent the alerts that this channel has accepted; a failed one is not included, so it is due again
+ * @param sent the alerts that the notification channel has accepted. An alert that failed is not among them, so it becomes due again.
  * @param findings the findings of the latest run, by fingerprint (the key that identifies a finding across runs)
  */
 export function dueAlerts(
@@ -61,11 +61,11 @@ export function dueAlerts(
     readonly findings: ReadonlyMap<string, Pick<Finding, 'firstCheck' | 'next' | 'changes'>>;
   },
 ): readonly Alert[] {
-  const latest = uniqBy(episodes, ({ fingerprint }) => fingerprint);
-  return latest.flatMap((episode): readonly Alert[] => {
+  const latestEpisodes = uniqBy(episodes, ({ fingerprint }) => fingerprint);
+  return latestEpisodes.flatMap((episode): readonly Alert[] => {
     const { fingerprint, title, severity, from: since, runs } = episode;
-    const last = sent.find((one) => one.fingerprint === fingerprint);
-    const kind = dueAlertKind(episode, last, now, remindAfterHours);
+    const lastAlert = sent.find((one) => one.fingerprint === fingerprint);
+    const kind = dueAlertKind(episode, lastAlert, now, remindAfterHours);
     if (kind === undefined) return [];
     const finding = kind === 'resolved' ? undefined : findings.get(fingerprint);
     const advice = finding === undefined ? {} : { firstCheck: finding.firstCheck, next: finding.next };

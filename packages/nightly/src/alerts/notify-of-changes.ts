@@ -12,34 +12,38 @@ export interface LatestRun {
   readonly cluster: Cluster;
   /** The cluster's name and addresses and the run's filter, by which the history finds comparable runs. */
   readonly subject: ClusterAndFilter;
+  /** The findings (diagnosed problems) of the run. */
   readonly found: readonly Finding[];
-  /** Warnings send messages only if they fail the run. */
+  /** The lowest severity that fails the run. Findings of a lower severity cause no alert. */
   readonly failOn: 'error' | 'warning';
 }
 
 /**
- * A waiver makes a finding acceptable until a date. After that date, the run also has a `waiver-expired` finding. Given the fingerprint (the
- * stable key) of such a finding, this returns the id of the finding that was waived. Otherwise it returns undefined.
+ * A waiver accepts a finding until a date. After that date, runs also report a finding with the fingerprint (stable key)
+ * `waiver-expired: FINDING_ID`. Returns that FINDING_ID, or undefined for any other fingerprint.
  */
-const expiredWaiverTarget = (fingerprint: string): string | undefined => /^waiver-expired: (\S+)/.exec(fingerprint)?.[1];
+const findingIdOfExpiredWaiver = (fingerprint: string): string | undefined => /^waiver-expired: (\S+)/.exec(fingerprint)?.[1];
 
-/** Sends alerts for what changed through each channel under `notify:`. An expired waiver and the finding that it covered send one message. */
-export async function notifyOfChanges({ cluster, subject, found, failOn }: LatestRun, store: HistoryStore, io: Io): Promise<void> {
+/** Sends alerts about new, changed and resolved findings through each channel under `notify:`. */
+export async function notifyOfChanges(run: LatestRun, store: HistoryStore, io: Io): Promise<void> {
+  const { cluster, subject: clusterAndFilter, found: currentFindings, failOn } = run;
   const { notify } = cluster;
   if (notify === undefined) return;
   // The history keeps a separate series of runs for each filter (such as `--node`), so a filtered run has its own alerts.
-  const { id: name } = store.seriesOf(subject);
-  const findings = new Map(found.map((finding) => [fingerprintOf(finding), finding]));
-  const unwaivedIds = new Set(found.filter(({ waived }) => waived === null).map(({ id }) => id));
+  const { id: seriesId } = store.seriesOf(clusterAndFilter);
+  const findingsByFingerprint = new Map(currentFindings.map((finding) => [fingerprintOf(finding), finding]));
+  const unwaivedIds = new Set(currentFindings.filter(({ waived }) => waived === null).map(({ id }) => id));
+  // An expired waiver needs no alert if the formerly waived finding gets its own alert.
   const duplicatesAnotherAlert = (fingerprint: string): boolean => {
-    const formerlyWaivedId = expiredWaiverTarget(fingerprint);
+    const formerlyWaivedId = findingIdOfExpiredWaiver(fingerprint);
     return formerlyWaivedId !== undefined && unwaivedIds.has(formerlyWaivedId);
   };
   // An episode is one continuous occurrence of a finding.
-  const episodes = trackFindingEpisodes(store.runs(name, ALL_TIME))
+  const episodes = trackFindingEpisodes(store.runs(seriesId, ALL_TIME))
     .filter(({ severity }) => severity !== 'warning' || failOn === 'warning')
     .filter(({ fingerprint }) => !duplicatesAnotherAlert(fingerprint));
   const { remindAfterHours } = notify;
-  const dueFor: DueFor = (sent) => dueAlerts(name, episodes, sent, { now: io.now(), remindAfterHours, findings });
-  await sendAlertsToAllChannels({ name, notify, redactor: new Redactor(secretsOf(cluster)) }, dueFor, store, io);
+  const findDueAlerts: DueFor = (sent) =>
+    dueAlerts(seriesId, episodes, sent, { now: io.now(), remindAfterHours, findings: findingsByFingerprint });
+  await sendAlertsToAllChannels({ name: seriesId, notify, redactor: new Redactor(secretsOf(cluster)) }, findDueAlerts, store, io);
 }

@@ -4,8 +4,7 @@ import type { HistoryStore } from '../history/store.js';
 import type { Alert } from './alert-schema.js';
 import type { SentAlert } from './sent-alert.js';
 
-// An alert tells people about a finding, which is a problem in a cluster and is identified by its `fingerprint`. When the finding is gone,
-// an alert of the kind `resolved` (a "resolution") follows. An alert is "undelivered" if sending it through the channel failed.
+// An alert tells people about a finding, which is a problem in a cluster and is identified by its `fingerprint`.
 
 /** Returns the alerts that are due now, given those that were already sent. */
 export type DueFor = (sent: readonly SentAlert[]) => readonly Alert[];
@@ -14,7 +13,7 @@ export type DueFor = (sent: readonly SentAlert[]) => readonly Alert[];
 export interface Outbox {
   /** Sorted with the most urgent first, because time may run out. */
   readonly due: readonly Alert[];
-  /** Returns the last alert about the same finding, preferring an undelivered one. */
+  /** Returns the last alert about the same finding. An alert that could not be delivered takes precedence. */
   previous(alert: Alert): SentAlert | undefined;
   /** Records that the channel accepted the alert. */
   accepted(alert: Alert): void;
@@ -22,29 +21,32 @@ export interface Outbox {
   failed(alert: Alert): void;
 }
 
+/** A resolution is the alert that reports that a finding is gone. */
 const isResolution = ({ kind }: Pick<Alert, 'kind'>): boolean => kind === 'resolved';
 /** Resolutions and reminders are sent after the other alerts. */
 const urgencyRank = ({ kind }: Alert): number => (kind === 'resolved' || kind === 'reminder' ? 1 : 0);
 
+/** In the list of undelivered alerts, the kind `resolved` has another meaning: a later alert about the finding was delivered. */
+const SUPERSEDED = 'resolved';
+
 /**
- * Opens a channel's outbox. An undelivered alert stays due while its finding lasts. It is also stored, so that the finding's resolution is
- * sent even if the alert itself never was. People then still learn of the incident. And if the alert did arrive despite the error, the
- * resolution closes it in a service such as PagerDuty.
+ * Opens the outbox of a notification channel. An alert that could not be delivered stays due while its finding lasts.
+ * When the finding ends, the resolution is sent even if the alert never was, so that people still learn of the incident.
+ * The alert may also have arrived despite the error. The resolution then closes it in a service such as PagerDuty.
  *
  * `series` is the name under which the history keeps the cluster's runs, and `at` is the current time in ISO 8601.
  */
 export function openOutbox(
   store: HistoryStore,
   { series, channel, at }: { readonly series: string; readonly channel: string; readonly at: string },
-  dueFor: DueFor,
+  findDueAlerts: DueFor,
 ): Outbox {
-  // The store keeps undelivered alerts under this pseudo-channel. There, the kind `resolved` does not mean that the finding is gone.
-  // It marks that a later alert about the finding was delivered.
+  // The store keeps the list of undelivered alerts as if it were another channel.
   const undeliveredChannel = `${channel} (failed)`;
   const sent = store.alerts(series, channel);
-  const undelivered = store.alerts(series, undeliveredChannel).filter((alert) => !isResolution(alert));
-  const regularAlerts = dueFor(sent);
-  const resolutionsOfUndelivered = dueFor(undelivered).filter(isResolution);
+  const undelivered = store.alerts(series, undeliveredChannel).filter(({ kind }) => kind !== SUPERSEDED);
+  const regularAlerts = findDueAlerts(sent);
+  const resolutionsOfUndelivered = findDueAlerts(undelivered).filter(isResolution);
   const due = uniqBy([...regularAlerts, ...resolutionsOfUndelivered], ({ fingerprint }) => fingerprint);
   const sameFindingAs = (alert: Alert) => (one: SentAlert) => one.fingerprint === alert.fingerprint;
   return {
@@ -52,12 +54,11 @@ export function openOutbox(
     previous: (alert) => undelivered.find(sameFindingAs(alert)) ?? sent.find(sameFindingAs(alert)),
     accepted(alert) {
       store.addAlert(channel, { ...alert, at });
-      // This delivery supersedes an undelivered alert about the same finding.
-      if (undelivered.some(sameFindingAs(alert))) store.addAlert(undeliveredChannel, { ...alert, kind: 'resolved', at });
+      if (undelivered.some(sameFindingAs(alert))) store.addAlert(undeliveredChannel, { ...alert, kind: SUPERSEDED, at });
     },
     failed(alert) {
-      // A failed resolution is not stored, because in the pseudo-channel it would read as a successful delivery.
-      if (alert.kind !== 'resolved') store.addAlert(undeliveredChannel, { ...alert, at });
+      // A failed resolution is not stored, because its kind would be mistaken for SUPERSEDED.
+      if (!isResolution(alert)) store.addAlert(undeliveredChannel, { ...alert, at });
     },
   };
 }

@@ -6,13 +6,13 @@ const UNEXPANDED_VARIABLE = /(?<=\$\{)\w+/g;
 const VARIABLE_NAME = /^\w+$/;
 
 /**
- * Verifies that the environment variables and files named under `notify:` exist. Only commands that notify need them, and call this before probing.
+ * Verifies that the environment variables and files named under `notify:` exist. Commands that send alerts call this before they start a run.
  * @param file the configuration file to name in the error
  * @throws {ClusterFileError}
  */
 export function requireNotifyValues(notify: Cluster['notify'], file = ''): void {
   if (notify === undefined) return;
-  // A secret is named after its variable or file, and is empty if that is missing.
+  // A secret's `name` is its environment variable or file. Its value is empty if that variable or file is missing.
   const missingSecrets = notifySecrets(notify)
     .filter((secret) => secret.reveal() === '')
     .map(({ name }) => name);

@@ -19,14 +19,14 @@ export interface NotifyTarget {
 /** Sends the due alerts through all channels under `notify:` concurrently, within one time limit. Failures are logged to stderr. */
 export async function sendAlertsToAllChannels(
   { name, notify, redactor }: NotifyTarget,
-  dueFor: DueFor,
+  findDueAlerts: DueFor,
   store: HistoryStore,
   io: Pick<Io, 'env' | 'stderr' | 'now'>,
   limit = startTimeLimit(),
 ): Promise<void> {
   const at = io.now().toISOString();
   const deliveries = configuredChannels(notify).map(async (channel) => {
-    const outbox = openOutbox(store, { series: name, channel: channel.name, at }, dueFor);
+    const outbox = openOutbox(store, { series: name, channel: channel.name, at }, findDueAlerts);
     const { sent, failures } = await deliver(outbox, channel, { env: io.env, limit, redactor });
     for (const failure of failures) io.stderr.write(terminalText(`${failure}\n`));
     if (sent > 0) io.stderr.write(`${plural(sent, 'message')} sent to ${channel.name}\n`);

@@ -27,26 +27,27 @@ const DEFAULT_COLUMNS = 100;
 const REPORTS_FOLDER = 'reports';
 
 /** Adds the runs to the history, sends alerts for what changed, and uploads the records if requested. */
-async function saveAndNotify(run: FleetRun, { failOn, upload }: FleetOptions, bucket: S3Bucket | undefined, io: Io): Promise<void> {
+async function saveAndNotify(fleetRun: FleetRun, { failOn, upload }: FleetOptions, bucket: S3Bucket | undefined, io: Io): Promise<void> {
   const folder = resolve(io.cwd, REPORTS_FOLDER);
   using store = new HistoryStore(join(folder, 'history.sqlite'));
-  const runs = run.outcomes.flatMap(({ run: clusterRun }) => {
-    const record = clusterRun?.document.record ?? null;
-    return clusterRun === undefined || record === null ? [] : [{ file: basename(record), summary: clusterRun.summary }];
+  const savedRuns = fleetRun.outcomes.flatMap(({ run: clusterRun }) => {
+    if (clusterRun === undefined) return [];
+    const recordPath = clusterRun.document.record;
+    return recordPath === null ? [] : [{ file: basename(recordPath), summary: clusterRun.summary }];
   });
   // A history from an earlier version lacks the addresses that distinguish clusters with the same name.
   await backfillAddresses(store, folder);
-  store.add(runs);
-  await notifyOfCauses(run, failOn, store, io);
+  store.add(savedRuns);
+  await notifyOfCauses(fleetRun, failOn, store, io);
   if (upload !== undefined && bucket !== undefined)
-    await uploadRecords({ folder, files: runs.map(({ file }) => file), location: upload }, bucket, store, io);
+    await uploadRecords({ folder, files: savedRuns.map(({ file }) => file), location: upload }, bucket, store, io);
 }
 
 /** Records from a bucket are downloaded to this folder, so that other commands can read them later. */
 const DOWNLOADS_FOLDER = join(REPORTS_FOLDER, 'from-s3');
 
 /** Returns the local folder for `--from`. For an S3 location, it first downloads the latest records. */
-async function folderOf(from: string, io: Io): Promise<string> {
+async function localRecordsFolder(from: string, io: Io): Promise<string> {
   const location = parseS3Location(from);
   if (location === undefined) return from;
   using bucket = await openBucket(location, 'fleet --from', io.env);
@@ -63,7 +64,8 @@ async function folderOf(from: string, io: Io): Promise<string> {
 
 /** Returns the result of each cluster, from stored records (`--from`) or else from a new run. */
 async function outcomesOf(fleet: Fleet | undefined, options: FleetOptions, io: Io): Promise<readonly ClusterOutcome[]> {
-  if (options.from !== undefined) return evaluateLatestRecords(await folderOf(options.from, io), fleet?.members, options.failOn, io);
+  if (options.from !== undefined)
+    return evaluateLatestRecords(await localRecordsFolder(options.from, io), fleet?.members, options.failOn, io);
   if (fleet === undefined)
     throw new UsageError(
       'Failed to find the clusters: no fleet file is named. Please name one, or a folder with run records (--from FOLDER).',
@@ -77,14 +79,15 @@ async function outcomesOf(fleet: Fleet | undefined, options: FleetOptions, io: I
 export async function fleet(file: string | undefined, options: FleetOptions, io: Io): Promise<void> {
   const reports = (options.report ?? []).map(({ format, file: path }) => ({ format, path: resolve(io.cwd, path) }));
   for (const { format, path } of reports) checkWritable('report', `--report ${format}=FILE`, path);
-  // The bucket is opened before any probe, because the AWS SDK may not be installed.
+  // The bucket is opened first, so that a missing AWS SDK is reported before the clusters are run.
   using bucket = options.upload === undefined ? undefined : await openBucket(options.upload, 'fleet --upload', io.env);
-  // An invalid --proxy would fail every cluster, so it is parsed once here, only to throw early.
+  // An invalid --proxy would fail every cluster. `saidProxy` parses the option, and is called here only to throw early.
   if (options.proxy !== undefined && options.proxy !== NO_PROXY_AT_ALL) saidProxy(options.proxy, io.env);
   const loadedFleet = file === undefined ? undefined : await loadFleet(file, io);
   if (options.from === undefined) requireNotifyValues(loadedFleet?.notify, file);
   const outcomes = await outcomesOf(loadedFleet, options, io);
   const document = fleetDocument(loadedFleet?.name ?? 'fleet', outcomes);
+  // `bestEffort` logs an error instead of throwing it, and then returns its last argument.
   if (loadedFleet !== undefined && options.from === undefined)
     await bestEffort(io, () => saveAndNotify({ fleet: loadedFleet, outcomes, document }, options, bucket, io), undefined);
   const json = `${JSON.stringify(document, null, 2)}\n`;

@@ -13,11 +13,11 @@ export function fleetCommand({ Command, InvalidArgumentError, Option, io }: Comm
     if (!Number.isInteger(jobs) || jobs < 1) throw new InvalidArgumentError('enter a number of clusters, such as 4.');
     return jobs;
   };
-  // Parses a value such as `html,json=out.json`. `before` holds the reports of earlier `--report` options.
-  const parseReports = (text: string, before: readonly FleetReport[] = []): readonly FleetReport[] => [
-    ...before,
-    ...list(text).map((word): FleetReport => {
-      const [name, file = `reports/fleet.${name}`] = word.split('=');
+  // Parses a value such as `html,json=out.json`. The option may be repeated, so the result includes the earlier reports.
+  const parseReports = (text: string, earlierReports: readonly FleetReport[] = []): readonly FleetReport[] => [
+    ...earlierReports,
+    ...list(text).map((item): FleetReport => {
+      const [name, file = `reports/fleet.${name}`] = item.split('=');
       const format = FLEET_REPORT_FORMATS.find((one) => one === name);
       if (format === undefined)
         throw new InvalidArgumentError(`There is no format '${name}'; choose from ${FLEET_REPORT_FORMATS.join(', ')}.`);

@@ -18,9 +18,10 @@ export interface HistoryOptions {
   readonly json?: true;
 }
 
-/** Adds the folder's new run records to the history and returns their number. The checks are slow to import, so that happens only if needed. */
+/** Adds the folder's new run records (saved runs) to the history, and returns their number. */
 async function addNewRecords(store: HistoryStore, folder: string, io: Io): Promise<number> {
   if ((await newRecordsIn(folder, store)).length === 0) return 0;
+  // These modules are slow to load, so they are imported only if there are new records.
   const [{ addRecords }, { checksHere }] = await Promise.all([import('../history/add-records.js'), import('aisbf-check/runs')]);
   // Without a `--cluster` option, `checksHere` loads the built-in checks and those beside the default cluster file.
   const clusterOption = undefined;
@@ -40,15 +41,15 @@ export async function history(path: string, { clusterName, since, keep, json }: 
   const forgotten = keep === undefined ? 0 : store.forget(daysBefore(io.now(), keep));
   io.stderr.write(`${plural(added, 'run')} added${forgotten === 0 ? '' : `, ${forgotten} forgotten`}\n`);
   const cutoff = daysBefore(io.now(), since);
-  // A series is the runs of one cluster with the same filter.
+  // The history groups runs into series. A series has the runs of one cluster with the same filter, such as `--node aisbf-3`.
   const allSeries = store.series(cutoff);
-  const id = clusterName ?? (await chooseDefaultSeries(store, allSeries, io))?.id;
-  const seriesHistory = id === undefined ? undefined : historyOf(store, id, cutoff);
+  const seriesId = clusterName ?? (await chooseDefaultSeries(store, allSeries, io))?.id;
+  const seriesHistory = seriesId === undefined ? undefined : historyOf(store, seriesId, cutoff);
   if (seriesHistory === undefined) {
-    const whose = clusterName === undefined ? '' : ` of ${clusterName}`;
-    const known = allSeries.length === 0 ? '' : `, or one of its clusters: ${allSeries.map((one) => one.id).join(', ')}`;
+    const ofCluster = clusterName === undefined ? '' : ` of ${clusterName}`;
+    const clusterHint = allSeries.length === 0 ? '' : `, or one of its clusters: ${allSeries.map((one) => one.id).join(', ')}`;
     throw new UsageError(
-      `Failed to show a history: ${path} has no run${whose} in the last ${since} days. Please name another folder, or --since${known}.`,
+      `Failed to show a history: ${path} has no run${ofCluster} in the last ${since} days. Please name another folder, or --since${clusterHint}.`,
     );
   }
   io.stdout.write(json ? `${JSON.stringify({ version: 1, ...seriesHistory }, null, 2)}\n` : terminalText(historyText(seriesHistory)));

@@ -13,5 +13,5 @@ export const commands = (kit: CommandKit): readonly Command[] => [
   watchCommand(kit),
 ];
 
-/** Every package of commands exports this hook to report what the machine lacks. This package needs nothing. */
+/** Returns the problems of this machine that would stop the commands. Every command package must export this hook; this one has no requirements. */
 export const examine = async (): Promise<readonly Complaint[]> => [];

@@ -16,81 +16,89 @@ import { uploadRecords } from '../storage/upload-records.js';
 import { bestEffort } from './best-effort.js';
 import type { NightlyOptions } from './nightly-options.js';
 
-// Implements the `nightly` command. Each run is saved in a file, its "record". The history database lies beside the records and groups runs
-// into series: the runs of one cluster with the same filter.
+// Implements the `nightly` command. Each run is saved in a file, its "record".
 
-const historyFile = (record: string): string => join(dirname(record), 'history.sqlite');
+/** The history database lies in the same folder as the records. */
+const historyFile = (recordFile: string): string => join(dirname(recordFile), 'history.sqlite');
 
+/** The entry for an HTML report in the options of `diagnose`. */
 const HTML_REPORT = { format: 'html', option: '--report html=FILE' } as const;
 /** As the target of a report, this means stdout. */
 const STDOUT_TARGET = '-';
 
-/** Adds an HTML report to the options of `diagnose` unless one was requested. `target` is its default path. */
-function withHtmlReport({ report = [], ...options }: RunCommandOptions, target: string): RunCommandOptions {
-  const isRequested = report.some(({ format }) => format === HTML_REPORT.format);
-  const reports = isRequested ? report : [...report, HTML_REPORT];
-  return { ...options, report: reports.map((one) => (one.format === HTML_REPORT.format ? { target, ...one } : one)) };
+/** Ensures that the options of `diagnose` request an HTML report. An HTML report without a `target` path gets the default path. */
+function withHtmlReport({ report: requestedReports = [], ...options }: RunCommandOptions, defaultPath: string): RunCommandOptions {
+  const isRequested = requestedReports.some(({ format }) => format === HTML_REPORT.format);
+  const reports = isRequested ? requestedReports : [...requestedReports, HTML_REPORT];
+  return {
+    ...options,
+    report: reports.map((report) => (report.format === HTML_REPORT.format ? { target: defaultPath, ...report } : report)),
+  };
 }
 
 /** The report shows the history of this many days. */
 const HISTORY_DAYS = 30;
 
-/** A finished run and the path of its record. */
 interface FinishedRun {
-  readonly record: string;
+  readonly recordFile: string;
   readonly checks: readonly Check[];
   readonly result: RunChecksResult;
 }
 
-/** Adds a run to the history next to its record. @returns the history as a section of the HTML report */
-async function addToHistory({ record, checks, result }: FinishedRun, options: RunCommandOptions, io: Io): Promise<readonly string[]> {
-  using store = new HistoryStore(historyFile(record));
+/** Adds a run to the history. @returns the history as a section of the HTML report */
+async function addToHistory({ recordFile, checks, result }: FinishedRun, options: RunCommandOptions, io: Io): Promise<readonly string[]> {
+  using store = new HistoryStore(historyFile(recordFile));
   // `checksHere` loads the built-in checks and the custom ones beside the cluster file.
-  await addRecords(store, dirname(record), await checksHere(options.cluster, io));
+  await addRecords(store, dirname(recordFile), await checksHere(options.cluster, io));
   const since = daysBefore(io.now(), HISTORY_DAYS);
-  const { id } = store.seriesOf(clusterAndFilterOf(result.view.record, checks));
-  const flaky = store.failedCases(id, since).filter(isFlaky);
-  return [await historySection(store.runs(id, since), flaky, HISTORY_DAYS)];
+  // A series has the runs of one cluster with the same filter.
+  const { id: seriesId } = store.seriesOf(clusterAndFilterOf(result.view.record, checks));
+  const flaky = store.failedCases(seriesId, since).filter(isFlaky);
+  return [await historySection(store.runs(seriesId, since), flaky, HISTORY_DAYS)];
 }
 
 /** Diagnoses a cluster, adds the run to the history, sends alerts and uploads the record. Exits with the code of `diagnose`. */
 export async function nightly({ upload, ...options }: NightlyOptions, io: Io): Promise<void> {
-  // The bucket is opened before any probe, because the AWS SDK may not be installed.
+  // The bucket is opened first, so that a missing AWS SDK is reported before the run starts.
   using bucket = upload === undefined ? undefined : await openBucket(upload, 'nightly --upload', io.env);
   // `subjectOf` loads the cluster file and its checks.
   const { cluster, checks } = await subjectOf({ cluster: options.cluster, env: io.env });
   requireNotifyValues(cluster.notify, cluster.file);
   const selection = select(checks, cluster, options);
-  // The scope is the run's filter as text, such as `--node aisbf-3`. The vantage (where the run is made from) is part of it.
+  // `scope` is the run's filter as text, such as `--node aisbf-3`. It includes `--vantage`, the location from which requests are sent.
   const scope = scopeOf(narrowedBy(selection, options.vantage), checks);
-  const subject = { name: cluster.name, addresses: addressesOf(cluster), scope };
+  const clusterAndFilter = { name: cluster.name, addresses: addressesOf(cluster), scope };
   // `--plan` only lists the probes, so there is no record.
-  const record = options.plan ? undefined : recordPath(options.record, cluster, io);
+  const recordFile = options.plan ? undefined : recordPath(options.record, cluster, io);
+  const defaultReportPath = CLUSTER_PAGE;
+  // `bestEffort` logs an error instead of throwing it, and then returns its last argument.
   const htmlReportPath =
-    record === undefined ? CLUSTER_PAGE : await bestEffort(io, () => htmlReportPathFor(subject, historyFile(record)), CLUSTER_PAGE);
+    recordFile === undefined
+      ? defaultReportPath
+      : await bestEffort(io, () => htmlReportPathFor(clusterAndFilter, historyFile(recordFile)), defaultReportPath);
   const runOptions = withHtmlReport(options, htmlReportPath);
-  let found: readonly Finding[] | undefined;
+  let findings: readonly Finding[] | undefined;
   // The callback receives the finished run, and returns extra sections for the HTML report.
-  await diagnose({ ...runOptions, ...(record === undefined ? {} : { record }) }, io, async (result) => {
-    found = result.document.findings;
-    return record === undefined ? [] : bestEffort(io, () => addToHistory({ record, checks, result }, options, io), []);
+  await diagnose({ ...runOptions, ...(recordFile === undefined ? {} : { record: recordFile }) }, io, async (result) => {
+    findings = result.document.findings;
+    return recordFile === undefined ? [] : bestEffort(io, () => addToHistory({ recordFile, checks, result }, options, io), []);
   });
-  if (found === undefined) return;
+  if (findings === undefined) return;
   for (const { format, target } of runOptions.report ?? []) {
     const isWrittenToFile = target !== undefined && target !== STDOUT_TARGET;
     if (format === HTML_REPORT.format && isWrittenToFile) io.stderr.write(`page ${shortPath(resolve(io.cwd, target), io.cwd)}\n`);
   }
-  if (record === undefined) return;
-  const result = { cluster, subject, found, failOn: options.failOn };
+  if (recordFile === undefined) return;
+  const latestRun = { cluster, subject: clusterAndFilter, found: findings, failOn: options.failOn };
   const notify = async () => {
-    using store = new HistoryStore(historyFile(record));
-    await notifyOfChanges(result, store, io);
+    using store = new HistoryStore(historyFile(recordFile));
+    await notifyOfChanges(latestRun, store, io);
   };
   await bestEffort(io, notify, undefined);
   if (upload === undefined || bucket === undefined) return;
   const uploadRecord = async () => {
-    using store = new HistoryStore(historyFile(record));
-    await uploadRecords({ folder: dirname(record), files: [basename(record)], location: upload }, bucket, store, io);
+    using store = new HistoryStore(historyFile(recordFile));
+    await uploadRecords({ folder: dirname(recordFile), files: [basename(recordFile)], location: upload }, bucket, store, io);
   };
   await bestEffort(io, uploadRecord, undefined);
 }

@@ -26,12 +26,12 @@ async function sleepUntil(time: number, signal: AbortSignal): Promise<void> {
   if (ms > 0) await sleep(ms, undefined, { signal }).catch(() => undefined);
 }
 
-/** A finished run, and whether anything changed in it. */
 interface FinishedRun {
   readonly result: RunChecksResult;
+  /** True if the run added lines to the log of changes. */
   readonly hasChanges: boolean;
   /** The state of the cluster, merged from all runs so far. */
-  readonly known: ClusterState;
+  readonly clusterState: ClusterState;
 }
 
 /** Deletes the file in which a run was saved (its "record"). */
@@ -53,7 +53,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
   const { signal } = interrupt;
   const screen = createWatchScreen(io);
   const log = new WatchLog(screen.say, io.now);
-  let last: FinishedRun | undefined;
+  let lastRun: FinishedRun | undefined;
   let spent = NOTHING_SPENT;
   let runs = 0;
   screen.say([`${clockTime(io.now())}  watching ${cluster.name}`]);
@@ -61,9 +61,11 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
     await sleepUntil(nextRunAt, signal);
     const budget = budgetLeft(cluster.budget ?? {}, spent);
     if (signal.aborted || isUsedUp(budget)) break;
-    const path = recordPath(undefined, cluster, io);
+    // `watch` has no `--record` option, so each run is saved at the default path.
+    const recordOption = undefined;
+    const path = recordPath(recordOption, cluster, io);
     const record = path === undefined ? undefined : shortPath(path, io.cwd);
-    const linesBefore = log.lines;
+    const logLinesBeforeRun = log.lines;
     const result = await runChecks({
       cluster: { ...cluster, budget },
       ...selected,
@@ -71,6 +73,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
       signal,
       // Checks report the test data that they create, so that leftovers can be listed after an interruption.
       onTestData: interrupt.onTestData,
+      // With `--first`, the run stops at the first finding that fails it.
       first: options.first,
       onFinding: (finding) => log.found(finding),
       now: io.now(),
@@ -78,25 +81,25 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
     interrupt.reportLeftovers();
     spent = addRunToSpent(spent, result.view.record.ended?.spent ?? NOTHING_SPENT);
     runs += 1;
-    // An interrupted run is incomplete, so it cannot show what changed.
-    if (signal.aborted && last !== undefined) {
-      if (log.lines === linesBefore) await removeRecord(result);
+    // An interrupted run is incomplete, so it is not compared with the previous run. Its record is kept only if it logged a finding.
+    if (signal.aborted && lastRun !== undefined) {
+      if (log.lines === logLinesBeforeRun) await removeRecord(result);
       break;
     }
     const state = clusterStateOf(result.view);
-    log.ended(result, last === undefined ? [] : changesBetween(last.known, state));
-    // The last passing run's record is kept too, because the `changes` command compares later runs with it.
-    const wasLastPassingRun = last?.result.document.exitCode === 0 && result.document.exitCode !== 0;
-    const keepsPreviousRecord = last?.hasChanges === true || wasLastPassingRun;
-    if (last !== undefined && !keepsPreviousRecord) await removeRecord(last.result);
-    last = { result, hasChanges: log.lines > linesBefore, known: updatedState(last?.known, state) };
+    log.ended(result, lastRun === undefined ? [] : changesBetween(lastRun.clusterState, state));
+    // The record of the last passing run is kept too, because the `changes` command compares later runs with it.
+    const hasStoppedPassing = lastRun?.result.document.exitCode === 0 && result.document.exitCode !== 0;
+    const keepsPreviousRecord = lastRun?.hasChanges === true || hasStoppedPassing;
+    if (lastRun !== undefined && !keepsPreviousRecord) await removeRecord(lastRun.result);
+    lastRun = { result, hasChanges: log.lines > logLinesBeforeRun, clusterState: updatedState(lastRun?.clusterState, state) };
     nextRunAt = Math.max(Date.now(), nextRunAt + options.every);
     const footer = nextRunAt < endsAt ? `next run ${clockTime(new Date(nextRunAt))}; Ctrl-C ends` : '';
     screen.show(`${renderStatus(result, io)}\n${footer}`);
   }
-  if (last !== undefined) screen.show(renderStatus(last.result, io));
+  if (lastRun !== undefined) screen.show(renderStatus(lastRun.result, io));
   screen.end();
   io.stderr.write(`${plural(runs, 'run')}, ${plural(spent.requests, 'request')}, ${plural(spent.completions, 'completion')}\n`);
-  if (last?.result.recordPath !== undefined) io.stderr.write(`record of the last run: ${last.result.recordPath}\n`);
-  io.end(last?.result.document.exitCode ?? INCONCLUSIVE);
+  if (lastRun?.result.recordPath !== undefined) io.stderr.write(`record of the last run: ${lastRun.result.recordPath}\n`);
+  io.end(lastRun?.result.document.exitCode ?? INCONCLUSIVE);
 }

@@ -26,13 +26,13 @@ interface ClusterEpisode extends FindingEpisode {
 const earliest = (isoTimes: readonly string[]): string | undefined => isoTimes.toSorted()[0];
 const latest = (isoTimes: readonly string[]): string | undefined => isoTimes.toSorted().at(-1);
 
-/** Merges the episodes of one cause, of which there is at least one. */
-function mergeEpisodes(key: string, all: readonly ClusterEpisode[]): CauseEpisode {
-  const open = all.filter(({ until }) => until === null);
+/** Merges the episodes that one cause has in different clusters. The list must not be empty. */
+function mergeEpisodes(key: string, clusterEpisodes: readonly ClusterEpisode[]): CauseEpisode {
+  const open = clusterEpisodes.filter(({ until }) => until === null);
   const unwaived = open.filter(({ isWaived }) => !isWaived);
-  // Clusters in which the cause is resolved or waived (accepted by the user) count only if there are no others.
-  const relevant = [unwaived, open].find((episodes) => episodes.length > 0) ?? all;
-  const endTimes = all.map(({ until }) => until).filter((until) => until !== null);
+  // The result describes the open episodes that the user has not waived (accepted). Without any, it describes the open episodes, or else all.
+  const relevant = [unwaived, open].find((episodes) => episodes.length > 0) ?? clusterEpisodes;
+  const endTimes = clusterEpisodes.map(({ until }) => until).filter((until) => until !== null);
   const clusters = relevant.map(({ cluster }) => cluster);
   const title = sharedTitle(relevant.map((episode) => ({ title: episode.title, nodes: nodesInFingerprint(episode.fingerprint) })));
   return {
@@ -44,7 +44,7 @@ function mergeEpisodes(key: string, all: readonly ClusterEpisode[]): CauseEpisod
     seen: latest(relevant.map(({ seen }) => seen)) ?? '',
     until: open.length > 0 ? null : (latest(endTimes) ?? null),
     runs: Math.max(...relevant.map(({ runs }) => runs)),
-    // Earlier episodes are not counted for a fleet.
+    // `before` is the number of earlier episodes, which is not tracked for a fleet.
     before: 0,
     isWaived: open.length > 0 && unwaived.length === 0,
     clusters,
@@ -52,7 +52,10 @@ function mergeEpisodes(key: string, all: readonly ClusterEpisode[]): CauseEpisod
   };
 }
 
-/** Merges the clusters' episodes by cause. A cause is resolved only when it is resolved in every cluster, including those that could not be run. */
+/**
+ * Merges the clusters' episodes by cause. A cause is resolved only when it is resolved in every cluster.
+ * A cluster that could not be run keeps its open episodes.
+ */
 export function mergeEpisodesByCause(fleet: readonly ClusterEpisodes[]): readonly CauseEpisode[] {
   const latestEpisodes = fleet.flatMap(({ cluster, episodes }) =>
     uniqBy(episodes, ({ fingerprint }) => fingerprint).map((episode): ClusterEpisode => ({ ...episode, cluster })),

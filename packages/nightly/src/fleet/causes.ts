@@ -18,22 +18,25 @@ const suspectedNodes = ({ culprits }: Finding): string[] => culprits.filter(({ f
 
 const isUnwaived = ({ finding }: ClusterFinding): boolean => finding.waived === null;
 
-/** Returns whether any of these checks passed or failed in a run. A finding without checks concerns the cluster file, which is always evaluated. */
-const hasEvaluated = ({ checks }: Document, wanted: ReadonlySet<string>): boolean =>
-  wanted.size === 0 || checks.some(({ id, cells: testCaseCounts }) => wanted.has(id) && testCaseCounts.pass + testCaseCounts.fail > 0);
+/** Returns whether a run could have detected a finding, given the ids of the checks that detect the finding. */
+function couldHaveDetected({ checks }: Document, checkIds: ReadonlySet<string>): boolean {
+  // A finding without checks concerns the cluster file, which every run examines.
+  if (checkIds.size === 0) return true;
+  return checks.some(({ id, cells: testCaseCounts }) => checkIds.has(id) && testCaseCounts.pass + testCaseCounts.fail > 0);
+}
 
-/** Summarises the findings that share a key. */
-function causeOf(key: string, found: readonly ClusterFinding[], outcomes: readonly ClusterOutcome[]): FleetCause {
+/** Summarises the findings of one cause. */
+function causeOf(key: string, clusterFindings: readonly ClusterFinding[], outcomes: readonly ClusterOutcome[]): FleetCause {
   // The cause is described by its most severe finding that is not waived.
-  const sorted = orderBy(found, [isUnwaived, ({ finding }) => severityRank(finding.severity)], ['desc', 'desc']);
+  const sorted = orderBy(clusterFindings, [isUnwaived, ({ finding }) => severityRank(finding.severity)], ['desc', 'desc']);
   const [first] = sorted;
   if (first === undefined) throw new Error('Failed to group findings: there is none. Please report this.');
   const { finding } = first;
-  const affectedClusters = new Set(found.map(({ cluster }) => cluster));
-  const checks = new Set(found.flatMap((one) => one.finding.checks));
+  const affectedClusters = new Set(clusterFindings.map(({ cluster }) => cluster));
+  const checkIds = new Set(clusterFindings.flatMap((one) => one.finding.checks));
   // Only clusters in which the cause could have been detected are compared.
-  const evaluated = outcomes.filter(
-    ({ cluster, run }) => affectedClusters.has(cluster) || (run !== undefined && hasEvaluated(run.document, checks)),
+  const comparableClusters = outcomes.filter(
+    ({ cluster, run }) => affectedClusters.has(cluster) || (run !== undefined && couldHaveDetected(run.document, checkIds)),
   );
   return {
     key,
@@ -41,14 +44,14 @@ function causeOf(key: string, found: readonly ClusterFinding[], outcomes: readon
     severity: finding.severity,
     layer: finding.layer,
     fix: finding.fix,
-    title: sharedTitle(found.map((member) => ({ title: member.finding.title, nodes: suspectedNodes(member.finding) }))),
+    title: sharedTitle(clusterFindings.map((member) => ({ title: member.finding.title, nodes: suspectedNodes(member.finding) }))),
     clusters: sorted.map((member) => ({
       cluster: member.cluster,
       nodes: suspectedNodes(member.finding),
       isWaived: !isUnwaived(member),
     })),
-    evaluated: evaluated.length,
-    correlations: correlationsOf(evaluated.map(({ cluster, labels }) => ({ labels, isAffected: affectedClusters.has(cluster) }))),
+    evaluated: comparableClusters.length,
+    correlations: correlationsOf(comparableClusters.map(({ cluster, labels }) => ({ labels, isAffected: affectedClusters.has(cluster) }))),
     firstCheck: finding.firstCheck,
     next: finding.next,
   };
@@ -59,10 +62,10 @@ export const isWaived = ({ clusters }: FleetCause): boolean => clusters.every((o
 
 /** Groups the findings of all clusters by cause. Causes are sorted by severity, then by the number of clusters, with waived ones last. */
 export function groupFindingsByCause(outcomes: readonly ClusterOutcome[]): readonly FleetCause[] {
-  const found = outcomes.flatMap(({ cluster, run }) =>
+  const clusterFindings = outcomes.flatMap(({ cluster, run }) =>
     (run?.document.findings ?? []).map((finding): ClusterFinding => ({ cluster, finding })),
   );
-  const byKey = groupBy(found, ({ finding }) => causeKey({ title: finding.title, fingerprint: fingerprintOf(finding) }));
+  const byKey = groupBy(clusterFindings, ({ finding }) => causeKey({ title: finding.title, fingerprint: fingerprintOf(finding) }));
   const causes = Object.entries(byKey).map(([key, all]) => causeOf(key, all, outcomes));
   return orderBy(causes, [isWaived, ({ severity }) => severityRank(severity), ({ clusters }) => clusters.length], ['asc', 'desc', 'desc']);
 }

@@ -6,9 +6,9 @@ import type { ClusterRun } from './cluster-outcome.js';
 export interface ClusterJob {
   readonly file: string;
   readonly name: string;
-  /** The side effects that checks may have. They replace the permissions of the cluster file. */
+  /** The side effects that checks may have, such as spending money. If set, this list replaces `allow` and the cluster file's list. */
   readonly only?: readonly Allowance[] | undefined;
-  /** Adds to the permissions of the cluster file. */
+  /** The side effects that checks may have in addition to those that the cluster file allows. */
   readonly allow?: readonly Allowance[];
   /** The ids of the only checks to run. */
   readonly check?: readonly string[];

@@ -4,18 +4,23 @@ import { plannedTimeout, select } from 'aisbf-check/runs';
 import { summariseRun } from '../history/run-summary.js';
 import { type ClusterJob, type ClusterJobResult, type ClusterMessage, END_MESSAGE } from './cluster-job.js';
 
-// This program runs one cluster of a fleet. A separate process isolates crashes, and keeps the evaluation of other clusters from distorting its timings.
+// This child process runs the checks of one cluster in a fleet (a group of clusters). Each cluster has its own process, so that a crash
+// affects only that cluster, and the CPU work for other clusters does not distort the measured response times.
 
 const interruption = new AbortController();
 const interruptRun = (): void => interruption.abort('interrupted');
 
-/** Sends a message to the main process. There is always a callback, because without one a closed channel would crash this process. */
+/** Sends a message to the main process. Without a callback, `process.send` would crash this process if the channel is closed. */
 const send = (message: ClusterMessage, done: () => void = () => undefined): void => void process.send?.(message, done);
+
+function disconnect(): void {
+  if (process.connected) process.disconnect();
+}
 
 async function runJob(job: ClusterJob): Promise<ClusterJobResult> {
   // `subjectOf` loads the cluster file and its checks.
   const { cluster: declared, checks } = await subjectOf({ cluster: job.file, allow: job.allow, proxy: job.proxy });
-  // The permissions in `job.only` replace those of the cluster file.
+  // `allow` lists the side effects that checks may have. `job.only` replaces the list from the cluster file.
   const cluster = { ...declared, name: job.name, allow: job.only ?? declared.allow };
   const selected = select(checks, cluster, job);
   const assessment = await runChecks({
@@ -41,5 +46,5 @@ process.on('message', (message: ClusterJob | typeof END_MESSAGE) => {
   if (message === END_MESSAGE) return interruptRun();
   runJob(message)
     .catch((error: unknown): ClusterJobResult => ({ failure: messageOf(error) }))
-    .then((result) => send(result, () => process.connected && process.disconnect()));
+    .then((result) => send(result, disconnect));
 });

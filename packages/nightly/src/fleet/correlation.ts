@@ -1,7 +1,7 @@
 import { locate } from 'aisbf-check/runs';
 import type { Correlation } from './fleet-document-schema.js';
 
-/** A cluster whose checks could have detected a cause (a finding shared by clusters), and whether it has that cause. */
+/** A cluster that was checked for a cause (a problem that several clusters may share). `isAffected` is true if it has the cause. */
 export interface Evaluated {
   readonly labels: Readonly<Record<string, string>>;
   readonly isAffected: boolean;
@@ -12,29 +12,32 @@ const countsOf = (clusters: readonly Evaluated[]): Correlation['inside'] => ({
   of: clusters.length,
 });
 
-/** Labels in the terms of `locate`: `factor` is a label's name, such as `region`, and `level` is its value, such as `eu`. */
-type Levels = readonly { readonly factor: string; readonly level: string }[];
+/** Labels in the form that `locate` uses: `factor` is a label's name, such as `region`, and `level` is its value, such as `eu`. */
+type Labels = readonly { readonly factor: string; readonly level: string }[];
 
-const formatLabels = (levels: Levels): readonly string[] => levels.map(({ factor, level }) => `${factor} ${level}`);
+const formatLabels = (labels: Labels): readonly string[] => labels.map(({ factor, level }) => `${factor} ${level}`);
 
 /** Finds the labels that a cause correlates with. It uses `locate`, the statistical search for the properties that explain failures. */
 export function correlationsOf(clusters: readonly Evaluated[]): readonly Correlation[] {
   const factors = [...new Set(clusters.flatMap(({ labels }) => Object.keys(labels)))];
-  // Each cluster is 1 trial (`of`) under the conditions `met`. The trial failed if the cluster has the cause.
+  // `locate` takes observations of the form "with the labels in `met`, `failed` out of `of` trials failed". Each cluster is 1 trial.
   const observations = clusters.map(({ labels, isAffected }) => ({
     met: Object.entries(labels).map(([factor, level]) => ({ factor, level })),
     failed: isAffected ? 1 : 0,
     of: 1,
   }));
   return locate(observations, { factors }).flatMap(({ kind, cause: suspectedLabels, rivals }): readonly Correlation[] => {
-    // Rivals are other labels that explain the failures too. `attributed` is certain, and `aliased` means that the same clusters have the rivals.
-    const isUnrivalledGuess = kind === 'ambiguous' && rivals.length === 0;
-    const isConclusive = kind === 'attributed' || kind === 'aliased' || isUnrivalledGuess;
-    if (!isConclusive || suspectedLabels.length === 0) return [];
+    // `rivals` are other sets of labels that also explain the failures.
+    const isCertain = kind === 'attributed';
+    const rivalsMarkSameClusters = kind === 'aliased';
+    const isOnlyCandidate = kind === 'ambiguous' && rivals.length === 0;
+    const isWorthReporting = isCertain || rivalsMarkSameClusters || isOnlyCandidate;
+    if (!isWorthReporting || suspectedLabels.length === 0) return [];
     const hasLabels = ({ labels }: Evaluated): boolean => suspectedLabels.every(({ factor, level }) => labels[factor] === level);
     const inside = countsOf(clusters.filter(hasLabels));
     const outside = countsOf(clusters.filter((cluster) => !hasLabels(cluster)));
-    // If every cluster has these labels, there is nothing to compare with.
-    return outside.of === 0 ? [] : [{ labels: formatLabels(suspectedLabels), alternatives: rivals.map(formatLabels), inside, outside }];
+    const allClustersHaveLabels = outside.of === 0;
+    if (allClustersHaveLabels) return [];
+    return [{ labels: formatLabels(suspectedLabels), alternatives: rivals.map(formatLabels), inside, outside }];
   });
 }

@@ -3,8 +3,8 @@ import { z } from 'zod';
 // The JSON result of a fleet (a group of clusters). A "cause" groups the findings that are the same in several clusters.
 
 const count = z.int().min(0);
-/** `affected` clusters have the cause, out of a total of `of`. */
-const counts = z.looseObject({ affected: count, of: count });
+/** Reads as "`affected` out of `of` clusters have the cause". */
+const affectedShare = z.looseObject({ affected: count, of: count });
 const severity = z.enum(['critical', 'error', 'warning']);
 
 const cluster = z.looseObject({
@@ -22,8 +22,8 @@ const cluster = z.looseObject({
 const correlation = z.looseObject({
   labels: z.array(z.string()).describe('Such as `region eu`. If there are several, a cluster must have all.'),
   alternatives: z.array(z.array(z.string())).describe('Labels that the same clusters have.'),
-  inside: counts.describe('Clusters with these labels.'),
-  outside: counts.describe('All others.'),
+  inside: affectedShare.describe('Clusters with these labels.'),
+  outside: affectedShare.describe('All others.'),
 });
 
 const cause = z.looseObject({
@@ -31,6 +31,7 @@ const cause = z.looseObject({
   finding: z.string().describe('Id of the finding: aisbf-check explain ID.'),
   title: z.string(),
   severity,
+  // `layer` is the part of the system that is at fault, such as `cache`. `fix` is the kind of repair, such as `infrastructure`.
   layer: z.string().nullable(),
   fix: z.string().nullable(),
   clusters: z.array(z.looseObject({ cluster: z.string(), nodes: z.array(z.string()), isWaived: z.boolean() })),

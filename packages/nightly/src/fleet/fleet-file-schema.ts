@@ -15,8 +15,8 @@ const labels = z
 const allowance = z.enum(['spends', 'mutates', 'harm']);
 
 /**
- * Returns the schema of a fleet file, which lists clusters to check together. Patterns are expanded during parsing, so that one without matches is
- * reported with its line number. The first parameter holds the schemas that fleet files share with cluster files.
+ * Returns the schema of a fleet file, which lists clusters to check together. The schema of `notify` is shared with cluster files.
+ * Glob patterns are expanded during parsing, so that a pattern without matches is reported with its line number.
  */
 export function fleetFileSchema({ notify }: SharedLeaves, findFiles: FindFiles) {
   const files = text

@@ -32,8 +32,8 @@ export const shownLabels = ({ labels, at }: ClusterRow): ClusterRow['labels'] =>
   at === null ? labels : { ...labels, [DATE_LABEL]: at.slice(0, ISO_DATE_LENGTH) };
 
 /**
- * Decides where each label is shown. `columns` holds the names of the labels whose values differ between clusters, which become table columns.
- * `common` holds the other labels as text with their single value, such as `region eu`. A date that all runs share is not shown.
+ * Splits the labels into two groups. A label whose value differs between clusters becomes a table column; `columns` has its name.
+ * A label with only one value is in `common`, as text such as `region eu`. The date of the run is never in `common`.
  */
 export function splitLabels(clusters: readonly ClusterRow[]): { readonly columns: readonly string[]; readonly common: readonly string[] } {
   const labelsOfClusters = clusters.map(shownLabels);
@@ -60,8 +60,8 @@ const joinWithAnd = (labels: readonly string[]): string => labels.join(' and ');
 
 /** Formats a correlation, such as `region eu: 12 of 12 clusters; 0 of 38 others`. */
 export function formatCorrelation({ labels, alternatives, inside, outside }: Correlation): string {
-  const others = alternatives.map((one) => ` (or ${joinWithAnd(one)}: the same clusters)`).join('');
-  return `${joinWithAnd(labels)}${others}: ${inside.affected} of ${plural(inside.of, 'cluster')}; ${outside.affected} of ${outside.of} others`;
+  const alternativesText = alternatives.map((one) => ` (or ${joinWithAnd(one)}: the same clusters)`).join('');
+  return `${joinWithAnd(labels)}${alternativesText}: ${inside.affected} of ${plural(inside.of, 'cluster')}; ${outside.affected} of ${outside.of} others`;
 }
 
 /** Lists the clusters that have a cause, such as `12 of 50: eu-1 (n3), eu-2 (west)`. */
@@ -72,8 +72,8 @@ export function formatAffectedClusters({ clusters, evaluated }: FleetCause, maxN
     const notes = [...(nodesDiffer ? nodes : []), ...(waived ? ['waived'] : [])];
     return notes.length === 0 ? cluster : `${cluster} (${notes.join(', ')})`;
   });
-  const hidden = names.length - maxNames;
-  return `${names.length} of ${evaluated}: ${names.slice(0, maxNames).join(', ')}${hidden > 0 ? ` and ${hidden} more` : ''}`;
+  const hiddenCount = names.length - maxNames;
+  return `${names.length} of ${evaluated}: ${names.slice(0, maxNames).join(', ')}${hiddenCount > 0 ? ` and ${hiddenCount} more` : ''}`;
 }
 
 function colourFor(severity: FleetCause['severity'] | 'waived', style: Style) {
@@ -86,7 +86,7 @@ function causeText(cause: FleetCause, index: number, style: Style, width: number
   const paint = colourFor(severity, style);
   const field = (label: string, text: string): string =>
     `  ${style.dim(label.padEnd(FIELD_NAME_WIDTH))}${wrap(text, width, FIELD_NAME_WIDTH + 2)}`;
-  // The advice applies to the first cluster, which is named if there are several.
+  // The advice in `firstCheck` applies to the first cluster. That cluster is named if the cause affects several.
   const clusterSuffix = cause.clusters.length === 1 ? '' : ` (${cause.clusters[0]?.cluster})`;
   return [
     `${causeNumber(index)}  ${paint(style.bold(severity.toUpperCase()))}  ${style.bold(cause.title)}`,

@@ -7,26 +7,26 @@ import type { ClusterOutcome } from './cluster-outcome.js';
 import { latestRun, type StoredRun, storedRunsIn } from './latest-records.js';
 import type { FleetMember } from './load-fleet.js';
 
-/** A cluster from the fleet file, or one of which only the name is known, from its run records (the files in which runs are saved). */
-type KnownCluster = Pick<FleetMember, 'name' | 'labels'> & Partial<Pick<FleetMember, 'file' | 'addresses'>>;
+/** A cluster to evaluate. Without a fleet file, only its name is known. */
+type ClusterToEvaluate = Pick<FleetMember, 'name' | 'labels'> & Partial<Pick<FleetMember, 'file' | 'addresses'>>;
 
 /** Evaluates the latest of a cluster's runs. Any error becomes the cluster's `failure`. */
 async function outcomeOf(
-  { name: cluster, labels, file, addresses = [] }: KnownCluster,
+  { name: cluster, labels, file, addresses = [] }: ClusterToEvaluate,
   runs: readonly StoredRun[],
   failOn: 'error' | 'warning',
   io: Io,
 ): Promise<ClusterOutcome> {
   try {
-    const record = await latestRun(runs, addresses);
-    if (record === undefined) return { cluster, labels, failure: 'it has no run record there' };
-    const stored = await readNamedRecord(record.path, io.cwd);
+    const latest = await latestRun(runs, addresses);
+    if (latest === undefined) return { cluster, labels, failure: 'it has no run record there' };
+    const runRecord = await readNamedRecord(latest.path, io.cwd);
     // `checksHere` loads the built-in checks and the custom ones beside the cluster file.
     const checks = await checksHere(file, io);
-    const assessment = assess(stored, checks, { now: io.now(), failOn, recordPath: shortPath(record.path, io.cwd) });
+    const assessment = assess(runRecord, checks, { now: io.now(), failOn, recordPath: shortPath(latest.path, io.cwd) });
     // `decided` holds what the run detected about the cluster.
-    const release = stored.decided?.release;
-    const { environment } = stored.started.cluster;
+    const release = runRecord.decided?.release;
+    const { environment } = runRecord.started.cluster;
     return {
       cluster,
       labels: { ...(release === undefined ? {} : { release }), environment, ...labels },
@@ -38,30 +38,30 @@ async function outcomeOf(
 }
 
 /**
- * Evaluates the latest run record of each cluster in a folder, without sending any request.
+ * Evaluates the latest run record (saved run) of each cluster in a folder, without sending any request.
  *
  * @param members the clusters of the fleet file; the default is every cluster that has a record
  * @throws {UsageError} if the folder is unreadable or there is no cluster
  */
 export async function evaluateLatestRecords(
   folder: string,
-  members: readonly KnownCluster[] | undefined,
+  members: readonly ClusterToEvaluate[] | undefined,
   failOn: 'error' | 'warning',
   io: Io,
 ): Promise<readonly ClusterOutcome[]> {
-  const records = await storedRunsIn(resolve(io.cwd, folder)).catch((cause: unknown) => {
+  const runsByCluster = await storedRunsIn(resolve(io.cwd, folder)).catch((cause: unknown) => {
     throw new UsageError(`Failed to read the run records in ${folder}: ${messageOf(cause)}. Please name a folder that has some.`, {
       cause,
     });
   });
-  const recordedClusters = Object.keys(records)
+  const recordedClusters = Object.keys(runsByCluster)
     .toSorted()
     .map((name) => ({ name, labels: {} }));
-  const known = members ?? recordedClusters;
-  if (known.length === 0)
+  const clusters = members ?? recordedClusters;
+  if (clusters.length === 0)
     throw new UsageError(`Failed to read the run records in ${folder}: there is none. Please name a folder that has some.`);
   const outcomes: ClusterOutcome[] = [];
   // Records are evaluated one at a time, because each takes a lot of memory.
-  for (const member of known) outcomes.push(await outcomeOf(member, records[member.name] ?? [], failOn, io));
+  for (const member of clusters) outcomes.push(await outcomeOf(member, runsByCluster[member.name] ?? [], failOn, io));
   return outcomes;
 }

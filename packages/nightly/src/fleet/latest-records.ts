@@ -21,7 +21,7 @@ export interface StoredRun {
   readonly isOfShards: boolean;
 }
 
-/** Returns a folder's run records by cluster name, latest first. It reads only their starts, because a folder may hold a year of runs. */
+/** Returns a folder's run records by cluster name, latest first. It reads only their first lines, because a folder may hold a year of runs. */
 export async function storedRunsIn(folder: string): Promise<Readonly<Record<string, readonly StoredRun[]>>> {
   const runs: StoredRun[] = [];
   for (const file of (await readdir(folder)).filter((one) => one.endsWith('.ndjson'))) {
@@ -44,15 +44,14 @@ export async function storedRunsIn(folder: string): Promise<Readonly<Record<stri
 
 const overlap = (left: readonly string[], right: readonly string[]): boolean => left.some((address) => right.includes(address));
 
-/**
- * Selects one cluster's runs if several clusters share a name. It prefers runs at the given addresses, then runs of remote clusters, because
- * a local cluster is probably a test lab. If all runs are local and the addresses are unknown, it takes the cluster that had the name first.
- */
+/** Different clusters may have the same name. Given all runs under one name, latest first, this returns the runs of the intended cluster. */
 function runsOfCluster(runs: readonly StoredRun[], addresses: readonly string[]): readonly StoredRun[] {
-  const matching = runs.filter((run) => overlap(run.addresses, addresses));
-  if (matching.length > 0) return matching;
-  const remote = runs.filter((run) => !areAllAddressesLocal(run.addresses));
-  if (remote.length > 0 || addresses.length > 0) return remote;
+  const runsAtAddresses = runs.filter((run) => overlap(run.addresses, addresses));
+  if (runsAtAddresses.length > 0) return runsAtAddresses;
+  // A local cluster is probably a test lab, so remote clusters are preferred.
+  const remoteRuns = runs.filter((run) => !areAllAddressesLocal(run.addresses));
+  if (remoteRuns.length > 0 || addresses.length > 0) return remoteRuns;
+  // All runs are local, and no address was given. The cluster of the oldest run had the name first, so it is chosen.
   const oldestAddresses = runs.at(-1)?.addresses ?? [];
   return runs.filter((run) => overlap(run.addresses, oldestAddresses));
 }
@@ -67,8 +66,8 @@ export async function latestRun(runs: readonly StoredRun[], addresses: readonly 
   const candidates = runsOfCluster(runs, addresses).filter(({ isReplay }) => !isReplay);
   for (const run of candidates) {
     if (run.isNarrowed) continue;
-    const coversWholeRun = !run.isOfShards || (await readRecord(run.path)).merged !== undefined;
-    if (coversWholeRun) return run;
+    const isSingleShard = run.isOfShards && (await readRecord(run.path)).merged === undefined;
+    if (!isSingleShard) return run;
   }
   return candidates[0];
 }

@@ -14,7 +14,7 @@ export interface FleetMember {
   readonly labels: Readonly<Record<string, string>>;
   /** The addresses of its balancer and nodes. Absent if they are unknown. */
   readonly addresses?: readonly string[];
-  /** The side effects that the fleet file permits. Without them, the permissions of the cluster file and the command line apply. */
+  /** The side effects that checks may have, according to the fleet file. If absent, the cluster file and the command line decide. */
   readonly allow?: readonly Allowance[] | undefined;
   /** Why its cluster file cannot be used. */
   readonly failure?: string;
@@ -50,8 +50,8 @@ function mergeEntriesByFile({ clusters }: FleetFile): readonly Entry[] {
     // An entry without a file always has a name, which serves as its key.
     if (files === undefined) byFile.set(`${entry.name}`, entry);
     for (const file of files ?? []) {
-      const known = byFile.get(file);
-      byFile.set(file, { ...known, ...entry, file, labels: { ...known?.labels, ...entry.labels } });
+      const earlierEntry = byFile.get(file);
+      byFile.set(file, { ...earlierEntry, ...entry, file, labels: { ...earlierEntry?.labels, ...entry.labels } });
     }
   }
   return [...byFile.values()];
@@ -75,11 +75,11 @@ async function loadMember({ file, name, labels, allow }: Entry, env: Env): Promi
   }
 }
 
-/** Names are compared in the form that they have in file names, because each cluster needs its own record files. */
+/** Returns a cluster's name as it appears in the file names of its saved runs. Two clusters must differ even in this form. */
 const toFileName = (name: string): string => name.replace(/[^A-Za-z0-9._-]+/g, '-');
 
 function requireUniqueNames(path: string, members: readonly FleetMember[]): void {
-  const duplicates = Object.values(groupBy(members, ({ name }) => toFileName(name))).find((equal) => equal.length > 1);
+  const duplicates = Object.values(groupBy(members, ({ name }) => toFileName(name))).find((group) => group.length > 1);
   if (duplicates === undefined) return;
   const files = duplicates.map(({ file }) => file ?? 'an entry without a file').join(' and ');
   const summary = `Failed to read the fleet file ${path}: ${files} have the same name, ${duplicates[0]?.name}. Please give each a name of its own, in its file or here.`;
@@ -96,14 +96,14 @@ export async function loadFleet(path: string, { cwd, env }: Pick<Io, 'cwd' | 'en
     globSync(pattern, { cwd: folder, absolute: true, expandDirectories: false })
       .toSorted()
       .map((file) => shortPath(file, cwd));
-  const file = parseConfiguration(await readFleetText(path), {
+  const fleetFile = parseConfiguration(await readFleetText(path), {
     path,
     env,
     ...FLEET_FILE,
     readFile: readTokenText,
     schema: (sharedSchemas) => fleetFileSchema(sharedSchemas, findFiles),
   });
-  const members = await Promise.all(mergeEntriesByFile(file).map((entry) => loadMember(entry, env)));
+  const members = await Promise.all(mergeEntriesByFile(fleetFile).map((entry) => loadMember(entry, env)));
   requireUniqueNames(path, members);
-  return { name: file.name, members, notify: file.notify };
+  return { name: fleetFile.name, members, notify: fleetFile.notify };
 }

@@ -25,24 +25,26 @@ export async function notifyOfCauses(
 ): Promise<void> {
   const { members, notify } = fleet;
   if (notify === undefined) return;
-  // A run's subject is its cluster's name and addresses and its filter (`scope`). The history groups runs by subject.
-  const subjects = new Map(outcomes.map(({ cluster, run }) => [cluster, run?.summary.subject]));
-  // All clusters ran with the same filter, so any run can supply it. An unfiltered run has an empty scope.
-  const scope = [...subjects.values()].find((subject) => subject !== undefined)?.scope ?? '';
+  // The history stores each run under its cluster and filter. `scope` is the filter as text, such as `--check ID`, or is empty.
+  const historyKeysByCluster = new Map(outcomes.map(({ cluster, run }) => [cluster, run?.summary.subject]));
+  // All clusters ran with the same filter, so any run can supply it.
+  const scope = [...historyKeysByCluster.values()].find((historyKey) => historyKey !== undefined)?.scope ?? '';
   const name = [fleet.name, scope].join(' ').trim();
   const clusters = members.map(({ name: cluster, addresses = [] }) => {
-    const { id } = store.seriesOf(subjects.get(cluster) ?? { name: cluster, addresses, scope });
+    const historyKey = historyKeysByCluster.get(cluster) ?? { name: cluster, addresses, scope };
+    const { id } = store.seriesOf(historyKey);
     // An episode is one continuous occurrence of a finding.
     return { cluster, episodes: trackFindingEpisodes(store.runs(id, ALL_TIME)) };
   });
   const episodes = mergeEpisodesByCause(clusters).filter(({ severity }) => severity !== 'warning' || failOn === 'warning');
+  // For a fleet, the `fingerprint` of an episode or alert is the `key` of its cause.
   const clustersByCause = new Map(episodes.map((episode) => [episode.fingerprint, episode.clusters]));
   const findings = new Map(causes.map((cause) => [cause.key, cause]));
   const { remindAfterHours } = notify;
-  const dueFor: DueFor = (sent) =>
+  const findDueAlerts: DueFor = (sent) =>
     dueAlerts(name, episodes, sent, { now: io.now(), remindAfterHours, findings }).map((alert) => ({
       ...alert,
       clusters: [...(clustersByCause.get(alert.fingerprint) ?? [])],
     }));
-  await sendAlertsToAllChannels({ name, notify, redactor: new Redactor(notifySecrets(notify)) }, dueFor, store, io);
+  await sendAlertsToAllChannels({ name, notify, redactor: new Redactor(notifySecrets(notify)) }, findDueAlerts, store, io);
 }

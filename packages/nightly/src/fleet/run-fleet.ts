@@ -19,7 +19,7 @@ function jobOf(file: string, { name, allow }: FleetMember, options: RunOptions, 
     name,
     failOn: options.failOn,
     now: io.now().toISOString(),
-    // The permissions from the fleet file replace all others.
+    // `only` holds the side effects that the fleet file permits. They replace `--allow` and the permissions of the cluster file.
     only: allow,
     ...pick(options, ['allow', 'check', 'skip', 'proxy']),
     timeoutMs: options.timeout,
@@ -46,7 +46,7 @@ export async function runFleet(
   io: Io,
 ): Promise<readonly ClusterOutcome[]> {
   let done = 0;
-  const run = limitAsync(async (member: FleetMember) => {
+  const runMember = limitAsync(async (member: FleetMember) => {
     const startedAt = Date.now();
     const outcome = await outcomeOf(member, options, interrupt, io);
     done += 1;
@@ -57,5 +57,5 @@ export async function runFleet(
     io.stderr.write(`${progress}  ${outcome.cluster}: ${result}, ${seconds} s\n`);
     return outcome;
   }, options.jobs);
-  return Promise.all(members.map(run));
+  return Promise.all(members.map(runMember));
 }

@@ -21,11 +21,11 @@ function withoutNodeName({ title, nodes: [node] }: ClusterTitle): string {
 export function sharedTitle(titles: readonly ClusterTitle[]): string {
   const first = titles[0]?.title ?? '';
   if (titles.every(({ title }) => title === first)) return first;
-  // A title abbreviates a list of several nodes, so only titles with at most one node can be generalised.
-  const withSingleName = titles.filter(({ nodes }) => nodes.length <= 1);
-  const [words, ...others] = withSingleName.map((title) => withoutNodeName(title).split(' '));
+  // A title with several nodes abbreviates their names, so the names cannot be replaced. Such titles are ignored.
+  const titlesWithAtMostOneNode = titles.filter(({ nodes }) => nodes.length <= 1);
+  const [words, ...otherWordLists] = titlesWithAtMostOneNode.map((title) => withoutNodeName(title).split(' '));
   if (words === undefined) return first;
   // Titles are compared word by word, which needs the same number of words.
-  const comparable = others.filter(({ length }) => length === words.length);
-  return words.map((word, index) => (comparable.every((other) => other[index] === word) ? word : '…')).join(' ');
+  const comparableWordLists = otherWordLists.filter(({ length }) => length === words.length);
+  return words.map((word, index) => (comparableWordLists.every((other) => other[index] === word) ? word : '…')).join(' ');
 }

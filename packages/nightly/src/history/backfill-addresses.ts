@@ -7,9 +7,9 @@ import type { HistoryStore } from './store.js';
  * without them two different clusters with the same name would be treated as one.
  */
 export async function backfillAddresses(store: HistoryStore, folder: string): Promise<void> {
-  for (const { cluster, file } of store.filesWithoutAddress()) {
+  for (const { cluster: clusterId, file } of store.filesWithoutAddress()) {
     // The first line of a saved run describes its cluster.
     const start = await readStart(join(folder, file));
-    if (start !== undefined) store.addAddresses(start.cluster.name, cluster, addressesOf(start.cluster));
+    if (start !== undefined) store.addAddresses(start.cluster.name, clusterId, addressesOf(start.cluster));
   }
 }

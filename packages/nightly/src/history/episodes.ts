@@ -25,10 +25,10 @@ export interface FindingEpisode {
 /** The fields of a run that are needed to track its findings. */
 export type DatedRun = Pick<PastRun, 'at' | 'isWhole' | 'allowed' | 'findings' | 'changes'>;
 
-/** The side effects that a run was allowed, such as spending money. Undefined for runs that an earlier version stored. */
+/** The side effects that a run was allowed, such as spending money. Undefined if an older version of this tool stored the run. */
 type Permissions = DatedRun['allowed'];
 
-/** Returns whether a run had all the permissions of an earlier one, and so could have detected the same findings. */
+/** Returns whether a run had all the permissions of an earlier run, and so could detect the same findings. Unknown permissions count as enough. */
 function coversPermissions(current: Permissions, earlier: Permissions = []): boolean {
   return current === undefined || earlier.every((effect) => current.includes(effect));
 }
@@ -46,8 +46,8 @@ const startEpisode = ({ fingerprint, title, severity, isWaived }: RunFinding, at
 });
 
 /**
- * Tracks each finding through a cluster's runs. A run that was interrupted or inconclusive resolves nothing, and neither does one with fewer
- * permissions than the last run that had the finding.
+ * Tracks each finding through a cluster's runs. A finding is resolved by the first complete run that no longer reports it.
+ * That run must have all the permissions of the last run that reported the finding. An interrupted or inconclusive run is not complete.
  *
  * @param runs in chronological order
  * @returns the episodes, latest first
@@ -58,7 +58,7 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
   const resolvedCounts = new Map<string, number>();
   const permissionsAtLastSeen = new Map<string, Permissions>();
   for (const { at, isWhole: isComplete, allowed, findings } of runs) {
-    const found = new Set(findings.map(({ fingerprint }) => fingerprint));
+    const reportedFingerprints = new Set(findings.map(({ fingerprint }) => fingerprint));
     for (const finding of findings) {
       const { fingerprint, title, severity, isWaived } = finding;
       const ongoing = open.get(fingerprint);
@@ -72,7 +72,7 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
     }
     if (!isComplete) continue;
     for (const [fingerprint, episode] of open) {
-      if (found.has(fingerprint) || !coversPermissions(allowed, permissionsAtLastSeen.get(fingerprint))) continue;
+      if (reportedFingerprints.has(fingerprint) || !coversPermissions(allowed, permissionsAtLastSeen.get(fingerprint))) continue;
       open.delete(fingerprint);
       resolvedCounts.set(fingerprint, episode.before + 1);
       closed.push({ ...episode, until: at });

@@ -6,14 +6,13 @@ import { type DatedRun, type FindingEpisode, trackFindingEpisodes } from './epis
 import { type CaseFailureCounts, shareWithConfidenceInterval } from './flakiness.js';
 import { findingStateWord } from './history-text.js';
 
-// Renders the history section of the HTML report. An "episode" is one continuous occurrence of a finding, from the time `from` until the time
-// `until`. A fingerprint identifies a finding across runs, and a finding is "waived" if the user has accepted it.
+// Renders the history section of the HTML report. An "episode" is one continuous occurrence of a finding (a diagnosed problem).
 
 type Markup = ReturnType<typeof html>;
 
 const CHART_WIDTH = 360;
 const CHART_HEIGHT = 20;
-/** With fewer runs than this, the chart has empty space on the left, so that the bars stay narrow. */
+/** The chart has a slot for each run, and at least this many. Unused slots stay empty on the left, so that the bars stay narrow. */
 const MIN_SLOTS = 30;
 const CHART_MARGIN = 1;
 const TALL_BAR_HEIGHT = CHART_HEIGHT - 2 * CHART_MARGIN;
@@ -31,7 +30,7 @@ const percent = (share: number): string => `${Math.round(100 * share)} %`;
 
 const timeBetween = (fromIso: string, toIso: string): string => durationText(Date.parse(toIso) - Date.parse(fromIso));
 
-/** The legend text for each CSS class of a bar. */
+/** The legend text for each CSS class of a bar. A finding is "waived" if the user has accepted it. */
 const LEGEND = { fail: 'found', waived: 'found and waived', unknown: 'not found in an incomplete run', pass: 'not found' } as const;
 
 function colourOf({ findings, isWhole: isComplete }: DatedRun, fingerprint: string): keyof typeof LEGEND {
@@ -42,14 +41,14 @@ function colourOf({ findings, isWhole: isComplete }: DatedRun, fingerprint: stri
 
 const isFound = (colour: keyof typeof LEGEND): boolean => colour === 'fail' || colour === 'waived';
 
-/** Draws a bar for each run, the latest on the right. Bars are spaced evenly, because those of one day would otherwise overlap. */
+/** Draws a bar for each run, the latest on the right. Bars are spaced evenly, not by time, because runs of the same day would overlap. */
 function barsOf({ fingerprint, title }: FindingEpisode, runs: readonly DatedRun[]): Markup {
-  const slot = CHART_WIDTH / Math.max(MIN_SLOTS, runs.length);
+  const slotWidth = CHART_WIDTH / Math.max(MIN_SLOTS, runs.length);
   const bars = runs.map((run, index) => {
     const colour = colourOf(run, fingerprint);
     const height = isFound(colour) ? TALL_BAR_HEIGHT : SHORT_BAR_HEIGHT;
-    const width = Math.max(1, BAR_FILL * slot);
-    const x = CHART_WIDTH - (runs.length - index) * slot;
+    const width = Math.max(1, BAR_FILL * slotWidth);
+    const x = CHART_WIDTH - (runs.length - index) * slotWidth;
     const y = CHART_HEIGHT - CHART_MARGIN - height;
     return html`<rect class="${colour}" x="${x.toFixed(2)}" y="${y}" width="${width.toFixed(2)}" height="${height}"><title>${dateAndTime(run.at)} UTC: ${LEGEND[colour]}</title></rect>`;
   });
@@ -57,13 +56,13 @@ function barsOf({ fingerprint, title }: FindingEpisode, runs: readonly DatedRun[
   return html`<svg class="bars" viewBox="0 0 ${CHART_WIDTH} ${CHART_HEIGHT}" role="img" aria-label="${title}: found in ${count} of ${runs.length} runs">${bars}</svg>`;
 }
 
-/** Returns the upper bound of the detection time: the gap between the first run with the finding and the run before it. */
-function detectedIn({ from }: FindingEpisode, runs: readonly DatedRun[]): string {
-  const before = runs.findLast(({ at }) => at < from);
-  return before === undefined ? '' : `within ${timeBetween(before.at, from)}`;
+/** Describes how quickly a finding was detected. The problem began at some time between the previous run and the episode's first run. */
+function detectionTimeText({ from }: FindingEpisode, runs: readonly DatedRun[]): string {
+  const previousRun = runs.findLast(({ at }) => at < from);
+  return previousRun === undefined ? '' : `within ${timeBetween(previousRun.at, from)}`;
 }
 
-/** Lists the cluster changes that the episode's first run detected in the components that the finding blames. */
+/** Lists the changes in the cluster that may have caused a finding. The episode's first run detected them in the blamed components. */
 function changesAtStart({ from, fingerprint }: FindingEpisode, runs: readonly DatedRun[]): readonly Markup[] {
   const changes = runs.find(({ at }) => at === from)?.changes ?? [];
   return changes.filter(({ findings }) => findings.includes(fingerprint)).map(({ text }) => html`<div>${day(from)}: ${text}</div>`);
@@ -74,8 +73,8 @@ function changesTable(runs: readonly DatedRun[]): Markup {
   const all = runs.toReversed().flatMap(({ changes = [] }) => changes);
   if (all.length === 0) return html``;
   const rows = all.slice(0, MAX_CHANGES).map((change) => html`<tr><th scope="row">${change.text}</th><td>${periodOf(change)}</td></tr>`);
-  const cut = all.length > MAX_CHANGES ? `, the newest ${MAX_CHANGES}` : '';
-  return html`<h3>${plural(all.length, 'change')} in the cluster${cut}</h3><div class="scroll" tabindex="0" role="region" aria-label="Changes in the cluster"><table><thead><tr><th scope="col">change</th><th scope="col">when</th></tr></thead><tbody>${rows}</tbody></table></div>`;
+  const truncationNote = all.length > MAX_CHANGES ? `, the newest ${MAX_CHANGES}` : '';
+  return html`<h3>${plural(all.length, 'change')} in the cluster${truncationNote}</h3><div class="scroll" tabindex="0" role="region" aria-label="Changes in the cluster"><table><thead><tr><th scope="col">change</th><th scope="col">when</th></tr></thead><tbody>${rows}</tbody></table></div>`;
 }
 
 /** Open errors come first, then open warnings, waived findings and resolved ones. */
@@ -92,7 +91,7 @@ function rowOf(episodes: readonly FindingEpisode[], runs: readonly DatedRun[]): 
   const latestRunAt = runs.at(-1)?.at ?? '';
   const resolved = latest.until === null ? '' : `after ${timeBetween(latest.from, latest.until)}`;
   const times = episodes.length === 1 ? '' : `, ${plural(episodes.length, 'time')}`;
-  return html`<tr><th scope="row">${latest.title}</th><td>${barsOf(latest, runs)}</td><td>${changesAtStart(latest, runs)}</td><td>${findingStateWord(latest, latestRunAt).toLowerCase()}${times}</td><td>${detectedIn(latest, runs)}</td><td>${resolved}</td></tr>`;
+  return html`<tr><th scope="row">${latest.title}</th><td>${barsOf(latest, runs)}</td><td>${changesAtStart(latest, runs)}</td><td>${findingStateWord(latest, latestRunAt).toLowerCase()}${times}</td><td>${detectionTimeText(latest, runs)}</td><td>${resolved}</td></tr>`;
 }
 
 function flakyTable(cases: readonly CaseFailureCounts[]): Markup {

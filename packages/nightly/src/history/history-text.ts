@@ -34,8 +34,8 @@ export function findingStateWord({ until, from, before: earlierEpisodes, isWaive
 function episodeLine(episode: FindingEpisode, latestRunAt: string): string {
   const { title, severity, from, until, runs, before } = episode;
   const when = until === null ? `since ${day(from)}` : `${day(from)} to ${day(until)}`;
-  const again = before === 0 ? '' : `, ${plural(before, 'time')} before`;
-  return `${findingStateWord(episode, latestRunAt).padEnd(STATE_WIDTH)} ${severity.padEnd(SEVERITY_WIDTH)} ${title}  (${when}, ${plural(runs, 'run')}${again})`;
+  const recurrenceNote = before === 0 ? '' : `, ${plural(before, 'time')} before`;
+  return `${findingStateWord(episode, latestRunAt).padEnd(STATE_WIDTH)} ${severity.padEnd(SEVERITY_WIDTH)} ${title}  (${when}, ${plural(runs, 'run')}${recurrenceNote})`;
 }
 
 function caseLine({ testCase, runs, failures, lastPassed }: CaseFailureCounts): string {

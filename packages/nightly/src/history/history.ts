@@ -24,20 +24,20 @@ export interface History {
 
 /** Reads the history of a series since a time (ISO 8601). Returns undefined if it has no run in that period. */
 export function historyOf(store: HistoryStore, id: string, since: string): History | undefined {
-  const all = store.series(since);
-  const shown = all.find((one) => one.id === id);
+  const allSeries = store.series(since);
+  const requestedSeries = allSeries.find((one) => one.id === id);
   const runs = store.runs(id, since);
   const [first] = runs;
-  if (first === undefined || shown === undefined) return undefined;
+  if (first === undefined || requestedSeries === undefined) return undefined;
   return {
     cluster: id,
     from: first.at,
-    to: shown.at,
+    to: requestedSeries.at,
     runs: runs.length,
-    lastExitCode: shown.exitCode,
+    lastExitCode: requestedSeries.exitCode,
     episodes: trackFindingEpisodes(runs),
     changes: runs.toReversed().flatMap(({ changes = [] }) => changes),
     flaky: store.failedCases(id, since).filter(isFlaky),
-    others: all.filter((one) => one !== shown && one.name === shown.name),
+    others: allSeries.filter((one) => one !== requestedSeries && one.name === requestedSeries.name),
   };
 }

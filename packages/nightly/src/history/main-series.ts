@@ -2,8 +2,9 @@ import type { Io } from 'aisbf-check/commands';
 import { areAllAddressesLocal } from './is-local.js';
 import type { HistoryStore, PastSeries } from './store.js';
 
-// A "series" is the runs of one cluster with the same filter. Its `scope` is that filter as text, such as `--node aisbf-3`.
+// The history groups runs into series. A series has the runs of one cluster with the same filter, such as `--node aisbf-3`.
 
+/** The `scope` of a series is its filter as text, so this is the scope of a series without a filter. */
 const UNFILTERED = '';
 
 /** Returns the id of the unfiltered series of the cluster file in the working directory, or undefined if there is no such file. */
@@ -25,6 +26,7 @@ export async function chooseDefaultSeries(store: HistoryStore, all: readonly Pas
   if (all.length < 2) return all[0];
   const configuredId = await seriesOfClusterFile(store, io);
   const unfiltered = all.filter(({ scope }) => scope === UNFILTERED);
+  // If the configured cluster has only filtered series, one of them is used. Their `cluster` field holds the id of the unfiltered series.
   const configured = unfiltered.find(({ id }) => id === configuredId) ?? all.find(({ cluster }) => cluster === configuredId);
   if (configured !== undefined) return configured;
 
@@ -32,6 +34,6 @@ export async function chooseDefaultSeries(store: HistoryStore, all: readonly Pas
   const latestRemote = unfiltered.find((series) => !isLocalSeries(series));
   const latest = latestRemote ?? unfiltered[0] ?? all[0];
   if (latest === undefined || !isLocalSeries(latest)) return latest;
-  // A local lab may have reused a name. The cluster that had the name first, whose id is the bare name, is then preferred.
+  // A local lab may have reused the name of another cluster. The first cluster with a name has that name as its id, and is preferred.
   return unfiltered.find(({ id }) => id === latest.name) ?? latest;
 }

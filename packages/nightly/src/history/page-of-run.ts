@@ -10,19 +10,21 @@ export const CLUSTER_PAGE = 'reports/report.html';
 const fileName = (id: string): string => `${id.replace(/[^A-Za-z0-9._]+/g, '-')}.html`;
 
 /**
- * Returns the path of a run's HTML report. Readers expect the main report to show the whole cluster. So once the history contains an unfiltered
- * run, filtered runs and local test labs write separate files.
+ * Returns the path of a run's HTML report. The main report should show the whole cluster, so a filtered run or a run in a local test lab
+ * gets a separate file. The exception is a history without any unfiltered run: every run then writes the main report.
  *
- * @param subject the run's cluster and filter
+ * @param clusterAndFilter the run's cluster, and its filter such as `--node aisbf-3`
  * @param historyFile the path of the history database, which lies beside the saved runs
  */
-export async function htmlReportPathFor(subject: ClusterAndFilter, historyFile: string): Promise<string> {
+export async function htmlReportPathFor(clusterAndFilter: ClusterAndFilter, historyFile: string): Promise<string> {
   using store = new HistoryStore(historyFile);
   await backfillAddresses(store, dirname(historyFile));
-  const { id, scope: filter } = store.seriesOf(subject);
-  const mainClusterId = store.firstCluster();
-  const mainReportIsTaken = mainClusterId !== undefined && mainClusterId !== id;
+  // The history groups runs into series, by cluster and filter.
+  const { id: seriesId, scope: filter } = store.seriesOf(clusterAndFilter);
+  // The main report belongs to the cluster with the earliest unfiltered run.
+  const mainSeriesId = store.firstCluster();
+  const mainReportIsTaken = mainSeriesId !== undefined && mainSeriesId !== seriesId;
   const isFiltered = filter !== '';
-  const needsSeparateFile = mainReportIsTaken && (isFiltered || areAllAddressesLocal(subject.addresses));
-  return needsSeparateFile ? join(dirname(CLUSTER_PAGE), fileName(id)) : CLUSTER_PAGE;
+  const needsSeparateFile = mainReportIsTaken && (isFiltered || areAllAddressesLocal(clusterAndFilter.addresses));
+  return needsSeparateFile ? join(dirname(CLUSTER_PAGE), fileName(seriesId)) : CLUSTER_PAGE;
 }

@@ -11,7 +11,7 @@ export interface RunFinding extends Pick<Finding, 'id' | 'title' | 'severity'> {
 
 /** A change in the cluster, stored with the first run that detected it. It happened between the times `since` and `seen`. */
 export interface RunChange extends Pick<ClusterChange, 'since' | 'seen' | 'text'> {
-  /** The fingerprints of that run's findings that blame a component which the change affects. */
+  /** The fingerprints of the related findings in that run. A finding is related if it blames a component that changed. */
   readonly findings: readonly string[];
 }
 
@@ -27,7 +27,7 @@ export interface RunSummary {
   /** The side effects that the run was permitted. With fewer permissions, a run checks less. */
   readonly allowed: readonly string[];
   readonly findings: readonly RunFinding[];
-  /** The test cases that passed, or failed for no known cause. Explained failures are covered by `findings`. */
+  /** The test cases that passed, and those that failed without a known cause. Failures with a known cause appear in `findings` instead. */
   readonly results: readonly { readonly testCase: string; readonly hasPassed: boolean }[];
 }
 

@@ -1,7 +1,7 @@
 import type { RunRecord } from 'aisbf-check';
 import { addressesOf, scopeOf } from 'aisbf-check/runs';
 
-/** The cluster and the filter of a run. Runs with the same subject form a series, whose findings are tracked separately. */
+/** The cluster and the filter of a run. */
 export interface ClusterAndFilter {
   /** The cluster's name in its cluster file. */
   readonly name: string;
@@ -11,7 +11,7 @@ export interface ClusterAndFilter {
   readonly scope: string;
 }
 
-/** A series of runs. */
+/** The runs of one cluster with the same filter. The history tracks the findings of each series separately. */
 export interface Series {
   /** The name that users see: `shop`, `shop --node aisbf-3`. */
   readonly id: string;
@@ -24,13 +24,13 @@ export interface Series {
 }
 
 /**
- * Returns the descriptions of the cluster in a saved run. A run can be split into parts whose records are merged later. Each part has its own
- * description, because parts that ran on different machines may know different addresses.
+ * Returns the descriptions of the cluster in a saved run. Usually there is one. A record that was merged from several partial runs has
+ * a description from each partial run, because runs on different machines may know different addresses.
  */
 const clustersIn = ({ started, merged }: RunRecord): readonly RunRecord['started']['cluster'][] =>
   merged === undefined ? [started.cluster] : merged.parts.flatMap(clustersIn);
 
-/** Returns the subject of a recorded run. @param checks all checks of the cluster */
+/** Returns the cluster and the filter of a saved run. @param checks all checks of the cluster */
 export const clusterAndFilterOf = (record: RunRecord, checks: readonly { readonly id: string }[]): ClusterAndFilter => ({
   name: record.started.cluster.name,
   addresses: [...new Set(clustersIn(record).flatMap(addressesOf))],

@@ -20,12 +20,10 @@ export const ALL_TIME = '';
 /** Returns the `2026-12` of an ISO 8601 time. */
 const monthOf = (isoTime: string): string => isoTime.slice(0, 7);
 
-/**
- * The schema version, stored in the file. New versions only add tables (version 2 lacks `series`, `addresses` and `permissions`), so an older
- * program can still use a newer file. Except in `series` and `addresses`, the column `cluster` holds the id of a series.
- */
+/** The schema version, stored in the file. New versions only add tables, so an older program can still use a newer file. */
 const TABLES_VERSION = 4;
 
+/** Despite its name, the column `cluster` holds the id of a series. Only in the tables `series` and `addresses` does it identify a cluster. */
 const TABLES = `
 CREATE TABLE IF NOT EXISTS runs (id INTEGER PRIMARY KEY, file TEXT UNIQUE NOT NULL, cluster TEXT NOT NULL, at TEXT NOT NULL,
   exit_code INTEGER NOT NULL, is_whole INTEGER NOT NULL, is_forgotten INTEGER NOT NULL DEFAULT 0);
@@ -166,30 +164,31 @@ export class HistoryStore implements Disposable {
   }
 
   /**
-   * Returns the id of a run's cluster. Several clusters may share a name, and nodes may be added or moved, so it picks the known cluster of that
-   * name with the most addresses in common. If none has any in common and the name is taken, the new id is `NAME at FIRST_ADDRESS`.
+   * Returns the id of a run's cluster. The name alone is not enough, because several clusters may share a name. The addresses may also change
+   * as nodes are added or moved. So among the stored clusters with this name, the cluster with the most matching addresses is chosen.
+   * If no address matches, the cluster is new. Its id is its name, or `NAME at FIRST_ADDRESS` if the name is already an id.
    */
   #clusterOf({ name, addresses }: Pick<ClusterAndFilter, 'name' | 'addresses'>): string {
-    const known = this.#database.all('SELECT cluster, address FROM addresses WHERE name = ?', [name]);
+    const addressRows = this.#database.all('SELECT cluster, address FROM addresses WHERE name = ?', [name]);
     const [first] = addresses;
-    if (known.length === 0 || first === undefined) return name;
+    if (addressRows.length === 0 || first === undefined) return name;
     const commonAddressCounts = countBy(
-      known.filter((row) => addresses.includes(text(row, 'address'))),
+      addressRows.filter((row) => addresses.includes(text(row, 'address'))),
       (row) => text(row, 'cluster'),
     );
     const [likeliest] = maxBy(Object.entries(commonAddressCounts), ([, count]) => count) ?? [];
     if (likeliest !== undefined) return likeliest;
-    return known.some((row) => row['cluster'] === name) ? `${name} at ${first}` : name;
+    return addressRows.some((row) => row['cluster'] === name) ? `${name} at ${first}` : name;
   }
 
-  /** Returns the series that a run with this subject belongs to. It may not have any runs yet. */
-  seriesOf(subject: ClusterAndFilter): Series {
-    const cluster = this.#clusterOf(subject);
-    const { name, scope } = subject;
+  /** Returns the series for a cluster and filter. The series may not have any runs yet. */
+  seriesOf(clusterAndFilter: ClusterAndFilter): Series {
+    const cluster = this.#clusterOf(clusterAndFilter);
+    const { name, scope } = clusterAndFilter;
     return { id: scope === '' ? cluster : `${cluster} ${scope}`, name, cluster, scope };
   }
 
-  /** Returns the records of clusters whose addresses are unknown because an earlier version added them. */
+  /** Returns the record files whose cluster has no stored address. Older versions of this tool stored no addresses. */
   filesWithoutAddress(): readonly { readonly cluster: string; readonly file: string }[] {
     return this.#database
       .all('SELECT cluster, file FROM runs WHERE cluster NOT IN (SELECT id FROM series UNION SELECT cluster FROM addresses)')
@@ -225,17 +224,17 @@ export class HistoryStore implements Disposable {
         .all('SELECT test_case, has_passed FROM last_results WHERE cluster = ?', [series])
         .map((row) => [row['test_case'], row['has_passed'] === 1]),
     );
-    using addResult = finalized(database.prepare(ADD_RESULT));
-    using saveLastResult = finalized(database.prepare('INSERT OR REPLACE INTO last_results VALUES (?, ?, ?)'));
+    using addResult = asDisposable(database.prepare(ADD_RESULT));
+    using saveLastResult = asDisposable(database.prepare('INSERT OR REPLACE INTO last_results VALUES (?, ?, ?)'));
     for (const { testCase, hasPassed } of results) {
-      const before = lastResults.get(testCase);
-      const hasChanged = before !== undefined && before !== hasPassed;
+      const passedLastTime = lastResults.get(testCase);
+      const hasChanged = passedLastTime !== undefined && passedLastTime !== hasPassed;
       const failures = hasPassed ? 0 : 1;
       const changes = hasChanged ? 1 : 0;
       const passedAt = hasPassed ? at : null;
       const failedAt = hasPassed ? null : at;
       addResult.run([series, testCase, monthOf(at), failures, changes, passedAt, failedAt]);
-      if (before !== hasPassed) saveLastResult.run([series, testCase, hasPassed ? 1 : 0]);
+      if (passedLastTime !== hasPassed) saveLastResult.run([series, testCase, hasPassed ? 1 : 0]);
     }
   }
 
@@ -319,7 +318,7 @@ export class HistoryStore implements Disposable {
     this.#database.run('INSERT OR REPLACE INTO alerts VALUES (?, ?, ?, ?, ?, ?)', [cluster, channel, fingerprint, kind, severity, at]);
   }
 
-  /** Returns the latest alert about each finding that a channel accepted. */
+  /** Returns the latest stored alert about each finding, for one channel. */
   alerts(seriesId: string, channel: string): readonly SentAlert[] {
     const rows = this.#database.all('SELECT fingerprint, kind, severity, at FROM alerts WHERE cluster = ? AND channel = ?', [
       seriesId,
@@ -354,12 +353,12 @@ export class HistoryStore implements Disposable {
     database.run('DELETE FROM permissions WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
     database.run('DELETE FROM changes WHERE seen < ?', [before]);
     database.run('DELETE FROM results WHERE month < ?', [monthOf(before)]);
-    // The rows stay, because the record files may still exist and must not be added again.
+    // The rows of `runs` are only marked, not deleted. The record files may still exist, and must not be added again.
     return database.run('UPDATE runs SET is_forgotten = 1 WHERE at < ? AND is_forgotten = 0', [before]).changes;
   }
 }
 
 /** Makes a prepared statement disposable, because the driver does not finalize it automatically. */
-function finalized<T extends { finalize(): void }>(statement: T): T & Disposable {
+function asDisposable<T extends { finalize(): void }>(statement: T): T & Disposable {
   return Object.assign(statement, { [Symbol.dispose]: () => statement.finalize() });
 }

@@ -29,17 +29,17 @@ async function loadSdk(option: string) {
 const TIMEOUTS = { connectionTimeout: 10_000, socketTimeout: 20_000 };
 
 /**
- * Returns the region from the AWS variables or profile, or else the fallback. If no region is configured, the SDK would query EC2 for this
- * machine's region, which is unrelated to the storage. Only an environment variable disables that query, so it is set for the call.
+ * Returns the region from the AWS variables or profile, or else the fallback. Without a configured region, the SDK would ask EC2 for the
+ * region of this machine, which is unrelated to the storage. Only an environment variable disables that request, so it is set temporarily.
  */
-async function regionOr(fallback: string, configured: () => Promise<string>): Promise<string> {
+async function regionOr(fallback: string, readConfiguredRegion: () => Promise<string>): Promise<string> {
   const name = 'AWS_EC2_METADATA_DISABLED';
-  const before = process.env[name];
+  const originalValue = process.env[name];
   process.env[name] = 'true';
   // The SDK rejects if no region is configured.
-  const region = await configured().catch(() => fallback);
-  if (before === undefined) delete process.env[name];
-  else process.env[name] = before;
+  const region = await readConfiguredRegion().catch(() => fallback);
+  if (originalValue === undefined) delete process.env[name];
+  else process.env[name] = originalValue;
   return region;
 }
 
@@ -62,10 +62,10 @@ async function configFor(S3Client: typeof Client, env: Env): Promise<S3ClientCon
   const endpoint = (await serviceConfiguredEndpoint?.()) || env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL'];
   unconfigured.destroy();
   // AWS_DEFAULT_REGION belongs to the AWS CLI, and the SDK does not read it.
-  const fallback = env['AWS_DEFAULT_REGION'] || (endpoint ? 'us-east-1' : undefined);
+  const fallbackRegion = env['AWS_DEFAULT_REGION'] || (endpoint ? 'us-east-1' : undefined);
   return {
     requestHandler: { ...TIMEOUTS, ...proxyAgents(env, { keepAlive: true }) },
-    ...(fallback === undefined ? {} : { region: await regionOr(fallback, configuredRegion) }),
+    ...(fallbackRegion === undefined ? {} : { region: await regionOr(fallbackRegion, configuredRegion) }),
     ...(endpoint ? { forcePathStyle: true, requestChecksumCalculation: 'WHEN_REQUIRED' } : {}),
   };
 }

@@ -26,7 +26,7 @@ const remainderOf = (limit: number | undefined, spent: number): number | undefin
 
 /**
  * Returns the budget for the next run of the `watch` command. The budget in the cluster file applies to all runs of one `watch` together.
- * Besides its 4 limits, a budget holds the price of tokens, which is passed on unchanged.
+ * A budget has 4 optional limits. Its other fields (`price`) describe the price of tokens, and are passed on unchanged.
  */
 export function budgetLeft({ requests, completions, tokens, cost, ...price }: Budget, spent: Spent): Budget {
   const remaining = {

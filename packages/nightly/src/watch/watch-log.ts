@@ -31,16 +31,18 @@ export class WatchLog {
     for (const { text } of clusterChanges) this.#write('CHANGED', text);
     const unwaivedFindings = findings.filter(({ waived }) => waived === null);
     for (const finding of unwaivedFindings) this.found(finding);
-    // `certain` is set if a run stopped at its first finding. Such a run has not checked the other findings, so it cannot resolve them.
+    // With `--first`, a run stops at its first finding and sets `certain`. Such a run skips checks, so it cannot resolve any finding.
     const stoppedEarly = run.view.record.ended?.certain !== undefined;
     if (!stoppedEarly) this.#resolveAllBut(findings);
     const changedTestCases = this.#previousRun === undefined ? [] : compareRuns(this.#previousRun, run).changed;
-    const worse = changedTestCases.filter((one) => one.after === 'fail').length;
-    const better = changedTestCases.filter((one) => one.before === 'fail' && one.after === 'pass').length;
-    if (worse + better > 0) this.#write('results', `${plural(worse, 'test case')} newly failing, ${better} passing again`);
+    const newlyFailingCount = changedTestCases.filter((one) => one.after === 'fail').length;
+    const passingAgainCount = changedTestCases.filter((one) => one.before === 'fail' && one.after === 'pass').length;
+    if (newlyFailingCount + passingAgainCount > 0)
+      this.#write('results', `${plural(newlyFailingCount, 'test case')} newly failing, ${passingAgainCount} passing again`);
     this.#previousRun = run;
   }
 
+  /** Logs every open finding as resolved, except for the given findings. */
   #resolveAllBut(findings: readonly Finding[]): void {
     const found = new Set(findings.map(fingerprintOf));
     for (const [fingerprint, title] of this.#openFindings) {
@@ -50,8 +52,8 @@ export class WatchLog {
     }
   }
 
-  #write(word: string, text: string): void {
+  #write(eventLabel: string, text: string): void {
     this.lines += 1;
-    this.writeLines([`${clockTime(this.now())}  ${word.padEnd(8)}  ${text}`]);
+    this.writeLines([`${clockTime(this.now())}  ${eventLabel.padEnd(8)}  ${text}`]);
   }
 }

@@ -3,7 +3,7 @@ import type { Alert } from '../alert-schema.js';
 import type { SentAlert } from '../sent-alert.js';
 
 interface ChannelContext extends SendContext {
-  /** Reports that an accepted message did not reach every recipient. */
+  /** Reports that an accepted alert did not reach every recipient. */
   warn(sentence: string): void;
 }
 
@@ -13,8 +13,8 @@ export interface Channel {
   readonly name: string;
   /**
    * Makes one attempt to send the alert. The context's signal aborts the attempt.
-   * @param previous the last message about the same finding
-   * @throws {ServiceError} if it was not accepted
+   * @param previous the last alert about the same finding
+   * @throws {ServiceError} if the service did not accept the alert
    */
   send(alert: Alert, context: ChannelContext, previous: SentAlert | undefined): Promise<void>;
 }

@@ -32,11 +32,11 @@ async function transportTo(url: string, signal: AbortSignal) {
   });
 }
 
-/** SMTP's 4xx is temporary, its 5xx permanent (RFC 5321, 4.2.1 "Reply Code Severities and Theory"). */
+/** Converts an error of Nodemailer. SMTP statuses 4xx are temporary, and 5xx are permanent (RFC 5321, 4.2.1 "Reply Code Severities and Theory"). */
 function toServiceError(cause: unknown): ServiceError {
   const status = cause instanceof Error && 'responseCode' in cause ? Number(cause.responseCode) : undefined;
   const isLoginFailure = cause instanceof Error && 'code' in cause && cause.code === 'EAUTH';
-  // The status is left out on purpose: an error without one stops all deliveries on this channel. Repeated logins could lock the account.
+  // Repeated logins could lock the account. So a login failure gets no `status`, which makes the caller skip the remaining alerts.
   if (isLoginFailure) return new ServiceError(causeOf(cause), { cause, isTemporary: status !== undefined && status < 500 });
   return new ServiceError(
     causeOf(cause),

@@ -23,11 +23,14 @@ export function createIssuesClient({ repository, token, api }: Github, context: 
   const send = request.defaults({ baseUrl: api, headers: { authorization: `token ${token.reveal()}` }, request: { fetch } });
 
   async function list(filter: { readonly labels?: string; readonly creator?: string }, maxPages = Number.POSITIVE_INFINITY) {
-    const read = async (page: number) =>
+    const fetchPage = async (page: number) =>
       (await send('GET /repos/{owner}/{repo}/issues', { owner, repo, ...filter, state: 'all', per_page: PAGE_SIZE, page })).data;
-    const issues = await read(1);
-    // A page that is not full is the last one.
-    for (let page = 2; page <= maxPages && issues.length === PAGE_SIZE * (page - 1); page += 1) issues.push(...(await read(page)));
+    const issues = await fetchPage(1);
+    for (let page = 2; page <= maxPages; page += 1) {
+      const wereAllPagesFull = issues.length === PAGE_SIZE * (page - 1);
+      if (!wereAllPagesFull) break;
+      issues.push(...(await fetchPage(page)));
+    }
     // GitHub lists pull requests among the issues.
     return issues.filter((issue) => issue.pull_request === undefined);
   }
@@ -43,10 +46,10 @@ export function createIssuesClient({ repository, token, api }: Github, context: 
     }
   }
 
-  const labelled = once(() => list({ labels: LABEL }));
-  // The label may be missing: GitHub silently drops the labels of a user without push access
-  // (https://docs.github.com/en/rest/issues/issues#create-an-issue). So we also list issues by author, which excludes copies by others.
-  const authored = once(async () => {
+  const listLabelledIssues = once(() => list({ labels: LABEL }));
+  // Our issues may lack the label, because GitHub silently drops the labels of a user without push access
+  // (https://docs.github.com/en/rest/issues/issues#create-an-issue). So we also search the issues that our token created.
+  const listOwnIssues = once(async () => {
     const creator = await tokenUserName();
     if (creator !== undefined) return list({ creator });
     // The token of an app has no user name, so the issues of all bots count.
@@ -58,7 +61,7 @@ export function createIssuesClient({ repository, token, api }: Github, context: 
     /** Finds our issue whose body contains the given text. */
     async find(mark: string): Promise<{ readonly number: number; readonly state: string } | undefined> {
       const hasMark = ({ body }: { readonly body?: string | null }) => body?.includes(mark);
-      return (await labelled()).find(hasMark) ?? (await authored()).find(hasMark);
+      return (await listLabelledIssues()).find(hasMark) ?? (await listOwnIssues()).find(hasMark);
     },
     async create(title: string, body: string): Promise<void> {
       await send('POST /repos/{owner}/{repo}/issues', { owner, repo, title, labels: [LABEL], body });

@@ -19,8 +19,8 @@ const READABLE_KEY_LENGTH = 60;
 const HIGHER_SEVERITIES = ['error', 'critical'] as const;
 
 /**
- * Returns the key by which PagerDuty identifies the alert of a finding. The key is hashed only if it is too long, so that alerts opened by
- * earlier versions can still be resolved.
+ * Returns the key by which PagerDuty identifies the alert of a finding. Only a key that is too long is hashed.
+ * Short keys must stay unchanged, because earlier versions of this tool opened alerts under them.
  * @param risenTo the new severity, if the finding has become more severe
  */
 function dedupKey({ cluster, fingerprint }: Alert, risenTo?: Alert['severity']): string {
@@ -41,8 +41,8 @@ const payloadOf = (alert: Alert) => ({
 });
 
 /**
- * Opens a PagerDuty alert for each finding, and resolves the alert when the finding is gone. A trigger with the key of an open alert only adds a
- * log entry ("Event Action Behavior"), so a finding that becomes more severe gets a second key, and pages again.
+ * Opens a PagerDuty alert for each finding, and resolves the alert when the finding is gone.
+ * PagerDuty does not page twice for the key of an open alert ("Event Action Behavior"). So a finding that becomes more severe gets a new key.
  */
 export const pagerduty = ({ routingKey, url }: NonNullable<NonNullable<Cluster['notify']>['pagerduty']>): Channel => ({
   name: 'pagerduty',
@@ -53,12 +53,12 @@ export const pagerduty = ({ routingKey, url }: NonNullable<NonNullable<Cluster['
       const risenTo = alert.kind === 'worse' ? alert.severity : undefined;
       return enqueue(dedupKey(alert, risenTo), { event_action: 'trigger', payload: payloadOf(alert) });
     }
-    // Unless the last message was the first one, the severity may have risen. PagerDuty ignores a key without an open alert
-    // ("Alert De-Duplication"), so we resolve every possible key.
+    // Each rise in severity opened an alert under its own key. There was no rise if the previous alert has the kind `new`.
+    // Otherwise we resolve every possible key. PagerDuty ignores keys without an open alert ("Alert De-Duplication").
     const possibleRises = previous?.kind === 'new' ? [] : HIGHER_SEVERITIES;
     for (const risenTo of possibleRises) await enqueue(dedupKey(alert, risenTo), { event_action: 'resolve' });
-    // The original key comes last. If an earlier request fails, our history keeps the alert open, and so must PagerDuty: we would not page
-    // again if the finding returned.
+    // The original key is resolved last, so it stays open if a request above fails. Our history then also treats the alert as open.
+    // If only PagerDuty had closed the alert, nobody would be paged when the finding returns.
     await enqueue(dedupKey(alert), { event_action: 'resolve' });
   },
 });
