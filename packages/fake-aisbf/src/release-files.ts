@@ -8,9 +8,9 @@ import { z } from 'zod';
 
 /** What the tests observed on real nodes of a release. */
 const observationsSchema = z.strictObject({
-  /** Maps the id of each behaviour that the conformance tests examine to the release's response. */
+  /** Maps the id of each conformance test to the release's response. */
   behaviours: z.record(z.string(), z.string()),
-  /** The results of the contract suite by topic and test, for the table in `docs/internals/contracts.md`. */
+  /** The results of the larger test suite that describes a release's API, by topic and test (see `docs/internals/contracts.md`). */
   suite: z.record(z.string(), z.record(z.string(), z.string())),
 });
 

@@ -12,7 +12,8 @@ export const BEHAVE_HELP =
 
 /** Builds an unvalidated behaviour from the parts of `KIND[:VALUE]`, such as `slow:3000`, `429` or `same-text:Yes`. */
 function toBehaviourInput(kind: string, value: string | undefined): unknown {
-  if (/^[45]\d\d$/.test(kind)) return { kind: 'status', status: Number(kind), retryAfter: value === undefined ? undefined : Number(value) };
+  const isErrorStatus = /^[45]\d\d$/.test(kind);
+  if (isErrorStatus) return { kind: 'status', status: Number(kind), retryAfter: value === undefined ? undefined : Number(value) };
   if (kind === 'slow') return { kind, ms: Number(value ?? Number.NaN) };
   return kind === 'same-text' ? { kind, text: value } : { kind };
 }

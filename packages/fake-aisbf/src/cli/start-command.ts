@@ -24,17 +24,18 @@ const integerUpTo =
     return value;
   };
 
+/** Returns a parser that collects the values of an option that may be given several times. */
 const repeatable =
-  <T>(read: (text: string) => T) =>
-  (text: string, before: readonly T[] | undefined): readonly T[] => [...(before ?? []), read(text)];
+  <T>(parse: (text: string) => T) =>
+  (text: string, earlierValues: readonly T[] | undefined): readonly T[] => [...(earlierValues ?? []), parse(text)];
 
-const interrupted = (): Promise<unknown> =>
+const waitForStopSignal = (): Promise<unknown> =>
   new Promise((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, resolve);
   });
 
 async function run({ port, model, behave = [], cache, json, ...options }: StartOptions): Promise<void> {
-  const stop = interrupted();
+  const stopSignal = waitForStopSignal();
   const { startFakeAisbf } = await import('../standalone/start-fake-aisbf.js');
   await using node = await startFakeAisbf({
     ...options,
@@ -46,7 +47,7 @@ async function run({ port, model, behave = [], cache, json, ...options }: StartO
   });
   for (const { behaviour, provider } of behave) node.behave(behaviour, provider);
   process.stdout.write(json === true ? startedJson(node) : startedText(node));
-  await stop;
+  await stopSignal;
 }
 
 /** Adds the options and the action that start a fake node. The node runs until SIGINT or SIGTERM. */

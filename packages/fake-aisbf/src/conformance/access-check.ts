@@ -2,13 +2,15 @@ import { type Reply, statusAndBody } from './behaviour.js';
 import type { Release } from './releases.js';
 
 /**
- * Before a node is compared with recorded AISBF releases, an access check sends `GET /health` with the global token that the user gave.
- * This type is the result of that check. The comparison goes ahead only if the result is `open`.
+ * The result of the access check, which sends `GET /health` with the given global token.
+ * The check runs before a node is compared with recorded AISBF releases. Only the result `open` lets that comparison start.
  */
 export type Door =
   /** The token was accepted, or the response is unexpected in a way that the comparison will report. */
   | 'open'
+  /** The node does not know the token. */
   | 'token-unknown'
+  /** The token belongs to a user, so it is not a global token. */
   | 'token-of-a-user'
   /** A proxy removed the Authorization header. */
   | 'token-lost'
@@ -19,7 +21,7 @@ export type Door =
   /** The server does not look like an AISBF node. */
   | 'no-node';
 
-/** Classifies the response to the access check, first by comparing it with the recorded responses of the releases. */
+/** Classifies the response to the access check. A match with a recorded response decides. Otherwise the status and the body decide. */
 export function doorOf(reply: Reply, releases: readonly Release[]): Door {
   // Each id names a recorded `GET /health`: with a global token, an unknown token (stranger), a user's token, or no token (nobody).
   const matchesRecorded = (id: string): boolean => releases.some(({ behaviours }) => behaviours[id] === statusAndBody(reply));
@@ -28,8 +30,9 @@ export function doorOf(reply: Reply, releases: readonly Release[]): Door {
   if (matchesRecorded('health-user')) return 'token-of-a-user';
   if (matchesRecorded('health-nobody')) return 'token-lost';
   if (reply.status >= 300 && reply.status < 400) return 'elsewhere';
-  if (typeof reply.json === 'object' && reply.json !== null) return 'open';
-  // Real AISBF's own 500 is not JSON either.
+  const isJsonObject = typeof reply.json === 'object' && reply.json !== null;
+  if (isJsonObject) return 'open';
+  // A body that is not JSON usually comes from another server. But real AISBF sends its own 500 as plain text.
   if (reply.status === 500) return 'open';
   return [502, 503, 504].includes(reply.status) ? 'gateway' : 'no-node';
 }

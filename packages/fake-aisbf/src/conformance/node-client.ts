@@ -16,7 +16,7 @@ export interface Node {
 
 /** No node accepts this token. */
 const UNKNOWN_TOKEN = 'aisbf-check-no-such-token';
-/** Fills `{username}` if no user is given. A node rejects the paths of unknown and existing users alike. */
+/** Replaces `{username}` if no user is given. The node's rejection does not depend on whether the user exists. */
 const PLACEHOLDER_USERNAME = 'aisbf-check-nobody';
 /** The timeout is long because real AISBF blocks all requests while it waits for a provider. */
 const TIMEOUT_MS = 60_000;
@@ -56,25 +56,25 @@ function redactTokens(node: Node, text: string): string {
   return tokens.reduce((masked, token) => masked.replaceAll(token, '***'), text);
 }
 
-const first = (value: string | string[] | undefined): string | undefined => (Array.isArray(value) ? value[0] : value);
+const firstHeaderValue = (value: string | string[] | undefined): string | undefined => (Array.isArray(value) ? value[0] : value);
 
 /**
  * Sends one request to the node and returns the response, with tokens masked.
  * @throws if the node does not respond
  */
-export async function responseOf(node: Node, wanted: Request): Promise<Reply> {
-  const { method = wanted.body === undefined ? 'GET' : 'POST' } = wanted;
-  const path = wanted.path.replace('{username}', encodeURIComponent(node.user?.name ?? PLACEHOLDER_USERNAME));
+export async function responseOf(node: Node, testRequest: Request): Promise<Reply> {
+  const { method = testRequest.body === undefined ? 'GET' : 'POST' } = testRequest;
+  const path = testRequest.path.replace('{username}', encodeURIComponent(node.user?.name ?? PLACEHOLDER_USERNAME));
   const { statusCode, headers, body } = await request(`${node.url}${path}`, {
     method,
-    headers: headersOf(node, wanted),
-    body: wanted.body ?? null,
+    headers: headersOf(node, testRequest),
+    body: testRequest.body ?? null,
     headersTimeout: TIMEOUT_MS,
     bodyTimeout: TIMEOUT_MS,
     ...(node.dispatcher === undefined ? {} : { dispatcher: node.dispatcher }),
   });
   const text = redactTokens(node, await body.text());
-  const location = first(headers['location']);
+  const location = firstHeaderValue(headers['location']);
   return {
     status: statusCode,
     text,
@@ -88,6 +88,6 @@ export async function responseOf(node: Node, wanted: Request): Promise<Reply> {
  * Returns undefined if the node has nothing configured to test the behaviour with.
  * @throws if the node does not respond
  */
-export async function seen(node: Node, { request: wanted, show }: Behaviour): Promise<string | undefined> {
-  return show(await responseOf(node, wanted));
+export async function seen(node: Node, { request: testRequest, show }: Behaviour): Promise<string | undefined> {
+  return show(await responseOf(node, testRequest));
 }

@@ -2,15 +2,14 @@ import type { Behaviour } from './behaviour.js';
 import { type Node, responseOf } from './node-client.js';
 import type { Sight } from './verify.js';
 
-// A behaviour is a conformance test: a request, and a `show` function that normalises the response. A `Sight` is the observation of one
-// behaviour on a node, with the normalised response in `seen`. This file checks that the node gives the same response every time.
+// This file checks that a node gives the same response every time to the request of a conformance test (`Behaviour`).
 
 /** A load balancer rarely alternates between more nodes than this. */
 const REPETITIONS = 3;
 
-/** Returns whether repeated requests get the same response. A failed request does not count as a difference. */
+/** Returns whether repeated requests get the same response, after `show` has normalised it. A failed request is not a difference. */
 async function isSteady(node: Node, { request, show }: Behaviour, firstResponse: string): Promise<boolean> {
-  for (let time = 0; time < REPETITIONS; time += 1) {
+  for (let repetition = 0; repetition < REPETITIONS; repetition += 1) {
     const response = await responseOf(node, request).then(show, () => firstResponse);
     if (response !== firstResponse) return false;
   }
@@ -18,19 +17,20 @@ async function isSteady(node: Node, { request, show }: Behaviour, firstResponse:
 }
 
 /**
- * Repeats the requests whose responses differed from a recorded AISBF release (`ids`), and marks varying responses as `unsteady`.
+ * Repeats the tests in which the node differed from a recorded AISBF release, and marks varying responses as `unsteady`.
  * A varying response means that the address leads to several nodes, so the difference cannot be attributed to the node under test.
+ * @param observations the result of each test; `seen` is the normalised response, and `gap` is the reason why it is missing
  */
 export async function steadied(
   node: Node,
   behaviours: readonly Behaviour[],
   observations: readonly Sight[],
-  ids: ReadonlySet<string>,
+  differingIds: ReadonlySet<string>,
 ): Promise<readonly Sight[]> {
   const results: Sight[] = [];
   for (const observation of observations) {
     const behaviour = behaviours.find(({ id }) => id === observation.id);
-    const needsRepeat = observation.seen !== undefined && behaviour !== undefined && ids.has(observation.id);
+    const needsRepeat = observation.seen !== undefined && behaviour !== undefined && differingIds.has(observation.id);
     if (needsRepeat && !(await isSteady(node, behaviour, observation.seen)))
       results.push({
         ...observation,

@@ -5,14 +5,25 @@ import type { Release } from './releases.js';
 // Finds the AISBF release that a node resembles most. A behaviour is one conformance test: a request whose normalised response is compared
 // with the response that was recorded from each release.
 
-/** The reason why a behaviour could not be observed. `none-here`: nothing is configured to test it with. `limited`: a rate limit. */
-export type Gap = 'needs-user' | 'none-here' | 'limited' | 'no-answer' | 'given-up' | 'unsteady';
+/** The reason why a behaviour could not be observed. */
+export type Gap =
+  | 'needs-user'
+  /** The node has nothing configured to test the behaviour with. */
+  | 'none-here'
+  /** The node responded with 429. */
+  | 'limited'
+  | 'no-answer'
+  /** The request was skipped, because the node had stopped responding. */
+  | 'given-up'
+  /** Repeated requests got different responses. */
+  | 'unsteady';
 
 /** The observation of one behaviour. `seen` is the normalised response; if it is undefined, `gap` and `why` give the reason. */
 export interface Sight {
   readonly id: string;
   readonly title: string;
   readonly citation: string;
+  /** The kind of token that the request carried. */
   readonly as: CallerKind;
   readonly seen: string | undefined;
   readonly gap?: Gap;
@@ -28,13 +39,16 @@ export interface Departure {
   readonly seen: string;
 }
 
-/** The comparison of a node with the release `name`: `same` out of `of` compared behaviours match. */
+/** The comparison of a node with one release. */
 export interface Likeness {
+  /** The name of the release. */
   readonly name: string;
+  /** The number of matching behaviours. */
   readonly same: number;
+  /** The number of compared behaviours. */
   readonly of: number;
   readonly departures: readonly Departure[];
-  /** The number of independent differences. All rejections of the user's token as unknown count as one. */
+  /** The number of independent differences. If the node does not know the user's token, all resulting rejections count as 1. */
   readonly facts: number;
 }
 
@@ -45,7 +59,7 @@ const MAX_CONSECUTIVE_FAILURES = 3;
 export async function look(
   node: Node,
   behaviours: readonly Behaviour[],
-  onObserved: (sight: Sight) => void = () => undefined,
+  onObserved: (observation: Sight) => void = () => undefined,
 ): Promise<readonly Sight[]> {
   const observations: Sight[] = [];
   let consecutiveFailures = 0;
@@ -86,23 +100,24 @@ async function observe(node: Node, behaviour: Behaviour): Promise<Sight> {
 }
 
 /** Returns the node's response to `GET /health` with an unknown token. */
-const unknownTokenResponse = (sights: readonly Sight[]): string | undefined => sights.find(({ id }) => id === 'health-stranger')?.seen;
+const unknownTokenResponse = (observations: readonly Sight[]): string | undefined =>
+  observations.find(({ id }) => id === 'health-stranger')?.seen;
 
 /** Returns whether the node responds to the user's token as it does to an unknown token. */
-export function userUnknown(sights: readonly Sight[]): boolean {
-  const user = sights.find(({ id }) => id === 'health-user')?.seen;
-  return user !== undefined && user === unknownTokenResponse(sights);
+export function userUnknown(observations: readonly Sight[]): boolean {
+  const userTokenResponse = observations.find(({ id }) => id === 'health-user')?.seen;
+  return userTokenResponse !== undefined && userTokenResponse === unknownTokenResponse(observations);
 }
 
-/** Compares a node with a release. Behaviours that were not observed on both are ignored. */
-export function compareWith({ name, behaviours }: Release, sights: readonly Sight[]): Likeness {
-  const compared = sights.flatMap(({ id, title, citation, as: caller, seen: actual }) => {
+/** Compares a node with a release. A behaviour counts only if it was observed on the node and recorded for the release. */
+export function compareWith({ name, behaviours }: Release, observations: readonly Sight[]): Likeness {
+  const compared = observations.flatMap(({ id, title, citation, as: caller, seen: actual }) => {
     const expected = behaviours[id];
     if (actual === undefined || expected === undefined) return [];
     return [{ caller, responses: { id, title, citation, expected, seen: actual } }];
   });
   const differing = compared.filter(({ responses }) => responses.expected !== responses.seen);
-  const rejection = unknownTokenResponse(sights);
+  const rejection = unknownTokenResponse(observations);
   const userRejections = differing.filter(({ caller, responses }) => caller === 'user' && responses.seen === rejection).length;
   const otherDifferences = differing.length - userRejections;
   return {
@@ -115,10 +130,10 @@ export function compareWith({ name, behaviours }: Release, sights: readonly Sigh
 }
 
 /** Ranks the releases by their similarity to the node, most similar first. Ties go to the newest release. */
-export function likest(releases: readonly Release[], sights: readonly Sight[]): readonly Likeness[] {
+export function likest(releases: readonly Release[], observations: readonly Sight[]): readonly Likeness[] {
   return [...releases]
     .reverse()
-    .map((release) => compareWith(release, sights))
+    .map((release) => compareWith(release, observations))
     .sort((left, right) => left.facts - right.facts || right.same - left.same);
 }
 

@@ -12,7 +12,7 @@ export interface MockAisbfOptions extends Omit<FakeAisbfOptions, 'port'> {
 export interface MockAisbf extends FakeNodeControls, AsyncDisposable {
   /** Pass these to `setupServer` or `server.use`. They ignore requests to other addresses. */
   readonly handlers: readonly RequestHandler[];
-  /** Forgets behaviours, script, requests, cached responses and cooldowns. The handlers stay valid, so call it after each test. */
+  /** Resets the providers and clears the received requests, cached responses and cooldowns. Call it after each test. The handlers stay valid. */
   reset(): Promise<void>;
   /** Frees the node's memory. Nothing keeps the process alive if you do not call it. */
   stop(): Promise<void>;
@@ -41,9 +41,9 @@ export async function mockAisbf({ url = 'http://aisbf.test', ...options }: MockA
     behave: (behaviour, provider) => node.behave(behaviour, provider),
     script: (rules) => node.script(rules),
     async reset() {
-      const used = node;
+      const previousNode = node;
       node = await openInProcessNode(options);
-      await used.close();
+      await previousNode.close();
     },
     stop,
     [Symbol.asyncDispose]: stop,

@@ -10,10 +10,10 @@ export interface NodeAddress {
   withoutPrefix(request: Request): Promise<Request>;
 }
 
-/** A client's base URL ends with one of these paths, which belong to the node. */
+/** Matches the end of a client's base URL, `/api/v1` or `/api/u/NAME`, and a trailing slash. The text before it is the node's root. */
 const API_PATH = /(?:\/api\/(?:v1|u\/[^/]+))?\/?$/;
 
-/** @throws if the text is not an HTTP URL */
+/** Parses the address of a node. @throws if the text is not an HTTP URL */
 export function nodeAddress(text: string): NodeAddress {
   if (!/^https?:\/\//i.test(text) || !URL.canParse(text)) {
     throw new Error('Failed to mock AISBF: the option url is not an HTTP URL. Please write it like https://aisbf.example.com.');

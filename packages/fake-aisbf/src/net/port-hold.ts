@@ -10,7 +10,7 @@ export interface PortHold {
   release(): void;
 }
 
-/** An outgoing connection may have taken the port while it was not reserved. It should have ended within this time. */
+/** How long to wait for a busy port. Another outgoing connection may have taken the port, and should end within this time. */
 const PORT_BUSY_TIMEOUT_MS = 10_000;
 const RETRY_PAUSE_MS = 50;
 
@@ -34,8 +34,8 @@ async function dial(options: { host: string; port: number; localAddress: string;
   return socket;
 }
 
-const PORT_RANGE = '/proc/sys/net/ipv4/ip_local_port_range';
-/** This is more ports than the containers of one test run publish. */
+const PORT_RANGE_FILE = '/proc/sys/net/ipv4/ip_local_port_range';
+/** The lowest ports of the range are avoided. The containers of one test run publish fewer ports than this. */
 const PORTS_LEFT_TO_DOCKER = 4_096;
 const MAX_PORT_TRIES = 50;
 
@@ -44,10 +44,10 @@ const MAX_PORT_TRIES = 50;
  * take a port even if we have reserved it. So this reconnects until the system assigns a port that is high enough.
  */
 async function dialAboveDockerPorts(options: Parameters<typeof dial>[0]): Promise<Socket> {
-  const range = await readFile(PORT_RANGE, 'utf8').catch(() => undefined); // Only Linux has it.
-  const lowest = range === undefined ? 0 : Number.parseInt(range, 10) + PORTS_LEFT_TO_DOCKER;
+  const range = await readFile(PORT_RANGE_FILE, 'utf8').catch(() => undefined); // Only Linux has it.
+  const lowestSafePort = range === undefined ? 0 : Number.parseInt(range, 10) + PORTS_LEFT_TO_DOCKER;
   let socket = await dialWithRetries(options);
-  for (let tries = 1; tries < MAX_PORT_TRIES && (socket.localPort ?? 0) < lowest; tries++) {
+  for (let tries = 1; tries < MAX_PORT_TRIES && (socket.localPort ?? 0) < lowestSafePort; tries++) {
     socket.on('error', () => undefined).resetAndDestroy();
     socket = await dialWithRetries(options);
   }
@@ -55,9 +55,9 @@ async function dialAboveDockerPorts(options: Parameters<typeof dial>[0]): Promis
 }
 
 /**
- * Reserves a loopback port by opening an outgoing connection from it. The system then does not assign it as a free port, and connections to it
- * are refused, but a server can still listen on it (servers set SO_REUSEADDR). This lets a server start or restart on a known port without
- * a race against other processes.
+ * Reserves a loopback port, so that a server can start or restart on it without a race against other processes.
+ * The reservation is an outgoing connection from that port. The system then does not assign the port as a free one, and refuses
+ * connections to it. A server can still listen on the port, because servers set SO_REUSEADDR.
  * @param port the port to reserve; the default is any free port
  * @param host an address of this machine
  */
@@ -66,17 +66,17 @@ export async function holdPort(port?: number, host: string = LOOPBACK): Promise<
   peerServer.unref();
   peerServer.listen(0, host);
   await once(peerServer, 'listening');
-  const from = { host, port: portOf(peerServer.address()), localAddress: host };
-  const holding = port === undefined ? dialAboveDockerPorts(from) : dialWithRetries({ ...from, localPort: port });
-  const socket = await holding.catch((cause: unknown) => {
+  const connectOptions = { host, port: portOf(peerServer.address()), localAddress: host };
+  const connecting = port === undefined ? dialAboveDockerPorts(connectOptions) : dialWithRetries({ ...connectOptions, localPort: port });
+  const socket = await connecting.catch((cause: unknown) => {
     peerServer.close();
     throw new Error(`Failed to hold port ${port}: it is in use. Please free it or choose another.`, { cause });
   });
   socket.on('error', () => undefined).unref();
-  const held = socket.localPort;
-  if (held === undefined) throw new Error('Failed to hold a port: the connection closed at once. Please try again.');
+  const heldPort = socket.localPort;
+  if (heldPort === undefined) throw new Error('Failed to hold a port: the connection closed at once. Please try again.');
   return {
-    port: held,
+    port: heldPort,
     release() {
       socket.resetAndDestroy();
       peerServer.close();

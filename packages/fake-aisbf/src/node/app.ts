@@ -26,8 +26,9 @@ const internalError = (): Response =>
 function errorResponse(error: unknown, node: FakeNode, c: NodeContext): Response {
   const origin = c.req.header('origin');
   if (error instanceof HttpError) {
-    // The release's 404 handler replaces every detail with the same text.
+    // The 404 handler of real AISBF replaces every detail with the same text.
     const detail = error.status === 404 ? 'Not found' : error.detail;
+    // `executed` means that a provider was called. Real AISBF then adds `Vary: Cookie`.
     const headers: Record<string, string> = error.executed ? { vary: 'Cookie' } : {};
     return withVary(Response.json({ detail }, { status: error.status, headers }), origin);
   }
@@ -54,7 +55,7 @@ function addFallbackRoutes(app: Hono<NodeHonoEnv>): void {
 export function makeApp(node: FakeNode): Hono<NodeHonoEnv> {
   const app = new Hono<NodeHonoEnv>();
   const limiter = new RateLimiter(node.config.aisbf.client_rate_limiting);
-  // The `playbook` contract imitates AISBF as it is documented, where `/health` needs no token.
+  // With `playbook`, the node imitates AISBF as it is documented, where `/health` needs no token.
   const settings = { ...node.config.aisbf.auth, openHealth: node.options.contract === 'playbook' };
   app.use('*', async (c, next) => {
     // Waits while another request blocks the node, as a synchronous provider call does in real AISBF.
@@ -89,7 +90,7 @@ export function makeApp(node: FakeNode): Hono<NodeHonoEnv> {
   return app;
 }
 
-/** Returns the app's fetch handler. Hono treats HEAD as GET, but real AISBF returns 405, as for OPTIONS, so HEAD is routed as OPTIONS. */
+/** Returns the app's fetch handler. Real AISBF rejects HEAD and OPTIONS with 405. Hono would treat HEAD as GET, so HEAD is sent as OPTIONS. */
 export function createFetchHandler(app: Hono<NodeHonoEnv>): (request: Request) => Promise<Response> {
   return async (request) => {
     if (request.method !== 'HEAD') return app.fetch(request);

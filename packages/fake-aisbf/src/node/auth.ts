@@ -23,7 +23,7 @@ export interface AuthRequest {
 export interface AuthSettings {
   readonly enabled: boolean;
   readonly tokens: readonly string[];
-  /** True if `/health` needs no token, as AISBF's documentation (the `playbook` contract) describes. */
+  /** True if `/health` needs no token, as AISBF's documentation describes. */
   readonly openHealth: boolean;
 }
 
@@ -56,7 +56,7 @@ function authorizeUser({ path }: AuthRequest, owner: TokenOwner): AuthDecision {
 }
 
 /**
- * Decides whether a request is allowed, combining the release's two middlewares. Global tokens need no query, so they survive a database outage.
+ * Decides whether a request is allowed. A global token needs no query, so it keeps working during a database outage.
  * @throws if the database fails; the client then gets a plain-text 500, even for an unknown token
  */
 export async function authorize(request: AuthRequest, settings: AuthSettings, database: NodeDatabase): Promise<AuthDecision> {
@@ -64,7 +64,7 @@ export async function authorize(request: AuthRequest, settings: AuthSettings, da
   const scheme = 'Bearer ';
   if (!request.authorization.startsWith(scheme)) return refuse(401, 'Missing or invalid Authorization header.');
   const token = request.authorization.slice(scheme.length);
-  if (settings.tokens.some((known) => constantTimeEqual(known, token))) {
+  if (settings.tokens.some((globalToken) => constantTimeEqual(globalToken, token))) {
     if (/^\/(api|mcp)\/u\//.test(request.path)) return refuse(403, 'Global tokens cannot access user-specific endpoints.');
     return { isAllowed: true, session: { ...anonymous, isGlobalToken: true, isAdmin: true } };
   }
@@ -72,7 +72,7 @@ export async function authorize(request: AuthRequest, settings: AuthSettings, da
   return owner === undefined ? refuse(403, 'Invalid authentication token') : authorizeUser(request, owner);
 }
 
-/** Returns whether the account tier check skips the request: any GET ending in `/models`, the dashboard and MCP. */
+/** Returns whether the request is exempt from the check of the user's account tier (a plan with usage limits). */
 export function isTierExempt({ method, path }: Pick<AuthRequest, 'method' | 'path'>): boolean {
   if (method === 'GET' && /\/models\/?$/.test(path)) return true;
   return path === '/' || ['/dashboard', '/mcp', '/auth/', '/.well-known/'].some((prefix) => path.startsWith(prefix));

@@ -6,9 +6,9 @@ import { pythonFloatText, pythonJsonDumps, pythonRepr, roundHalfEven } from './p
 
 /** The parts of a chat request that its key in the response cache depends on. */
 export interface CacheKeyInput {
-  /** The provider's endpoint for a direct call, '' for rotations and autoselects. */
+  /** The endpoint of the provider that the chat names. It is '' if the chat names a route (a rotation or an autoselect) instead. */
   readonly endpoint: string;
-  /** The id of the model, rotation or autoselect, without a prefix. It is '' when an autoselect sends its selection prompt to a rotation. */
+  /** The id of the model or route, without a prefix. It is '' for AISBF's internal prompt that asks a model to choose a route. */
   readonly model: string;
   readonly messages: readonly Json[];
   /** Missing means 1.0; null is printed as Python's None. */

@@ -119,9 +119,9 @@ function setAsideBrokenRotations(path: string, log: (line: string) => void): voi
   try {
     rotationsFile.parse(readOptionalJson(path));
   } catch (cause) {
-    const aside = `${path}.corrupted.${Math.floor(Date.now() / 1000)}`;
-    renameSync(path, aside);
-    log(`rotations.json is corrupted, kept as ${aside}, starting with none: ${String(cause)}`);
+    const backupPath = `${path}.corrupted.${Math.floor(Date.now() / 1000)}`;
+    renameSync(path, backupPath);
+    log(`rotations.json is corrupted, kept as ${backupPath}, starting with none: ${String(cause)}`);
   }
 }
 
@@ -149,7 +149,7 @@ export function readNodeFiles(home: string): NodeFiles {
 /** Validates the files and applies the defaults. @throws if a file is invalid */
 export function toNodeConfig(files: NodeFiles, { home, sessionSecret }: Pick<NodeConfig, 'home' | 'sessionSecret'>): NodeConfig {
   const { rotations, notifyerrors } = rotationsFile.parse(files.rotations);
-  // The top-level `notifyerrors` of rotations.json is the default for each rotation.
+  // The top-level setting `notifyerrors` is the default for each rotation. A rotation's own setting overrides it.
   return {
     home,
     aisbf: aisbf.parse(files.aisbf),
@@ -162,7 +162,7 @@ export function toNodeConfig(files: NodeFiles, { home, sessionSecret }: Pick<Nod
   };
 }
 
-/** Reads `$HOME/.aisbf`. @throws if the aisbf, providers or autoselect file is invalid, in which case real AISBF does not start either */
+/** Reads `$HOME/.aisbf`. @throws if any file except rotations.json is invalid; real AISBF does not start then either */
 export function readNodeConfig(home: string, log: (line: string) => void): NodeConfig {
   const folder = join(home, '.aisbf');
   const sessionSecret = readSecret(join(folder, 'session_secret.key'));

@@ -30,7 +30,7 @@ export interface UsageRow {
   readonly errorType: string | null;
   readonly rotationId: string | null;
   readonly autoselectId: string | null;
-  /** `execution` is a call of a provider. `selector` is the row of a route (a rotation or an autoselect) that chose the provider. */
+  /** `execution` marks the row of a provider call. `selector` marks the row of a route, which chooses among providers. */
   readonly kind: 'execution' | 'selector';
 }
 
@@ -74,7 +74,7 @@ function toUserRow(row: SqlRow): UserRow {
 
 /** Implements the queries. Nothing is cached, so revoking a token takes effect immediately. */
 export function nodeDatabase(sql: Sql): NodeDatabase {
-  const first = async (statement: string, values: readonly SqlValue[]): Promise<SqlRow | undefined> =>
+  const firstRow = async (statement: string, values: readonly SqlValue[]): Promise<SqlRow | undefined> =>
     (await sql.query(statement, values))[0];
   // A null user id stands for a global provider.
   const ownerCondition = (userId: number | null): string => (userId === null ? 'user_id IS NULL' : 'user_id = ?');
@@ -83,7 +83,7 @@ export function nodeDatabase(sql: Sql): NodeDatabase {
   return {
     backend: sql.backend,
     async tokenOwner(token) {
-      const row = await first(
+      const row = await firstRow(
         `SELECT t.id AS token_id, t.user_id, t.scope, u.username, u.role FROM user_api_tokens t JOIN users u ON u.id = t.user_id
          WHERE t.token = ? AND t.is_active = 1 AND u.is_active = 1`,
         [token],
@@ -98,34 +98,34 @@ export function nodeDatabase(sql: Sql): NodeDatabase {
       };
     },
     async hasTier(userId) {
-      return (await first('SELECT t.id FROM users u JOIN account_tiers t ON t.id = u.tier_id WHERE u.id = ?', [userId])) !== undefined;
+      return (await firstRow('SELECT t.id FROM users u JOIN account_tiers t ON t.id = u.tier_id WHERE u.id = ?', [userId])) !== undefined;
     },
     async userAccount(username) {
-      const row = await first('SELECT id, role, password_hash FROM users WHERE username = ? AND is_active = 1', [username]);
+      const row = await firstRow('SELECT id, role, password_hash FROM users WHERE username = ? AND is_active = 1', [username]);
       if (row === undefined) return undefined;
       return { userId: num(row['id']), role: text(row['role']), passwordHash: text(row['password_hash']) };
     },
     async userExists(username) {
-      return (await first('SELECT id FROM users WHERE username = ?', [username])) !== undefined;
+      return (await firstRow('SELECT id FROM users WHERE username = ?', [username])) !== undefined;
     },
     async userConfigs(kind, userId) {
       const rows = await sql.query(`SELECT ${kind}_id AS id, config FROM user_${kind}s WHERE user_id = ? ORDER BY ${kind}_id`, [userId]);
       return rows.map(toUserRow);
     },
     async saveUserConfig(kind, userId, id, config) {
-      const replace = sql.backend === 'mysql' ? 'ON DUPLICATE KEY UPDATE config = VALUES(config), updated_at = CURRENT_TIMESTAMP' : '';
+      const onDuplicateKey =
+        sql.backend === 'mysql' ? 'ON DUPLICATE KEY UPDATE config = VALUES(config), updated_at = CURRENT_TIMESTAMP' : '';
       const insert = sql.backend === 'mysql' ? 'INSERT INTO' : 'INSERT OR REPLACE INTO';
-      await sql.query(`${insert} user_${kind}s (user_id, ${kind}_id, config, updated_at) VALUES (?, ?, ?, CURRENT_TIMESTAMP) ${replace}`, [
-        userId,
-        id,
-        JSON.stringify(config),
-      ]);
+      await sql.query(
+        `${insert} user_${kind}s (user_id, ${kind}_id, config, updated_at) VALUES (?, ?, ?, CURRENT_TIMESTAMP) ${onDuplicateKey}`,
+        [userId, id, JSON.stringify(config)],
+      );
     },
     async deleteUserConfig(kind, userId, id) {
       await sql.query(`DELETE FROM user_${kind}s WHERE user_id = ? AND ${kind}_id = ?`, [userId, id]);
     },
     async userProvider(userId, providerId) {
-      const row = await first('SELECT provider_id AS id, config FROM user_providers WHERE user_id = ? AND provider_id = ?', [
+      const row = await firstRow('SELECT provider_id AS id, config FROM user_providers WHERE user_id = ? AND provider_id = ?', [
         userId,
         providerId,
       ]);
@@ -133,11 +133,11 @@ export function nodeDatabase(sql: Sql): NodeDatabase {
     },
     async manuallyDisabled(userId, providerId) {
       const statement = `SELECT id FROM provider_manual_disabled WHERE provider_id = ? AND ${ownerCondition(userId)}`;
-      return (await first(statement, providerAndOwner(userId, providerId))) !== undefined;
+      return (await firstRow(statement, providerAndOwner(userId, providerId))) !== undefined;
     },
     async usageDisabledUntil(userId, providerId) {
       const statement = `SELECT disabled_until FROM provider_disabled_state WHERE provider_id = ? AND ${ownerCondition(userId)}`;
-      const until = (await first(statement, providerAndOwner(userId, providerId)))?.['disabled_until'];
+      const until = (await firstRow(statement, providerAndOwner(userId, providerId)))?.['disabled_until'];
       return until === undefined || until === null ? undefined : num(until);
     },
     async recordUsage(row) {

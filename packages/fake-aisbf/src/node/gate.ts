@@ -1,6 +1,6 @@
 /**
  * Simulates a blocked event loop. Real AISBF calls provider SDKs synchronously, so the whole node, including /health, stalls until
- * the provider responds. While one request holds the gate, all others wait.
+ * the provider responds. The simulation is a gate: while one request holds it, all other requests wait.
  */
 export class SimulatedEventLoopBlock {
   /** Resolves when the most recent holder has finished. */
@@ -8,16 +8,16 @@ export class SimulatedEventLoopBlock {
 
   /** Runs `work` exclusively, after all earlier holders have finished. */
   async hold<T>(work: () => Promise<T>): Promise<T> {
-    const before = this.held;
-    let open = (): void => {};
+    const previousHolder = this.held;
+    let release = (): void => {};
     this.held = new Promise((resolve) => {
-      open = resolve;
+      release = resolve;
     });
-    await before;
+    await previousHolder;
     try {
       return await work();
     } finally {
-      open();
+      release();
     }
   }
 

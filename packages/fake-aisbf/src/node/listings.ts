@@ -29,6 +29,7 @@ type Model = NonNullable<ProviderConfig['models']>[number];
 
 function modelEntry(node: FakeNode, id: string, provider: ProviderConfig, model: Model): JsonObject {
   const copiedFields = ['description', 'architecture', 'pricing', 'top_provider', 'supported_parameters', 'default_parameters'];
+  // Some releases have a known bug (quirk): their listed models lack this field.
   const limit = node.quirks.has('models-lack-request-limit') ? {} : { max_request_tokens: asJson(model['max_request_tokens']) };
   return {
     id: `${id}/${model.name}`,
@@ -46,7 +47,7 @@ function modelEntry(node: FakeNode, id: string, provider: ProviderConfig, model:
   };
 }
 
-/** Lists the models of all providers. Those that cannot be built are silently omitted, but disabled ones are included. */
+/** Lists the models of all providers, including disabled ones. A provider whose configuration is unusable is skipped. */
 async function providerEntries(node: FakeNode): Promise<readonly JsonObject[]> {
   const entries: JsonObject[] = [];
   for (const [id, config] of node.config.providers) {
@@ -97,7 +98,7 @@ export function providersListing(node: FakeNode): JsonObject {
   return { providers: Object.fromEntries([...node.config.providers].map(([id, { endpoint, type }]) => [id, { endpoint, type }])) };
 }
 
-/** Returns each provider's state in this process, with the error for those that cannot be built. */
+/** Returns each provider's state in this process. A provider whose configuration is unusable is listed with its error. */
 export async function providersHealth(node: FakeNode): Promise<JsonObject> {
   const health: Record<string, JsonObject> = {};
   for (const id of node.config.providers.keys()) {

@@ -1,13 +1,13 @@
 import { appendFileSync, closeSync, mkdirSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** A release that does not run as root logs to this folder below its home. */
+/** Real AISBF logs to this folder below its home, unless it runs as root. */
 const FOLDER = ['.local', 'var', 'log', 'aisbf'];
 const FILES = ['aisbf.log', 'aisbf_error.log'] as const;
 
 /**
- * Creates the log files and returns a function that appends a line. Like a release, the node does not start if it cannot open them,
- * but ignores later write errors, such as a full disk.
+ * Creates the fake node's log files and returns a function that appends a line. Like real AISBF, the node does not start if it cannot
+ * open the files. It ignores later write errors, such as a full disk.
  * @throws the file system's error
  */
 export function openLogFiles(home: string): (line: string) => void {

@@ -9,22 +9,22 @@ import { startWorkers, workersToStart } from './workers.js';
 async function main(): Promise<void> {
   const options = readOptions(process.argv);
   const home = process.env['HOME'] ?? homedir();
-  const toFile = openLogFiles(home);
+  const appendToLogFile = openLogFiles(home);
   const log = (line: string): void => {
     process.stderr.write(`${line}\n`);
-    toFile(line);
+    appendToLogFile(line);
   };
   // With several workers, this process only starts them. Each worker then runs this file again.
   const workers = workersToStart();
   if (workers > 0) return startWorkers(workers, log);
-  const [{ serve }, { createFetchHandler: fetchOf, makeApp }, { startNode }] = await Promise.all([
+  const [{ serve }, { createFetchHandler, makeApp }, { startNode }] = await Promise.all([
     import('@hono/node-server'),
     import('./app.js'),
     import('./start-node.js'),
   ]);
   const node = await startNode({ options, quirks: activeQuirks(options), home, log });
   const hostname = node.config.aisbf.server.host;
-  const server = serve({ fetch: fetchOf(makeApp(node)), port: options.port, hostname }, () => {
+  const server = serve({ fetch: createFetchHandler(makeApp(node)), port: options.port, hostname }, () => {
     log(
       `Uvicorn running on http://${hostname}:${options.port} (AISBF ${options.release}, quirks: ${[...node.quirks].join(' ') || 'none'})`,
     );

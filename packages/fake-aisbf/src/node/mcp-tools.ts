@@ -6,7 +6,8 @@ import type { FakeNode } from './node.js';
 import { asJson } from './provider-dump.js';
 import { autoselectListing } from './rotation-listings.js';
 
-// The tools that the fake node offers over MCP (Model Context Protocol), as real AISBF does.
+// The tools that the fake node offers over MCP (Model Context Protocol), as real AISBF does. Many of them read or change routes:
+// providers, rotations (lists of providers with failover) and autoselects (a model chooses the rotation).
 
 /** Maps the name of each argument of a tool to its JSON type. */
 type Arguments = Readonly<Record<string, string>>;
@@ -40,7 +41,7 @@ function autoselectsOf(node: FakeNode): JsonObject {
   return Object.fromEntries(entries);
 }
 
-/** The release leaves out a provider whose models it cannot list, which includes every provider of the type ollama. */
+/** Returns no models if the provider's listing fails. In real AISBF, it fails for every provider of the type ollama. */
 async function providerModels(node: FakeNode, id: string): Promise<readonly JsonObject[]> {
   try {
     return (await modelsOf(node, id)).map((model) => ({ ...model, id: `${id}/${stringOrEmpty(model['id'])}`, type: 'provider' }));
@@ -64,20 +65,20 @@ async function listModels(node: FakeNode): Promise<JsonObject> {
   };
 }
 
-/** The configuration of the route that the arguments name, or undefined if they name none. */
-function namedConfig(kind: 'Rotation' | 'Autoselect', all: JsonObject, args: JsonObject): JsonObject | undefined {
+/** Returns the configuration of the route whose id is in the arguments, or undefined if they contain no id. */
+function namedConfig(kind: 'Rotation' | 'Autoselect', configsById: JsonObject, args: JsonObject): JsonObject | undefined {
   const key = `${kind.toLowerCase()}_id`;
   const id = stringOrEmpty(args[key]);
   if (id === '') return undefined;
-  if (!Object.hasOwn(all, id)) throw new HttpError(404, `${kind} '${id}' not found`);
-  return { [key]: id, config: all[id] };
+  if (!Object.hasOwn(configsById, id)) throw new HttpError(404, `${kind} '${id}' not found`);
+  return { [key]: id, config: configsById[id] };
 }
 
 const listRotations = (node: FakeNode): JsonObject => ({ rotations: rotationsOf(node) });
 const listAutoselects = (node: FakeNode): JsonObject => ({ autoselect: autoselectsOf(node) });
 
-/** The release does not pass the caller's identity to user tools, so all of them reject the call. */
-function userTool(name: string, args: Pick<Tool, 'required' | 'optional'> = {}): Tool {
+/** Defines a user's tool that always fails with 401. Real AISBF does not pass the caller's identity to these tools. */
+function failingUserTool(name: string, args: Pick<Tool, 'required' | 'optional'> = {}): Tool {
   const call = (): never => {
     throw new HttpError(401, 'User authentication required');
   };
@@ -94,16 +95,16 @@ const TOOLS: readonly Tool[] = [
   { name: 'chat_completion', ...CHAT_ARGUMENTS },
   { name: 'get_wallet_balance' },
   { name: 'get_wallet_transactions', ...PAGING_ARGUMENTS },
-  userTool('list_user_models'),
+  failingUserTool('list_user_models'),
   ...ROUTE_KINDS.toReversed().flatMap((kind) => [
-    userTool(`list_user_${kind}s`),
-    userTool(`get_user_${kind}`, { required: idArgument(kind) }),
-    userTool(`set_user_${kind}`, { required: idAndDataArguments(kind) }),
-    userTool(`delete_user_${kind}`, { required: idArgument(kind) }),
+    failingUserTool(`list_user_${kind}s`),
+    failingUserTool(`get_user_${kind}`, { required: idArgument(kind) }),
+    failingUserTool(`set_user_${kind}`, { required: idAndDataArguments(kind) }),
+    failingUserTool(`delete_user_${kind}`, { required: idArgument(kind) }),
   ]),
   { name: 'get_user_wallet_balance', isForUsers: true },
   { name: 'get_user_wallet_transactions', ...PAGING_ARGUMENTS, isForUsers: true },
-  userTool('user_chat_completion', CHAT_ARGUMENTS),
+  failingUserTool('user_chat_completion', CHAT_ARGUMENTS),
   {
     name: 'get_autoselect_config',
     optional: idArgument('autoselect'),

@@ -17,13 +17,13 @@ const NO_USER = null;
 const DEFAULT_CONTEXT_TOKENS = 4096;
 
 /** Real AISBF lists these fields for each model of a provider. The fake sets them to null, except for the context size. */
-const upstreamModelFields = [
+const providerModelFields = [
   ...['rate_limit', 'max_request_tokens', 'rate_limit_TPM', 'rate_limit_TPH', 'rate_limit_TPD', 'context_size', 'condense_context'],
   ...['condense_method', 'error_cooldown', 'description', 'context_length', 'architecture', 'pricing', 'top_provider'],
   ...['supported_parameters', 'default_parameters', 'type', 'capabilities'],
 ];
 
-/** Returns the Pydantic error that the release raises because it passes Ollama's whole model object as the id and the name. */
+/** Returns the validation error of real AISBF for an Ollama model. AISBF wrongly passes the whole model object as its id and name. */
 function ollamaValidationError(model: Json): string {
   const why = `Input should be a valid string [type=string_type, input_value=${pythonRepr(model)}, input_type=dict]`;
   const help = 'For further information visit https://errors.pydantic.dev/2.14/v/string_type';
@@ -36,8 +36,8 @@ function modelsUrlOf({ type, endpoint }: ProviderConfig): string {
   return `${withoutVersion}/models`;
 }
 
-/** Fetches the models from the provider. Any failure becomes a 500 with its message, and the release always fails on Ollama's models. */
-async function upstreamModels(node: FakeNode, id: string, config: ProviderConfig): Promise<readonly JsonObject[]> {
+/** Fetches the models from the provider. Any failure becomes a 500. As in real AISBF, an Ollama provider with models always fails. */
+async function fetchProviderModels(node: FakeNode, id: string, config: ProviderConfig): Promise<readonly JsonObject[]> {
   const url = modelsUrlOf(config);
   try {
     // This call only checks the provider's configuration: it throws if that is unusable.
@@ -60,7 +60,7 @@ async function upstreamModels(node: FakeNode, id: string, config: ProviderConfig
         name,
         provider_id: id,
         weight: 1,
-        ...Object.fromEntries(upstreamModelFields.map((field) => [field, null])),
+        ...Object.fromEntries(providerModelFields.map((field) => [field, null])),
         context_size: size,
         context_length: size,
         object: 'model',
@@ -74,7 +74,7 @@ async function upstreamModels(node: FakeNode, id: string, config: ProviderConfig
   }
 }
 
-/** `GET /api/{id}/models`: an autoselect's choices, a rotation's members, or what a provider's upstream lists. */
+/** Returns the body of `GET /api/{id}/models`. The id names an autoselect, a rotation or a provider. */
 export async function modelsOf(node: FakeNode, id: string): Promise<readonly JsonObject[]> {
   const { autoselects, rotations, providers } = node.config;
   const autoselect = autoselects.get(id);
@@ -90,5 +90,5 @@ export async function modelsOf(node: FakeNode, id: string): Promise<readonly Jso
   }
   const provider = providers.get(id);
   if (provider === undefined) throw new HttpError(400, `Provider ${id} not found`);
-  return upstreamModels(node, id, provider);
+  return fetchProviderModels(node, id, provider);
 }

@@ -16,7 +16,7 @@ export function nthPermutation(items: readonly string[], nth: number): readonly 
  */
 export function methodOrder(methods: readonly string[], port: number): readonly string[] {
   const addresses = Object.values(networkInterfaces()).flatMap((all = []) => all.filter(({ family }) => family === 'IPv4'));
-  // Only the last octet is used. Containers differ in it on their shared network, and the other octets could cancel that difference out.
+  // Containers on one network differ in the last octet. Adding the other octets could give two containers the same sum.
   const lastOctets = addresses.map(({ address }) => Number(address.split('.').at(-1)));
   const processNumber = lastOctets.reduce((sum, octet) => sum + octet, port + (cluster.worker?.id ?? 0));
   return nthPermutation(methods, processNumber);

@@ -11,14 +11,14 @@ export class ResponseSwapper {
   /** A finished chat that is held back until a second one finishes. */
   private waiting: { readonly result: ChatResult; readonly resolve: Respond } | undefined;
 
-  /** Runs a chat, and returns the result of a concurrent chat instead of its own, if there is one. */
-  async exchange(work: () => Promise<ChatResult>): Promise<ChatResult> {
+  /** Runs a chat. If another chat runs at the same time, this returns the other chat's result. */
+  async exchange(runChat: () => Promise<ChatResult>): Promise<ChatResult> {
     this.inFlight++;
     let result: ChatResult;
     try {
-      result = await work();
+      result = await runChat();
     } catch (error) {
-      this.leave();
+      this.endWithoutSwap();
       throw error;
     }
     const partner = this.waiting;
@@ -29,14 +29,15 @@ export class ResponseSwapper {
         partner.resolve(result);
         return partner.result;
       }
-      if (this.inFlight > 1) return new Promise((resolve) => (this.waiting = { result, resolve }));
+      const isAnotherChatRunning = this.inFlight > 1;
+      if (isAnotherChatRunning) return new Promise((resolve) => (this.waiting = { result, resolve }));
     }
-    this.leave();
+    this.endWithoutSwap();
     return result;
   }
 
-  /** Ends a chat without a swap. If that leaves a held-back chat without any partner, it gets its own response. */
-  private leave(): void {
+  /** Ends a chat without a swap. If only the held-back chat remains afterwards, that chat gets its own response. */
+  private endWithoutSwap(): void {
     this.inFlight--;
     const { waiting } = this;
     if (waiting === undefined || this.inFlight > 1) return;

@@ -25,6 +25,7 @@ export interface FakeNode {
   readonly log: (line: string) => void;
   /** Stalls all requests while one of them blocks the node. */
   readonly gate: SimulatedEventLoopBlock;
+  /** Caches each user's configuration from the database. */
   readonly users: UserHandlers;
   /** Swaps the responses of concurrent chats, if that fault is switched on. */
   readonly mixed: ResponseSwapper;
@@ -37,13 +38,13 @@ export interface FakeNode {
   readonly selections: Map<string, { readonly id: string; readonly until: number }>;
 }
 
-type Parts = Pick<FakeNode, 'options' | 'config' | 'quirks' | 'database' | 'cache' | 'responses' | 'upstream' | 'log'>;
+type NodeDependencies = Pick<FakeNode, 'options' | 'config' | 'quirks' | 'database' | 'cache' | 'responses' | 'upstream' | 'log'>;
 
-export function makeNode(parts: Parts): FakeNode {
+export function makeNode(dependencies: NodeDependencies): FakeNode {
   return {
-    ...parts,
+    ...dependencies,
     gate: new SimulatedEventLoopBlock(),
-    users: new UserHandlers(parts.database),
+    users: new UserHandlers(dependencies.database),
     mixed: new ResponseSwapper(),
     loginFailures: new LoginFailures(),
     roundRobin: new Map(),
@@ -54,8 +55,8 @@ export function makeNode(parts: Parts): FakeNode {
 
 /** Returns the failure counter of a global provider, creating it at first use. */
 export function failureCounterOf(node: FakeNode, providerId: string): ErrorTracking {
-  const known = node.tracking.get(providerId);
-  if (known) return known;
+  const existing = node.tracking.get(providerId);
+  if (existing) return existing;
   const fresh: ErrorTracking = { failures: 0, disabledUntil: null };
   node.tracking.set(providerId, fresh);
   return fresh;
@@ -63,7 +64,7 @@ export function failureCounterOf(node: FakeNode, providerId: string): ErrorTrack
 
 /** Splits a name such as `provider/model` or `rotation/id` at the first separator. Returns undefined if there is none. */
 export function splitModel(node: FakeNode, model: string): readonly [kind: string, rest: string] | undefined {
-  // The `playbook` contract imitates AISBF as it is documented, where a colon is a separator too.
+  // With `playbook`, the node imitates AISBF as it is documented, where a colon is a separator too.
   const separator = model.search(node.options.contract === 'playbook' ? /[/:]/ : /\//);
   return separator < 0 ? undefined : [model.slice(0, separator), model.slice(separator + 1)];
 }

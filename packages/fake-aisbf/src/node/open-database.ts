@@ -34,7 +34,7 @@ async function openMysql(options: OpenDatabaseOptions): Promise<Sql> {
   const connection = await connect({ multipleStatements: true });
   try {
     const [schemas] = await connection.query("SELECT table_schema FROM information_schema.tables WHERE table_name = 'account_tiers'");
-    // Imitates a bug: a release looks for this table in every schema that the account can see, and fails if there are several.
+    // Imitates a bug of real AISBF: it looks for this table in all visible schemas, and fails if several schemas have the table.
     if (Array.isArray(schemas) && schemas.length > 1) throw new Error('Unread result found');
     await connection.query(schemaSql(options.contract));
     if (options.contract === 'playbook') {

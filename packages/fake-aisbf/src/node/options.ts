@@ -8,7 +8,7 @@ export interface FakeNodeOptions {
   readonly contract: 'aisbf-0.99' | 'playbook';
   /** The version that `/version` reports. It also selects the default quirks, the known bugs of that release. */
   readonly release: string;
-  /** Quirks and faults switched on beyond the release's own. */
+  /** Additional quirks and injected faults to switch on. */
   readonly quirk: readonly QuirkOrFaultId[];
   /** Quirks of the release that are switched off. */
   readonly noQuirk: readonly QuirkOrFaultId[];
@@ -20,15 +20,14 @@ function toPort(text: string): number {
   return port;
 }
 
-/** The ids of all quirks and injectable faults. Both are called switches. */
-const known = Object.keys(QUIRKS_AND_FAULTS).filter(isQuirkOrFaultId);
+const allIds = Object.keys(QUIRKS_AND_FAULTS).filter(isQuirkOrFaultId);
 
 /** Returns a parser for a repeatable option that accepts only these ids. */
 const oneOf =
   (ids: readonly QuirkOrFaultId[]) =>
-  (id: string, before: readonly QuirkOrFaultId[]): readonly QuirkOrFaultId[] => {
+  (id: string, earlierIds: readonly QuirkOrFaultId[]): readonly QuirkOrFaultId[] => {
     if (!isQuirkOrFaultId(id) || !ids.includes(id)) throw new InvalidArgumentError(`Please use one of ${ids.join(', ')}.`);
-    return [...before, id];
+    return [...earlierIds, id];
   };
 
 /** Parses the command line of a fake node. On a usage error, Commander prints a message and exits. */
@@ -37,15 +36,15 @@ export function readOptions(argv: readonly string[]): FakeNodeOptions {
     .requiredOption('--port <port>', 'port to listen on', toPort)
     .addOption(new Option('--contract <contract>', 'what the node promises').choices(['aisbf-0.99', 'playbook']).default('aisbf-0.99'))
     .option('--release <version>', 'release to behave like', DEFAULT_RELEASE)
-    .option('--quirk <id>', 'switch a quirk or a fault on (repeatable)', oneOf(known), [])
-    .option('--without-quirk <id>', 'switch a quirk of the release off (repeatable)', oneOf(known.filter(canBeSwitchedOff)), [])
+    .option('--quirk <id>', 'switch a quirk or a fault on (repeatable)', oneOf(allIds), [])
+    .option('--without-quirk <id>', 'switch a quirk of the release off (repeatable)', oneOf(allIds.filter(canBeSwitchedOff)), [])
     .parse([...argv]);
-  const given = command.opts<{
+  const parsed = command.opts<{
     port: number;
     contract: FakeNodeOptions['contract'];
     release: string;
     quirk: readonly QuirkOrFaultId[];
     withoutQuirk: readonly QuirkOrFaultId[];
   }>();
-  return { port: given.port, contract: given.contract, release: given.release, quirk: given.quirk, noQuirk: given.withoutQuirk };
+  return { port: parsed.port, contract: parsed.contract, release: parsed.release, quirk: parsed.quirk, noQuirk: parsed.withoutQuirk };
 }

@@ -2,9 +2,9 @@ import type { ProviderConfig } from './config.js';
 import type { Json, JsonObject } from './json.js';
 import { isObject } from './json.js';
 
-// An admin user's listing shows every field of a provider. Fields that are missing from the configuration appear with their defaults.
+// This file formats a provider for the listing that an admin user gets. That listing shows every field, with defaults for unconfigured ones.
 
-const features = [
+const featureFlags = [
   'enable_nsfw_classification',
   'enable_privacy_classification',
   'enable_context_condensation',
@@ -27,7 +27,7 @@ const modelFields = [
   'top_provider',
   'supported_parameters',
   'default_parameters',
-  ...features,
+  ...featureFlags,
   'studio_capabilities',
   'studio_capability_source',
   'studio_capability_unknown',
@@ -44,23 +44,29 @@ const providerFields = [
   'cache_ttl',
   'prompt_cache_key',
   ...['free_tier_limit', 'free_tier_period', 'free_tier_limit_type', 'premium_reference_monthly_cost', 'free_tier_description'],
-  ...['requests', 'tokens'].flatMap((what) => ['daily', 'weekly', 'monthly'].map((when) => `pro_tier_${what}_${when}`)),
-  ...features,
+  ...['requests', 'tokens'].flatMap((unit) => ['daily', 'weekly', 'monthly'].map((period) => `pro_tier_${unit}_${period}`)),
+  ...featureFlags,
 ];
 
-const secrets = new Set(['api_key', 'password', 'secret', 'token']);
+const secretFields = new Set(['api_key', 'password', 'secret', 'token']);
 
 const nulls = (fields: readonly string[]): JsonObject => Object.fromEntries(fields.map((field) => [field, null]));
 
 /** Copies a value from a configuration file, which can only contain JSON, and gives it the type `Json`. */
 const asJson = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? null));
 
-/** Returns a provider as that listing shows it: with all fields, but without secrets. */
+/** Returns a provider with all fields, but without secrets. */
 export function dumpProvider(config: ProviderConfig): JsonObject {
   const models = (config.models ?? []).map((model) => asJson({ ...nulls(modelFields), nsfw: false, privacy: false, ...model }));
-  const all = asJson({ rate_limit: 0, ...nulls(providerFields), enable_native_caching: false, min_cacheable_tokens: 1024, ...config });
-  const entries = isObject(all) ? Object.entries(all) : [];
-  return { ...Object.fromEntries(entries.filter(([key]) => !secrets.has(key))), models };
+  const completeConfig = asJson({
+    rate_limit: 0,
+    ...nulls(providerFields),
+    enable_native_caching: false,
+    min_cacheable_tokens: 1024,
+    ...config,
+  });
+  const entries = isObject(completeConfig) ? Object.entries(completeConfig) : [];
+  return { ...Object.fromEntries(entries.filter(([key]) => !secretFields.has(key))), models };
 }
 
 export { asJson };

@@ -47,7 +47,7 @@ export async function buildProvider(node: FakeNode, id: string, userId: number |
   const state = await ProviderState.load({
     providerId: id,
     userId,
-    // The release looks the cooldown up among the global providers, for a user's provider too.
+    // Real AISBF reads the cooldown from the global provider with this id, even for a user's provider.
     cooldownSeconds: node.config.providers.get(id)?.default_error_cooldown ?? defaultCooldownSeconds,
     tracking: hasNewCounter ? { failures: 0, disabledUntil: null } : failureCounterOf(node, id),
     cache: node.cache,
@@ -56,12 +56,12 @@ export async function buildProvider(node: FakeNode, id: string, userId: number |
   // Imitates a known bug (quirk) of some releases, with its Python error message.
   if (config.type === 'openai' && node.quirks.has('openai-type-fails')) throw new Error("name 'logging' is not defined");
   if (config.api_key_required && !config.api_key) throw new Error(`Provider '${id}' credentials not valid or not configured`);
-  const parts: ProviderCallContext = { node, id, config, state };
+  const context: ProviderCallContext = { node, id, config, state };
   return {
     id,
     config,
     state,
-    chat: (request) => (isOllama ? ollamaChat(parts, request) : sdkChat(parts, request)),
-    stream: (request) => (isOllama ? ollamaStream(parts, request) : sdkStream(parts, request)),
+    chat: (request) => (isOllama ? ollamaChat(context, request) : sdkChat(context, request)),
+    stream: (request) => (isOllama ? ollamaStream(context, request) : sdkStream(context, request)),
   };
 }

@@ -26,15 +26,17 @@ export interface ProviderStateParts {
 }
 
 /** Returns the fallback if the promise rejects, because a cache or database failure must not fail the request. */
-async function orElse<T>(response: Promise<T>, otherwise: T): Promise<T> {
+async function orElse<T>(promise: Promise<T>, fallback: T): Promise<T> {
   try {
-    return await response;
+    return await promise;
   } catch {
-    return otherwise;
+    return fallback;
   }
 }
 
+/** The cache key of the flag that is set when someone disables the provider by hand. */
 const manualKey = (userId: number | null, id: string): string => `aisbf:provider_manual_disabled:${userId ?? 'global'}:${id}`;
+/** The cache key of the time at which the provider's cooldown ends. */
 const disabledKey = (userId: number | null, id: string): string =>
   `aisbf:provider_disabled:${userId === null ? '' : `user:${userId}:`}${id}`;
 
@@ -58,8 +60,8 @@ export async function isDisabledInSharedCache(
 export class ProviderState {
   private constructor(
     private readonly parts: ProviderStateParts,
-    private readonly manual: boolean,
-    private readonly usageUntil: number | undefined,
+    private readonly isManuallyDisabled: boolean,
+    private readonly usageLimitUntil: number | undefined,
   ) {}
 
   /** Loads the state from the cache and the database, and caches the manual flag if it is not cached yet. */
@@ -78,11 +80,11 @@ export class ProviderState {
 
   disabledReason(): DisabledReason | undefined {
     const now = Date.now() / 1000;
-    if (this.manual) return { kind: 'manual' };
+    if (this.isManuallyDisabled) return { kind: 'manual' };
     const { disabledUntil } = this.parts.tracking;
     if (disabledUntil !== null && disabledUntil > now) return { kind: 'cooldown', secondsLeft: Math.floor(disabledUntil - now) };
-    if (this.usageUntil !== undefined && this.usageUntil > now)
-      return { kind: 'usage-limit', secondsLeft: Math.floor(this.usageUntil - now) };
+    if (this.usageLimitUntil !== undefined && this.usageLimitUntil > now)
+      return { kind: 'usage-limit', secondsLeft: Math.floor(this.usageLimitUntil - now) };
     return undefined;
   }
 

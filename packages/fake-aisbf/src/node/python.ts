@@ -12,11 +12,7 @@ export function roundHalfEven(value: number): number {
 
 /** Imitates `str(float)`: a whole number keeps its `.0`, and numbers of 1e16 or more are written with an exponent. */
 export function pythonFloatText(value: number): string {
-  if (Math.abs(value) >= 1e16)
-    return value
-      .toExponential()
-      .replace(/e\+?(-?)(\d)$/, 'e+$1$2')
-      .replace('e+-', 'e-');
+  if (Math.abs(value) >= 1e16) return value.toExponential();
   return Number.isInteger(value) ? `${value}.0` : String(value);
 }
 

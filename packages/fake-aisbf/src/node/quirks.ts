@@ -1,7 +1,7 @@
 import { type AisbfRelease, RELEASES, releaseLike } from '../releases.js';
 
 /** A deviation that the fake node can imitate: a known bug of real AISBF (a quirk), or an injected fault. */
-interface Switch {
+interface Deviation {
   readonly title: string;
   /** The section of the docs that describes it. */
   readonly citation: string;
@@ -92,7 +92,7 @@ const QUIRKS = {
     title: 'MySQL is never opened; the node serves from a SQLite file of its own',
     citation: 'docs/internals/aisbf D1',
   },
-} as const satisfies Readonly<Record<string, Switch>>;
+} as const satisfies Readonly<Record<string, Deviation>>;
 
 /** Misbehaviour and unusual setups that the lab can switch on in a fake node. No recorded release has them. */
 const FAULTS = {
@@ -107,7 +107,7 @@ const FAULTS = {
     title: "a user's configuration is read once, whatever is reloaded",
     citation: 'docs/faults.md, node-keeps-user-config',
   },
-} as const satisfies Readonly<Record<string, Switch>>;
+} as const satisfies Readonly<Record<string, Deviation>>;
 
 export const QUIRKS_AND_FAULTS = { ...QUIRKS, ...FAULTS } as const;
 export type QuirkOrFaultId = keyof typeof QUIRKS_AND_FAULTS;
@@ -135,8 +135,8 @@ export function shippedQuirks(version: string, releases: readonly AisbfRelease[]
 }
 
 /**
- * Returns the switches that are on: the release's quirks, plus those in `quirk`, minus those in `noQuirk`.
- * The `playbook` contract stands for AISBF as documented, so it starts without quirks.
+ * Returns the quirks and faults that are on: those of the release, plus those in `quirk`, minus those in `noQuirk`.
+ * With `contract: 'playbook'`, the node imitates AISBF as it is documented, so the release's quirks do not apply.
  */
 export function activeQuirks(options: {
   readonly contract: string;

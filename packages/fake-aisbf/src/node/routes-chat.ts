@@ -50,16 +50,16 @@ function addChatRoute(app: Hono<NodeHonoEnv>, node: FakeNode, path: string, rout
     const chat = () => route({ node, request: validated.request, caller: { userId, tokenId } }, c);
     // With the fault `mixes-answers`, two concurrent chats each get the other's response.
     const result = await (node.quirks.has('mixes-answers') ? node.mixed.exchange(chat) : chat());
-    // Only a plain JSON response (kind `dict`) can carry the details of a failover.
+    // Only a completion that AISBF built itself (kind `dict`) can carry the details of a failover.
     const failover = options.hasFailoverHeaders && result.kind === 'dict' ? failoverHeaders(result.body['aisbf_failover']) : {};
-    // A real node adds `Vary: Cookie` if a direct call reached the provider rather than the cache.
+    // A real node adds `Vary: Cookie` if the chat named one provider and reached it, instead of the cache.
     const reachedProvider = 'executed' in result && result.executed === true;
     return toResponse(result, { ...failover, ...(reachedProvider ? { vary: 'Cookie' } : {}) });
   });
 }
 
-/** Converts the body of a text completion to a chat with the same prompt. Real AISBF intends that, but fails (`completions-fail`). */
-function asChat(text: string): string {
+/** Converts the body of a text completion to the body of a chat with the same prompt. */
+function toChatBody(text: string): string {
   const body: unknown = text === '' ? {} : JSON.parse(text);
   const { prompt = '', model = '', max_tokens = 2048, temperature = 1 } = isObject(body) ? body : {};
   return JSON.stringify({ model, messages: [{ role: 'user', content: prompt }], max_tokens, temperature });
@@ -67,7 +67,8 @@ function asChat(text: string): string {
 
 function addCompletionsRoute(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   app.post('/api/v1/completions', async (c) => {
-    const text = asChat(await c.req.text());
+    const text = toChatBody(await c.req.text());
+    // Real AISBF means to handle the request as a chat, but fails with this Python error.
     if (node.quirks.has('completions-fail')) throw new Error("'Request' object has no attribute 'model'");
     const validated = validateChat(text);
     if (!validated.ok) return Response.json(validated.body, { status: 422 });

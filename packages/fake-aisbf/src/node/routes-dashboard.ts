@@ -90,7 +90,7 @@ export function dashboardRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   app.get('/dashboard', (c) => behindLogin(c, page));
   app.get('/dashboard/api/auth-check', (c) => json({ authenticated: typeof sessionOf(node, c)?.['user_id'] === 'number' }));
   app.get('/dashboard/response-cache/stats', (c) => behindLogin(c, (session) => json(statistics(node, session))));
-  // A real process lists this route's methods in its own random order in the Allow header of a 405. `methodOrder` imitates that order.
+  // A 405 response lists this route's methods in its Allow header. Each real process has its own order, which `methodOrder` imitates.
   const studioMethods = [...methodOrder(STUDIO_ROUTE.methods, node.options.port)];
   app.on(studioMethods, STUDIO_ROUTE.path, (c) => behindLogin(c, () => Response.json({ detail: 'Not found' }, { status: 404 })));
   addUserConfigRoutes(app, node, (c) => sessionOf(node, c));

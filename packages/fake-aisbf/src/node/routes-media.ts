@@ -36,9 +36,9 @@ function requireProviderAndModel(node: FakeNode, body: JsonObject): readonly [pr
   const model = stringOrEmpty(body['model']);
   const parts = model.includes('/') ? splitModel(node, model) : undefined;
   if (parts === undefined) throw new HttpError(400, "Model must be in format 'provider/model'");
-  // Real AISBF can route through a rotation or an autoselect only for chats.
-  if (/^(rotations?|autoselect(ions)?)$/.test(parts[0]))
-    throw new Error("'RotationHandler' object has no attribute '_select_provider_and_model'");
+  // Rotations and autoselects are routes that choose among providers. Real AISBF supports them only for chats.
+  const namesRoute = /^(rotations?|autoselect(ions)?)$/.test(parts[0]);
+  if (namesRoute) throw new Error("'RotationHandler' object has no attribute '_select_provider_and_model'");
   return parts;
 }
 
@@ -53,7 +53,7 @@ async function forward(node: FakeNode, provider: string, url: string, body: Json
   }
 }
 
-/** With the known bug `embeddings-fail`, this fails for every provider, and 3 such failures put a healthy provider into cooldown. */
+/** Handles a request on a global path. With the known bug `embeddings-fail`, every request fails and counts as a failure of the provider. */
 async function handleGlobalRequest(node: FakeNode, c: NodeContext, path: string, pythonMethod: string): Promise<Response> {
   const body = await bodyOf(c);
   const [id, model] = requireProviderAndModel(node, body);
@@ -63,7 +63,7 @@ async function handleGlobalRequest(node: FakeNode, c: NodeContext, path: string,
   const provider = await buildProvider(node, id, noUser);
   if (provider.state.disabledReason()) throw new HttpError(503, 'Provider temporarily unavailable');
   if (!node.quirks.has('embeddings-fail')) {
-    // Without the bug, the request goes to the same provider endpoint as a chat.
+    // Without the bug, the request is forwarded. The configured endpoint may already end in `/v1`.
     const baseUrl = endpointOf(config).replace(/(\/v1)?\/*$/, '');
     return forward(node, id, `${baseUrl}/v1${path}`, { ...body, model });
   }

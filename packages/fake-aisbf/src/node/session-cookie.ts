@@ -8,8 +8,8 @@ export type SessionData = Readonly<Record<string, string | number | boolean | nu
 const MAX_AGE_SECONDS = 30 * 24 * 3600;
 const TIMESTAMP_BYTES = 4;
 
-/** Derives the key like Python's `itsdangerous` library: from its default salt, the word "signer" and the secret. */
-const signingKey = (secret: string): Buffer => createHash('sha1').update(`itsdangerous.Signer${'signer'}${secret}`).digest();
+/** Derives the key like Python's `itsdangerous` library: from its default salt `itsdangerous.Signer`, the word `signer` and the secret. */
+const signingKey = (secret: string): Buffer => createHash('sha1').update(`itsdangerous.Signersigner${secret}`).digest();
 const signature = (value: string, secret: string): string => createHmac('sha1', signingKey(secret)).update(value).digest('base64url');
 
 function encodeTimestamp(seconds: number): string {

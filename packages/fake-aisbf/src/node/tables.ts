@@ -234,7 +234,7 @@ export const releasedTables: readonly Table[] = [
   ...housekeeping,
 ];
 
-/** The tables of AISBF as its debugging playbook documents them. It also reads `users.tier` and a table of providers, which no release has. */
+/** The tables that AISBF's debugging guide (the playbook) describes. No release has its `users.tier` and its table `providers`. */
 export const playbookTables: readonly Table[] = [
   ...releasedTables.map((table) =>
     table.name === 'users' ? { ...table, columns: [...table.columns, { ...varchar('tier'), default: 'free' }] } : table,

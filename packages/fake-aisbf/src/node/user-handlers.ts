@@ -49,8 +49,8 @@ export class UserHandlers {
 
   private cachedRows(kind: UserConfigKind, userId: number): Promise<readonly UserRow[]> {
     const key = `${kind}_${userId}`;
-    const known = this.rows.get(key);
-    if (known) return known;
+    const cached = this.rows.get(key);
+    if (cached) return cached;
     const query = this.database.userConfigs(kind, userId);
     this.rows.set(key, query);
     // A failed query is not cached.

@@ -175,7 +175,10 @@ export async function userConfigModels(node: FakeNode, session: Session, configT
   throw new HttpError(400, "Invalid config type. Use 'providers', 'rotations', or 'autoselects'");
 }
 
-/** Returns the health of the global providers and the user's own. Global ones show as errors, because they are looked up among the user's. */
+/**
+ * Returns the health of the global providers and of the user's providers.
+ * Real AISBF looks every id up in the user's configuration, so the global providers are reported as errors.
+ */
 export async function userProvidersHealth(node: FakeNode, session: Session): Promise<JsonObject> {
   const userId = requireUserId(session);
   const health: Record<string, JsonObject> = {};

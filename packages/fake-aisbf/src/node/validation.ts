@@ -121,7 +121,7 @@ const rejection = (detail: readonly ValidationIssue[], body: Json): Validated =>
 });
 
 /**
- * Parses and validates a chat request. A rejection echoes the body, in Python's notation where it is not an object or a string.
+ * Parses and validates a chat request. A rejection repeats the body. A JSON body other than an object or a string is in Python's notation.
  * @param strict false for routes that accept any object (`/api/{provider}/chat/completions`)
  */
 export function validateChat(raw: string, strict = true): Validated {

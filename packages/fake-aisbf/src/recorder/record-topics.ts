@@ -7,7 +7,7 @@ import { recordResponseTo } from './record-response.js';
 import type { Recording, Topic } from './recording.js';
 import { topics } from './topics/registry.js';
 
-/** The options of `fake-aisbf record`, which saves a real node's responses to topics: named lists of related requests. */
+/** The options of `fake-aisbf record`, which saves a real node's responses. A topic is a named list of related requests. */
 export interface RecordOptions {
   readonly url: string;
   /** The output folder. */
@@ -40,7 +40,10 @@ async function record(topic: Topic, options: RecordOptions, hosts: HostNames): P
  */
 export async function recordTopics(options: RecordOptions): Promise<void> {
   const hosts: HostNames = options.upstream.map((address, index) => [address, `upstream-${index + 1}.invalid`] as const);
-  const chosen = topics.filter((topic) => (options.topic.length === 0 ? topic.needs === undefined : options.topic.includes(topic.name)));
+  // `needs` describes the special configuration that a topic requires.
+  const isSelected = (topic: Topic): boolean =>
+    options.topic.length === 0 ? topic.needs === undefined : options.topic.includes(topic.name);
+  const chosen = topics.filter(isSelected);
   if (chosen.length === 0) {
     throw new Error(
       `Failed to record: no topic ${options.topic.join(', ')}. Please name one of ${topics.map((topic) => topic.name).join(', ')}.`,

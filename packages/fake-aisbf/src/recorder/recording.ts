@@ -27,7 +27,7 @@ export interface RecordedResponse {
   readonly body?: string;
 }
 
-/** The names of the credentials that a request can use. Each stands for a token of the cluster on which recordings are made, and for its header. */
+/** The names of the credentials that a request can use. Each name stands for a test token and the header that carries it. */
 export const bearers = [
   'none',
   'wrong',
@@ -83,8 +83,10 @@ export interface RequestToRecord extends RecordedRequest {
 /** Related requests, which are sent in order to a freshly started node with an empty Redis. */
 export interface Topic {
   readonly name: string;
+  /** A short description. */
   readonly about: string;
   /** Describes any special configuration that the node needs. A topic with this field is recorded only if it is requested by name. */
   readonly needs?: string;
+  /** The requests. */
   readonly rows: readonly RequestToRecord[];
 }

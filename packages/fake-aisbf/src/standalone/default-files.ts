@@ -45,12 +45,12 @@ function splitModel(model: string): readonly [kind: string, name: string] {
 
 /**
  * The configuration files of a node with two providers, one rotation over them and one autoselect.
- * @param more additional models, as clients name them
+ * @param extraModels additional models, as clients name them
  * @throws if a model name has no slash
  */
-export function defaultFiles(more: readonly string[]): NodeFiles {
-  const models = [...new Set([...DEFAULT_MODELS, ...more])].map(splitModel);
-  const namesWithPrefix = (wanted: string): readonly string[] => models.filter(([kind]) => kind === wanted).map(([, name]) => name);
+export function defaultFiles(extraModels: readonly string[]): NodeFiles {
+  const models = [...new Set([...DEFAULT_MODELS, ...extraModels])].map(splitModel);
+  const namesWithPrefix = (prefix: string): readonly string[] => models.filter(([kind]) => kind === prefix).map(([, name]) => name);
   const providers = new Set(models.map(([kind]) => kind).filter((kind) => kind !== 'rotation' && kind !== 'autoselect'));
   return {
     aisbf: { auth: { enabled: true } },

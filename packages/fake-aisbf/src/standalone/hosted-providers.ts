@@ -35,7 +35,7 @@ function createHostedProvider(id: string): HostedProvider {
   return { state, respond: createProviderFetchHandler(state) };
 }
 
-/** After the node is closed, calls never settle. An error would make the node fail over to another provider. */
+/** A call after the node has closed must never settle, because an error would make the node try another provider. */
 const neverSettle = <T>(): Promise<T> => new Promise(() => undefined);
 
 const connectionLostError = (cause: unknown) =>

@@ -22,7 +22,7 @@ export interface NewUser {
   readonly provider: string;
 }
 
-/** Adds a user without an account tier, because releases return 500 for most requests of a user who has one. */
+/** Adds a user without an account tier (a plan with usage limits). Real AISBF returns 500 for most requests of a user with a tier. */
 async function addUser(sql: Sql, { name, token, provider }: NewUser): Promise<void> {
   await sql.query("INSERT INTO users (id, username, password_hash, tier_id) VALUES (1, ?, '', NULL)", [name]);
   await sql.query("INSERT INTO user_api_tokens (user_id, token, scope) VALUES (1, ?, 'both')", [token]);
@@ -41,6 +41,7 @@ function buildConfig(options: FakeAisbfOptions): NodeConfig {
   const { cooldownSeconds, requestsPerMinute, responseCache } = options;
   const config = readConfig(options);
   const { auth, cache, response_cache, client_rate_limiting } = config.aisbf;
+  // A limit of 0 means unlimited.
   const limits = { requests_per_minute: requestsPerMinute ?? 0, requests_per_hour: 0 };
   return {
     ...config,

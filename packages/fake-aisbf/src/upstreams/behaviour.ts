@@ -24,11 +24,11 @@ export type Behaviour = Readonly<z.infer<typeof behaviourSchema>>;
 
 const KINDS = behaviourSchema.options.map(({ shape }) => shape.kind.value);
 
-/** Returns the kind of behaviour whose name contains the given one, or else is most like it. */
+/** Suggests a kind of behaviour for a misspelt name: the first kind that contains the name, or else the most similar kind. */
 export const closestBehaviourKind = (name: string): string =>
   KINDS.find((kind) => kind.includes(name.toLowerCase())) ?? closest(name.toLowerCase(), KINDS);
 
-/** Reads the kind from a behaviour, or from a name that was passed in place of one. */
+/** Reads the kind from `{ kind: 'hang' }`, or from a plain `'hang'` that was passed by mistake. */
 const kindSchema = z.union([z.string(), z.object({ kind: z.string() }).transform(({ kind }) => kind)]);
 
 /**
@@ -87,6 +87,6 @@ export const providerReportSchema = z.object({
 });
 export type ProviderReport = z.infer<typeof providerReportSchema>;
 
-/** The ports of the control API and of each provider. The process that runs them writes this to a file once all are open. */
+/** The ports of the control API and of each provider. The providers' process writes them to a file as soon as all ports are open. */
 export const portsSchema = z.object({ control: z.number(), providers: z.record(z.string(), z.number()) });
 export type Ports = z.infer<typeof portsSchema>;

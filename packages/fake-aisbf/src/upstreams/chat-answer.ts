@@ -11,8 +11,8 @@ export interface ChatAnswer {
 }
 
 /**
- * Returns whether a tool call from the test's script (its list of prepared replies) may be used. The request must offer the tool, so that
- * a test notices when `tools` get lost on the way. A tool's result never gets another call, which would keep an agent in its loop.
+ * Returns whether a prepared tool call may be the reply. The request must offer the tool, so that a test notices if `tools` gets lost.
+ * A request that ends with a tool's result gets no tool call, because an agent would otherwise loop forever.
  */
 function mayCall(tool: string, { tools, toolChoice, endsWithToolResult }: Completion): boolean {
   return tools.includes(tool) && toolChoice !== 'none' && !endsWithToolResult;
@@ -34,15 +34,15 @@ function forcedCall({ tools, toolChoice }: Completion): ChatAnswer | undefined {
 
 /** Decides what a fake provider replies to a chat. `completionNumber` counts the provider's completions, from 1. */
 export function chatAnswer(state: ProviderState, completionNumber: number, request: Completion): ChatAnswer {
-  // For an "autoselect", AISBF asks a model to choose one of several offered models. That selection prompt quotes the client's prompt, so
-  // the script must not be applied to it. `state.select` is the choice that a test has set.
+  // AISBF sometimes asks a model to choose one of several offered models. Its prompt quotes the client's prompt, so the test's prepared
+  // replies (`state.script`) could match by accident and must be skipped. `state.select` is the choice that a test has set.
   const firstOfferedModel = firstModelOfferedInPrompt(request.text);
   if (firstOfferedModel !== undefined) {
     const selection = `<aisbf_model_autoselection>${state.select ?? firstOfferedModel}</aisbf_model_autoselection>`;
     return { text: wordToRepeat(request.text) ?? selection };
   }
   if (state.behaviour.kind === 'same-text') return { text: state.behaviour.text ?? 'Certainly. Here is what you wanted.' };
-  // aisbf-check identifies responses by asking the model to repeat a word, so a broad script rule must not replace that word.
+  // aisbf-check identifies responses by asking the model to repeat a word. That word therefore takes precedence over prepared replies.
   const word = wordToRepeat(request.text);
   if (word !== undefined) return { text: word };
   const scripted = matchingRules(state.script ?? [], { ...request, provider: state.name })

@@ -7,16 +7,17 @@ import { type CompletionContent, type OpenaiDeviations, ollama, openaiProtocolWi
 const THINK_BLOCK = '<think>\n好的, überlegen 🤔\n</think>\n\n';
 const AZURE_FILTER_RESULTS = [{ prompt_index: 0, content_filter_results: { hate: { filtered: false, severity: 'safe' } } }];
 const TOOL = { id: 'call_1', type: 'function' } as const;
+const BEFORE_EACH_SPACE = /(?= )/;
 
 /** Returns the format of a response that calls the tool `name`. A stream sends the name first, then the arguments word by word. */
-function toolCallForm(name: string, argumentsOf: (text: string) => string): OpenaiDeviations {
+function toolCallDeviations(name: string, argumentsOf: (text: string) => string): OpenaiDeviations {
   return {
     finish: 'tool_calls',
     message: (text) => ({ content: null, tool_calls: [{ ...TOOL, function: { name, arguments: argumentsOf(text) } }] }),
     deltas: (text) => [
       { content: null, tool_calls: [{ index: 0, ...TOOL, function: { name, arguments: '' } }] },
       ...argumentsOf(text)
-        .split(/(?= )/)
+        .split(BEFORE_EACH_SPACE)
         .map((piece) => ({ tool_calls: [{ index: 0, function: { arguments: piece } }] })),
     ],
   };
@@ -26,13 +27,13 @@ function toolCallForm(name: string, argumentsOf: (text: string) => string): Open
  * How each dialect differs from plain OpenAI responses. `finish` is the finish reason, `deltas` are the chunks of a stream, and `pieces`
  * changes the events that are written to the connection. `empty` and `think-tags` also change the text, in `textInDialect`.
  */
-const FORMS: Readonly<Record<Dialect, OpenaiDeviations>> = {
+const DEVIATIONS_BY_DIALECT: Readonly<Record<Dialect, OpenaiDeviations>> = {
   plain: {},
   reasoning: { finish: 'length', message: (text) => ({ content: null, reasoning_content: text }) },
   empty: { finish: 'length' },
   'think-tags': {},
   refusal: { message: (text) => ({ content: null, refusal: text }) },
-  'tool-calls': toolCallForm('say', (text) => JSON.stringify({ text })),
+  'tool-calls': toolCallDeviations('say', (text) => JSON.stringify({ text })),
   'no-usage': { usage: () => undefined },
   'fractional-usage': {
     usage: (usage) => ({ ...usage, completion_tokens: usage.completion_tokens + 0.5, total_tokens: usage.total_tokens + 0.5 }),
@@ -60,8 +61,10 @@ const ollamaWithoutUsage: Protocol = { ...ollama, whole: ({ model, text }) => ({
  * @param tool if given, the response calls this tool, and the response's text becomes the call's arguments
  */
 export function protocolForDialect(dialect: Dialect, name: 'openai' | 'ollama', tool?: string): Protocol {
-  if (name === 'openai')
-    return openaiProtocolWith({ ...FORMS[dialect], ...(tool === undefined ? {} : toolCallForm(tool, (text) => text)) });
+  if (name === 'openai') {
+    const toolCall = tool === undefined ? {} : toolCallDeviations(tool, (text) => text);
+    return openaiProtocolWith({ ...DEVIATIONS_BY_DIALECT[dialect], ...toolCall });
+  }
   return dialect === 'no-usage' ? ollamaWithoutUsage : ollama;
 }
 

@@ -37,17 +37,17 @@ export function createProviderFetchHandler(state: ProviderState): (request: Requ
 async function handleCompletion(state: ProviderState, request: Request, protocolName: 'openai' | 'ollama'): Promise<Response> {
   const completion = readCompletion(await request.json().catch(() => undefined));
   const { model, stream, text } = completion;
-  const number = state.nextNumber();
+  const completionNumber = state.nextNumber();
   const errorResponse = await delayOrReject(state, request);
   if (errorResponse !== undefined) return errorResponse;
-  // AISBF's own prompt that asks for a choice of model always gets the plain dialect: no operator would use a model with unusable replies for it.
+  // AISBF's own prompt that asks for a choice of model always gets a plain reply. An operator would pick a model whose replies AISBF can read.
   const isSelectionPrompt = firstModelOfferedInPrompt(text) !== undefined;
   const dialect = isSelectionPrompt ? 'plain' : (state.dialect ?? 'plain');
-  const answer = chatAnswer(state, number, completion);
+  const answer = chatAnswer(state, completionNumber, completion);
   const protocol = protocolForDialect(dialect, protocolName, answer.tool);
   const content: CompletionContent = {
     provider: state.name,
-    number,
+    number: completionNumber,
     model,
     text: answer.tool === undefined ? textInDialect(dialect, answer.text) : answer.text,
     usage: usageInDialect(dialect, usageOf(state)),

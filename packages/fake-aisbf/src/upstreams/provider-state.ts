@@ -15,7 +15,7 @@ export class ProviderState {
   /** Rules that prescribe the replies to certain requests. */
   script?: readonly ScriptRule[];
   #behaviour: Behaviour = { kind: 'answer' };
-  /** It is aborted when the behaviour changes, which ends all calls of `wait`. */
+  /** A change of behaviour aborts this controller, which ends all calls of `wait`. */
   #changed = new AbortController();
   #count = 0;
   readonly #requests: UpstreamRequest[] = [];

@@ -44,15 +44,15 @@ export interface OpenaiDeviations {
   pieces?(events: readonly string[]): readonly string[];
 }
 
-/** Returns the OpenAI protocol with the differences that `form` describes. */
-export function openaiProtocolWith(form: OpenaiDeviations): Protocol {
-  const { finish = 'stop', message = (content) => ({ content }), usage = (usual) => usual, pieces = (events) => events } = form;
+/** Returns the OpenAI protocol with the given deviations. */
+export function openaiProtocolWith(deviations: OpenaiDeviations): Protocol {
+  const { finish = 'stop', message = (content) => ({ content }), usage = (usual) => usual, pieces = (events) => events } = deviations;
   const commonFields = ({ provider, number, model }: CompletionContent, object: string) => ({
     id: `chatcmpl-${provider}-${number}`,
     object,
     created: nowSeconds(),
     model,
-    ...form.fields,
+    ...deviations.fields,
   });
   return {
     streamType: 'text/event-stream',
@@ -62,12 +62,16 @@ export function openaiProtocolWith(form: OpenaiDeviations): Protocol {
       usage: usage(openaiUsage(completion.usage)),
     }),
     stream(completion) {
-      const chunk = (delta: object, reason: string | null, more: object = {}) =>
-        sse({ ...commonFields(completion, 'chat.completion.chunk'), choices: [{ index: 0, delta, finish_reason: reason }], ...more });
-      const deltas = form.deltas?.(completion.text) ?? splitIntoWords(completion.text).map(message);
+      const chunk = (delta: object, reason: string | null, extraFields: object = {}) =>
+        sse({
+          ...commonFields(completion, 'chat.completion.chunk'),
+          choices: [{ index: 0, delta, finish_reason: reason }],
+          ...extraFields,
+        });
+      const deltas = deviations.deltas?.(completion.text) ?? splitIntoWords(completion.text).map(message);
       const contentChunks = deltas.map((delta, index) => chunk(index === 0 ? { role: 'assistant', ...delta } : delta, null));
       const usageField = { usage: usage(openaiUsage(completion.usage)) };
-      const ending = form.usageInOwnChunk
+      const ending = deviations.usageInOwnChunk
         ? [chunk({}, finish), chunk({}, null, { choices: [], ...usageField })]
         : [chunk({}, finish, usageField)];
       return pieces([...contentChunks, ...ending, sse('[DONE]')]);
@@ -96,17 +100,17 @@ function openaiUsage({ prompt, completion }: CompletionContent['usage']) {
 
 const PIECES_BEFORE_CUT = 2;
 
-/** Returns a body that is sent piece by piece. With `cut`, the connection breaks after the first pieces. */
-export function chunkedBody(pieces: readonly string[], cut: boolean): ReadableStream<Uint8Array> {
+/** Returns a body that is sent piece by piece. With `isTruncated`, the connection breaks after the first pieces. */
+export function chunkedBody(pieces: readonly string[], isTruncated: boolean): ReadableStream<Uint8Array> {
   const encoder = new TextEncoder();
-  const queue = cut ? pieces.slice(0, PIECES_BEFORE_CUT) : [...pieces];
+  const queue = isTruncated ? pieces.slice(0, PIECES_BEFORE_CUT) : [...pieces];
   return new ReadableStream({
     async pull(controller) {
       const piece = queue.shift();
       if (piece !== undefined) {
         controller.enqueue(encoder.encode(piece));
         await sleep(BETWEEN_CHUNKS_MS);
-      } else if (cut) controller.error(new Error('cut off, as it was told to be'));
+      } else if (isTruncated) controller.error(new Error('cut off, as it was told to be'));
       else controller.close();
     },
   });

@@ -6,8 +6,8 @@ import { cutMysql, restoreMysql, stopAndDeleteSqlite } from './sqlite-fallback.j
 
 /**
  * Fault: MySQL was unreachable while the nodes started, so each fell back to a local SQLite file. Comparing nodes does not reveal this,
- * because all behave alike. The lab blocks MySQL during a restart. The proof checks that every node has the file and sends nothing to
- * MySQL.
+ * because all behave alike. The lab blocks MySQL during a restart. `proveActive` checks that every node has the file and sends nothing
+ * to MySQL.
  */
 export const allNodesFellBack = defineBuiltInFault({
   id: 'all-nodes-fell-back',

@@ -13,8 +13,8 @@ async function statusWithValidToken(lab: Lab, url: string): Promise<number> {
 }
 
 /**
- * Fault: the balancer strips the Authorization header. The lab's balancer has a switch for this. The proof checks that a valid token gets
- * 401 through the balancer, once for each upstream, and never directly from a node.
+ * Fault: the balancer strips the Authorization header. The lab's balancer has a switch for this. The proof sends a valid token: it must
+ * always get 401 through the balancer, and never directly from a node.
  */
 export const balancerDropsAuthorization = defineBuiltInFault({
   id: 'balancer-drops-authorization',

@@ -14,7 +14,7 @@ export const balancerEjectsEveryNode = defineBuiltInFault({
   requiresLabEngine: 'native',
   targetKind: 'none',
   async injectAfterNodesStart({ lab }) {
-    // Fake nodes can behave as AISBF's playbook documents it. /health then needs no token, but /version does.
+    // With `playbook`, fake nodes behave as AISBF is documented. /health then needs no token, but /version does.
     const pathThatNeedsToken = lab.contract === 'playbook' ? '/version' : '/health';
     await lab.balancer.checkHealth(pathThatNeedsToken);
   },

@@ -5,12 +5,12 @@ import { restoreProvider, setProviderBehaviour } from './lab-access.js';
 import { defaultLabProvider, sendUniqueChat } from './observe/chat.js';
 
 /**
- * The provider's response time. It exceeds the proxy's longest timeout (`limitMs` below), but is well within the routes' latency limits.
+ * The provider's response time. It exceeds the proxy's longest timeout (`limitMs` below), but is well within the allowed latency of a chat.
  */
 const COMPLETION_MS = 900;
 
 /**
- * Fault: the balancer's timeout is shorter than the latency that the routes allow. The lab slows a provider down and puts a proxy with a
+ * Fault: the balancer's timeout is shorter than the allowed latency of a chat. The lab slows a provider down and puts a proxy with a
  * short timeout in front of its balancer. The proof shows that a chat gets 504 through the proxy and 200 without it.
  */
 export const balancerGivesUpEarly = defineBuiltInFault({

@@ -28,6 +28,7 @@ export const auth: readonly Behaviour[] = [
   define('version-user', "GET /version with a user's token", '1.6', requestAs('user', '/version')),
   define('unknown-path-nobody', 'an unknown path without a token', '1.2', requestAs('nobody', '/no/such/path')),
   define('unknown-path-global', 'an unknown path with a global token', '1.3', requestAs('global', '/no/such/path')),
+  // `none` is not a valid type of configuration. So the node checks the token on these paths, but reads no configuration.
   define('user-own-path', "a user's own path, a word that is none", '1.4', requestAs('user', '/api/u/{username}/none/models')),
   define('user-other-path', "another user's path", '1.6', requestAs('user', '/api/u/{username}-other/none/models')),
   define('user-path-global', "a user's path with a global token", '1.6', requestAs('global', '/api/u/{username}/none/models')),

@@ -6,27 +6,31 @@ import { type Behaviour, behaviour, type CallerKind, type Reply, statusAndBody }
 
 const MAX_QUOTED_CHARACTERS = 200;
 
-const record = z.record(z.string(), z.unknown());
-const models = z.object({ data: z.array(z.looseObject({ type: z.string(), source: z.string().optional() })) });
+const objectSchema = z.record(z.string(), z.unknown());
+const modelListSchema = z.object({ data: z.array(z.looseObject({ type: z.string(), source: z.string().optional() })) });
 
-/** A rotation or autoselect has these keys only if a size is configured, so they are ignored. */
+/** These keys are ignored, because the entry of a rotation or an autoselect (AISBF's routes) has them only if a size is configured. */
 const CONTEXT_SIZE_KEYS: readonly string[] = ['context_length', 'context_window'];
 
 const formatKeys = (value: object): string => `{${Object.keys(value).sort().join(', ')}}`;
 
-/** Returns the status, followed by the summary that `read` makes of a body that matches the schema. */
-function summarise<T>({ status, json, text }: Reply, schema: z.ZodType<T>, read: (value: T) => string | undefined): string | undefined {
+/** Returns the status and a summary of the body. If the body does not match the schema, its beginning is quoted instead. */
+function summarise<T>(
+  { status, json, text }: Reply,
+  schema: z.ZodType<T>,
+  summariseBody: (value: T) => string | undefined,
+): string | undefined {
   const parsed = schema.safeParse(json);
   if (!parsed.success) return `${status} of another shape: ${text.slice(0, MAX_QUOTED_CHARACTERS)}`;
-  const summary = read(parsed.data);
+  const summary = summariseBody(parsed.data);
   return summary === undefined ? undefined : `${status} ${summary}`;
 }
 
-/** Shows the keys of the first listed model of that type, if there is one. A provider's model must come from the node's configuration. */
+/** Returns a `show` function for the keys of the first listed model of a type. Of providers' models, only configured ones count. */
 const firstModelKeys =
   (type: string): Behaviour['show'] =>
   (reply) =>
-    summarise(reply, models, ({ data }) => {
+    summarise(reply, modelListSchema, ({ data }) => {
       const modelsOfType = data.filter((model) => model.type === type);
       if (type === 'provider') {
         const configured = modelsOfType.find(({ source }) => source === 'local_config');
@@ -38,16 +42,16 @@ const firstModelKeys =
       return formatKeys(Object.fromEntries(comparedFields));
     });
 
-/** Shows the keys of the first value in an object that is keyed by id. `path` names the field that holds that object, if it is nested. */
+/** Returns a `show` function for the keys of the first value in `{ ID: value }`. That object is the body, or the body's `field`. */
 const firstValueKeys =
-  (path?: string): Behaviour['show'] =>
+  (field?: string): Behaviour['show'] =>
   (reply) =>
-    summarise(reply, record, (body) => {
-      const valuesById = record.safeParse(path === undefined ? body : body[path]);
+    summarise(reply, objectSchema, (body) => {
+      const valuesById = objectSchema.safeParse(field === undefined ? body : body[field]);
       if (!valuesById.success) return 'of another shape';
-      const first = record.safeParse(Object.values(valuesById.data)[0]);
+      const first = objectSchema.safeParse(Object.values(valuesById.data)[0]);
       if (!first.success) return undefined;
-      const prefix = path === undefined ? '' : `${path}: `;
+      const prefix = field === undefined ? '' : `${field}: `;
       return `${prefix}ID ${formatKeys(first.data)}`;
     });
 
@@ -63,7 +67,7 @@ const define = (
 
 /** These behaviours compare the keys of a node's listings, and ignore the cluster-specific values (docs/internals/aisbf 1.3, 1.4, D8). */
 export const listings: readonly Behaviour[] = [
-  define('root', 'GET / without a token', '1.3', '/', (reply) => summarise(reply, record, formatKeys), 'nobody'),
+  define('root', 'GET / without a token', '1.3', '/', (reply) => summarise(reply, objectSchema, formatKeys), 'nobody'),
   define('version', 'GET /version with a global token', '1.3', '/version'),
   define('api-version', 'GET /api/version', '1.3', '/api/version'),
   define('models-provider', 'GET /api/models without a token: a provider', '1.4, D8', '/api/models', firstModelKeys('provider'), 'nobody'),

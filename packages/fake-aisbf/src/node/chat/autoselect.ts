@@ -11,7 +11,7 @@ import { recordResponseUsage } from './usage.js';
 // An autoselect is a route on which a model chooses one of several rotations (lists of providers with failover) for each chat.
 // A result of the kind `dict` is a completion that AISBF built itself, and one of the kind `object` comes from a provider's SDK.
 
-/** The cache key of a direct chat contains the provider's endpoint. That of an autoselect has none. */
+/** Only the cache key of a chat with one named provider contains an endpoint. */
 const NO_ENDPOINT = '';
 
 export interface AutoselectChat {
@@ -38,7 +38,7 @@ function hasSucceeded(result: ChatResult): boolean {
   return contentOf(result) !== '';
 }
 
-/** Sends the chat to the chosen rotation. A choice that is not a rotation fails, as it does for unstreamed chats on real AISBF. */
+/** Sends the chat to the chosen rotation. Like real AISBF for unstreamed chats, it throws if the choice is not a rotation. */
 function chatWithChoice(chat: AutoselectChat, choice: string): Promise<ChatResult> {
   const { node, owner, request, caller } = chat;
   const rotation = owner.rotations.get(choice);
@@ -56,13 +56,13 @@ interface Outcome {
  * @throws the error of the last rotation
  */
 async function tryChoices(chat: AutoselectChat): Promise<Outcome> {
-  const ordered = chat.autoselect.available_models
+  const idsByPriority = chat.autoselect.available_models
     .filter((model) => model.model_id.trim() !== '')
     .sort((a, b) => a.priority - b.priority)
     .map((model) => model.model_id);
   const failed: string[] = [];
   for (;;) {
-    const remaining = ordered.filter((id) => !failed.includes(id));
+    const remaining = idsByPriority.filter((id) => !failed.includes(id));
     const selected = await selectRotation(chat.node, chat.owner, chat.autoselect, chat.request, failed);
     const choice = selected !== undefined && remaining.includes(selected) ? selected : remaining[0];
     if (choice === undefined) throw new HttpError(502, 'All autoselect models failed');
@@ -90,6 +90,7 @@ export async function autoselectChat(chat: AutoselectChat): Promise<ChatResult> 
   if (result.kind !== 'dict' && result.kind !== 'object') return result;
   await writeCached(node, request, NO_ENDPOINT, result.body);
   if (result.kind === 'dict') {
+    // The kind `selector` marks the usage row of a route, as opposed to the row of a provider call.
     const execution = { caller, providerId: 'autoselect', model: choice, messages: request.messages, startedAt };
     await recordResponseUsage(node, { ...execution, autoselectId: chat.autoselectId, kind: 'selector' }, result);
   }

@@ -3,7 +3,7 @@ import type { JsonObject } from '../json.js';
 import type { FakeNode } from '../node.js';
 import type { ChatRequest } from './chat-types.js';
 
-/** Returns the cache key of a request. @param endpoint the provider's endpoint for a direct call, or '' for rotations and autoselects */
+/** Returns the cache key of a request. @param endpoint the endpoint of the provider that the chat names, or '' if it names a route */
 export const keyOf = (request: ChatRequest, endpoint: string): string => cacheKey({ ...request, endpoint, model: request.model ?? '' });
 
 /** Returns the cached response to a chat. A cache failure counts as a miss, and streams are never cached. */

@@ -2,7 +2,7 @@ import type { Json, JsonObject } from '../json.js';
 
 /** The fields of a chat request that are passed on to providers. All others are dropped. */
 export interface ChatRequest {
-  /** Absent only in an internal request: the prompt with which an autoselect route lets a model choose where a chat goes. */
+  /** Only AISBF's internal prompt that asks a model to choose a route has no model. */
   readonly model?: string;
   readonly messages: readonly Json[];
   readonly temperature?: number | null;
@@ -22,13 +22,13 @@ export interface Caller {
 export interface ChatResponse {
   readonly kind: 'dict' | 'object';
   readonly body: JsonObject;
-  /** True if a chat for one named provider really called that provider, and was no cache hit. Such responses have `Vary: Cookie`. */
+  /** True if the chat named one provider and reached it, instead of the cache. The response then has `Vary: Cookie`. */
   readonly executed?: boolean;
 }
 
 /**
- * The result of a chat: a completion, an HTTP error (`failed`) or a stream. The fake keeps `dict` and `object` completions apart because
- * real AISBF does: its failover headers, usage rows and autoselect routes work only with `dict`.
+ * The result of a chat: a completion, an HTTP error (`failed`) or a stream.
+ * Some features of real AISBF, such as its failover headers, work only with `dict` completions. So the fake keeps the two kinds apart.
  */
 export type ChatResult =
   | ChatResponse
@@ -38,7 +38,7 @@ export type ChatResult =
       readonly status: number;
       readonly chunks: AsyncIterable<string>;
       readonly headers?: Readonly<Record<string, string>>;
-      /** All of a rotation's providers failed. */
+      /** True if all providers failed, so that the stream contains only an error text. */
       readonly error?: boolean;
     };
 

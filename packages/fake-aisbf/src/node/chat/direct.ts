@@ -23,19 +23,19 @@ export interface DirectChat {
   readonly caller: Caller | null;
 }
 
-/** Returns the error text for a disabled provider. Releases with this known bug (quirk) do not give the reason. */
-function cooldownDetail(node: FakeNode, id: string, reason: DisabledReason): string {
+/** Returns the error text for a disabled provider. Releases with the known bug `unavailable-says-nothing` do not give the reason. */
+function disabledProviderMessage(node: FakeNode, id: string, reason: DisabledReason): string {
   if (node.quirks.has('unavailable-says-nothing')) return 'Provider temporarily unavailable';
   if (reason.kind === 'manual') return `Provider '${id}' is manually disabled from the dashboard (re-enable it there)`;
   if (reason.kind === 'cooldown') return `Provider '${id}' is in failure cooldown for another ${reason.secondsLeft}s`;
   return `Provider '${id}' is disabled by a usage limit for another ${reason.secondsLeft}s`;
 }
 
-async function enabledProvider(chat: DirectChat): Promise<ProviderHandler> {
+async function requireEnabledProvider(chat: DirectChat): Promise<ProviderHandler> {
   const { node, providerId, ownerId } = chat;
   const provider = await buildProvider(node, providerId, ownerId);
   const reason = provider.state.disabledReason();
-  if (reason) throw new HttpError(503, cooldownDetail(node, providerId, reason));
+  if (reason) throw new HttpError(503, disabledProviderMessage(node, providerId, reason));
   return provider;
 }
 
@@ -63,7 +63,7 @@ export async function directChat(chat: DirectChat): Promise<ChatResponse> {
   const cached = await readCached(node, requestForCache, endpoint);
   // The kind `dict` marks a completion that AISBF built itself, as opposed to one from a provider's SDK.
   if (cached) return { kind: 'dict', body: cached };
-  const provider = await enabledProvider(chat);
+  const provider = await requireEnabledProvider(chat);
   const usageDetails = caller && { caller, providerId, model: request.model ?? 'unknown', messages: request.messages, startedAt };
   try {
     const response = await provider.chat(request);
@@ -71,13 +71,14 @@ export async function directChat(chat: DirectChat): Promise<ChatResponse> {
     await writeCached(node, requestForCache, endpoint, result.body);
     await provider.state.recordSuccess();
     if (usageDetails) await recordResponseUsage(node, usageDetails, result);
+    // `executed` tells the caller that the response came from the provider, not from the cache.
     return { ...result, executed: true };
   } catch (cause) {
-    const passes429 = !node.quirks.has('upstream-429-is-500') && cause instanceof UpstreamError && cause.status === 429;
-    if (!passes429) await provider.state.recordFailure();
+    const shouldForward429 = !node.quirks.has('upstream-429-is-500') && cause instanceof UpstreamError && cause.status === 429;
+    if (!shouldForward429) await provider.state.recordFailure();
     if (usageDetails) await recordEstimatedUsage(node, usageDetails, cause instanceof Error ? cause.name : 'Exception');
     const providerWasCalled = true;
-    throw new HttpError(passes429 ? 429 : 500, messageOf(cause), { cause }, providerWasCalled);
+    throw new HttpError(shouldForward429 ? 429 : 500, messageOf(cause), { cause }, providerWasCalled);
   }
 }
 
@@ -105,6 +106,6 @@ async function* directChunks(chat: DirectChat, provider: ProviderHandler): Async
 
 /** Handles a streamed chat with one provider. It is never cached, and its status is 200 even if the provider fails. */
 export async function directStream(chat: DirectChat): Promise<Extract<ChatResult, { kind: 'stream' }>> {
-  const provider = await enabledProvider(chat);
+  const provider = await requireEnabledProvider(chat);
   return { kind: 'stream', status: 200, chunks: directChunks(chat, provider) };
 }

@@ -44,6 +44,7 @@ export function withFailoverNotice(body: JsonObject, notice: FailoverNotice): Js
   return { ...body, choices: first === undefined ? [] : [withBanner(first, notice.banner), ...rest], aisbf_failover: notice.metadata };
 }
 
+/** Removes all characters that are not printable ASCII. */
 const headerText = (value: unknown): string => stringOrEmpty(value).replace(/[^\u0020-\u007e]/g, '');
 
 /** Returns the response headers for the given `aisbf_failover` field. There are none without a failover. */

@@ -40,25 +40,27 @@ export function globalProviderChat({ node, request, caller }: RouteCall, provide
   return request.stream ? directStream(chat) : directChat(chat);
 }
 
-const badFormat = "Model must be in format 'provider/model', 'rotation/name', or 'autoselect/name'";
+const BAD_FORMAT_MESSAGE = "Model must be in format 'provider/model', 'rotation/name', or 'autoselect/name'";
 
 /** `POST /api/v1/chat/completions`. */
 export function globalChat(call: RouteCall): Promise<ChatResult> {
   const parts = splitModel(call.node, call.request.model ?? '');
-  if (parts === undefined) throw new HttpError(400, badFormat);
-  const [kind, rest] = parts;
-  if (kind === 'autoselect' || kind === 'autoselections') return globalAutoselectChat(call, rest);
-  if (kind === 'rotation' || kind === 'rotations') return globalRotationChat(call, rest);
-  if (!call.node.config.providers.has(kind)) throw new HttpError(404, `Provider '${kind}' not found`);
-  return globalProviderChat(call, kind, rest);
+  if (parts === undefined) throw new HttpError(400, BAD_FORMAT_MESSAGE);
+  // The prefix is the kind of route, or the id of a provider.
+  const [prefix, name] = parts;
+  if (prefix === 'autoselect' || prefix === 'autoselections') return globalAutoselectChat(call, name);
+  if (prefix === 'rotation' || prefix === 'rotations') return globalRotationChat(call, name);
+  if (!call.node.config.providers.has(prefix)) throw new HttpError(404, `Provider '${prefix}' not found`);
+  return globalProviderChat(call, prefix, name);
 }
 
 /** `POST /api/{provider}/chat/completions`: the part of the model before its first slash is ignored. */
 export function providerPathChat(call: RouteCall, providerId: string): Promise<ChatResult> {
   const parts = splitModel(call.node, call.request.model ?? '');
-  if (parts === undefined) throw new HttpError(400, badFormat);
+  if (parts === undefined) throw new HttpError(400, BAD_FORMAT_MESSAGE);
   if (!call.node.config.providers.has(providerId)) throw new HttpError(400, `Provider ${providerId} not found`);
-  return globalProviderChat(call, providerId, parts[1]);
+  const [, modelName] = parts;
+  return globalProviderChat(call, providerId, modelName);
 }
 
 /** `POST /api/rotations/chat/completions`: the model is a bare id. */

@@ -7,7 +7,7 @@ import { type ChatResult, unixNow } from './chat-types.js';
 // A rotation is a list of providers with failover. When all of them fail, real AISBF returns a completion whose text describes the
 // failure. This file builds that completion. `pythonJsonDumps` and `pythonRepr` format values as Python does.
 
-interface Failure {
+interface FailedChat {
   readonly node: FakeNode;
   readonly rotationId: string;
   readonly rotation: RotationConfig;
@@ -21,25 +21,26 @@ function providerStatusLine(node: FakeNode, id: string, labelWithoutCooldown: st
   const failures = tracking?.failures ?? 0;
   const until = tracking?.disabledUntil ?? null;
   if (until === null) return `• ${id}: ${labelWithoutCooldown} (failures: ${failures})`;
-  const left = Math.trunc(until - Date.now() / 1000);
-  const cooldown = left > 0 ? `cooldown: ${left}s remaining` : 'cooldown expired';
+  const secondsLeft = Math.trunc(until - Date.now() / 1000);
+  const cooldown = secondsLeft > 0 ? `cooldown: ${secondsLeft}s remaining` : 'cooldown expired';
   return `• ${id}: Rate limited (${cooldown}, failures: ${failures})`;
 }
 
 async function* errorChunks(id: string, model: string, content: string, usage: JsonObject): AsyncGenerator<string> {
-  const head = { id, object: 'chat.completion.chunk', created: unixNow(), model };
-  yield `data: ${pythonJsonDumps({ ...head, choices: [{ index: 0, delta: { role: 'assistant', content }, finish_reason: null }] })}\n\n`;
-  yield `data: ${pythonJsonDumps({ ...head, choices: [{ index: 0, delta: {}, finish_reason: 'stop' }], usage })}\n\n`;
+  const commonFields = { id, object: 'chat.completion.chunk', created: unixNow(), model };
+  yield `data: ${pythonJsonDumps({ ...commonFields, choices: [{ index: 0, delta: { role: 'assistant', content }, finish_reason: null }] })}\n\n`;
+  yield `data: ${pythonJsonDumps({ ...commonFields, choices: [{ index: 0, delta: {}, finish_reason: 'stop' }], usage })}\n\n`;
   yield 'data: [DONE]\n\n';
 }
 
 /** Builds the response. The first line of `details` is a heading, which `headline` replaces in the text of the completion. */
-function errorCompletion(failure: Failure, headline: string, details: readonly string[], extraFields: JsonObject): ChatResult {
+function errorCompletion(failure: FailedChat, headline: string, details: readonly string[], extraFields: JsonObject): ChatResult {
   const { rotationId, rotation, stream } = failure;
   const content = `${headline} Details:\n${details.slice(1).join('\n')}`;
   const id = `error-${rotationId}-${unixNow()}`;
   // The release reports the length of the text as the number of tokens.
   const usage = { prompt_tokens: 0, completion_tokens: content.length, total_tokens: content.length };
+  // With the setting `notifyerrors`, the client gets the failure as a normal completion.
   const httpStatus = rotation.notifyerrors ? 200 : 429;
   if (stream) return { kind: 'stream', status: httpStatus, chunks: errorChunks(id, rotationId, content, usage), error: true };
   const body: JsonObject = {
@@ -54,11 +55,12 @@ function errorCompletion(failure: Failure, headline: string, details: readonly s
     ...extraFields,
     error_details: details,
   };
+  // The kind `dict` marks a completion that AISBF built itself.
   return httpStatus === 200 ? { kind: 'dict', body } : { kind: 'failed', status: httpStatus, body };
 }
 
 /** Returns the response for a rotation whose providers were all disabled, so that none was called. */
-export function noProviderAvailableResponse(failure: Failure, skipped: readonly string[]): ChatResult {
+export function noProviderAvailableResponse(failure: FailedChat, skipped: readonly string[]): ChatResult {
   const { node, rotationId, rotation } = failure;
   const details = [
     `No models available in rotation '${rotationId}'. Details:`,
@@ -73,7 +75,7 @@ export function noProviderAvailableResponse(failure: Failure, skipped: readonly 
 export const maxAttempts = 5;
 
 /** Returns the response for a rotation in which every attempt failed. */
-export function allAttemptsFailedResponse(failure: Failure, tried: readonly string[], lastError: string | null): ChatResult {
+export function allAttemptsFailedResponse(failure: FailedChat, tried: readonly string[], lastError: string | null): ChatResult {
   const { node, rotationId, rotation } = failure;
   const headline = `All providers in rotation '${rotationId}' failed after ${maxAttempts} attempts.`;
   const details = [
@@ -88,6 +90,6 @@ export function allAttemptsFailedResponse(failure: Failure, tried: readonly stri
     '**Provider status:**',
     ...rotation.providers.map((member) => providerStatusLine(node, member.provider_id, 'Available')),
   ];
-  const more = { attempted_models: tried, attempted_count: tried.length, max_retries: maxAttempts, last_error: lastError };
-  return errorCompletion(failure, headline, details, more);
+  const extraFields = { attempted_models: tried, attempted_count: tried.length, max_retries: maxAttempts, last_error: lastError };
+  return errorCompletion(failure, headline, details, extraFields);
 }

@@ -33,7 +33,7 @@ export async function availableMembers(
     }
     // If a provider cannot be built, this throws, and the whole rotation returns a plain-text 500, as on real AISBF.
     const provider = await buildProvider(node, id, owner.ownerId);
-    // A member that lists no models uses all models of its provider.
+    // A member is one provider's entry in the rotation. If it lists no models, all models of the provider are used.
     const providerModels = (config.models ?? []).map((model) => ({ name: model.name, weight: member.weight ?? 1 }));
     const models: readonly { readonly name: string; readonly weight?: number | undefined }[] = member.models?.length
       ? member.models
@@ -48,14 +48,14 @@ export async function availableMembers(
 }
 
 /**
- * Sorts candidates by descending weight: a weight is a priority, not a share of the traffic. Candidates that share the top weight rotate
- * round-robin. The position is kept per process, so every node starts with the first.
+ * Sorts candidates by descending weight: a weight is a priority, not a share of the traffic. Candidates that share the top weight take
+ * turns (round-robin). Each process keeps its own position, so every node starts with the first candidate.
  */
 export function orderByPriority(node: FakeNode, roundRobinKey: string, candidates: readonly Candidate[]): readonly Candidate[] {
   const sorted = [...candidates].sort((a, b) => b.weight - a.weight);
-  const top = sorted.filter((candidate) => candidate.weight === sorted[0]?.weight);
-  if (top.length < 2) return sorted;
-  const slot = (node.roundRobin.get(roundRobinKey) ?? 0) % top.length;
-  node.roundRobin.set(roundRobinKey, slot + 1);
-  return [...top.slice(slot), ...top.slice(0, slot), ...sorted.slice(top.length)];
+  const topCandidates = sorted.filter((candidate) => candidate.weight === sorted[0]?.weight);
+  if (topCandidates.length < 2) return sorted;
+  const position = (node.roundRobin.get(roundRobinKey) ?? 0) % topCandidates.length;
+  node.roundRobin.set(roundRobinKey, position + 1);
+  return [...topCandidates.slice(position), ...topCandidates.slice(0, position), ...sorted.slice(topCandidates.length)];
 }

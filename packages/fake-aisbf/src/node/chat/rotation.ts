@@ -15,7 +15,7 @@ import { recordEstimatedUsage, recordResponseUsage } from './usage.js';
 // A rotation is a list of providers with failover. This file handles its chats as real AISBF does.
 // A completion of the kind `dict` was built by AISBF itself, and one of the kind `object` comes from a provider's SDK.
 
-/** The cache key of a direct chat contains the provider's endpoint. That of a rotation has none. */
+/** Only the cache key of a chat with one named provider contains an endpoint. */
 const NO_ENDPOINT = '';
 /** The error type in the usage row of a successful chat. */
 const NO_ERROR = null;
@@ -38,7 +38,7 @@ interface Attempt {
   readonly startedAt: number;
 }
 
-const maxTriesPerModel = 2;
+const maxAttemptsPerModel = 2;
 
 const usageDetailsOf = ({ chat, candidate, startedAt }: Attempt) => ({
   caller: chat.caller,
@@ -58,18 +58,18 @@ async function attemptCompletion(attempt: Attempt): Promise<ChatResult> {
   await writeCached(node, request, NO_ENDPOINT, body);
   if (response.kind === 'object') return { kind: 'object', body };
   const bodyForClient = notice ? withFailoverNotice(body, notice) : body;
-  // Real AISBF adds the notice to the very object that its memory cache holds, so later hits include the notice. Redis hits do not.
+  // Real AISBF adds the notice to the object in its memory cache, so later cache hits include the notice. Hits in Redis do not.
   if (notice && node.responses.backend === 'memory') await writeCached(node, request, NO_ENDPOINT, bodyForClient);
   // Only completions that AISBF builds itself (`dict`) get a usage row here.
   await recordResponseUsage(node, usageDetailsOf(attempt), { kind: 'dict', body });
   return { kind: 'dict', body: bodyForClient };
 }
 
-async function* chunksOf(attempt: Attempt, first: IteratorResult<string>, rest: AsyncIterator<string>): AsyncGenerator<string> {
+async function* chunksOf(attempt: Attempt, first: IteratorResult<string>, laterChunks: AsyncIterator<string>): AsyncGenerator<string> {
   const { chat, candidate, provider, notice } = attempt;
   try {
     if (notice) yield noticeChunk(notice, candidate);
-    for (let next = first; !next.done; next = await rest.next()) yield next.value;
+    for (let next = first; !next.done; next = await laterChunks.next()) yield next.value;
     await provider.state.recordSuccess();
     await recordEstimatedUsage(chat.node, usageDetailsOf(attempt), NO_ERROR);
   } catch (error) {
@@ -91,17 +91,17 @@ async function attemptStream(attempt: Attempt): Promise<ChatResult> {
 
 async function tryCandidates(chat: RotationChat, startedAt: number): Promise<ChatResult> {
   const { node, rotation, owner, request } = chat;
-  const failure = { node, rotationId: chat.rotationId, rotation, stream: request.stream };
+  const failedChat = { node, rotationId: chat.rotationId, rotation, stream: request.stream };
   const { candidates, skipped } = await availableMembers(node, rotation, owner);
   const roundRobinKey = `${chat.rotationId}:${owner.ownerId ?? ''}`;
   const ordered = orderByPriority(node, roundRobinKey, candidates);
   const preferred = ordered[0];
-  if (preferred === undefined) return noProviderAvailableResponse(failure, skipped);
-  const givenUp: Candidate[] = [];
-  const tries = new Map<Candidate, number>();
+  if (preferred === undefined) return noProviderAvailableResponse(failedChat, skipped);
+  const exhaustedCandidates: Candidate[] = [];
+  const failuresByCandidate = new Map<Candidate, number>();
   let lastError: string | null = null;
   for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
-    const candidate = ordered.find((one) => !givenUp.includes(one));
+    const candidate = ordered.find((entry) => !exhaustedCandidates.includes(entry));
     if (candidate === undefined) break;
     const provider = await buildProvider(node, candidate.provider, owner.ownerId);
     // The release wastes the attempt here and does not move on to the next candidate.
@@ -112,18 +112,19 @@ async function tryCandidates(chat: RotationChat, startedAt: number): Promise<Cha
       return await (request.stream ? attemptStream(current) : attemptCompletion(current));
     } catch (error) {
       lastError = messageOf(error);
-      const tried = (tries.get(candidate) ?? 0) + 1;
-      tries.set(candidate, tried);
+      const failures = (failuresByCandidate.get(candidate) ?? 0) + 1;
+      failuresByCandidate.set(candidate, failures);
       const isPermanent = isNonRetryable(error);
       if (!isPermanent) await provider.state.recordFailure();
-      if (isPermanent || tried >= maxTriesPerModel) givenUp.push(candidate);
+      if (isPermanent || failures >= maxAttemptsPerModel) exhaustedCandidates.push(candidate);
     }
   }
   const execution = { caller: chat.caller, providerId: 'rotation', model: chat.rotationId, messages: request.messages, startedAt };
+  // The kind `selector` marks the usage row of a route, as opposed to the row of a provider call.
   await recordEstimatedUsage(node, { ...execution, rotationId: chat.rotationId, kind: 'selector' }, 'RotationFailure');
   return allAttemptsFailedResponse(
-    failure,
-    givenUp.map((candidate) => candidate.model),
+    failedChat,
+    exhaustedCandidates.map((candidate) => candidate.model),
     lastError,
   );
 }

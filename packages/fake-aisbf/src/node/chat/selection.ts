@@ -53,16 +53,21 @@ function messageText(message: Json): string {
 const taskOf = (request: ChatRequest): string => request.messages.slice(-taskMessageCount).map(messageText).join('\n');
 const contextOf = (request: ChatRequest): string => request.messages.slice(0, -taskMessageCount).map(messageText).join('\n');
 
-function selectionRequest(node: FakeNode, autoselect: AutoselectConfig, request: ChatRequest, failed: readonly string[]): ChatRequest {
+function selectionRequest(
+  node: FakeNode,
+  autoselect: AutoselectConfig,
+  request: ChatRequest,
+  failedRotationIds: readonly string[],
+): ChatRequest {
   const models = autoselect.available_models
-    .filter((model) => !failed.includes(model.model_id))
+    .filter((model) => !failedRotationIds.includes(model.model_id))
     .map((model) => `<model><model_id>${model.model_id}</model_id><model_description>${model.description}</model_description></model>\n`)
     .join('');
   const context = contextOf(request);
   const failedNote =
-    failed.length === 0
+    failedRotationIds.length === 0
       ? ''
-      : `\n<aisbf_failed_models>${failed.join(', ')}</aisbf_failed_models>\n<aisbf_note>These have failed already: do not choose them.</aisbf_note>`;
+      : `\n<aisbf_failed_models>${failedRotationIds.join(', ')}</aisbf_failed_models>\n<aisbf_note>These have failed already: do not choose them.</aisbf_note>`;
   const contextBlock = context ? `<aisbf_session_context>\n${context}\n</aisbf_session_context>\n` : '';
   const content = `${contextBlock}<aisbf_current_task>${taskOf(request)}</aisbf_current_task>
 <aisbf_autoselect_list>
@@ -82,35 +87,35 @@ ${models}
 
 const anonymousCaller = { userId: null, tokenId: null };
 
-/** Sends the prompt to the selection model, which is a rotation, `provider/model`, or a provider (meaning its first model). */
+/** Sends the prompt to the selection model. `selectionModel` is a rotation, `provider/model`, or a provider, whose first model is used. */
 function callSelectionModel(
   node: FakeNode,
   owner: AutoselectOwner,
-  selector: string,
+  selectionModel: string,
   selectionChat: ChatRequest,
 ): Promise<ChatResult> | undefined {
-  const rotation = owner.rotations.get(selector);
-  if (rotation) return rotationChat({ node, rotationId: selector, rotation, owner, request: selectionChat, caller: anonymousCaller });
-  const slash = selector.indexOf('/');
-  const providerId = slash < 0 ? selector : selector.slice(0, slash);
+  const rotation = owner.rotations.get(selectionModel);
+  if (rotation) return rotationChat({ node, rotationId: selectionModel, rotation, owner, request: selectionChat, caller: anonymousCaller });
+  const slash = selectionModel.indexOf('/');
+  const providerId = slash < 0 ? selectionModel : selectionModel.slice(0, slash);
   const cachedConfig = node.config.providers.get(providerId);
-  const model = slash < 0 ? cachedConfig?.models?.[0]?.name : selector.slice(slash + 1);
+  const model = slash < 0 ? cachedConfig?.models?.[0]?.name : selectionModel.slice(slash + 1);
   if (cachedConfig === undefined || model === undefined) return undefined;
   const request = { ...selectionChat, model };
   return directChat({ node, providerId, ownerId: null, cachedConfig, request, caller: null });
 }
 
-async function select(
+async function askForChoice(
   node: FakeNode,
   owner: AutoselectOwner,
   autoselect: AutoselectConfig,
   request: ChatRequest,
 ): Promise<string | undefined> {
-  const selector = autoselect.selection_model?.trim();
-  if (!selector) return undefined;
+  const selectionModel = autoselect.selection_model?.trim();
+  if (!selectionModel) return undefined;
   try {
-    const result = await callSelectionModel(node, owner, selector, request);
-    // The release can only read completions that it built itself (`dict`), so selection fails with an SDK's completion.
+    const result = await callSelectionModel(node, owner, selectionModel, request);
+    // Real AISBF can read only the completions that it built itself (`dict`). A completion from a provider's SDK yields no choice.
     if (result?.kind !== 'dict') return undefined;
     const choices = result.body['choices'];
     const firstChoice = isList(choices) ? choices[0] : undefined;
@@ -130,18 +135,18 @@ export async function selectRotation(
   owner: AutoselectOwner,
   autoselect: AutoselectConfig,
   request: ChatRequest,
-  failed: readonly string[],
+  failedRotationIds: readonly string[],
 ): Promise<string | undefined> {
-  const remaining = autoselect.available_models.map((model) => model.model_id).filter((id) => !failed.includes(id));
-  const key = [
+  const remaining = autoselect.available_models.map((model) => model.model_id).filter((id) => !failedRotationIds.includes(id));
+  const cacheKey = [
     md5(contextOf(request)),
     md5(taskOf(request)),
     md5(remaining.sort().join(',')),
     autoselect.selection_model ?? 'internal',
   ].join('|');
-  const cached = node.selections.get(key);
+  const cached = node.selections.get(cacheKey);
   if (cached && cached.until > Date.now()) return cached.id;
-  const id = await select(node, owner, autoselect, selectionRequest(node, autoselect, request, failed));
-  if (id) node.selections.set(key, { id, until: Date.now() + selectionTtlMs });
+  const id = await askForChoice(node, owner, autoselect, selectionRequest(node, autoselect, request, failedRotationIds));
+  if (id) node.selections.set(cacheKey, { id, until: Date.now() + selectionTtlMs });
   return id;
 }

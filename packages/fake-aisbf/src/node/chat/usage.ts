@@ -39,8 +39,8 @@ function toUsageRow(
   };
 }
 
-/** Only logs a database failure, so that the client still gets its response. */
-async function record(node: FakeNode, usage: UsageRow): Promise<void> {
+/** Stores a usage row. A database failure is only logged, so that the client still gets its response. */
+async function storeRow(node: FakeNode, usage: UsageRow): Promise<void> {
   try {
     await node.database.recordUsage(usage);
   } catch (error) {
@@ -56,11 +56,11 @@ export function recordResponseUsage(node: FakeNode, execution: Execution, result
   const total = numberOrZero(jsonProperty(usage, 'total_tokens'));
   const tokens = total || estimateTokens(execution.messages) + ESTIMATED_COMPLETION_TOKENS;
   const errorType = null;
-  return record(node, toUsageRow(execution, { tokens, promptTokens: prompt || null, completionTokens: completion || null }, errorType));
+  return storeRow(node, toUsageRow(execution, { tokens, promptTokens: prompt || null, completionTokens: completion || null }, errorType));
 }
 
 /** Stores the usage of a stream or a failed chat, estimated from the prompt alone. */
 export function recordEstimatedUsage(node: FakeNode, execution: Execution, errorType: string | null): Promise<void> {
   const tokens = estimateTokens(execution.messages);
-  return record(node, toUsageRow(execution, { tokens, promptTokens: tokens, completionTokens: 0 }, errorType));
+  return storeRow(node, toUsageRow(execution, { tokens, promptTokens: tokens, completionTokens: 0 }, errorType));
 }

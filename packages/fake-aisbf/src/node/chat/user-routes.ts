@@ -12,12 +12,12 @@ import { rotationChat } from './rotation.js';
 // A route is a provider, a rotation (a list of providers with failover) or an autoselect (a model chooses the rotation).
 // `node.quirks` holds the known bugs of real AISBF that the fake imitates, with their Python error messages.
 
-/** The cache key of a direct chat contains the provider's endpoint. That of a rotation has none. */
+/** Only the cache key of a chat with one named provider contains an endpoint. */
 const NO_ENDPOINT = '';
 
-const badFormat =
+const BAD_FORMAT_MESSAGE =
   "Model must be in format 'provider/model', 'rotation/name', 'autoselect/name', 'user-provider/model', 'user-rotation/name', or 'user-autoselect/name'";
-const notForUsers =
+const ADMINS_ONLY_MESSAGE =
   "Model must be in format 'provider/model', 'rotation/name', or 'autoselect/name'. Global configurations are only available to admin users.";
 
 async function userProviderChat(call: RouteCall, id: string): Promise<ChatResult> {
@@ -40,7 +40,7 @@ async function userRotationChat(call: RouteCall, id: string): Promise<ChatResult
   if (userId === null) return globalRotationChat(call, id);
   const request = { ...call.request, model: id };
   if (node.quirks.has('user-rotation-fails')) {
-    // The release reads the cache before it hits this bug, and the cache key does not include the user.
+    // Real AISBF reads the cache before it hits this bug. So a cached response is still returned, even one of another user.
     const cached = await readCached(node, request, NO_ENDPOINT);
     if (cached) return { kind: 'dict', body: cached };
     throw new Error("'dict' object has no attribute 'providers'");
@@ -67,8 +67,8 @@ async function userAutoselectChat({ node, request, caller }: RouteCall, id: stri
   return autoselectChat({ node, autoselectId: id, autoselect, owner, request: { ...request, model: id }, caller });
 }
 
-/** A model with 3 segments refers to another user's offer on AISBF's marketplace, which is always empty in the fake. */
-function refuseMarket(model: string, username: string): void {
+/** A model such as `seller/provider/model` is another user's offer on AISBF's marketplace. The fake has no offers, so it rejects the model. */
+function rejectMarketplaceModel(model: string, username: string): void {
   const segments = model.split('/');
   if (segments.length >= 3 && segments[0] !== username) throw new HttpError(404, `User '${segments[0]}' not found`);
 }
@@ -77,16 +77,16 @@ function refuseMarket(model: string, username: string): void {
 export async function userChat(call: RouteCall, session: Session, username: string): Promise<ChatResult> {
   const { node } = call;
   const model = call.request.model ?? '';
-  refuseMarket(model, username);
+  rejectMarketplaceModel(model, username);
   const parts = splitModel(node, model);
-  if (parts === undefined) throw new HttpError(400, badFormat);
-  const [kind, rest] = parts;
-  if (kind === 'user-autoselect') return userAutoselectChat(call, rest);
-  if (kind === 'user-rotation') return userRotationChat(call, rest);
-  if (kind === 'user-provider') return userProviderChat(call, rest);
-  if (!session.isAdmin) throw new HttpError(400, notForUsers);
-  if (kind === 'autoselect') return globalAutoselectChat(call, rest);
-  if (kind === 'rotation') return globalRotationChat(call, rest);
-  if (!node.config.providers.has(kind)) throw new HttpError(400, notForUsers);
-  return globalProviderChat(call, kind, rest);
+  if (parts === undefined) throw new HttpError(400, BAD_FORMAT_MESSAGE);
+  const [prefix, name] = parts;
+  if (prefix === 'user-autoselect') return userAutoselectChat(call, name);
+  if (prefix === 'user-rotation') return userRotationChat(call, name);
+  if (prefix === 'user-provider') return userProviderChat(call, name);
+  if (!session.isAdmin) throw new HttpError(400, ADMINS_ONLY_MESSAGE);
+  if (prefix === 'autoselect') return globalAutoselectChat(call, name);
+  if (prefix === 'rotation') return globalRotationChat(call, name);
+  if (!node.config.providers.has(prefix)) throw new HttpError(400, ADMINS_ONLY_MESSAGE);
+  return globalProviderChat(call, prefix, name);
 }

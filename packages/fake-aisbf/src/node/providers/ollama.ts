@@ -65,14 +65,14 @@ function parseGenerateResponse(text: string): JsonObject {
 }
 
 /** Builds the request to Ollama's `/api/generate`. */
-function buildGenerateCall(parts: ProviderCallContext, request: ChatRequest, { stream }: { readonly stream: boolean }) {
-  const { config } = parts;
+function buildGenerateCall(context: ProviderCallContext, request: ChatRequest, { stream }: { readonly stream: boolean }) {
+  const { config } = context;
   const options = {
     temperature: request.temperature ?? 1,
     num_predict: request.maxTokens ?? undefined,
   };
   return {
-    provider: parts.id,
+    provider: context.id,
     method: 'POST',
     url: `${config.endpoint}/api/generate`,
     headers: config.api_key ? { authorization: `Bearer ${config.api_key}` } : undefined,
@@ -82,33 +82,33 @@ function buildGenerateCall(parts: ProviderCallContext, request: ChatRequest, { s
 }
 
 /** Runs `work` and records any error as a failure of the provider. A call to a disabled provider counts as a failure too. */
-async function countingFailures<T>(parts: ProviderCallContext, work: () => Promise<T>): Promise<T> {
+async function countingFailures<T>(context: ProviderCallContext, work: () => Promise<T>): Promise<T> {
   try {
-    if (parts.state.disabledReason()) throw new UpstreamError('Provider rate limited');
+    if (context.state.disabledReason()) throw new UpstreamError('Provider rate limited');
     return await work();
   } catch (error) {
-    await parts.state.recordFailure();
+    await context.state.recordFailure();
     throw error;
   }
 }
 
 /** Sends a chat to an Ollama provider and converts the result to an OpenAI completion, as real AISBF does. */
-export function ollamaChat(parts: ProviderCallContext, request: ChatRequest): Promise<ChatResponse> {
-  return countingFailures(parts, async () => {
-    await checkConnection(parts);
-    const call = buildGenerateCall(parts, request, { stream: false });
-    const response = await parts.node.upstream.send(call);
-    if (response.status === 429) await parts.state.disableFor(cooldownSeconds(response));
+export function ollamaChat(context: ProviderCallContext, request: ChatRequest): Promise<ChatResponse> {
+  return countingFailures(context, async () => {
+    await checkConnection(context);
+    const call = buildGenerateCall(context, request, { stream: false });
+    const response = await context.node.upstream.send(call);
+    if (response.status === 429) await context.state.disableFor(cooldownSeconds(response));
     if (response.status >= 400) throw statusError(response.status, call.url);
     const generated = parseGenerateResponse(response.text);
-    await parts.state.recordSuccess();
+    await context.state.recordSuccess();
     const promptTokens = numberOrZero(generated['prompt_eval_count']);
     const completionTokens = numberOrZero(generated['eval_count']);
     const body = {
       id: `ollama-${request.model}-${unixNow()}`,
       object: 'chat.completion',
       created: unixNow(),
-      model: `${parts.id}/${request.model}`,
+      model: `${context.id}/${request.model}`,
       choices: [{ index: 0, message: { role: 'assistant', content: generated['response'] ?? '' }, finish_reason: 'stop' }],
       usage: { prompt_tokens: promptTokens, completion_tokens: completionTokens, total_tokens: promptTokens + completionTokens },
     };
@@ -117,14 +117,14 @@ export function ollamaChat(parts: ProviderCallContext, request: ChatRequest): Pr
   });
 }
 
-/** Streams a chat from an Ollama provider. Releases with the known bug `ollama-streams-harm` raise a NameError before they send the prompt. */
-export async function* ollamaStream(parts: ProviderCallContext, request: ChatRequest): AsyncGenerator<string> {
-  const call = await countingFailures(parts, async () => {
-    await checkConnection(parts);
-    return buildGenerateCall(parts, request, { stream: true });
+/** Streams a chat from an Ollama provider. With the known bug `ollama-streams-harm`, a Python error ends it before the prompt is sent. */
+export async function* ollamaStream(context: ProviderCallContext, request: ChatRequest): AsyncGenerator<string> {
+  const call = await countingFailures(context, async () => {
+    await checkConnection(context);
+    return buildGenerateCall(context, request, { stream: true });
   });
-  if (parts.node.quirks.has('ollama-streams-harm')) throw new Error("name 'logging' is not defined");
-  const response = await parts.node.upstream.open(call);
+  if (context.node.quirks.has('ollama-streams-harm')) throw new Error("name 'logging' is not defined");
+  const response = await context.node.upstream.open(call);
   if (response.status >= 400) {
     await response.body.text();
     throw statusError(response.status, call.url);
@@ -133,7 +133,7 @@ export async function* ollamaStream(parts: ProviderCallContext, request: ChatReq
     id: `ollama-${request.model}-${unixNow()}`,
     object: 'chat.completion.chunk',
     created: unixNow(),
-    model: `${parts.id}/${request.model}`,
+    model: `${context.id}/${request.model}`,
   };
   const chunk = (delta: JsonObject, finish: string | null): string =>
     `data: ${pythonJsonDumps({ ...commonFields, choices: [{ index: 0, delta, finish_reason: finish }] })}\n\n`;

@@ -13,11 +13,11 @@ const CHAT_TIMEOUT_MS = 600_000;
 const MAX_RETRIES = 2;
 const DEFAULT_COOLDOWN_SECONDS = 60;
 
-function buildChatCall(parts: ProviderCallContext, request: ChatRequest, { stream }: { readonly stream: boolean }): UpstreamCall {
-  const { config } = parts;
+function buildChatCall(context: ProviderCallContext, request: ChatRequest, { stream }: { readonly stream: boolean }): UpstreamCall {
+  const { config } = context;
   const base = config.endpoint.replace(/\/+$/, '');
   return {
-    provider: parts.id,
+    provider: context.id,
     method: 'POST',
     url: `${config.type === 'coderai' ? `${base}/v1` : base}/chat/completions`,
     headers: { authorization: `Bearer ${config.api_key ?? ''}` },
@@ -48,7 +48,7 @@ function errorMessage(text: string): string {
   return stringOrEmpty(jsonProperty(jsonProperty(body, 'error') ?? body, 'message'));
 }
 
-const isRetried = (status: number): boolean => status === 408 || status === 409 || status === 429 || status >= 500;
+const isRetryableStatus = (status: number): boolean => status === 408 || status === 409 || status === 429 || status >= 500;
 
 /** Returns the provider's Retry-After if it is at most a minute. Otherwise the delay starts at 500 ms and doubles, with jitter. */
 function backoffMs(response: UpstreamResponse | undefined, attempt: number): number {
@@ -58,45 +58,46 @@ function backoffMs(response: UpstreamResponse | undefined, attempt: number): num
 }
 
 /** The SDK makes up to 3 attempts. */
-async function sendWithRetries(parts: ProviderCallContext, call: UpstreamCall): Promise<UpstreamResponse> {
+async function sendWithRetries(context: ProviderCallContext, call: UpstreamCall): Promise<UpstreamResponse> {
   for (let attempt = 0; ; attempt += 1) {
     const isLastAttempt = attempt === MAX_RETRIES;
     let response: UpstreamResponse | undefined;
     try {
-      response = await parts.node.upstream.send(call);
-      if (isLastAttempt || !isRetried(response.status)) return response;
+      response = await context.node.upstream.send(call);
+      if (isLastAttempt || !isRetryableStatus(response.status)) return response;
     } catch (cause) {
       const timedOut = cause instanceof UpstreamError && cause.message === 'Request timed out.';
       if (isLastAttempt) throw new UpstreamError(timedOut ? 'Request timed out.' : 'Connection error.', undefined, { cause });
     }
-    await parts.node.upstream.pause(backoffMs(response, attempt));
+    await context.node.upstream.pause(backoffMs(response, attempt));
   }
 }
 
 /** Runs `work` unless the provider is disabled, and records any error of `work` as a failure of the provider. */
-async function countingFailures<T>(parts: ProviderCallContext, work: () => Promise<T>): Promise<T> {
-  if (parts.state.disabledReason()) throw new UpstreamError('Provider rate limited');
+async function countingFailures<T>(context: ProviderCallContext, work: () => Promise<T>): Promise<T> {
+  if (context.state.disabledReason()) throw new UpstreamError('Provider rate limited');
   try {
     return await work();
   } catch (error) {
-    await parts.state.recordFailure();
+    await context.state.recordFailure();
     throw error;
   }
 }
 
 /** Sends a chat and returns the provider's completion. Fields that the SDK knows and the provider omitted are null. */
-export function sdkChat(parts: ProviderCallContext, request: ChatRequest): Promise<ChatResponse> {
-  const send = (): Promise<UpstreamResponse> => sendWithRetries(parts, buildChatCall(parts, request, { stream: false }));
-  return countingFailures(parts, async () => {
-    // Quirks are known bugs of AISBF. With this one, the whole node waits for the provider: the gate holds back all other requests.
-    const response = await (parts.node.quirks.has('upstream-blocks-node') ? parts.node.gate.hold(send) : send());
+export function sdkChat(context: ProviderCallContext, request: ChatRequest): Promise<ChatResponse> {
+  const send = (): Promise<UpstreamResponse> => sendWithRetries(context, buildChatCall(context, request, { stream: false }));
+  return countingFailures(context, async () => {
+    // With this known bug (quirk), the whole node waits for the provider: the gate holds back all other requests.
+    const response = await (context.node.quirks.has('upstream-blocks-node') ? context.node.gate.hold(send) : send());
     if (response.status >= 400) {
       const message = errorMessage(response.text);
       throw new UpstreamError(`Error code: ${response.status}${message ? ` - ${message}` : ''}`, response.status);
     }
     const completion = tryParseJson(response.text);
     if (!isObject(completion)) throw new UpstreamError(jsonErrorText(response.text));
-    await parts.state.recordSuccess();
+    await context.state.recordSuccess();
+    // The kind `object` marks a completion that comes from the SDK, as opposed to one that AISBF built itself.
     return { kind: 'object', body: serialiseLikeSdk(completion) };
   });
 }
@@ -110,12 +111,12 @@ function streamErrorMessage(text: string): string {
   return message || 'Unknown error';
 }
 
-async function openStream(parts: ProviderCallContext, request: ChatRequest) {
-  const response = await parts.node.upstream.open(buildChatCall(parts, request, { stream: true }));
+async function openStream(context: ProviderCallContext, request: ChatRequest) {
+  const response = await context.node.upstream.open(buildChatCall(context, request, { stream: true }));
   if (response.status < 400) return response;
   const message = streamErrorMessage(await response.body.text());
-  if (response.status === 429) await parts.state.disableFor(Number(response.header('retry-after')) || DEFAULT_COOLDOWN_SECONDS);
-  await parts.state.recordFailure();
+  if (response.status === 429) await context.state.disableFor(Number(response.header('retry-after')) || DEFAULT_COOLDOWN_SECONDS);
+  await context.state.recordFailure();
   throw new UpstreamError(`Kilo API streaming error (${response.status}): ${message}`);
 }
 
@@ -128,9 +129,9 @@ const hasFinishReason = (chunk: JsonObject): boolean => {
  * Forwards the provider's chunks, serialised again, and drops all other lines. A stream that ends early counts as a success.
  * With the quirk `sdk-streams-cut`, all provider types except kilo lose the final chunk and `[DONE]`.
  */
-export async function* sdkStream(parts: ProviderCallContext, request: ChatRequest): AsyncGenerator<string> {
-  const dropsEnding = parts.node.quirks.has('sdk-streams-cut') && !parts.config.type.startsWith('kilo');
-  const response = await countingFailures(parts, () => openStream(parts, request));
+export async function* sdkStream(context: ProviderCallContext, request: ChatRequest): AsyncGenerator<string> {
+  const dropsEnding = context.node.quirks.has('sdk-streams-cut') && !context.config.type.startsWith('kilo');
+  const response = await countingFailures(context, () => openStream(context, request));
   for await (const line of readLines(response.body)) {
     if (!line.startsWith('data: ')) continue;
     const data = line.slice('data: '.length);
@@ -143,7 +144,7 @@ export async function* sdkStream(parts: ProviderCallContext, request: ChatReques
     if (dropsEnding && hasFinishReason(chunk)) continue;
     yield `data: ${pythonJsonDumps(chunk, { ensureAscii: false })}\n\n`;
   }
-  await parts.state.recordSuccess();
+  await context.state.recordSuccess();
 }
 
 async function* readLines(body: AsyncIterable<Buffer>): AsyncGenerator<string> {

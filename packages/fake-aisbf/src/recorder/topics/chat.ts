@@ -1,7 +1,7 @@
 import type { Topic } from '../recording.js';
 import { chat, post, postText } from '../rows.js';
 
-// These topics list the chats with which a real node's behaviour is recorded. Each row gives an id and a model, as `provider/model`.
+// A topic is a list of requests whose responses are recorded from a real node. Each chat row gives an id and a model, as `provider/model`.
 // The names come from the configuration of the recorded cluster: `ol1` to `ol3` are Ollama providers, `kiA` and `kiB` are providers of
 // AISBF's type `kilo`, and `rr` is a round-robin rotation. A model such as `fail400` makes the provider return that status.
 // A chat's text defaults to its id, so a row that passes an earlier id as `content` repeats that chat to test the response cache.
@@ -17,6 +17,7 @@ export const direct: Topic = {
     chat('ollama-again-from-cache', 'ol1/m1', { content: 'ollama' }),
     chat('kilo', 'kiA/m1'),
     chat('kilo-again-from-cache', 'kiA/m1', { content: 'kilo' }),
+    // The cache key rounds the temperature to the nearest 0.25, so 0.9 equals the default of 1.
     chat('kilo-other-temperature-same-quarter', 'kiA/m1', { content: 'kilo', more: { temperature: 0.9 } }),
     chat('kilo-other-temperature', 'kiA/m1', { content: 'kilo', more: { temperature: 0.7 } }),
     chat('kilo-seed-is-dropped', 'kiA/m1', { content: 'kilo', more: { seed: 7 } }),

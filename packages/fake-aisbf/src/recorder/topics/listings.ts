@@ -1,8 +1,9 @@
 import type { Topic } from '../recording.js';
 import { get } from '../rows.js';
 
-// These topics list the requests with which a real node's listings are recorded. Each row gives an id, a path and the name of the token to
-// send (by default the global one). Names such as `ol1`, `kiA`, `rr` and `auto1` are providers, rotations and autoselects of that node.
+// A topic is a list of requests whose responses are recorded from a real node. These topics cover its listings.
+// Each request gives an id, a path and the name of the token to send. The default is the global token.
+// Names such as `ol1`, `kiA`, `rr` and `auto1` are providers and routes in the configuration of that node.
 
 export const listings: Topic = {
   name: 'listings',
