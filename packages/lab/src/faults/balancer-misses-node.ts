@@ -10,8 +10,8 @@ import { allNodesIfAtLeast } from './select-nodes.js';
 const editKeyFor = (target: string): string => `balancer-misses-node:${target}`;
 
 /**
- * Fault: a healthy node is missing from the balancer's upstreams. The lab removes it from the list, so it needs 2 nodes or more. The proof
- * closes the TCP proxy from the balancer to the node (`wires.balancer`) and shows that no request fails.
+ * Fault: a healthy node is missing from the balancer's upstreams. The lab removes the node from that list, so it needs 2 nodes or more. The
+ * proof closes the TCP proxy between the balancer and the node, and shows that no request fails.
  */
 export const balancerMissesNode = defineBuiltInFault({
   id: 'balancer-misses-node',
@@ -28,10 +28,11 @@ export const balancerMissesNode = defineBuiltInFault({
   },
   async proveActive({ lab, target }) {
     const node = lab.node(target);
+    const proxyFromBalancer = node.wires.balancer;
     // If the balancer still used this node, some requests would fail while the proxy is closed.
-    await node.wires.balancer.refuse();
+    await proxyFromBalancer.refuse();
     const statuses = await sampleBalancerStatuses(lab);
-    await node.wires.balancer.revert();
+    await proxyFromBalancer.revert();
     const failed = statuses.filter((status) => status >= 500).length;
     const isListening = await acceptsConnections(directEndpoint(node));
     return {

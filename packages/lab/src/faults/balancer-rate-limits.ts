@@ -33,7 +33,7 @@ export const balancerRateLimits = defineBuiltInFault({
       observed: `of ${REQUESTS} requests in parallel, ${rejectedWithProxy} get 429 at the edge, ${rejectedWithoutProxy} at the balancer behind it`,
     };
   },
-  // The limit is no defect of the cluster. The fix belongs to the test harness, which sends requests too fast for it.
+  // The limit is not a defect of the cluster. The test harness must send its requests more slowly, so the fix category is `harness`.
   expectedDiagnosis: () =>
     expectedFinding({
       symptom: symptoms.everyOtherRequestFails,

@@ -14,31 +14,32 @@ import {
   setProviderBehaviour,
 } from './lab-access.js';
 
-/** Returns a user who owns a provider (`own`) and is not the dedicated test user (`harness`). The proof counts calls to that provider. */
+/** Returns a user who has a private provider and is not the dedicated test user. The proof counts calls to that provider. */
 const findProviderOwner = ({ identities }: LabSpec): SpecIdentity | undefined =>
-  identities.find(({ own, harness }) => own !== undefined && harness !== true);
+  identities.find(({ own: privateProvider, harness: isTestUser }) => privateProvider !== undefined && isTestUser !== true);
 
-/** Returns the ids of the providers that users own. The fault slows these down. */
-const userProviderIds = ({ identities }: LabSpec): readonly string[] =>
-  identities.map(({ own: userProvider }) => userProvider?.id).filter((id) => id !== undefined);
+/** Returns the ids of the users' private providers. The fault slows these providers down. */
+const privateProviderIds = ({ identities }: LabSpec): readonly string[] =>
+  identities.map(({ own: privateProvider }) => privateProvider?.id).filter((id) => id !== undefined);
 
 /** The providers take this much longer than the balancer waits, which is enough on a busy machine too. */
 const MARGIN_MS = 700;
 /** After a chat, the proof waits this long for a late second call to the provider. */
-const SETTLE_MS = 2000;
+const LATE_CALL_WAIT_MS = 2000;
 
 /** Sends 1 chat to `url` and returns how many calls the user's provider received. */
 async function countCallsCausedByChat(lab: Lab, url: string): Promise<number> {
   const user = findProviderOwner(lab.spec);
   const userId = user?.id ?? '';
-  const provider = user?.own?.id ?? '';
+  const privateProvider = user?.own;
+  const provider = privateProvider?.id ?? '';
   const callsBefore = await countProviderCalls(lab, provider);
   await send(`${url}/api/u/${user?.username ?? ''}/chat/completions`, {
     token: lab.token(userId),
     json: { model: `user-provider/${provider}`, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] },
   });
   // The client has its response, but the second node may not have called the provider yet.
-  await sleep(SETTLE_MS);
+  await sleep(LATE_CALL_WAIT_MS);
   return (await countProviderCalls(lab, provider)) - callsBefore;
 }
 
@@ -56,14 +57,14 @@ export const balancerRepeatsChats = defineBuiltInFault({
   randomParameters: { afterMs: { min: 100, max: 800 } },
   async injectAfterNodesStart({ lab, parameter }) {
     const afterMs = parameter('afterMs');
-    for (const providerId of userProviderIds(lab.spec))
+    for (const providerId of privateProviderIds(lab.spec))
       await setProviderBehaviour(lab, providerId, { kind: 'slow', ms: Math.round(afterMs) + MARGIN_MS });
     const retryingMiddleware = duplicatingMiddleware(afterMs);
     setBalancerMiddleware(lab, retryingMiddleware);
   },
   async revert({ lab }) {
     removeBalancerMiddleware(lab);
-    for (const providerId of userProviderIds(lab.spec)) await restoreProvider(lab, providerId);
+    for (const providerId of privateProviderIds(lab.spec)) await restoreProvider(lab, providerId);
   },
   async proveActive({ lab }) {
     const [firstNode] = lab.nodes;

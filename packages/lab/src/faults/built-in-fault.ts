@@ -36,7 +36,7 @@ export interface BuiltInFault<State> {
   readonly id: string;
   /** Describes what is wrong with the cluster, in one sentence. */
   readonly title: string;
-  /** The id of a similar fault. In unusual lab configurations where that fault is hidden or not tested, the same holds for this one. */
+  /** The id of a similar fault. A lab setup that hides or skips the similar fault also hides or skips this fault. */
   readonly similarToFault?: string;
   /** True if the fault also works on nodes that run released AISBF, and not only on fake ones. */
   readonly worksOnRealNodes: boolean;
@@ -72,7 +72,7 @@ export interface BuiltInFault<State> {
   readonly expectedDiagnosis: (labSpec: LabSpec, target: string) => Expected;
 }
 
-/** Converts the context that the public hooks receive. */
+/** Converts the context of a public hook (a `Site`) into a `FaultContext`. */
 const toContext = (site: Site): FaultContext => ({ lab: site.lab, target: site.place, parameter: (name) => site.drawn(name) });
 
 function toRanges(parameters: ParameterRanges): FaultParameterRanges {
@@ -82,7 +82,7 @@ function toRanges(parameters: ParameterRanges): FaultParameterRanges {
 /** Defines one of the lab's own faults. */
 export function defineBuiltInFault<State = void>(fault: BuiltInFault<State>): Fault {
   const { injectBeforeNodesStart, editNodeConfig, editClusterFile, injectAndReturnState, injectAfterNodesStart, revert } = fault;
-  // A hook that the fault lacks must stay absent in the public record too.
+  // The keys on the left are the public names of `defineFault`. A field that the fault lacks is left out.
   const optionalFields = omitUndefined({
     like: fault.similarToFault,
     engine: fault.requiresLabEngine,

@@ -19,8 +19,8 @@ export interface Site {
 
 /**
  * The definition of a fault: a defect that the lab can inject into a cluster, prove to be active, and revert.
- * Its target is the component that it is injected into, such as one node. `spec` describes the lab: its nodes, users, providers and routes.
- * `S` is the state that it keeps from injection to revert, e.g. a second server.
+ * The fault's target is the component that it is injected into, such as one node.
+ * `S` is the state that the fault keeps from injection to revert, e.g. a second server.
  *
  * Injection runs `starting`, applies `setup` and `cluster`, restarts `nodes`, then runs `standing` and `started`.
  * Reverting runs `undo`, removes the changes of `setup` and `cluster`, and restarts `nodes`.
@@ -29,7 +29,7 @@ export interface FaultRecord<S> {
   readonly id: string;
   /** Describes what is wrong with the cluster, in one sentence. */
   readonly title: string;
-  /** The id of a similar fault. In unusual lab configurations where that fault is hidden or not tested, the same holds for this one. */
+  /** The id of a similar fault. A lab setup that hides or skips the similar fault also hides or skips this fault. */
   readonly like?: string;
   /** True if the fault also works on released AISBF nodes, and not only on fake ones. */
   readonly released: boolean;
@@ -53,7 +53,7 @@ export interface FaultRecord<S> {
   setup?(setup: NodeSetup, context: Site, state: S | undefined): NodeSetup;
   /** Changes the cluster file, which describes the cluster to the checker. Only credential faults use this. */
   cluster?(document: ClusterDocument, context: Site): ClusterDocument;
-  /** Replaces `starting` for faults that need running nodes: some engines know the nodes' addresses only then. */
+  /** Runs once the nodes are up, and returns the fault's state. Use it instead of `starting` if the fault needs the nodes' addresses. */
   standing?(context: Site): Promise<S>;
   /** Runs once the nodes are up. */
   started?(context: Site, state: S | undefined): Promise<void>;
@@ -118,44 +118,46 @@ export function splitNodeProviderTarget(pair: string): { readonly node: string; 
 
 const hasDefaultProvider = (pair: string): boolean => DEFAULT_TARGETS.includes(splitNodeProviderTarget(pair).provider);
 
-/** Returns whether `ids` contains the fault's id, or the id of the fault that it is `like`. */
+/** Returns whether `ids` contains the fault's own id or the id of its similar fault (`like`). */
 export const isFaultListed = ({ id, like }: Fault, ids: readonly string[]): boolean =>
   ids.some((listed) => listed === id || listed === like);
 
 /** Defines a fault of your own, which `lab.inject` takes in place of an id. */
-export function defineFault<S = undefined>(record: FaultRecord<S>): Fault {
-  const targets = (spec: LabSpec): readonly string[] => record.targets?.(spec) ?? TARGETS_BY_KIND[record.at](spec);
+export function defineFault<S = undefined>(definition: FaultRecord<S>): Fault {
+  const targets = (spec: LabSpec): readonly string[] => definition.targets?.(spec) ?? TARGETS_BY_KIND[definition.at](spec);
   return {
-    id: record.id,
-    title: record.title,
-    like: record.like,
-    released: record.released,
-    engine: record.engine,
-    at: record.at,
-    waits: record.waits === true,
-    ranges: record.ranges ?? {},
-    isPossible: (spec) => record.isPossible?.(spec) ?? true,
+    id: definition.id,
+    title: definition.title,
+    like: definition.like,
+    released: definition.released,
+    engine: definition.engine,
+    at: definition.at,
+    waits: definition.waits === true,
+    ranges: definition.ranges ?? {},
+    isPossible: (spec) => definition.isPossible?.(spec) ?? true,
     targets,
     defaultTarget(spec) {
       const possible = targets(spec);
-      if (record.at === 'node') return possible.at(-1);
-      if (record.at === 'node/provider') return possible.findLast(hasDefaultProvider) ?? possible.at(-1);
+      const targetKind = definition.at;
+      if (targetKind === 'node') return possible.at(-1);
+      if (targetKind === 'node/provider') return possible.findLast(hasDefaultProvider) ?? possible.at(-1);
       return possible.find((target) => DEFAULT_TARGETS.includes(target)) ?? possible[0];
     },
-    expect: (spec, target) => record.expect(spec, target),
+    expect: (spec, target) => definition.expect(spec, target),
     on(lab, target, random) {
-      const drawn = drawFromRanges(record.ranges ?? {}, random);
-      return bindFault(record, { lab, place: target, drawn: (name) => drawnValue(drawn, name) }, drawn);
+      const parameterValues = drawFromRanges(definition.ranges ?? {}, random);
+      const context: Site = { lab, place: target, drawn: (name) => drawnValue(parameterValues, name) };
+      return bindFault(definition, context, parameterValues);
     },
   };
 }
 
-/** Binds a fault to one lab and target. The result runs the hooks of `record` in order, and keeps the state between them. */
-function bindFault<S>(record: FaultRecord<S>, context: Site, drawn: DrawnParameters): TargetedFault {
+/** Binds a fault to one lab and target. The result runs the fault's hooks in order, and keeps the state between them. */
+function bindFault<S>(definition: FaultRecord<S>, context: Site, parameterValues: DrawnParameters): TargetedFault {
   const { lab, place: target } = context;
   // The fault's edits of node configurations and of the cluster file are stored under this key, so that `revert` can drop them.
-  const editKey = `${record.id}:${target}`;
-  const nodes = (record.nodes?.(lab.spec, target) ?? []).map((id) => lab.node(id));
+  const editKey = `${definition.id}:${target}`;
+  const nodes = (definition.nodes?.(lab.spec, target) ?? []).map((id) => lab.node(id));
   let state: S | undefined;
   const restart = async (): Promise<void> => {
     await Promise.all(nodes.map((node) => node.restart()));
@@ -164,20 +166,22 @@ function bindFault<S>(record: FaultRecord<S>, context: Site, drawn: DrawnParamet
   /** Runs the steps before the nodes restart. */
   async function prepare(): Promise<void> {
     lab.internals.activeFaults.add(fault);
-    state = await record.starting?.(context);
-    const { setup, cluster } = record;
-    if (setup !== undefined) for (const node of nodes) node.setup.put(editKey, (current) => setup(current, context, state));
-    if (cluster !== undefined) lab.internals.cluster.put(editKey, (current) => cluster(current, context));
+    state = await definition.starting?.(context);
+    const { setup: editNodeConfig, cluster: editClusterFile } = definition;
+    if (editNodeConfig !== undefined) {
+      for (const node of nodes) node.setup.put(editKey, (current) => editNodeConfig(current, context, state));
+    }
+    if (editClusterFile !== undefined) lab.internals.cluster.put(editKey, (current) => editClusterFile(current, context));
   }
 
   /** Runs the steps after the nodes have restarted. */
   async function finish(): Promise<void> {
-    if (record.standing !== undefined) state = await record.standing(context);
-    await record.started?.(context, state);
+    if (definition.standing !== undefined) state = await definition.standing(context);
+    await definition.started?.(context, state);
   }
 
   async function revert(): Promise<void> {
-    await record.undo?.(context, state);
+    await definition.undo?.(context, state);
     for (const node of nodes) node.setup.drop(editKey);
     lab.internals.cluster.drop(editKey);
     await restart();
@@ -186,10 +190,10 @@ function bindFault<S>(record: FaultRecord<S>, context: Site, drawn: DrawnParamet
   }
 
   const fault: TargetedFault = {
-    id: record.id,
+    id: definition.id,
     place: target === '' ? null : target,
-    drawn,
-    expected: record.expect(lab.spec, target),
+    drawn: parameterValues,
+    expected: definition.expect(lab.spec, target),
     // The ids of the nodes that the fault restarts.
     touches: nodes.map(({ spec }) => spec.id),
     prepare,
@@ -199,7 +203,7 @@ function bindFault<S>(record: FaultRecord<S>, context: Site, drawn: DrawnParamet
       await restart();
       await finish();
     },
-    prove: () => record.prove(context, state),
+    prove: () => definition.prove(context, state),
     revert,
     // `heal` is another name for `revert`.
     heal: revert,

@@ -36,7 +36,8 @@ export async function removeBalancerProxy(lab: Lab, proxy: FaultyHttpProxy | und
 }
 
 /**
- * Starts a proxy in front of a node's own port, and redirects the node's incoming TCP links (`wires`) from clients and the balancer to it.
+ * Starts a proxy in front of a node. Clients and the balancer reach the node over the lab's TCP relays (`wires`), so both relays are
+ * pointed at the proxy.
  */
 export async function addNodeProxy(lab: Lab, nodeId: string, behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
   const { own: nodeEndpoint, wires } = lab.node(nodeId);

@@ -6,8 +6,8 @@ import { addProxiesEverywhere, removeProxiesEverywhere } from './faulty-proxies.
 
 /**
  * Fault: a firewall in front of the whole cluster bans a client permanently after a number of requests. The lab injects it with proxies
- * that share one request counter (`sent`) per client, which they identify by its User-Agent. The proof uses up the allowance under a new
- * User-Agent, then shows that another client is still served.
+ * that identify a client by its User-Agent. The proof sends requests under a new User-Agent until it is banned, then shows that another
+ * client is still served.
  */
 export const firewallBansClients = defineBuiltInFault({
   id: 'firewall-bans-clients',
@@ -16,8 +16,11 @@ export const firewallBansClients = defineBuiltInFault({
   targetKind: 'none',
   isPossible: ({ nodes }) => nodes.length > 1,
   randomParameters: { requests: { min: 60, max: 240 } },
-  injectAndReturnState: ({ lab, parameter }) =>
-    addProxiesEverywhere(lab, { kind: 'ban', after: Math.round(parameter('requests')), sent: new Map() }),
+  injectAndReturnState({ lab, parameter }) {
+    // All proxies share these counters.
+    const requestCountsByClient = new Map<string, number>();
+    return addProxiesEverywhere(lab, { kind: 'ban', after: Math.round(parameter('requests')), sent: requestCountsByClient });
+  },
   revert: ({ lab }, proxies) => removeProxiesEverywhere(lab, proxies),
   async proveActive({ lab, parameter }) {
     const headers = { 'user-agent': `lab-${randomUUID()}` };
@@ -27,6 +30,7 @@ export const firewallBansClients = defineBuiltInFault({
     let served = 0;
     while (served <= allowedRequests) {
       const reply = await send(`${url}/`, { headers }).catch(() => undefined);
+      // The proxies ban a client by dropping its connections.
       if (reply === undefined) break;
       served += 1;
     }

@@ -88,7 +88,7 @@ export const limitCountedPerNode = defineBuiltInFault<Tokens>({
     const path = `/api/u/${PROOF_USER}/providers`;
     let sent = 0;
     let isRejected = false;
-    // Requests are sent in batches, because a busy machine could not reach the limit within 1 minute one at a time.
+    // The requests are sent in batches. Sent one by one on a busy machine, they would not reach the limit within 1 minute.
     while (!isRejected && sent < 2 * REQUESTS_PER_MINUTE) {
       const replies = await Promise.all(
         Array.from({ length: BATCH_SIZE }, () => send(`${firstNode.url}${path}`, { token: tokens.proofUser })),

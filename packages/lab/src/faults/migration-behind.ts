@@ -10,13 +10,11 @@ interface RenamedColumn {
   readonly oldName: string;
 }
 
-/**
- * Returns a column that the checker reads. The tables depend on `contract`: whether the nodes behave as AISBF's playbook documents it, or
- * as released.
- */
+/** Returns a column that the checker reads. Fake nodes imitate either released AISBF or its playbook, and the two have different tables. */
 function migratedColumn({ contract, spec }: Lab): RenamedColumn {
   const { schema } = spec.environments.production;
-  return contract === 'playbook'
+  const imitatesPlaybook = contract === 'playbook';
+  return imitatesPlaybook
     ? { schema, table: 'providers', newName: 'enabled', oldName: 'active' }
     : { schema, table: 'provider_manual_disabled', newName: 'user_id', oldName: 'owner_id' };
 }

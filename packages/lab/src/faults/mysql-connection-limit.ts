@@ -18,13 +18,13 @@ async function readMaxConnections({ mysql }: Lab): Promise<number> {
   return Number(row?.['n']);
 }
 
-/** The server counts as full after this many refusals in a row, because a node's connection may end meanwhile and free a slot. */
+/** The server counts as full after this many refusals in a row. One is not enough, because a node may free a slot just after it. */
 const REFUSALS_WHEN_FULL = 5;
 
 const REFILL_INTERVAL_MS = 200;
 const RETRY_DELAY_MS = 20;
 
-/** Opens sessions until the server is full. They use the staging environment's account, which plays the other client. */
+/** Opens sessions until the server is full. The sessions use the staging environment's account, so staging acts as the other client. */
 async function occupyAllConnections({ open }: HeldSessions): Promise<void> {
   for (let refused = 0; refused < REFUSALS_WHEN_FULL; ) {
     try {

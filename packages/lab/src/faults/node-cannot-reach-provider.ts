@@ -9,14 +9,14 @@ import { differsFromSomeNode } from './observe/differs-from-some-node.js';
 import { acceptsConnections } from './observe/tcp.js';
 import { clearProviderCooldown } from './provider-fault.js';
 
-/** Returns a node's link to a provider: the TCP proxy that carries the node's outbound connections to that provider. */
-function linkToProvider(lab: Lab, node: LabNode, provider: string) {
+/** Returns the TCP proxy that carries a node's outbound connections to a provider. */
+function proxyToProvider(lab: Lab, node: LabNode, provider: string) {
   return node.egress.wire(providerOf(lab.spec, provider).host);
 }
 
 /**
- * Fault: one node cannot connect to a healthy provider that the other nodes reach. The lab closes that node's link to the provider. The
- * proof connects to every node's link and to the provider itself.
+ * Fault: one node cannot connect to a healthy provider that the other nodes reach. The lab closes that node's proxy to the provider. The
+ * proof connects to every node's proxy and to the provider itself.
  */
 export const nodeCannotReachProvider = defineBuiltInFault({
   id: 'node-cannot-reach-provider',
@@ -25,20 +25,20 @@ export const nodeCannotReachProvider = defineBuiltInFault({
   targetKind: 'node/provider',
   async injectAfterNodesStart({ lab, target }) {
     const { node, provider } = splitNodeProviderTarget(target);
-    await linkToProvider(lab, lab.node(node), provider).refuse();
+    await proxyToProvider(lab, lab.node(node), provider).refuse();
   },
   async revert({ lab, target }) {
     const { node, provider } = splitNodeProviderTarget(target);
-    await linkToProvider(lab, lab.node(node), provider).revert();
+    await proxyToProvider(lab, lab.node(node), provider).revert();
     await clearProviderCooldown(lab, provider);
     // The restart clears the failures that the node has counted against the provider.
     await lab.node(node).restart();
   },
   async proveActive({ lab, target }) {
     const { node, provider } = splitNodeProviderTarget(target);
-    const linkPorts = lab.nodes.map((labNode) => linkToProvider(lab, labNode, provider).port);
-    const isLinkOpen = await Promise.all(linkPorts.map((port) => acceptsConnections({ host: '127.0.0.1', port })));
-    const cutOffNodes = lab.nodes.filter((_, index) => isLinkOpen[index] === false).map((labNode) => labNode.spec.id);
+    const proxyPorts = lab.nodes.map((labNode) => proxyToProvider(lab, labNode, provider).port);
+    const isProxyOpen = await Promise.all(proxyPorts.map((port) => acceptsConnections({ host: '127.0.0.1', port })));
+    const cutOffNodes = lab.nodes.filter((_, index) => isProxyOpen[index] === false).map((labNode) => labNode.spec.id);
     const isProviderUp = await acceptsConnections(providerEndpoint(lab, provider));
     return {
       isActive: isProviderUp && differsFromSomeNode(node, cutOffNodes, lab),

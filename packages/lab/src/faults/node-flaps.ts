@@ -10,8 +10,8 @@ const TIMEOUT_MS = 2000;
 
 /**
  * Fault: every third new connection to a node is reset, while established connections keep working. The lab sets this on the TCP proxies
- * (`wires`) through which clients and the balancer reach the node. The proof shows that exactly 2 of 6 connections through the clients'
- * proxy fail, while the node's own port responds.
+ * through which clients and the balancer reach the node. The proof shows that exactly 2 of 6 connections through the clients' proxy fail,
+ * while the node's own port responds.
  */
 export const nodeFlaps = defineBuiltInFault({
   id: 'node-flaps',
@@ -19,13 +19,13 @@ export const nodeFlaps = defineBuiltInFault({
   worksOnRealNodes: true,
   targetKind: 'node',
   async injectAfterNodesStart({ lab, target }) {
-    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
-    clientLink.reset(RESET_EVERY_NTH);
-    balancerLink.reset(RESET_EVERY_NTH);
+    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
+    clientProxy.reset(RESET_EVERY_NTH);
+    balancerProxy.reset(RESET_EVERY_NTH);
   },
   async revert({ lab, target }) {
-    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
-    await Promise.all([clientLink.revert(), balancerLink.revert()]);
+    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
+    await Promise.all([clientProxy.revert(), balancerProxy.revert()]);
   },
   async proveActive({ lab, target }) {
     const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));

@@ -11,8 +11,8 @@ const MAX_LIMIT = 3;
 const BURST_REQUESTS = 24;
 
 /**
- * Fault: a node serves only a few concurrent requests and returns 503 beyond that. The lab redirects the node's incoming TCP links
- * (`wires`) to a limiting proxy. The proof shows that some requests of a burst are rejected while a single request succeeds.
+ * Fault: a node serves only a few concurrent requests and returns 503 beyond that. The lab puts a limiting proxy in front of the node. The
+ * proof shows that some requests of a burst are rejected while a single request succeeds.
  */
 export const nodeLimitsConcurrency = defineBuiltInFault<ListeningServer>({
   id: 'node-limits-concurrency',
@@ -26,12 +26,13 @@ export const nodeLimitsConcurrency = defineBuiltInFault<ListeningServer>({
     const maxConcurrentRequests = Math.min(MAX_LIMIT, Math.floor(parameter('limit')));
     const limitingProxy = await startConcurrencyLimitProxy(directEndpoint(node), maxConcurrentRequests);
     onLabStop(lab, () => void limitingProxy.close());
-    for (const link of [node.wires.client, node.wires.balancer]) link.retarget({ host: '127.0.0.1', port: limitingProxy.port });
+    // Clients and the balancer each reach the node over a TCP relay, called a wire.
+    for (const wire of [node.wires.client, node.wires.balancer]) wire.retarget({ host: '127.0.0.1', port: limitingProxy.port });
     return limitingProxy;
   },
   async revert({ lab, target }, limitingProxy) {
     const node = lab.node(target);
-    for (const link of [node.wires.client, node.wires.balancer]) link.retarget(directEndpoint(node));
+    for (const wire of [node.wires.client, node.wires.balancer]) wire.retarget(directEndpoint(node));
     await limitingProxy?.close();
   },
   async proveActive({ lab, target }) {

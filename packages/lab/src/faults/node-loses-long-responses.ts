@@ -13,9 +13,9 @@ async function requestLongResponse(url: string, token: string, bytes: number): P
 }
 
 /**
- * Fault: a router in front of a node has too small an MTU, so long responses stall. The TCP proxies (`wires`) through which clients and the
- * balancer reach the node simulate this. The proof shows that a long response arrives on the node's own port but not through the proxy,
- * which passes only short ones.
+ * Fault: a router in front of a node has too small an MTU, so long responses stall. The lab simulates this in the TCP proxies through which
+ * clients and the balancer reach the node. The proof shows that a long response arrives on the node's own port but not through the clients'
+ * proxy. A short response still passes the proxy.
  */
 export const nodeLosesLongResponses = defineBuiltInFault({
   id: 'node-loses-long-responses',
@@ -24,12 +24,12 @@ export const nodeLosesLongResponses = defineBuiltInFault({
   targetKind: 'node',
   randomParameters: { bytes: { min: 600, max: 8000 } },
   async injectAfterNodesStart({ lab, target, parameter }) {
-    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
-    for (const link of [clientLink, balancerLink]) link.loseLongResponses(Math.round(parameter('bytes')));
+    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
+    for (const proxy of [clientProxy, balancerProxy]) proxy.loseLongResponses(Math.round(parameter('bytes')));
   },
   async revert({ lab, target }) {
-    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
-    await Promise.all([clientLink.revert(), balancerLink.revert()]);
+    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
+    await Promise.all([clientProxy.revert(), balancerProxy.revert()]);
   },
   async proveActive({ lab, target, parameter }) {
     const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));

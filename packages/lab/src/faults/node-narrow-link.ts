@@ -4,15 +4,15 @@ import { nodeUrls } from './lab-access.js';
 import { statusOfLargeRequest } from './observe/large-request.js';
 import { allNodesIfAtLeast } from './select-nodes.js';
 
-/** This many bytes take more than 1 s on the throttled link, and a few milliseconds otherwise. */
+/** This many bytes take more than 1 s through a throttled proxy, and a few milliseconds otherwise. */
 const PAYLOAD_BYTES = 30_000;
 /** The proof requires the throttled request to take at least this much longer than the direct one. */
 const MIN_EXTRA_MS = 500;
 
 /**
  * Fault: a node has very little bandwidth, as with a shaped link, a full VPN or a wrong duplex setting. The lab throttles the TCP proxies
- * (`wires`) through which clients and the balancer reach it. The proof times a large request through the clients' proxy and on the node's
- * own port.
+ * through which clients and the balancer reach the node. The proof times a large request through the clients' proxy and on the node's own
+ * port.
  */
 export const nodeNarrowLink = defineBuiltInFault({
   id: 'node-narrow-link',
@@ -23,13 +23,13 @@ export const nodeNarrowLink = defineBuiltInFault({
   possibleTargets: allNodesIfAtLeast(2),
   randomParameters: { bytesPerSecond: { min: 5_000, max: 20_000 } },
   async injectAfterNodesStart({ lab, target, parameter }) {
-    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
-    clientLink.throttle(Math.round(parameter('bytesPerSecond')));
-    balancerLink.throttle(Math.round(parameter('bytesPerSecond')));
+    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
+    clientProxy.throttle(Math.round(parameter('bytesPerSecond')));
+    balancerProxy.throttle(Math.round(parameter('bytesPerSecond')));
   },
   async revert({ lab, target }) {
-    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
-    await Promise.all([clientLink.revert(), balancerLink.revert()]);
+    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
+    await Promise.all([clientProxy.revert(), balancerProxy.revert()]);
   },
   async proveActive({ lab, target }) {
     const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));

@@ -4,8 +4,8 @@ import { expectedFinding, suspect, symptoms } from './expect.js';
 import { directEndpoint, labGlobalToken } from './lab-access.js';
 
 /**
- * Fault: a production node's address was reassigned to a staging node. The lab points the node's incoming TCP links (`wires`) from clients
- * and the balancer at the staging node. The proof shows that the address rejects production's token and accepts staging's.
+ * Fault: a production node's address was reassigned to a staging node. Clients and the balancer reach each node through a TCP proxy. The
+ * lab points both proxies at the staging node. The proof shows that the address rejects production's token and accepts staging's.
  */
 export const nodeOfStaging = defineBuiltInFault({
   id: 'node-of-staging',
@@ -13,12 +13,13 @@ export const nodeOfStaging = defineBuiltInFault({
   worksOnRealNodes: true,
   targetKind: 'node',
   async injectAfterNodesStart({ lab, target }) {
-    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
-    for (const link of [clientLink, balancerLink]) link.retarget(directEndpoint(lab.staging));
+    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
+    for (const proxy of [clientProxy, balancerProxy]) proxy.retarget(directEndpoint(lab.staging));
   },
   async revert({ lab, target }) {
-    const { own: nodeEndpoint, wires } = lab.node(target);
-    for (const link of [wires.client, wires.balancer]) link.retarget(nodeEndpoint);
+    const node = lab.node(target);
+    const { client: clientProxy, balancer: balancerProxy } = node.wires;
+    for (const proxy of [clientProxy, balancerProxy]) proxy.retarget(directEndpoint(node));
   },
   async proveActive({ lab, target }) {
     const { url } = lab.node(target);

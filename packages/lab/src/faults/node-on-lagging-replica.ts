@@ -10,7 +10,7 @@ import { onlyTargetNode } from './select-nodes.js';
 
 const CATCH_UP_SECONDS = 20;
 
-/** Replicates the primary from its first statement on, and waits until the replica has caught up. */
+/** Makes the replica replay the primary's whole history, and waits until the replica has caught up. */
 async function startReplication(replica: Mariadb, primary: Mariadb): Promise<void> {
   const account = 'replica';
   const password = randomBytes(16).toString('hex');

@@ -13,16 +13,16 @@ interface RestartLoop {
   ended?: Promise<void>;
 }
 
-/** Alternately closes and opens the TCP proxies (`wires`) through which clients and the balancer reach the node, until `signal` aborts. */
+/** Alternately closes and opens the TCP proxies through which clients and the balancer reach the node, until `signal` aborts. */
 async function runRestartLoop(node: LabNode, upMs: number, downMs: number, signal: AbortSignal): Promise<void> {
-  const { client: clientLink, balancer: balancerLink } = node.wires;
+  const { client: clientProxy, balancer: balancerProxy } = node.wires;
   const wait = (ms: number): Promise<unknown> => pause(ms, undefined, { signal, ref: false }).catch(() => undefined);
   while (!signal.aborted) {
     await wait(upMs);
     if (signal.aborted) return;
-    await Promise.all([clientLink.refuse(), balancerLink.refuse()]);
+    await Promise.all([clientProxy.refuse(), balancerProxy.refuse()]);
     await wait(downMs);
-    await Promise.all([clientLink.revert(), balancerLink.revert()]);
+    await Promise.all([clientProxy.revert(), balancerProxy.revert()]);
   }
 }
 
@@ -48,14 +48,14 @@ export const nodeRestarts = defineBuiltInFault<RestartLoop>({
     await loop?.ended;
   },
   async proveActive({ lab, target, parameter }) {
-    const { own: nodeEndpoint, wires } = lab.node(target);
+    const { own: nodeEndpoint, wires: proxies } = lab.node(target);
     const cycleMs = 1000 * (parameter('up') + parameter('down'));
     const deadline = Date.now() + 2 * cycleMs;
     // Whether the port was open, with one entry for each change. A full cycle has 3 entries, e.g. open, closed, open.
     const portHistory: boolean[] = [];
     const hasSeenFullCycle = (): boolean => portHistory.length >= 3;
     while (Date.now() < deadline && !hasSeenFullCycle()) {
-      const isOpen = await acceptsConnections({ host: '127.0.0.1', port: wires.client.port });
+      const isOpen = await acceptsConnections({ host: '127.0.0.1', port: proxies.client.port });
       if (portHistory.at(-1) !== isOpen) portHistory.push(isOpen);
       await pause(POLL_INTERVAL_MS);
     }

@@ -16,8 +16,8 @@ async function timeRootRequest(url: string): Promise<number | undefined> {
 }
 
 /**
- * Fault: one node exceeds the latency limits of the routes. The lab adds a delay to the TCP proxies (`wires`) through which clients and the
- * balancer reach it. The proof times `GET /` through the clients' proxy and on the node's own port.
+ * Fault: one node exceeds the latency limits of the routes. The lab adds a delay to the TCP proxies through which clients and the balancer
+ * reach the node. The proof times `GET /` through the clients' proxy and on the node's own port.
  */
 export const nodeSlow = defineBuiltInFault({
   id: 'node-slow',
@@ -26,13 +26,13 @@ export const nodeSlow = defineBuiltInFault({
   targetKind: 'node',
   slowToDiagnose: true,
   async injectAfterNodesStart({ lab, target }) {
-    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
-    clientLink.delay(delayAboveLatencyLimitMs(lab.spec));
-    balancerLink.delay(delayAboveLatencyLimitMs(lab.spec));
+    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
+    clientProxy.delay(delayAboveLatencyLimitMs(lab.spec));
+    balancerProxy.delay(delayAboveLatencyLimitMs(lab.spec));
   },
   async revert({ lab, target }) {
-    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
-    await Promise.all([clientLink.revert(), balancerLink.revert()]);
+    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
+    await Promise.all([clientProxy.revert(), balancerProxy.revert()]);
   },
   async proveActive({ lab, target }) {
     const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));

@@ -15,10 +15,11 @@ interface ProviderRow {
   readonly config: string;
 }
 
-/** Returns the first user whose private provider (`own`) is called by one of the lab's routes, together with that provider's id. */
+/** Returns the first user who calls their private provider over one of the lab's routes, and that provider's id. */
 function findRoutedUserProvider({ identities, routes }: LabSpec): { readonly user: SpecIdentity; readonly provider: string } | undefined {
   for (const user of identities) {
-    const provider = user.own?.id;
+    const privateProvider = user.own;
+    const provider = privateProvider?.id;
     if (provider === undefined) continue;
     const isCalledByRoute = routes.some((route) => route.identities.includes(user.id) && route.model === `user-provider:${provider}`);
     if (isCalledByRoute) return { user, provider };

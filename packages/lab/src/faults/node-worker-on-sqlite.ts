@@ -8,9 +8,8 @@ import { directEndpoint } from './lab-access.js';
 const PROOF_CONNECTIONS = 24;
 
 /**
- * Fault: one of a node's worker processes uses a local SQLite file. The lab starts a second worker and makes the node's incoming TCP links
- * (`wires`) divert every n-th connection to it, where n is the parameter `every`. That worker knows no users, so the proof expects a user's
- * token to be rejected on some connections but not on all.
+ * Fault: one of a node's worker processes uses a local SQLite file. The lab starts a second worker on SQLite and diverts some of the node's
+ * connections to it. That worker knows no users, so the proof expects a user's token to be rejected on some connections but not on all.
  */
 export const nodeWorkerOnSqlite = defineBuiltInFault<NodeWorker>({
   id: 'node-worker-on-sqlite',
@@ -18,6 +17,7 @@ export const nodeWorkerOnSqlite = defineBuiltInFault<NodeWorker>({
   worksOnRealNodes: true,
   requiresLabEngine: 'native',
   targetKind: 'node',
+  // With `every: 3`, the second worker gets every third connection.
   randomParameters: { every: { min: 2, max: 8 } },
   async injectAndReturnState({ lab, target, parameter }) {
     const node = lab.node(target);
@@ -26,12 +26,14 @@ export const nodeWorkerOnSqlite = defineBuiltInFault<NodeWorker>({
       return { ...config, aisbf: { ...config.aisbf, database } };
     });
     if (worker === undefined) throw new Error('Failed to start a second worker: this engine has none. Please use the native engine.');
-    for (const link of [node.wires.client, node.wires.balancer]) link.divert(directEndpoint(worker), Math.round(parameter('every')));
+    // Clients and the balancer reach the node through these TCP proxies.
+    const { client: clientProxy, balancer: balancerProxy } = node.wires;
+    for (const proxy of [clientProxy, balancerProxy]) proxy.divert(directEndpoint(worker), Math.round(parameter('every')));
     return worker;
   },
   async revert({ lab, target }, worker) {
-    const { client: clientLink, balancer: balancerLink } = lab.node(target).wires;
-    await Promise.all([clientLink.revert(), balancerLink.revert()]);
+    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
+    await Promise.all([clientProxy.revert(), balancerProxy.revert()]);
     await worker?.stop();
   },
   async proveActive({ lab, target }) {

@@ -19,12 +19,13 @@ export const nothingAnswers = defineBuiltInFault({
     await Promise.all(lab.nodes.map((node) => node.wires.client.revert()));
   },
   async proveActive({ lab }) {
-    const isLinkOpen = await Promise.all(lab.nodes.map(({ wires }) => acceptsConnections({ host: '127.0.0.1', port: wires.client.port })));
+    const clientProxies = lab.nodes.map((node) => node.wires.client);
+    const isPortOpen = await Promise.all(clientProxies.map(({ port }) => acceptsConnections({ host: '127.0.0.1', port })));
     const balancerStatus = (await send(`${lab.balancer.url}/`)).status;
-    const openLinks = isLinkOpen.filter(Boolean).length;
+    const openPorts = isPortOpen.filter(Boolean).length;
     return {
-      isActive: openLinks === 0 && balancerStatus === 200,
-      observed: `${openLinks} of ${isLinkOpen.length} links are open; the balancer returns ${balancerStatus}`,
+      isActive: openPorts === 0 && balancerStatus === 200,
+      observed: `${openPorts} of ${isPortOpen.length} links are open; the balancer returns ${balancerStatus}`,
     };
   },
   expectedDiagnosis: () => expectedFinding({ faultyLayer: 'network', fixCategory: 'infrastructure', suspects: [suspect.wholeCluster] }),

@@ -9,7 +9,8 @@ import { withoutSelectionModelsOn } from './setup-edits.js';
 export const providerDownCovered = defineRefusingProviderFault({
   id: 'provider-down-covered',
   title: 'a provider refuses connections, and every rotation over it has another member',
-  // An autoselect lets a selector model choose the model for each request. A selector has no fallback, so it must use another provider.
+  // An autoselect is a route in which a selector model picks the model for each request. A selector model has no fallback, so the selector
+  // models are moved off the failing provider.
   editNodeConfig: (config, { target }) => withoutSelectionModelsOn(config, target),
   expectedNodesWithFallback: (nodeCount) => nodeCount,
   // A finding is expected despite the fallbacks, because the lab also has a route that calls the provider directly.

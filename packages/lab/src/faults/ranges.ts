@@ -1,4 +1,5 @@
-// A fault can have numeric parameters, such as a delay or a size limit. Each has a range, from which a value is drawn for each injection.
+// A fault can have numeric parameters, such as a delay or a size limit. Each parameter has a range. For each injection the lab draws a
+// value from that range at random.
 
 /** The inclusive minimum and maximum of a fault's parameter. The maximum is at least 4 times the minimum. */
 export type Range = readonly [min: number, max: number];

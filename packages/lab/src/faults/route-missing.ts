@@ -8,12 +8,11 @@ import { readNodeFile } from './observe/files.js';
 import { allNodes } from './select-nodes.js';
 import { withoutKey, withoutProvider } from './setup-edits.js';
 
-/**
- * Where a route (a model name that applications call) is defined. A provider, a rotation (a weighted group of providers) or an autoselect
- * (which lets a model choose the model) is in one of the nodes' files. A user's private provider is a `row` in MySQL.
- */
+/** The place that defines a route. A route is a model name that applications call. */
 type RouteDefinition =
+  /** An entry in one of the nodes' files. A rotation is a weighted group of providers. An autoselect picks a model for each request. */
   | { readonly kind: 'autoselect' | 'rotation' | 'provider'; readonly id: string; readonly file: string }
+  /** A user's private provider, which is a row in MySQL. */
   | { readonly kind: 'row'; readonly id: string; readonly owner: SpecIdentity };
 
 function findRouteDefinition(labSpec: LabSpec, routeId: string): RouteDefinition {

@@ -1,7 +1,6 @@
 import type { AutoselectJson, NodeSetup, RotationJson } from '../files/node-files.js';
 
-// Faults change a node's configuration (`NodeSetup`) with these pure functions. A rotation is a weighted group of providers.
-// An autoselect lets a model, its `selection_model`, choose the model for each request.
+// Faults change a node's configuration (`NodeSetup`) with these pure functions.
 
 /** Returns a copy of the record without that key. */
 export function withoutKey<T>(record: Readonly<Record<string, T>>, key: string): Readonly<Record<string, T>> {
@@ -18,8 +17,11 @@ export function withResponsePrefix(setup: NodeSetup, prefix: string): NodeSetup 
   return { ...setup, aisbf: { ...setup.aisbf, response_cache: { ...setup.aisbf.response_cache, redis_key_prefix: prefix } } };
 }
 
-/** Moves an autoselect's selection model off `provider`, to the first other provider of type ollama, which can act as a selector. */
-function withOtherSelector(autoselect: AutoselectJson, provider: string, setup: NodeSetup): AutoselectJson {
+/**
+ * An autoselect is a route in which a selection model picks the model for each request. If the selection model belongs to `provider`, this
+ * function replaces it with a model of another provider. The replacement has the type ollama, because that type can do the selection.
+ */
+function withOtherSelectionModel(autoselect: AutoselectJson, provider: string, setup: NodeSetup): AutoselectJson {
   if (!autoselect.selection_model.startsWith(`${provider}/`)) return autoselect;
   const replacement = Object.values(setup.providers).find(({ id, type }) => id !== provider && type === 'ollama');
   const model = replacement?.models[0]?.name;
@@ -29,10 +31,11 @@ function withOtherSelector(autoselect: AutoselectJson, provider: string, setup: 
 
 /** Ensures that no autoselect uses the provider for its selection model. */
 export function withoutSelectionModelsOn(setup: NodeSetup, provider: string): NodeSetup {
-  return { ...setup, autoselects: mapRecordValues(setup.autoselects, (autoselect) => withOtherSelector(autoselect, provider, setup)) };
+  const autoselects = mapRecordValues(setup.autoselects, (autoselect) => withOtherSelectionModel(autoselect, provider, setup));
+  return { ...setup, autoselects };
 }
 
-/** Makes the provider the only member of each rotation that contains it. */
+/** Makes the provider the only member of each rotation (a weighted group of providers) that contains it. */
 export function withSoleRotationMember(setup: NodeSetup, provider: string): NodeSetup {
   return {
     ...setup,
@@ -54,10 +57,10 @@ export function withoutProvider(setup: NodeSetup, provider: string): NodeSetup {
     ...rotation,
     providers: rotation.providers.filter((member) => member.provider_id !== provider),
   });
-  const withSelectorsMoved = withoutSelectionModelsOn(setup, provider);
+  const withSelectionModelsMoved = withoutSelectionModelsOn(setup, provider);
   return {
-    ...withSelectorsMoved,
-    providers: withoutKey(withSelectorsMoved.providers, provider),
-    rotations: mapRecordValues(withSelectorsMoved.rotations, withoutMember),
+    ...withSelectionModelsMoved,
+    providers: withoutKey(withSelectionModelsMoved.providers, provider),
+    rotations: mapRecordValues(withSelectionModelsMoved.rotations, withoutMember),
   };
 }

@@ -16,17 +16,19 @@ function setTier(lab: Lab, identity: string, tier: number | null): Promise<unkno
 }
 
 /**
- * Fault: a user has an account tier, as users do by default, and released AISBF then returns 500 for everything but listings, such as the
- * list of models. The lab sets the tier in MySQL. The proof reads it back and shows that a request as that user gets 500.
+ * Fault: a user has an account tier, which is the default. Released AISBF then returns 500 to that user, except for listings such as the
+ * list of models. The lab sets the tier in MySQL. The proof reads the tier back and shows that a request as that user gets 500.
  */
 export const tierBlocksUser = defineBuiltInFault({
   id: 'tier-blocks-user',
   title: "a user's tier makes the release fail at everything but listings",
   worksOnRealNodes: true,
   targetKind: 'user',
-  // Fake nodes can imitate AISBF's playbook instead of its release. A tier then blocks no user, so the fault has no target.
-  possibleTargets: ({ contract, identities }) =>
-    contract === 'playbook' ? [] : identities.filter(({ kind }) => kind === 'user').map(({ id }) => id),
+  possibleTargets({ contract, identities }) {
+    // Fake nodes can imitate AISBF's playbook instead of its release. A tier then blocks no user, so the fault has no target.
+    const imitatesPlaybook = contract === 'playbook';
+    return imitatesPlaybook ? [] : identities.filter(({ kind }) => kind === 'user').map(({ id }) => id);
+  },
   async injectAfterNodesStart({ lab, target }) {
     await setTier(lab, target, FREE_TIER_ID);
   },

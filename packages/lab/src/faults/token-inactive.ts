@@ -27,8 +27,9 @@ export const tokenInactive = defineBuiltInFault({
     const { schema } = lab.spec.environments.production;
     const token = lab.token(target);
     const [row] = await lab.mysql.root(`SELECT is_active FROM ${schema}.user_api_tokens WHERE token = ?`, [token]);
-    const active = Number(row?.['is_active']);
-    return { isActive: active === 0, observed: `MySQL holds the token of ${target} with is_active ${active}` };
+    const storedFlag = Number(row?.['is_active']);
+    const isTokenRevoked = storedFlag === 0;
+    return { isActive: isTokenRevoked, observed: `MySQL holds the token of ${target} with is_active ${storedFlag}` };
   },
   expectedDiagnosis: (labSpec, target) =>
     expectedFinding({

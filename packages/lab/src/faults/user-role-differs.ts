@@ -23,9 +23,11 @@ export const userRoleDiffers = defineBuiltInFault({
   title: 'a user has another role in the database than the apps rely on',
   worksOnRealNodes: true,
   targetKind: 'user',
-  // Fake nodes can imitate AISBF's playbook instead of its release. Users then have no roles, so the fault has no target.
-  possibleTargets: ({ contract, identities }) =>
-    contract === 'playbook' ? [] : identities.filter(({ kind }) => kind === 'user').map(({ id }) => id),
+  possibleTargets({ contract, identities }) {
+    // Fake nodes can imitate AISBF's playbook instead of its release. Users then have no roles, so the fault has no target.
+    const imitatesPlaybook = contract === 'playbook';
+    return imitatesPlaybook ? [] : identities.filter(({ kind }) => kind === 'user').map(({ id }) => id);
+  },
   async injectAfterNodesStart({ lab, target }) {
     await setRole(lab, target, otherRole(lab.spec, target));
   },

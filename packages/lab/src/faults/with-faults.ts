@@ -1,34 +1,35 @@
 import { LabNotStarted } from '../errors.js';
 import type { TargetedFault } from '../lab.js';
 
-// Each fault has a proof: a test that observes from outside whether the fault is active ("in force").
+// Each fault has a proof: a test that observes from outside whether the fault is active.
 
 /** A proof with an unexpected result is retried, because a brief stall of this machine can spoil a proof that compares times. */
 const MAX_PROOF_ATTEMPTS = 3;
 
-async function proveWithRetries(fault: TargetedFault, shouldBeInForce: boolean): ReturnType<TargetedFault['prove']> {
+async function proveWithRetries(fault: TargetedFault, shouldBeActive: boolean): Promise<{ isActive: boolean; observed: string }> {
   for (let attempt = 1; ; attempt += 1) {
-    const proof = await fault.prove();
-    if (proof.inForce === shouldBeInForce || attempt === MAX_PROOF_ATTEMPTS) return proof;
+    const { inForce: isActive, seen: observed } = await fault.prove();
+    if (isActive === shouldBeActive || attempt === MAX_PROOF_ATTEMPTS) return { isActive, observed };
   }
 }
 
 /**
  * Throws unless the fault's proof shows that it is active.
- * @param others faults that were injected earlier and may hide this one
+ * @param earlierFaults faults that are already injected and may hide this fault
  */
-export async function assertFaultIsActive(fault: TargetedFault, others: readonly TargetedFault[] = []): Promise<void> {
-  const { inForce, seen: observed } = await proveWithRetries(fault, true);
-  if (inForce) return;
-  const advice = others.length === 0 ? 'Please report this' : `Please revert what may hide it: ${others.map(({ id }) => id).join(', ')}`;
+export async function assertFaultIsActive(fault: TargetedFault, earlierFaults: readonly TargetedFault[] = []): Promise<void> {
+  const { isActive, observed } = await proveWithRetries(fault, true);
+  if (isActive) return;
+  const earlierIds = earlierFaults.map(({ id }) => id);
+  const advice = earlierIds.length === 0 ? 'Please report this' : `Please revert what may hide it: ${earlierIds.join(', ')}`;
   throw new LabNotStarted(`Failed to inject ${fault.id}: it is not in force: ${observed}. ${advice}.`);
 }
 
 /** Throws if any of the faults is active. `when` completes the error message, e.g. "before it is injected". */
 async function proveAbsent(faults: readonly TargetedFault[], when: string): Promise<void> {
   for (const fault of faults) {
-    const { inForce, seen: observed } = await proveWithRetries(fault, false);
-    if (inForce) throw new Error(`Failed to prove ${fault.id}: it is in force ${when}: ${observed}. Please report this.`);
+    const { isActive, observed } = await proveWithRetries(fault, false);
+    if (isActive) throw new Error(`Failed to prove ${fault.id}: it is in force ${when}: ${observed}. Please report this.`);
   }
 }
 

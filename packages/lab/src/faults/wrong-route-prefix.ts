@@ -9,6 +9,7 @@ import { readNodeFile } from './observe/files.js';
 function withOppositeKind({ id, kind: declaredKind, harness, token }: ClusterIdentity): ClusterIdentity {
   // `harness` marks the dedicated test user.
   const keptFields = harness === undefined ? { token } : { harness, token };
+  // The scope `both` makes a user's token valid for the API and for MCP.
   if (declaredKind === 'global') return { id, kind: 'user', username: id, scope: 'both', role: 'user', ...keptFields };
   return { id, kind: 'global', ...keptFields };
 }

@@ -20,28 +20,28 @@ export function drawVariationValues({ ranges = {} }: Variation, seed?: number): 
  */
 export async function applyVariation(lab: Lab, variation: Variation, seed?: number): Promise<() => Promise<void>> {
   const chosenValues = drawVariationValues(variation, seed);
-  const undos: (() => unknown)[] = [];
-  const resets: (() => unknown)[] = [];
+  const revertCallbacks: (() => unknown)[] = [];
+  const afterProofCallbacks: (() => unknown)[] = [];
   const context: VariationContext = {
     lab,
     chosenValue: (name) => drawnValue(chosenValues, name),
-    onRevert: (undo) => undos.unshift(undo),
-    afterProof: (reset) => resets.push(reset),
+    onRevert: (undo) => revertCallbacks.unshift(undo),
+    afterProof: (reset) => afterProofCallbacks.push(reset),
   };
-  const applyError = (reason: string) => new LabNotStarted(`Failed to apply ${variation.id}: ${reason}. Please report this.`);
+  const toApplyError = (reason: string) => new LabNotStarted(`Failed to apply ${variation.id}: ${reason}. Please report this.`);
 
   // A variation without `apply` was set up when the lab started, so it was never absent.
   if (variation.apply !== undefined) {
-    const before = await variation.proof.run(context);
-    if (before.inForce) throw applyError(`its proof holds without it: ${before.seen}`);
+    const { inForce: wasActiveBefore, seen: observationBefore } = await variation.proof.run(context);
+    if (wasActiveBefore) throw toApplyError(`its proof holds without it: ${observationBefore}`);
     await variation.apply(context);
   }
   const failing = await failingRoutes(lab);
-  if (failing.length > 0) throw applyError(`the cluster is not healthy with it: ${failing.join('; ')}`);
+  if (failing.length > 0) throw toApplyError(`the cluster is not healthy with it: ${failing.join('; ')}`);
   const { inForce: isActive, seen: observation } = await variation.proof.run(context);
-  if (!isActive) throw applyError(`it is not in force: ${observation}`);
-  for (const reset of resets) await reset();
+  if (!isActive) throw toApplyError(`it is not in force: ${observation}`);
+  for (const reset of afterProofCallbacks) await reset();
   return async () => {
-    for (const undo of undos) await undo();
+    for (const undo of revertCallbacks) await undo();
   };
 }

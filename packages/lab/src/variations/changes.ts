@@ -6,24 +6,27 @@ import type { VariationContext } from './variation.js';
 
 // A variation (a healthy cluster setup) changes a running lab with these helpers. Each change is undone when the variation is reverted.
 
-/** Edits the cluster file. The lab keeps each edit under a key, so that it can be dropped later. */
+/** Edits the cluster file. The lab stores each edit under an id, so that the edit can be dropped later. */
 export function editClusterFile({ lab, onRevert }: VariationContext, edit: (document: ClusterDocument) => ClusterDocument): void {
-  const key = randomUUID();
-  lab.internals.cluster.put(key, edit);
-  onRevert(() => lab.internals.cluster.drop(key));
+  const editId = randomUUID();
+  lab.internals.cluster.put(editId, edit);
+  onRevert(() => lab.internals.cluster.drop(editId));
 }
 
 type DeclaredNode = ClusterDocument['nodes'][number];
 
-/** Sets keys in each node's entry of the cluster file. */
-export function declareNodes(context: VariationContext, keysOf: (node: LabNode) => Partial<DeclaredNode>): void {
-  const keys = new Map(context.lab.nodes.map((node) => [node.spec.name, keysOf(node)]));
-  editClusterFile(context, (document) => ({ ...document, nodes: document.nodes.map((node) => ({ ...node, ...keys.get(node.id) })) }));
+/** Sets fields in each node's entry of the cluster file. */
+export function declareNodes(context: VariationContext, fieldsOf: (node: LabNode) => Partial<DeclaredNode>): void {
+  const fieldsByNodeName = new Map(context.lab.nodes.map((node) => [node.spec.name, fieldsOf(node)]));
+  editClusterFile(context, (document) => ({
+    ...document,
+    nodes: document.nodes.map((node) => ({ ...node, ...fieldsByNodeName.get(node.id) })),
+  }));
 }
 
-/** Sets keys in the `redis` section of the cluster file. */
-export const declareRedis = (context: VariationContext, keys: Partial<ClusterDocument['redis']>): void =>
-  editClusterFile(context, (document) => ({ ...document, redis: { ...document.redis, ...keys } }));
+/** Sets fields in the `redis` section of the cluster file. */
+export const declareRedis = (context: VariationContext, fields: Partial<ClusterDocument['redis']>): void =>
+  editClusterFile(context, (document) => ({ ...document, redis: { ...document.redis, ...fields } }));
 
 /** Makes the checker detect the nodes' API (the "contract") and release itself, instead of reading them from the cluster file. */
 export const declareNoContract = (context: VariationContext): void =>
@@ -34,19 +37,22 @@ export async function configureNodes(
   { lab, onRevert }: VariationContext,
   edit: (setup: NodeSetup, index: number) => NodeSetup,
 ): Promise<void> {
-  const key = randomUUID();
+  const editId = randomUUID();
   const restart = () => Promise.all(lab.nodes.map((node) => node.restart()));
-  for (const [index, node] of lab.nodes.entries()) node.setup.put(key, (setup) => edit(setup, index));
+  for (const [index, node] of lab.nodes.entries()) node.setup.put(editId, (setup) => edit(setup, index));
   onRevert(() => {
-    for (const node of lab.nodes) node.setup.drop(key);
+    for (const node of lab.nodes) node.setup.drop(editId);
     return restart();
   });
   await restart();
 }
 
 /** Restarts the production nodes with these settings of the response cache. */
-export const configureResponseCache = (context: VariationContext, keys: Partial<AisbfJson['response_cache']>): Promise<void> =>
-  configureNodes(context, (setup) => ({ ...setup, aisbf: { ...setup.aisbf, response_cache: { ...setup.aisbf.response_cache, ...keys } } }));
+export const configureResponseCache = (context: VariationContext, settings: Partial<AisbfJson['response_cache']>): Promise<void> =>
+  configureNodes(context, (setup) => ({
+    ...setup,
+    aisbf: { ...setup.aisbf, response_cache: { ...setup.aisbf.response_cache, ...settings } },
+  }));
 
 /** Runs `statements` in the production schema now, and `undo` when the variation is reverted. */
 export async function changeDatabase({ lab, onRevert }: VariationContext, statements: string, undo: string): Promise<void> {

@@ -24,7 +24,8 @@ const MIN_NODES = 3;
 function findConflict({ fakeOnly, excludes = [] }: Variation, options: LabOptions): string | undefined {
   if (options.engine === 'docker' || options.containers !== undefined) return 'containers cannot have it. Please use --engine native';
   if (fakeOnly && options.nodeKind === 'real') return 'released nodes cannot have it. Please use --node-kind fake';
-  if (options.shape !== undefined) return "it needs the lab's own cluster. Please omit --from";
+  const hasCustomCluster = options.shape !== undefined;
+  if (hasCustomCluster) return "it needs the lab's own cluster. Please omit --from";
   if ((options.nodes ?? MIN_NODES) < MIN_NODES) return 'it needs three nodes or more. Please raise --nodes';
   const isExcluded = (faultId: string) => allFaults.some((fault) => fault.id === faultId && isFaultListed(fault, excludes));
   const excludedFault = options.faults?.map(parseRequest).find(({ id }) => isExcluded(id));

@@ -42,10 +42,10 @@ export const allVariations: readonly Variation[] = variationGroups.flatMap(({ va
 
 /** @throws LabUsageError for an unknown id. The message lists the valid ones. */
 export function findVariation(id: string): Variation {
-  const found = allVariations.find((one) => one.id === id);
+  const found = allVariations.find((variation) => variation.id === id);
   if (found !== undefined) return found;
-  const known = allVariations.map((one) => one.id);
+  const validIds = allVariations.map((variation) => variation.id);
   throw new LabUsageError(
-    `Failed to find the variation ${id}: there is none of that name. Did you mean ${closest(id, known)}? Please choose one of: ${known.join(', ')}.`,
+    `Failed to find the variation ${id}: there is none of that name. Did you mean ${closest(id, validIds)}? Please choose one of: ${validIds.join(', ')}.`,
   );
 }

@@ -55,7 +55,7 @@ export interface Variation {
   readonly says?: string;
   /** The id of a warning that the diagnosis may give. Use it instead of `says` if the warning depends on chance or on the chosen values. */
   readonly maySay?: string;
-  /** Faults that look the same from outside. */
+  /** The ids of faults that look like this variation from outside. */
   readonly sameAs?: readonly string[];
   /** Faults that are harmless or invisible in such a cluster. */
   readonly masks?: readonly string[];
@@ -68,7 +68,7 @@ export interface Variation {
   readonly proof: VariationProof;
 }
 
-/** Variations that challenge the same assumption about a cluster. */
+/** Variations on one topic, such as real balancers. */
 export interface VariationGroup {
   readonly title: string;
   readonly variations: readonly Variation[];

@@ -8,12 +8,12 @@ import { labGlobalToken } from '../lab-access.js';
 // Requests that faults send to a node, to prove that they are active.
 
 /**
- * Sends a request with a user's token, which makes the node look that token up in its database. It prefers the dedicated test user (marked
- * `harness`), whom no route uses.
+ * Sends a request with a user's token, which makes the node look that token up in its database. It prefers the dedicated test user, whom no
+ * route uses.
  */
 export function requestWithUserToken(lab: Lab, node: LabNode): Promise<Reply> {
   const users = lab.spec.identities.filter(({ kind }) => kind === 'user');
-  const user = users.find(({ harness }) => harness === true) ?? users[0];
+  const user = users.find(({ harness: isTestUser }) => isTestUser === true) ?? users[0];
   return send(`${node.url}${tokenCheckPath(lab)}`, { token: user === undefined ? '' : lab.token(user.id) });
 }
 

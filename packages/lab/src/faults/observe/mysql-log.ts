@@ -28,8 +28,8 @@ export async function watchMysql(server: Mariadb, during: () => Promise<unknown>
 }
 
 /**
- * Converts a row of the log, or returns undefined if `userHost` does not look like `ACCOUNT[ACCOUNT] @  [127.0.1.2]`. The account is read
- * from the first brackets, because during a login it appears only there.
+ * Converts a row of the log. `userHost` looks like `ACCOUNT[ACCOUNT] @  [127.0.1.2]`; for any other form the result is undefined.
+ * The account is read from the first brackets, because a row that records a login has no name before the brackets.
  */
 function toStatement(userHost: string, sql: string): Statement | undefined {
   const { account, host } = /^.*\[(?<account>.*)\] @ .*\[(?<host>.*)\]/.exec(userHost)?.groups ?? {};

@@ -23,7 +23,7 @@ export async function watchRedis(endpoint: Endpoint, during: () => Promise<unkno
     socket.write('MONITOR\r\n');
     const { value: firstLine } = await lines.next().catch((cause: unknown) => Promise.reject(toWatchError(cause)));
     if (firstLine !== '+OK') throw toWatchError(firstLine ?? 'it closed the connection');
-    // A failure becomes a value here, so that it is no unhandled rejection while `during` runs. It is thrown below.
+    // The error is caught here and thrown below. Otherwise it would be an unhandled rejection while `during` runs.
     const collecting = commandsUntil(endMarker, lines).catch((cause: unknown) => toWatchError(cause));
     await during();
     await sendEndMarker(endpoint, endMarker);

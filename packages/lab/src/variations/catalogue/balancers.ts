@@ -12,9 +12,8 @@ import { VARNISH_EXAMPLE, varnish } from '../proxies/varnish.js';
 import type { VariationGroup } from '../variation.js';
 
 /**
- * Healthy clusters ("variations") whose entry address is a real balancer instead of the lab's own. The diagnosis must report nothing for
- * them, except a warning that `says` names. Each `proof` checks that the setup is active, and the lab picks a number from each of the
- * `ranges`. `excludes` lists the faults that cannot be injected into the setup.
+ * Healthy clusters ("variations") that use a real balancer instead of the lab's own. By default the diagnosis must report nothing for them.
+ * Each `proof` checks that the setup is active.
  */
 export const balancers: VariationGroup = {
   title: 'Real balancers',
@@ -24,17 +23,20 @@ export const balancers: VariationGroup = {
       title: 'nginx with an upstream, `proxy_pass` and nothing else; no route declares streaming',
       source: NGINX_EXAMPLE,
       config: () => nginx({ untuned: true }),
-      // The cluster file gets only the URL: no upstream header, and no limit for the size of requests.
+      // The cluster file's section on the balancer gets only the URL: no upstream header, and no limit for the size of requests.
       entry: ({ url }) => ({ url }),
+      // The diagnosis must give this warning.
       says: 'balancer-buffers-streams',
-      // The setup looks like the fault in `sameAs`, and hides the faults in `masks`.
+      // From outside, the setup looks like this fault.
       sameAs: ['balancer-buffers-streams'],
+      // These faults are invisible without the size limit.
       masks: REQUEST_SIZE_FAULTS,
       proof: entryResponds({ path: '/', status: 200, contains: 'server: nginx' }),
     }),
     defineBalancerVariation('nginx', {
       id: 'nginx-keepalive',
       title: 'nginx keeps connections to the nodes open and chooses the least busy node',
+      // The lab picks a number from this range, and `chosenValue` returns it.
       ranges: { connections: [2, 32] },
       config: ({ chosenValue }) =>
         nginx({
@@ -59,6 +61,7 @@ export const balancers: VariationGroup = {
         url: defaults.url.replace('http:', 'https:'),
         tls: { ca: caCertificatePath(context) },
       }),
+      // These faults cannot be injected into this setup.
       excludes: ENTRY_PROXY_FAULTS,
       proof: entryResponds({ path: '/', status: 200, contains: 'x-scheme: https' }),
     }),
@@ -68,7 +71,7 @@ export const balancers: VariationGroup = {
       config: () => nginx({ locations: 'location /llm/ { proxy_pass http://aisbf/; } location / { return 404; }' }),
       entry: (defaults) => ({ ...defaults, url: `${defaults.url}/llm` }),
       excludes: ENTRY_PROXY_FAULTS,
-      // `/..` leaves `/llm`, and outside it nginx does not forward the API.
+      // This path resolves to `/api/v1/models` outside `/llm`, where nginx returns 404.
       proof: entryResponds({ path: '/../api/v1/models', status: 404 }),
     }),
     defineBalancerVariation('nginx', {

@@ -6,15 +6,23 @@ import { noResponseInRedis } from '../proofs/stores.js';
 import type { VariationGroup } from '../variation.js';
 
 // Each variation here is a healthy cluster whose response cache is disabled, short-lived or outside the Redis that the cluster file
-// declares. Its `proof` checks that the setup is active, and `masks` lists the faults that are invisible in such a cluster.
+// declares. Its `proof` checks that the setup is active.
 
 /** The fields of every variation that caches no response in the declared Redis. */
-const NOT_IN_SHARED_REDIS = { masks: RESPONSE_CACHE_FAULTS, proof: noResponseInRedis } as const;
-/**
- * Without `responseCache: false` in the cluster file, such a cluster looks like the fault in `sameAs`. The diagnosis must then give the
- * warning in `says`.
- */
-const UNDECLARED = { ...NOT_IN_SHARED_REDIS, says: 'no-node-uses-the-cache', sameAs: ['node-memory-cache'] } as const;
+const NOT_IN_SHARED_REDIS = {
+  // These faults are invisible in such a cluster.
+  masks: RESPONSE_CACHE_FAULTS,
+  proof: noResponseInRedis,
+} as const;
+
+/** The fields of such a variation if the cluster file lacks `responseCache: false`. */
+const UNDECLARED = {
+  ...NOT_IN_SHARED_REDIS,
+  // The diagnosis must give this warning.
+  says: 'no-node-uses-the-cache',
+  // From outside, the cluster looks like this fault.
+  sameAs: ['node-memory-cache'],
+} as const;
 
 export const caches: VariationGroup = {
   title: 'The response cache is off, or elsewhere',
@@ -54,9 +62,9 @@ export const caches: VariationGroup = {
       id: 'cache-on-second-redis',
       title: 'responses are cached in a Redis of their own',
       async apply(context) {
-        const second = await startRedis(context.lab.internals.warden, { name: 'response-redis' });
-        context.onRevert(second.stop);
-        await configureResponseCache(context, { redis_port: second.endpoint.port });
+        const secondRedis = await startRedis(context.lab.internals.warden, { name: 'response-redis' });
+        context.onRevert(secondRedis.stop);
+        await configureResponseCache(context, { redis_port: secondRedis.endpoint.port });
       },
     },
     {

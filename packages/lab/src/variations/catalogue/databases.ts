@@ -49,8 +49,7 @@ const GALERA_ARGS = [
 
 /**
  * Healthy clusters ("variations") with another database server, proxy or setting. The diagnosis must report nothing for them.
- * Each `proof` checks that the setup is active, and `ownLab` holds options that the lab must be started with. `excludes` lists the faults
- * that cannot be injected into the setup, and `masks` lists those that are harmless there.
+ * Each `proof` checks that the setup is active.
  */
 export const databases: VariationGroup = {
   title: 'Databases',
@@ -58,10 +57,13 @@ export const databases: VariationGroup = {
     {
       id: 'oracle-mysql',
       title: "the database is Oracle's MySQL",
+      // These programs must be installed.
       needs: ['mysql'],
       // Only fake nodes support this setup, not real AISBF.
       fakeOnly: true,
+      // The lab must be started with these options.
       ownLab: { mysql: { program: 'mysql' } },
+      // This fault cannot be injected into this setup.
       excludes: ['node-on-lagging-replica'],
       proof: databaseConfirms("VERSION() NOT LIKE '%MariaDB%'"),
     },
@@ -70,7 +72,7 @@ export const databases: VariationGroup = {
       title: 'the database is a Galera cluster of one member',
       needs: ['galera'],
       ownLab: { mysql: { args: GALERA_ARGS } },
-      // Galera ends the transaction that a schema change would wait for.
+      // This fault is harmless here, because Galera ends the transaction that a schema change would wait for.
       masks: ['mysql-table-locked'],
       proof: databaseConfirms('@@wsrep_on'),
     },
@@ -78,7 +80,7 @@ export const databases: VariationGroup = {
       id: 'database-behind-proxy',
       title: 'nodes reach the database through HAProxy, so all come from one address',
       needs: ['haproxy'],
-      // The proofs of these faults identify a node by its address.
+      // These faults cannot be verified here, because their proofs identify a node by its address.
       excludes: ['node-on-other-database', 'node-keeps-tokens', 'node-keeps-user-config'],
       async apply(context) {
         const { mysql, nodes } = context.lab;
@@ -143,7 +145,7 @@ export const databases: VariationGroup = {
       // The result depends on timing.
       unsteady: true,
       ranges: { seconds: [3, 12] },
-      // These faults depend on idle connections staying open.
+      // These faults are harmless here, because they need idle connections to stay open.
       masks: ['mysql-connection-limit', 'nodes-account-connection-limit', 'mysql-table-locked'],
       apply: (context) => setGlobal(context, { wait_timeout: context.chosenValue('seconds') }),
       proof: databaseConfirms('@@global.wait_timeout <= 12'),

@@ -27,8 +27,7 @@ const HAPROXY_EDGE_CONFIG = haproxy({
 
 /**
  * Healthy clusters ("variations") whose balancer follows an example from its own documentation (`source`). The diagnosis must report
- * nothing for them. Each `proof` checks that the setup is active. `unsteady` marks results that depend on timing or chance, and `excludes`
- * lists the faults that cannot be injected into the setup.
+ * nothing for them. Each `proof` checks that the setup is active.
  */
 export const documentedExamples: VariationGroup = {
   title: "Further examples of the balancers' documentation",
@@ -37,6 +36,7 @@ export const documentedExamples: VariationGroup = {
       id: 'haproxy-edge',
       title: 'HAProxy at the edge, without TLS: cache, compression, cookies, health checks, nodes at random',
       source: HAPROXY_EXAMPLE,
+      // The result depends on timing or chance.
       unsteady: true,
       config: () => HAPROXY_EDGE_CONFIG,
       proof: entryResponds({ path: '/', status: 200, contains: 'set-cookie: node=' }),
@@ -47,9 +47,9 @@ export const documentedExamples: VariationGroup = {
       source: APACHE_EXAMPLE,
       unsteady: true,
       config: () => apache({ pass: 'lbmethod=bytraffic', parameters: ({ isLast }) => (isLast ? 'loadfactor=3' : '') }),
-      // After a large request, a node gets no traffic until the others have caught up. That looks like the fault in `sameAs`, so the
-      // diagnosis may give the warning in `maySay`.
+      // The diagnosis may give this warning: after a large request, a node gets no traffic until the other nodes have caught up.
       maySay: 'balancer-misses-node',
+      // From outside, the setup looks like this fault.
       sameAs: ['balancer-misses-node'],
       proof: servesWithoutOwnBalancer,
     }),
@@ -59,6 +59,7 @@ export const documentedExamples: VariationGroup = {
       source: CADDY_EXAMPLE,
       unsteady: true,
       config: () => caddy({ matcher: '/api/*', proxy: ['lb_policy header X-Session'] }),
+      // These faults cannot be injected into this setup.
       excludes: ENTRY_PROXY_FAULTS,
       proof: entryResponds({ path: '/', status: 200, contains: 'content-length: 0' }),
     }),

@@ -7,8 +7,7 @@ import { traefik } from '../proxies/traefik.js';
 import type { VariationGroup } from '../variation.js';
 
 // Each variation here is a healthy cluster behind a "guard": a firewall rule or rate limit that applications pass but the checker may
-// trigger. The diagnosis must not report the guard as an outage. Each `proof` checks that the guard is active, and `excludes` lists the
-// faults that cannot be injected together with it.
+// trigger. The diagnosis must not report the guard as an outage. Each `proof` checks that the guard is active.
 
 /** The fields of every guard that counts requests. */
 const COUNTING_GUARD = {
@@ -17,7 +16,7 @@ const COUNTING_GUARD = {
   unsteady: true,
   // From outside, the guard looks like this fault.
   sameAs: ['balancer-rate-limits'],
-  // The requests that verify these faults would trigger the guard.
+  // These faults cannot be injected, because the requests that verify them would trigger the guard.
   excludes: ENTRY_PROXY_FAULTS,
 } as const;
 
@@ -117,6 +116,7 @@ export const guards: VariationGroup = {
       proof: rejectsBeyondLimit(503, 'concurrent requests', '/'),
     }),
     defineBalancerVariation('nginx', {
+      // The nginx rule below treats a body of fewer than 10 bytes as an empty chat.
       id: 'gateway-validates-bodies',
       title: 'a gateway exposes `/api/` only, and rejects an empty chat itself',
       config: () =>

@@ -12,7 +12,7 @@ const useDialect =
 
 /**
  * Healthy clusters ("variations") whose providers return unusual but valid responses. The diagnosis must accept them all. Each `proof`
- * checks that such a response reaches the client. `masks` lists the faults that cannot be detected with such responses.
+ * checks that such a response reaches the client.
  */
 export const providers: VariationGroup = {
   title: 'Unusual but valid responses',
@@ -51,7 +51,9 @@ export const providers: VariationGroup = {
       id: 'no-usage',
       title: 'providers report no usage',
       apply: useDialect('no-usage'),
+      // This fault cannot be detected with such responses.
       masks: ['provider-too-expensive'],
+      // The pattern matches only a text that contains no `"usage": {`.
       proof: chatResponseMatches('no `usage`', /^(?!.*"usage": ?\{)/s, { stream: true }),
     },
     {
@@ -83,6 +85,7 @@ export const providers: VariationGroup = {
       title: 'a provider sends a whole stream at once',
       apply: useDialect('one-piece'),
       masks: ['balancer-buffers-streams', 'node-buffers-streams'],
+      // The fake provider `beta` responds with this text. The pattern matches only if no chunk boundary splits the text.
       proof: chatResponseMatches('all text in one chunk', /hello from beta/, { stream: true }),
     },
   ],

@@ -6,8 +6,9 @@ import { editClusterFile } from '../changes.js';
 import type { Variation } from '../variation.js';
 
 /**
- * A healthy cluster whose MySQL the checker reaches through ProxySQL. ProxySQL locks a connection to its host group after a `SET` that it
- * does not track, and then fails queries that are routed to another group. A stand-in on a Unix socket imitates only this behaviour.
+ * A healthy cluster in which the checker reaches MySQL through ProxySQL. After a `SET` that ProxySQL does not track, ProxySQL locks the
+ * connection to its current group of servers. Queries that are routed to another group then fail. The lab imitates only this behaviour,
+ * with a stand-in on a Unix socket.
  */
 export const proxysql: Variation = {
   id: 'proxysql-read-write-split',

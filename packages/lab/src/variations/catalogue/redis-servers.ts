@@ -11,8 +11,8 @@ async function addKeys({ lab, chosenValue, onRevert }: VariationContext, prefix:
 }
 
 /**
- * Healthy clusters ("variations") with another Redis server or setting. The diagnosis must report nothing, except a warning that `maySay`
- * allows. Each `proof` checks that the setup is active, and `ownLab` holds options that the lab must be started with.
+ * Healthy clusters ("variations") with another Redis server or setting. By default the diagnosis must report nothing for them. Each `proof`
+ * checks that the setup is active.
  */
 export const redisServers: VariationGroup = {
   title: 'Redis servers',
@@ -20,7 +20,9 @@ export const redisServers: VariationGroup = {
     {
       id: 'valkey',
       title: 'the cache is Valkey',
+      // This program must be installed.
       needs: ['valkey'],
+      // The lab must be started with these options.
       ownLab: { redis: { program: 'valkey' } },
       proof: redisReplies('INFO server', 'valkey_version'),
     },
@@ -36,7 +38,7 @@ export const redisServers: VariationGroup = {
       title: 'Redis has no `CONFIG`, `DEBUG` and `REPLICAOF`, as at a cloud provider',
       // Renaming a command to the empty string removes it.
       ownLab: { redis: { args: ['CONFIG', 'DEBUG', 'REPLICAOF'].flatMap((command) => ['--rename-command', command, '']) } },
-      // Injecting these faults needs the removed commands.
+      // These faults cannot be injected without the removed commands.
       excludes: ['redis-full', 'redis-read-only', 'redis-cannot-save', 'redis-evicts'],
       proof: redisReplies('CONFIG GET maxmemory', 'unknown command'),
     },
@@ -70,6 +72,7 @@ export const redisServers: VariationGroup = {
       title: 'an environment that the cluster file does not name has keys below its own prefix',
       ranges: { keys: [50, 1000] },
       apply: (context) => addKeys(context, 'aisbf:dev:response:'),
+      // The diagnosis is allowed to give this warning.
       maySay: 'stray-keys',
       proof: redisReplies('GET aisbf:dev:response:0', 'foreign'),
     },

@@ -6,24 +6,27 @@ import { databaseConfirms } from '../proofs/stores.js';
 import type { Variation, VariationContext, VariationGroup } from '../variation.js';
 
 // Each variation here is a healthy cluster that runs an older, newer or unknown release of AISBF. Its `proof` checks that the setup is
-// active, and `ownLab` holds options that the lab must be started with. A release is "recorded" if its behaviour has been measured, and
-// its `quirks` are its known defects. The lab's `repair` option patches a release that cannot open MySQL.
+// active.
 
 const hasVersion = (release: string) => nodesRespond({ path: '/version', status: 200, contains: `"${release}"` });
 
 /** One variation for each supported release other than the lab's default. */
-const recordedReleases = RELEASES.filter(({ supported, release }) => supported && release !== DEFAULT_RELEASE).map(
-  ({ release, quirks }): Variation => ({
-    id: `release-${release}`,
-    title: `every node runs ${release}${quirks.includes('mysql-unusable') ? ', repaired so that it opens MySQL' : ''}`,
-    ownLab: { release, repair: quirks.includes('mysql-unusable') },
-    // This fault cannot be injected: it runs one node on a fixed release, which may be the release under test.
-    excludes: ['node-other-version'],
-    proof: hasVersion(release),
-  }),
+const supportedReleases = RELEASES.filter(({ supported, release }) => supported && release !== DEFAULT_RELEASE).map(
+  ({ release, quirks: knownDefects }): Variation => {
+    const cannotOpenMysql = knownDefects.includes('mysql-unusable');
+    return {
+      id: `release-${release}`,
+      title: `every node runs ${release}${cannotOpenMysql ? ', repaired so that it opens MySQL' : ''}`,
+      // The lab must be started with these options. `repair` patches the release so that it can open MySQL.
+      ownLab: { release, repair: cannotOpenMysql },
+      // This fault cannot be injected: it runs one node on a fixed release, which may be the release under test.
+      excludes: ['node-other-version'],
+      proof: hasVersion(release),
+    };
+  },
 );
 
-/** Returns an `apply` hook that restarts the nodes with these settings. The cluster file then leaves the checker to detect the release. */
+/** Returns an `apply` hook that restarts the nodes with these settings. The hook also makes the checker detect the release itself. */
 const restartNodesWith =
   (settings: Partial<NodeSetup>) =>
   (context: VariationContext): Promise<void> => {
@@ -31,12 +34,12 @@ const restartNodesWith =
     return configureNodes(context, (setup) => ({ ...setup, ...settings }));
   };
 
-/** Returns a variation in which fake nodes report a release whose behaviour has not been recorded. */
+/** Returns a variation in which fake nodes report a release that is missing from `RELEASES`, so nobody has recorded its behaviour. */
 const unrecordedRelease = (id: string, release: string): Variation => ({
   id,
   title: `every node runs ${release}, whose behaviour is not recorded; the cluster file names no release`,
   fakeOnly: true,
-  // A fake node behaves like the newest recorded release, which may need the lab's repair to open MySQL.
+  // A fake node then behaves like the newest known release, which may need the repair to open MySQL.
   ownLab: { repair: true },
   apply: restartNodesWith({ release }),
   proof: hasVersion(release),
@@ -46,10 +49,11 @@ const NEWEST_RELEASE = RELEASES.at(-1)?.release ?? DEFAULT_RELEASE;
 
 const NEXT_PATCH_RELEASE = NEWEST_RELEASE.replace(/\d+$/, (patch) => String(Number(patch) + 1));
 const NEXT_MAJOR_RELEASE = `${Number.parseInt(NEWEST_RELEASE, 10) + 1}.0.0`;
+
 export const releases: VariationGroup = {
   title: 'Releases of AISBF',
   variations: [
-    ...recordedReleases,
+    ...supportedReleases,
     unrecordedRelease('release-next', NEXT_PATCH_RELEASE),
     unrecordedRelease('release-major', NEXT_MAJOR_RELEASE),
     unrecordedRelease('release-post', `${NEWEST_RELEASE}.post1`),

@@ -8,9 +8,8 @@ import { type ProxyConfig, startProxy, upstreamAt } from '../proxies/start-proxy
 import { caCertificatePath, nginxWithTls } from '../proxies/tls.js';
 import type { VariationContext, VariationGroup } from '../variation.js';
 
-// Each variation here is a healthy cluster in which a proxy handles some paths itself, so one path's response does not reveal whether the
-// node's other paths work. Its `proof` checks that the setup is active. `excludes` lists the faults that cannot be injected into the
-// setup, and `masks` lists those that are invisible there.
+// Each variation here is a healthy cluster in which a proxy handles some paths itself. For example, the proxy may respond to `/health` even
+// if the node behind it is down. Each `proof` checks that the setup is active.
 
 /** Starts a proxy (a "sidecar") in front of each node, and points the cluster file at it. */
 async function startSidecars(context: VariationContext, config: ProxyConfig, scheme = 'http'): Promise<void> {
@@ -21,11 +20,15 @@ async function startSidecars(context: VariationContext, config: ProxyConfig, sch
   }
 }
 
-const NGINX_SIDECAR = { needs: ['nginx'], excludes: NODE_ADDRESS_FAULTS } as const;
+const NGINX_SIDECAR = {
+  needs: ['nginx'],
+  // These faults cannot be injected into a setup with sidecars.
+  excludes: NODE_ADDRESS_FAULTS,
+} as const;
 const NGINX_SERVING_HEALTH = nginx({ server: `location = /health { default_type application/json; return 200 '{"status":"ok"}'; }` });
 const ERROR_PAGES = `proxy_intercept_errors on; error_page 404 500 502 503 504 /sorry;
   location = /sorry { internal; default_type text/html; return 200 '<h1>Sorry</h1>'; }`;
-/** `/health` responds without a token. AISBF itself would demand one, so a proxy has responded. */
+/** The expected response to `/health` without a token. AISBF itself would demand a token, so a 200 must come from a proxy. */
 const OPEN_HEALTH = { path: '/health', withoutToken: true, status: 200 } as const;
 
 export const sidecars: VariationGroup = {
@@ -61,6 +64,7 @@ export const sidecars: VariationGroup = {
       ...NGINX_SIDECAR,
       id: 'sidecar-closes-dashboard',
       title: 'sidecars deny this machine access to the dashboard and `/health`',
+      // These faults are invisible without the dashboard.
       masks: ['node-own-session-secret', 'node-keeps-user-config'],
       apply: (context) => startSidecars(context, nginx({ server: 'location ~ ^/(dashboard|health) { return 403; }' })),
       proof: nodesRespond({ path: '/health', status: 403 }),

@@ -6,6 +6,7 @@ import { nodesRespond } from '../proofs/responses.js';
 import { databaseConfirms } from '../proofs/stores.js';
 import type { VariationContext, VariationGroup } from '../variation.js';
 
+/** The sample models are spread over this many made-up vendors. */
 const SAMPLE_MAKER_COUNT = 40;
 
 /** Returns a model as an aggregator lists it, with a long description and prices. */
@@ -30,7 +31,7 @@ const withReversedKeys = <T>(record: Readonly<Record<string, T>>) => Object.from
 
 /**
  * Healthy clusters ("variations") with a large or reordered configuration. The diagnosis must report nothing for them. The lab picks a size
- * from `ranges`. Each `proof` checks that the setup is active by looking for the smallest size of the range.
+ * from `ranges`. Each `proof` checks that the setup is active. For example, with at least 400 models the listing must contain `model-399`.
  */
 export const sizes: VariationGroup = {
   title: 'Large configurations',

@@ -5,9 +5,8 @@ import { editClusterFile } from '../changes.js';
 import { type Address, CHAT_PATH, clusterEntryAddress, sendAsApplication, uniqueChatBody } from '../proofs/application.js';
 import type { Variation, VariationContext, VariationGroup, VariationProof } from '../variation.js';
 
-// Each variation here is a healthy cluster with a model that takes many seconds. The diagnosis must not report an outage. A `proof` checks
-// that the setup is active (`inForce`) and describes what it observed (`seen`). `unsteady` marks results that depend on timing, and
-// `excludes` lists the faults that cannot be injected into the setup.
+// Each variation here is a healthy cluster with a model that takes many seconds. The diagnosis must not report an outage. Each `proof`
+// checks that the setup is active.
 
 /** How long a chat blocks its node in the variation `model-blocks-node`. */
 const BLOCKING_MS = 13_000;
@@ -17,13 +16,14 @@ const HEAD_START_MS = 2000;
 /** Makes a provider slow, and removes the latency limit of the route that calls it. */
 async function slowDown(context: VariationContext, provider: string, routeId: string, ms: number): Promise<void> {
   const { lab, onRevert } = context;
-  const name = lab.spec.routes.find(({ id }) => id === routeId)?.name;
+  const routeName = lab.spec.routes.find(({ id }) => id === routeId)?.name;
   await lab.upstreams.behave(provider, { kind: 'slow', ms });
   onRevert(() => lab.upstreams.behave(provider, { kind: 'answer' }));
+  // The cluster file uses a route's name as its id.
   editClusterFile(context, (document) => ({
     ...document,
     routes: document.routes.map((route) =>
-      route.id === name ? { ...route, expect: { ...route.expect, maxLatencyMs: Number.POSITIVE_INFINITY } } : route,
+      route.id === routeName ? { ...route, expect: { ...route.expect, maxLatencyMs: Number.POSITIVE_INFINITY } } : route,
     ),
   }));
 }
@@ -50,9 +50,10 @@ const takesAtLeast = (ms: number): VariationProof => ({
 const slowModel = (id: string, seconds: number): Variation => ({
   id,
   title: `a model takes ${seconds} s, and its route declares no latency limit`,
+  // The result depends on timing.
   unsteady: true,
   apply: (context) => slowDown(context, providerOfBob(context.lab), 'bob-own', seconds * 1000),
-  // These faults end requests before the model has responded, so the slow route would fail too.
+  // These faults cannot be injected: they end requests before the model has responded, so the slow route would fail too.
   excludes: ['balancer-gives-up-early', 'node-flaps', 'node-restarts'],
   proof: takesAtLeast(seconds * 1000),
 });
@@ -70,7 +71,10 @@ const blocksItsNode: VariationProof = {
   },
 };
 
-/** Reduces the routes over the provider `beta` to 1 direct route with 1 caller, because each further chat would block a node for 13 s. */
+/**
+ * Removes from the cluster file 2 routes that reach the provider `beta` through a group of providers (a rotation), and leaves only 1 caller
+ * for the direct route to `beta`. Each further chat would block a node for 13 s.
+ */
 function callBetaOnlyDirectly(context: VariationContext): void {
   const nameOf = (routeId: string) => context.lab.spec.routes.find(({ id }) => id === routeId)?.name;
   const rotationsOverBeta = [nameOf('support-private'), nameOf('coding-default')];
@@ -99,6 +103,7 @@ export const slowModels: VariationGroup = {
       maySay: 'provider-slow',
       // These faults stay invisible: only beta can stream, and the checker streams a slow route only if the cluster file requests it.
       masks: ['balancer-buffers-streams', 'balancer-cuts-streams', 'node-buffers-streams', 'node-cuts-streams'],
+      // These faults cannot be injected into this setup.
       excludes: [
         'balancer-gives-up-early',
         'node-flaps',

@@ -6,9 +6,6 @@ import { providerOf } from '../../spec/spec.js';
 import { sendAsApplication } from '../proofs/application.js';
 import type { VariationContext, VariationGroup, VariationProof } from '../variation.js';
 
-// Each variation here is a healthy cluster with extra latency from distance or load. The diagnosis must report nothing for it. The lab picks
-// the delay from `ranges`, and the `proof` checks that the delay is active. All results depend on timing (`unsteady`).
-
 /** Adds the chosen `delayMs` to some of the lab's TCP proxies ("wires") until the variation is reverted. */
 function addDelay({ chosenValue, onRevert }: VariationContext, wires: readonly TcpFaultProxy[]): void {
   for (const wire of wires) {
@@ -38,19 +35,23 @@ const alwaysTakesDelay = (requestName: string, request: (lab: Lab) => Promise<un
   },
 });
 
-const firstNodeIsFar = alwaysTakesDelay('`GET /` of the first node', (lab) => sendAsApplication(lab.node('aisbf-1'), '/'));
+const firstNodeIsDelayed = alwaysTakesDelay('`GET /` of the first node', (lab) => sendAsApplication(lab.node('aisbf-1'), '/'));
 
-/** Healthy clusters with extra latency from distance or load. The diagnosis must report nothing. See ../variation.ts for the fields. */
+/**
+ * Healthy clusters ("variations") with extra latency from distance or load. The diagnosis must report nothing for them. The lab picks the
+ * delay from `ranges`, and each `proof` checks that the delay is active.
+ */
 export const surroundings: VariationGroup = {
   title: 'Distance and load',
   variations: [
     {
       id: 'far-cluster',
       title: 'every node is far from here',
+      // The result depends on timing.
       unsteady: true,
       ranges: { delayMs: [30, 150] },
       apply: (context) => addDelay(context, wiresTo(context.lab.nodes)),
-      proof: firstNodeIsFar,
+      proof: firstNodeIsDelayed,
     },
     {
       id: 'node-in-another-region',
@@ -58,7 +59,7 @@ export const surroundings: VariationGroup = {
       unsteady: true,
       ranges: { delayMs: [25, 100] },
       apply: (context) => addDelay(context, wiresTo(context.lab.nodes.slice(0, 1))),
-      proof: firstNodeIsFar,
+      proof: firstNodeIsDelayed,
     },
     {
       id: 'busy-then-calm',
@@ -70,7 +71,7 @@ export const surroundings: VariationGroup = {
       apply(context) {
         const wires = wiresTo(context.lab.nodes);
         addDelay(context, wires);
-        // The calm begins a few seconds after the proof, which still needs the delay.
+        // The proof still needs the delay, so the delay is removed only some seconds after the proof.
         context.afterProof(() => {
           const timer = setTimeout(() => {
             for (const wire of wires) wire.delay(0);
@@ -78,7 +79,7 @@ export const surroundings: VariationGroup = {
           context.onRevert(() => clearTimeout(timer));
         });
       },
-      proof: firstNodeIsFar,
+      proof: firstNodeIsDelayed,
     },
     {
       id: 'one-slower-provider',

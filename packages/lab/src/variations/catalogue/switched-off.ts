@@ -28,8 +28,8 @@ function withProvider(setup: NodeSetup, id: string, weight: number | undefined, 
 }
 
 /**
- * Adds a provider and disables it with the row that AISBF's dashboard writes. Nodes copy that row to Redis when they first use the
- * provider, so the revert deletes that key too.
+ * Adds a provider and disables it by inserting the same MySQL row as AISBF's dashboard. Nodes copy that row into a Redis key when they
+ * first use the provider, so the revert also deletes the Redis key.
  */
 function manuallyDisabledProvider(id: string, weight?: number): Pick<Variation, 'apply' | 'proof'> {
   return {

@@ -11,8 +11,7 @@ import { TRAEFIK_EXAMPLE, traefik } from '../proxies/traefik.js';
 import type { VariationContext, VariationGroup } from '../variation.js';
 
 // Each variation here is a healthy cluster whose balancer spreads traffic unevenly on purpose. Its `proof` checks that the setup is active.
-// The diagnosis must report nothing, except a warning that `says` requires or `maySay` allows. `sameAs` lists faults that look the same
-// from outside, and `unsteady` marks results that depend on timing or chance.
+// By default the diagnosis must report nothing.
 
 /** The id of both the fault and the warning that a node gets no traffic. */
 const MISSES_NODE = 'balancer-misses-node';
@@ -34,7 +33,9 @@ export const traffic: VariationGroup = {
       id: 'backup-server',
       title: 'the last node is a backup, and the cluster file does not say so',
       config: () => nginx({ parameters: forLastUpstream({ last: 'backup' }) }),
+      // The diagnosis must give this warning.
       says: MISSES_NODE,
+      // From outside, the setup looks like this fault.
       sameAs: [MISSES_NODE],
       proof: oneNodeGetsNoRequests,
     }),
@@ -68,6 +69,7 @@ export const traffic: VariationGroup = {
         const weightOfOthers = Math.round(chosenValue('oneIn') / (lab.nodes.length - 1));
         return nginx({ parameters: forLastUpstream({ last: 'weight=1', others: `weight=${weightOfOthers}` }) });
       },
+      // The diagnosis is allowed to give this warning.
       maySay: MISSES_NODE,
       sameAs: [MISSES_NODE],
       proof: oneNodeGetsNoRequests,
@@ -75,6 +77,7 @@ export const traffic: VariationGroup = {
     defineBalancerVariation('haproxy', {
       id: 'weighted-nodes',
       title: 'the last node is a larger machine and has a higher weight',
+      // The result depends on timing or chance.
       unsteady: true,
       ranges: { weight: [2, 8] },
       config: ({ chosenValue }) => haproxy({ parameters: forLastUpstream({ last: `weight ${chosenValue('weight')}` }) }),

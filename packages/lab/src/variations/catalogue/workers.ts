@@ -38,10 +38,7 @@ const WITH_WORKERS: Pick<Variation, 'fakeOnly' | 'masks' | 'excludes' | 'proof'>
   },
 };
 
-/**
- * Healthy clusters ("variations") whose nodes run several worker processes. Unless the cluster file declares the workers, the diagnosis must
- * give the warning that `says` names.
- */
+/** Healthy clusters ("variations") whose nodes run several worker processes. */
 export const workers: VariationGroup = {
   title: 'Several workers',
   variations: [
@@ -49,6 +46,7 @@ export const workers: VariationGroup = {
       ...WITH_WORKERS,
       id: 'two-workers',
       title: 'each node runs two workers, as with `WEB_CONCURRENCY=2`',
+      // The cluster file does not declare the workers, so the diagnosis must give this warning.
       says: 'node-has-several-processes',
       apply: startWorkers,
     },

@@ -4,8 +4,7 @@ import type { Reply, SendOptions } from '../../send.js';
 import type { VariationProof } from '../variation.js';
 import { type Address, CHAT_PATH, clusterEntryAddress, sendAsApplication, uniqueChatBody } from './application.js';
 
-// A "proof" checks from outside that a variation (a healthy cluster setup) is active. Its `text` describes it in the docs. Its `run` returns
-// whether the variation is active (`inForce`) and what was observed (`seen`). The "entry" is the address that applications call.
+// A proof checks from outside that a variation (a setup of a healthy cluster) is active. The proofs here send HTTP requests.
 
 const MAX_QUOTED_CHARACTERS = 600;
 /** `rejectsBeyondLimit` sends twice the limit, plus this many requests. */
@@ -15,7 +14,7 @@ const EXTRA_REQUESTS = 10;
 const labTokenOf = (lab: Lab): string => lab.internals.secrets.own;
 
 /** A GET request and the response that it must get. */
-interface Exchange {
+interface RequestAndResponse {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly withoutToken?: true;
@@ -27,12 +26,13 @@ interface Exchange {
 const headersAndBody = ({ headers, text }: Reply): string =>
   [...Object.entries(headers).map(([name, value]) => `${name}: ${value}`), text].join('\n');
 
-function responseProof(where: string, addressesOf: (lab: Lab) => readonly Address[], exchange: Exchange): VariationProof {
+function responseProof(where: string, addressesOf: (lab: Lab) => readonly Address[], exchange: RequestAndResponse): VariationProof {
   const { path, headers = {}, withoutToken, status, contains = '' } = exchange;
   const headerPhrases = Object.entries(headers).map(([name, value]) => ` with \`${name}: ${value}\``);
   const tokenPhrase = withoutToken ? ' without a token' : '';
   const contentPhrase = contains === '' ? '' : ` and \`${contains}\``;
   return {
+    // The docs show this description.
     text: `\`GET ${path}\`${headerPhrases.join('')}${tokenPhrase} gets ${status}${contentPhrase} ${where}`,
     async run({ lab }) {
       const request = { headers, ...(withoutToken ? {} : { token: labTokenOf(lab) }) };
@@ -45,12 +45,12 @@ function responseProof(where: string, addressesOf: (lab: Lab) => readonly Addres
   };
 }
 
-/** Returns a proof that the cluster's entry responds as described. */
-export const entryResponds = (exchange: Exchange): VariationProof =>
+/** Returns a proof that the cluster's entry (the address that applications call) responds as described. */
+export const entryResponds = (exchange: RequestAndResponse): VariationProof =>
   responseProof('at the entry', (lab) => [clusterEntryAddress(lab)], exchange);
 
 /** Returns a proof that every node responds as described. */
-export const nodesRespond = (exchange: Exchange): VariationProof =>
+export const nodesRespond = (exchange: RequestAndResponse): VariationProof =>
   responseProof('at every node', (lab) => lab.internals.cluster.current().nodes, exchange);
 
 /** Returns a proof that the response to a chat through the entry matches `pattern`. `text` describes the pattern for the docs. */

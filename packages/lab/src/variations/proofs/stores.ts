@@ -1,8 +1,8 @@
 import { formatKeyList, keysWrittenBy } from '../../faults/observe/response-keys.js';
 import type { VariationProof } from '../variation.js';
 
-// A "proof" checks from outside that a variation (a healthy cluster setup) is active. Its `text` describes it in the docs. Its `run` returns
-// whether the variation is active (`inForce`) and what was observed (`seen`). The proofs here query MySQL and Redis.
+// A proof checks from outside that a variation (a setup of a healthy cluster) is active. The proofs here query MySQL and Redis.
+// Each proof returns whether the variation is active (`inForce`) and what it observed (`seen`).
 
 /** Returns a proof that an SQL condition is true in the lab's database. */
 export const databaseConfirms = (condition: string): VariationProof => ({

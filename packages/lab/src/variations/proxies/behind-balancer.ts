@@ -15,13 +15,13 @@ interface BalancerVariation extends Omit<Variation, 'needs'> {
   config(context: VariationContext): ProxyConfig | Promise<ProxyConfig>;
   /** Adjusts the `entry` section of the cluster file, if the default does not fit. */
   entry?(defaultEntry: Entry, context: VariationContext): Entry;
-  /** True if the balancer counts requests. The requests that verify the setup would count too, so it is restarted after them. */
+  /** True if the balancer counts requests. The lab's own test requests would count too, so the lab restarts the balancer after them. */
   readonly countsRequests?: true;
 }
 
 /**
- * Defines a variation (a healthy cluster setup) whose entry is a real balancer. Applying it starts the program and points the cluster file
- * at it. The balancer reaches the nodes through the same TCP proxies (`wires`) as the lab's own balancer.
+ * Defines a variation (a healthy cluster setup) with a real balancer. Applying the variation starts the balancer and points the cluster
+ * file at it.
  */
 export function defineBalancerVariation(
   program: ProgramName,
@@ -34,15 +34,16 @@ export function defineBalancerVariation(
     excludes: [...LAB_BALANCER_FAULTS, ...(variation.excludes ?? [])],
     async apply(context) {
       const { nodes } = context.lab;
+      // `wires.balancer` is the TCP relay through which the lab's own balancer reaches a node. The real balancer uses the same relay.
       const upstreamOf = (node: LabNode) => upstreamAt(node.spec.name, node.wires.balancer.port, node === nodes.at(-1));
-      const proxyConfig = await config(context);
-      const proxy = await startProxy(context, proxyConfig, nodes.map(upstreamOf));
-      if (countsRequests) context.afterProof(proxy.restart);
-      const header = proxyConfig.identifiesUpstreamBy === undefined ? {} : { upstreamHeader: UPSTREAM_HEADER };
-      const defaultEntry = { url: `http://${proxy.address}`, ...header, maxBodyBytes: MAX_BODY_BYTES };
+      const balancerConfig = await config(context);
+      const balancer = await startProxy(context, balancerConfig, nodes.map(upstreamOf));
+      if (countsRequests) context.afterProof(balancer.restart);
+      const header = balancerConfig.identifiesUpstreamBy === undefined ? {} : { upstreamHeader: UPSTREAM_HEADER };
+      const defaultEntry = { url: `http://${balancer.address}`, ...header, maxBodyBytes: MAX_BODY_BYTES };
       editClusterFile(context, (document) => ({ ...document, entry: entry?.(defaultEntry, context) ?? defaultEntry }));
       // The checker needs each node's address to recognise the node in the balancer's response header.
-      if (proxyConfig.identifiesUpstreamBy === 'address') declareNodes(context, (node) => ({ upstream: upstreamOf(node).address }));
+      if (balancerConfig.identifiesUpstreamBy === 'address') declareNodes(context, (node) => ({ upstream: upstreamOf(node).address }));
       await variation.apply?.(context);
     },
   };
