@@ -1,7 +1,4 @@
-/**
- * Starts a lab. Its `LabSpec` describes the cluster, its engine runs the cluster (as local processes or in containers), and its node kind
- * is either fake or released (`real`) AISBF. A variation is an optional change that makes the cluster unusual but leaves it healthy.
- */
+/** Starts a lab: an AISBF cluster on this machine, with fake nodes or with real nodes of a released AISBF. */
 import { limitAsync } from 'es-toolkit';
 import { RELEASES, releaseLike } from 'fake-aisbf/releases';
 import { parseScript, type ScriptRule } from 'fake-aisbf/upstreams';
@@ -44,6 +41,7 @@ export function labSpecForOptions(
   const { contract = 'aisbf-0.99', release } = options;
   const latencyLimit = options.nodeKind === 'real' ? { maxLatencyMs: RELEASED_NODE_MAX_LATENCY_MS } : {};
   const specOptions = { nodes, contract, ...omitUndefined({ release }) };
+  // `options.shape` is a custom cluster, which replaces the default cluster.
   const fullSpec = { ...(options.shape?.spec ?? labSpec(specOptions)), ...latencyLimit };
   const { identities, routes } = options;
   const spec = narrowLabSpec(fullSpec, omitUndefined({ identities, routes }));
@@ -72,28 +70,30 @@ async function chooseNodeKind(options: LabOptions, spec: LabSpec, faults: readon
   return kind;
 }
 
-/** Whether this release cannot connect to MySQL. Its nodes then use local files and know no user, so they cannot pass the readiness test. */
-function cannotUseMysql({ repair }: LabOptions, { contract, release }: LabSpec): boolean {
-  // The bug is absent if it is patched (`repair`), or if the nodes imitate the documented behaviour instead of a release.
-  if (repair === true || contract !== 'aisbf-0.99') return false;
+/** Whether a bug keeps this release from connecting to MySQL. Such nodes know no users, so they cannot pass the readiness test. */
+function cannotUseMysql({ repair: isBugPatched }: LabOptions, { contract, release }: LabSpec): boolean {
+  const imitatesDocumentation = contract !== 'aisbf-0.99';
+  if (isBugPatched === true || imitatesDocumentation) return false;
   const knownBugs = releaseLike(release, RELEASES)?.quirks;
   return knownBugs?.includes('mysql-unusable') === true;
 }
 
 /**
- * Returns the engine that the options and faults need, or `auto` if any will do. `auto` becomes `docker` if `containers` is given.
- * Otherwise it becomes `native` for released nodes, which start slowly even without containers.
+ * Returns the engine that must run the cluster: `native` (local processes), `docker` (containers), or `auto` if either will do.
  * @throws LabUsageError if a fault or an option needs another engine
  */
 function engineFor({ engine = 'auto', containers }: LabOptions, kind: NodeKindName, faults: readonly Fault[]): EngineName | 'auto' {
-  let wanted = engine === 'auto' && kind === 'real' && containers === undefined ? 'native' : engine;
-  if (containers !== undefined && wanted !== 'docker') {
-    if (wanted === 'native') {
+  let wanted = engine;
+  if (containers !== undefined) {
+    if (engine === 'native') {
       throw new LabUsageError(
         'Failed to plan the lab: the database, cache and balancer can be chosen in containers only. Please use --engine docker.',
       );
     }
     wanted = 'docker';
+  } else if (engine === 'auto' && kind === 'real') {
+    // Released nodes start slowly even without containers.
+    wanted = 'native';
   }
   for (const fault of faults) {
     if (wanted === 'auto') wanted = fault.engine ?? 'auto';
@@ -115,16 +115,17 @@ const MAX_CONCURRENT_STARTS = 16;
 async function startNodes(lab: RunningLab, faults: readonly TargetedFault[], { skipReadinessTest = false } = {}): Promise<void> {
   for (const fault of faults) await fault.prepare();
   await Promise.all([...lab.nodes, lab.staging].map(limitAsync((node: LabNode) => node.start(), MAX_CONCURRENT_STARTS)));
-  const brokenNodeIds = new Set(faults.flatMap((fault) => fault.touches));
+  const brokenNodeIds = new Set(faults.flatMap(({ touches: affectedNodeIds }) => affectedNodeIds));
   const healthyNodes = skipReadinessTest ? [] : [...lab.nodes, lab.staging].filter(({ spec }) => !brokenNodeIds.has(spec.id));
   await Promise.all(healthyNodes.map((node) => ensureStartedNodeReady(lab, node)));
   for (const fault of faults) await fault.finish();
   for (const fault of faults) await assertFaultIsActive(fault);
 }
 
-/** A variation is verified on a healthy cluster, so the faults are injected after it. */
+/** Starts the nodes, applies a variation (an unusual but harmless change), and only then injects the faults. */
 async function startNodesWithVariation(lab: RunningLab, faults: readonly TargetedFault[], variation: PlannedVariation): Promise<void> {
   await startNodes(lab, []);
+  // The variation comes first, because it is verified on a healthy cluster.
   await variation.apply(lab);
   lab.internals.providerSettings.save();
   for (const fault of faults) await fault.inject();
@@ -140,7 +141,7 @@ async function startNodesWithVariation(lab: RunningLab, faults: readonly Targete
  * const { findings } = await lab.diagnose();
  * ```
  * @throws LabUsageError for an unknown fault, target or option value, before anything starts
- * @throws LabNotStarted if the lab does not start or a fault is not in force, after everything has been stopped again
+ * @throws LabNotStarted if the lab does not start or a fault does not take effect. Everything has been stopped by then.
  */
 export async function startLab(options: LabOptions = {}): Promise<Lab> {
   if (options.variation === undefined) return start(options);
@@ -164,6 +165,7 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
   const startedAt = performance.now();
   const header = options.upstreamHeader === false ? {} : { upstreamHeader: UPSTREAM_HEADER };
   const containers = containerChoices === undefined ? {} : { containers: containerChoices };
+  // These components are omitted from the lab's cluster file.
   const { undeclared } = options.shape ?? {};
   const plan = {
     spec,

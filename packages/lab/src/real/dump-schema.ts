@@ -28,7 +28,9 @@ export async function dumpSchema(server: Mariadb, schema: string): Promise<Schem
   const statements: string[] = [];
   for (const name of names) {
     const [definition] = await server.root(`SHOW CREATE TABLE ${schema}.${name}`);
-    statements.push(String(definition?.['Create Table']).replace(/ AUTO_INCREMENT=\d+/, ''));
+    const createTable = String(definition?.['Create Table']);
+    // The counter for the next id is not copied. MySQL derives it from the inserted rows.
+    statements.push(createTable.replace(/ AUTO_INCREMENT=\d+/, ''));
     const rows = LOG_TABLES.includes(name) ? [] : await server.root(`SELECT * FROM ${schema}.${name}`);
     statements.push(...rows.map((row) => insertStatement(name, row)));
   }

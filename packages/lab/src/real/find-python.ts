@@ -25,7 +25,7 @@ async function findInstalled(): Promise<string | undefined> {
 
 /**
  * Finds Python 3.11 or newer with venv support. If it is missing and this process is root, installs it with apt-get.
- * @throws with the command that would install it
+ * @throws if Python is still missing. The message says how to install it.
  */
 export async function findPython(log: (line: string) => void): Promise<string> {
   const found = await findInstalled();

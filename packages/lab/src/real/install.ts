@@ -83,7 +83,7 @@ async function installRelease(paths: InstallPaths, version: string, log: (line: 
     await run(`install AISBF ${version}`, paths.python, pip);
     await compile(paths.python, draft);
   });
-  // `paths.share` is the package's folder `aisbf/_share`, from which a node runs.
+  // `paths.share(version)` is the folder `aisbf/_share` of the installed package. A node runs in that folder.
   if (!existsSync(join(paths.share(version), 'main.py'))) {
     throw new Error(`Failed to install AISBF ${version}: its package holds no aisbf/_share/main.py. Please choose another release.`);
   }
@@ -92,7 +92,7 @@ async function installRelease(paths: InstallPaths, version: string, log: (line: 
 /**
  * Installs released AISBF and its Python environment into the cache folder, so that labs can start it offline.
  * Whatever is already installed is kept.
- * @throws with what to install, or with the last output lines of the failed step
+ * @throws if Python is missing or a step fails. The message says what to install, or quotes the step's last output.
  */
 export async function installReal({ releases = [DEFAULT_RELEASE], log }: InstallOptions): Promise<void> {
   if (process.platform === 'win32') throw new Error('Failed to install released AISBF: it does not run on Windows. Please use fake nodes.');

@@ -23,8 +23,8 @@ const AS_NOBODY_ARGS = ['--user', '--map-user=65534', '--map-group=65534'] as co
 
 /**
  * Returns the path of `unshare`, or undefined if user namespaces are unavailable.
- * As root, AISBF logs to a system folder that all nodes would share and leave behind; as any other user it logs below HOME.
- * In a user namespace AISBF is not root, and its files still belong to the user who runs the lab.
+ * As root, AISBF logs to a system folder. All nodes would share that folder, and their logs would outlive the lab.
+ * In a user namespace AISBF is not root, so it logs below HOME. Its files still belong to the user who runs the lab.
  */
 async function findUnshare(): Promise<string | undefined> {
   const command = findBinary('unshare');
@@ -39,8 +39,8 @@ const pythonSettings = () => ({
   PYTHONDONTWRITEBYTECODE: '1',
   no_proxy: 'localhost,127.0.0.1',
   NO_PROXY: 'localhost,127.0.0.1',
-  // This folder has no certificates, and a lab needs none. AISBF creates a TLS client for every request and would load all system
-  // certificates each time, which takes more than half of a node's CPU time.
+  // AISBF loads all system certificates for every request, which takes more than half of a node's CPU time.
+  // A lab needs no certificates, so this variable points to a folder that has none.
   SSL_CERT_DIR: dirname(launcherFile()),
 });
 
@@ -49,7 +49,7 @@ function environment(node: NodeStart): Launch['env'] {
     ...pythonSettings(),
     PATH: process.env['PATH'],
     HOME: node.home,
-    // Libraries differ in the case that they read. HTTPS is proxied too, so that no node can reach the internet.
+    // Some libraries read the lowercase names and some the uppercase names. HTTPS is proxied too, so that no node can reach the internet.
     http_proxy: node.proxy,
     HTTP_PROXY: node.proxy,
     https_proxy: node.proxy,
@@ -76,8 +76,8 @@ export async function localLaunchCommand(node: NodeStart, { repair }: LaunchOpti
 }
 
 /**
- * Returns the command that starts a released node in a container. The image supplies only Python, in the version of the virtual environment;
- * the packages are mounted read-only from the host. `--unprivileged` hides that the node is root, so that it logs below HOME.
+ * Returns the command that starts a released node in a container. The image supplies only Python, and the packages are mounted read-only
+ * from the host. `--unprivileged` hides from AISBF that it runs as root, so that it logs below HOME.
  */
 export function containerLaunchCommand(node: ContainerNodeStart, { repair }: LaunchOptions): Omit<ContainerLaunch, 'readyTimeoutMs'> {
   const { environment: virtualEnvironment, packages, tokenizers, share: workingDirOf, release: releaseFolderOf } = places();

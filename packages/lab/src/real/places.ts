@@ -6,7 +6,7 @@ import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import { adviceForRepositoryOrPackage, pathInDockerFolder } from '../process/package-files.js';
 import { cacheFolder } from './cache-folder.js';
 
-/** tiktoken looks a tokenizer file up by the SHA-1 of the address it would download it from. */
+/** The file name under which tiktoken (a tokenizer library) caches its data: the SHA-1 of the download URL. */
 export const TOKENIZER_FILE = '9b5ad71b2ce5302211f9c61530b329a4922fc6a4';
 
 /** The paths of the installed AISBF releases. Each folder is built under a temporary name and renamed, so one that exists is complete. */
@@ -21,7 +21,7 @@ export interface InstallPaths {
   readonly packages: string;
   /** Returns the folder of a release, which does not contain its dependencies. */
   release(version: string): string;
-  /** Returns a node's working directory: the package's copy of main.py and its templates. */
+  /** Returns the release's folder `aisbf/_share`, which holds main.py and its templates. A node runs in that folder. */
   share(version: string): string;
 }
 
@@ -57,6 +57,7 @@ export function installed(version: string): true | string {
   const { python, share } = places();
   if (existsSync(python) && existsSync(join(share(version), 'main.py'))) return true;
   const releaseOption = version === DEFAULT_RELEASE ? '' : ` --release ${version}`;
+  // The first command is for a checkout of this repository, and the second for an installed package.
   const command = adviceForRepositoryOrPackage('npm run setup -- --real', 'aisbf-check lab --install');
   return `released AISBF ${version} is not installed. Please run ${command}${releaseOption}`;
 }

@@ -42,19 +42,20 @@ function withoutRedis(setup: NodeSetup): NodeSetup {
 }
 
 /**
- * Lets one node create its tables in an empty schema, and dumps them.
- * Several nodes that started at once would race to create AISBF's encryption key.
+ * Starts a single node on an empty schema, and dumps the tables that the node creates.
+ * One node does this alone, because several nodes would race to create AISBF's encryption key.
  */
-async function dumpFirstStart({ spec, server, warden, start }: TablesOptions): Promise<string> {
+async function dumpFirstStart({ spec, server, warden: watchdog, start }: TablesOptions): Promise<string> {
   const password = randomBytes(16).toString('hex');
   const account = `${sqlStringLiteral(SCHEMA)}@'%'`;
   await server.script(`CREATE DATABASE ${SCHEMA}; CREATE USER ${account} IDENTIFIED BY ${sqlStringLiteral(password)};
     GRANT ALL ON ${SCHEMA}.* TO ${account}`);
-  const hold = await holdPort();
-  const home = join(warden.dir, 'nodes', 'first-start');
-  const setup = buildSetup(spec, spec.staging, {
+  const reservation = await holdPort();
+  const home = join(watchdog.dir, 'nodes', 'first-start');
+  const { staging: stagingNode, contract: apiContract, release } = spec;
+  const setup = buildSetup(spec, stagingNode, {
     folder: `${home}/.aisbf`,
-    port: hold.port,
+    port: reservation.port,
     mysql: server.endpoint,
     // This address is a placeholder: `withoutRedis` turns Redis off below.
     redis: server.endpoint,
@@ -67,16 +68,16 @@ async function dumpFirstStart({ spec, server, warden, start }: TablesOptions): P
   const node = await start({
     id: 'first-start',
     home,
-    port: hold.port,
-    contract: spec.contract,
-    release: spec.release,
+    port: reservation.port,
+    contract: apiContract,
+    release,
     quirks: [],
     // This port is closed, so the node reaches no provider.
     proxy: 'http://127.0.0.1:9',
-    warden,
+    warden: watchdog,
   });
   await node.stop();
-  hold.release();
+  reservation.release();
   const { sql, count } = await dumpSchema(server, SCHEMA);
   if (count < MIN_TABLES) {
     throw new Error(

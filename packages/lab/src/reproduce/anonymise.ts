@@ -25,7 +25,7 @@ function pseudonymsOf(spec: LabSpec): ReadonlyMap<string, string> {
   );
   const customPrefixParts = [...new Set(prefixParts)].filter((part) => part !== '' && !COMMON_PREFIX_PARTS.includes(part));
   const userNames = spec.identities.flatMap(({ id, username }) => [id, username ?? id]);
-  const privateProviders = spec.identities.map(({ own: provider }) => provider).filter((provider) => provider !== undefined);
+  const privateProviders = spec.identities.map(({ own: privateProvider }) => privateProvider).filter((provider) => provider !== undefined);
   return new Map([
     ...numbered('prefix', customPrefixParts),
     ...numbered('user', [...new Set(userNames)]),
@@ -49,31 +49,34 @@ function createRenamer(pseudonyms: ReadonlyMap<string, string>): (text: string) 
   return (text) => text.replace(namePattern, (found) => pseudonyms.get(found) ?? found);
 }
 
-/** Renames what a test case applies to. `part` tells apart the cases of one check, and may be a name too. The check's id stays. */
-const renameCase = ({ node, identity, route, part, ...fixed }: TestCase, rename: (text: string) => string): TestCase => ({
-  ...fixed,
-  ...(node === undefined ? {} : { node: rename(node) }),
-  ...(identity === undefined ? {} : { identity: rename(identity) }),
-  ...(route === undefined ? {} : { route: rename(route) }),
-  ...(part === undefined ? {} : { part: rename(part) }),
-});
+/** Renames the node, identity and route of a test case. Its `part` is a label within the check, and may contain such a name too. */
+function renameCase(testCase: TestCase, rename: (text: string) => string): TestCase {
+  const renamed = { ...testCase };
+  for (const field of ['node', 'identity', 'route', 'part'] as const) {
+    const name = testCase[field];
+    if (name !== undefined) Object.assign(renamed, { [field]: rename(name) });
+  }
+  return renamed;
+}
 
 /**
  * Replaces the recorded cluster's names with pseudonyms.
  * @param recorded the results and findings of the recorded run
- * @param shape the lab that should reproduce the run; its `madeUp` holds notes for the user
+ * @param shape the lab that should reproduce the run
  */
 export function anonymise(recorded: Assessment, shape: RecordedShape): { readonly recorded: Assessment; readonly shape: RecordedShape } {
   const rename = createRenamer(pseudonymsOf(shape.spec));
   const spec = mapTexts(shape.spec, (text, key) => (UNCHANGED_KEYS.has(key) ? text : rename(text)));
+  // `view.cells` holds the result of each test case, and `document` holds the findings.
   const { view, document } = recorded;
+  const { madeUp: notesForUser } = shape;
   const testResults = view.cells.map(({ cell: testCase, ...result }) => ({
     ...result,
     cell: testCase,
     id: caseId(renameCase(testCase, rename)),
   }));
   return {
-    shape: { ...shape, spec: labSpecSchema.parse(spec), madeUp: shape.madeUp.map(rename) },
+    shape: { ...shape, spec: labSpecSchema.parse(spec), madeUp: notesForUser.map(rename) },
     recorded: {
       ...recorded,
       view: { ...view, cells: testResults },
@@ -83,7 +86,7 @@ export function anonymise(recorded: Assessment, shape: RecordedShape): { readonl
           ...finding,
           title: rename(finding.title),
           firstCheck: rename(finding.firstCheck),
-          // Each suspect has a kind (`factor`, such as `node`) and a name (`level`).
+          // `culprits` are the suspected components. Each has a kind (`factor`, such as `node`) and a name (`level`).
           culprits: finding.culprits.map(({ factor, level }) => ({ factor, level: rename(level) })),
         })),
       },

@@ -12,7 +12,7 @@ export interface RecordedSymptoms {
   readonly findings?: readonly Finding[];
   /** The groups of components that the run suspected. */
   readonly suspects: readonly (readonly Suspect[])[];
-  /** Each failing test case, as `CHECK CODE`. */
+  /** Each failing test case, as the check's id, a space and the code of the failure's reason. */
   readonly failures: readonly string[];
 }
 
@@ -21,7 +21,7 @@ export interface CandidateFault {
   readonly fault: Fault;
   /** It is empty if the fault takes no target. */
   readonly target: string;
-  /** Whether the fault has the recorded suspects, and also a recorded finding or similar failures. */
+  /** Whether the fault matches the suspects, and also a finding or at least half of the failures. */
   readonly isLikely: boolean;
 }
 
@@ -35,19 +35,22 @@ function jaccardIndex(left: readonly string[], right: readonly string[]): number
 /** A matching finding and matching suspects count more than similar failures. */
 const WEIGHTS = { finding: 2, suspects: 2, failures: 1 } as const;
 
-/** Rates how well a fault explains the symptoms. The fault's trace lists the findings and failures that it is known to cause. */
+/** Rates how well a fault explains the symptoms. */
 function weightOf(fault: Fault, target: string, spec: LabSpec, { findings = [], suspects, failures }: RecordedSymptoms): number {
-  const trace = faultTraces[fault.id] ?? { findings: [], failures: [] };
-  const matchesFinding = findings.some((finding) => trace.findings.includes(finding.id));
+  const knownEffects = faultTraces[fault.id] ?? { findings: [], failures: [] };
+  const matchesFinding = findings.some((finding) => knownEffects.findings.includes(finding.id));
   const { culprits: expectedSuspects } = fault.expect(spec, target);
   const expectedName = suspectsName(expectedSuspects);
   const matchesSuspects = suspects.some((recorded) => suspectsName(recorded) === expectedName);
   const findingWeight = matchesFinding ? WEIGHTS.finding : 0;
   const suspectsWeight = matchesSuspects ? WEIGHTS.suspects : 0;
-  return findingWeight + suspectsWeight + WEIGHTS.failures * jaccardIndex(trace.failures, failures);
+  return findingWeight + suspectsWeight + WEIGHTS.failures * jaccardIndex(knownEffects.failures, failures);
 }
 
-/** Rates from 0 to 1 how well a fault's expected symptom, layer and fix match a finding. It ranks faults that have no recorded trace. */
+/**
+ * Compares the finding that a fault should cause with each recorded finding, in 3 fields. Returns the best share of equal fields, from 0
+ * to 1. This helps to rank a fault that has no entry in `faultTraces`.
+ */
 function expectationSimilarity(fault: Fault, target: string, spec: LabSpec, { findings = [] }: RecordedSymptoms): number {
   const expected = fault.expect(spec, target);
   const comparisons = findings.map(({ symptom, layer, fix }) => [
@@ -55,7 +58,7 @@ function expectationSimilarity(fault: Fault, target: string, spec: LabSpec, { fi
     layer === expected.layer,
     fix === expected.fix,
   ]);
-  return Math.max(0, ...comparisons.map((same) => same.filter(Boolean).length / same.length));
+  return Math.max(0, ...comparisons.map((isEqualByField) => isEqualByField.filter(Boolean).length / isEqualByField.length));
 }
 
 /** A fault with less weight is not worth a trial in a lab. */

@@ -15,9 +15,9 @@ const labFileSchema = z.strictObject({
   version: z.literal(1),
   /** Each fault has the form `ID[:TARGET]`. */
   faults: z.array(z.string()),
-  /** Whether the balancer names the node that responded. */
+  /** Whether the balancer adds a response header with the node that responded. */
   upstreamHeader: z.boolean(),
-  /** The components that are hidden from aisbf-check. `entry` is the balancer, and `neighbours` is the staging environment. */
+  /** The components that the lab omits from its cluster file. `entry` is the balancer, and `neighbours` is the staging environment. */
   undeclared: z.array(z.enum(['entry', 'mysql', 'redis', 'neighbours'])),
   /** The cluster's nodes, identities, providers and routes. */
   spec: labSpecSchema,
@@ -49,7 +49,8 @@ async function resolveFile(path: string): Promise<string> {
  */
 export async function labFrom(path: string): Promise<LabOptions> {
   const file = await resolveFile(path);
-  if (!file.endsWith('.json')) {
+  const isRunRecord = !file.endsWith('.json');
+  if (isRunRecord) {
     const record = await readNamedRecord(file, process.cwd());
     const { view: evaluatedRun } = assess(record, allChecks, { now: new Date() });
     // The lab imitates the cluster that the run tested.

@@ -25,7 +25,7 @@ const filterByIds = <T extends { readonly id: string }>(items: readonly T[], ids
  * lab. When the time limit is reached, the smallest result so far is returned.
  *
  * @param faults each in the form `ID[:TARGET]`
- * @param sufficientChecks checks that are known to lead to the finding together
+ * @param sufficientChecks the ids of checks that together are known to produce the finding
  * @param onStep is called after each step that removed something
  */
 export async function minimiseReproduction(

@@ -1,8 +1,8 @@
 import type { Contract, RunView } from 'aisbf-check';
 
 /**
- * The providers, rotations and autoselects (AISBF's 3 kinds of configured models) that the nodes of a recorded run listed.
- * A list is empty if the run did not request it or the request was rejected.
+ * The providers, rotations and autoselects that the nodes listed in a recorded run. These are the 3 kinds of models in AISBF.
+ * A list is empty if the run did not request the list, or if the nodes rejected the request.
  */
 export interface RecordedListings {
   readonly providers: ReturnType<Contract['providersOf']>;
@@ -34,7 +34,7 @@ function mostCommonBody({ record: { observations } }: RunView, path: string): un
 
 /** Extracts the nodes' providers, rotations and autoselects from a recorded run. */
 export function recordedListings(view: RunView): RecordedListings {
-  // The contract knows the paths and response formats of AISBF's API.
+  // A `Contract` describes the API of an AISBF release: its paths, and how to parse its responses.
   const { contract } = view.ctx;
   const { providers, rotations, autoselects } = contract.endpoints;
   return {

@@ -14,7 +14,7 @@ import { type RecordedListings, recordedListings } from './recorded-listings.js'
 export interface RecordedShape {
   /** The description of the lab's cluster. */
   readonly spec: LabSpec;
-  /** The components that the user's cluster file omits, so the lab's file omits them too. */
+  /** The components that the user's cluster file omits. The lab's cluster file omits them too. */
   readonly undeclared: readonly Undeclared[];
   /** Whether the balancer names the node that responded. */
   readonly upstreamHeader: boolean;
@@ -24,12 +24,13 @@ export interface RecordedShape {
 
 const DEFAULT_MODEL = 'chat-model';
 const DEFAULT_PROVIDER_ID = 'alpha';
-/** The provider type for which the lab falls back to `ollama`. */
+/** Stands for a provider type that the nodes did not list. */
 const UNKNOWN_TYPE = undefined;
 
+/** The provider, rotation or autoselect that a route calls. */
 type Target = NonNullable<ReturnType<Contract['parseModel']>>;
 
-/** Parses the model name of a route into the provider, rotation or autoselect that it calls. */
+/** Parses the model name of a route. */
 type TargetOf = (route: Route) => Target;
 
 const createTargetParser =
@@ -37,7 +38,7 @@ const createTargetParser =
   ({ model }) =>
     parseModel(model) ?? { kind: 'provider', id: model, model: DEFAULT_MODEL };
 
-/** Creates a provider for the lab, which has only 2 provider types. Every type other than `ollama` becomes `kilo`. */
+/** Creates a provider for the lab, which has only 2 provider types. The default is `ollama`, and every other type becomes `kilo`. */
 export function createLabProvider(id: string, type: string | undefined, model: string): SpecProvider {
   const host = `${id.toLowerCase().replaceAll(/[^\w.-]/g, '-')}.internal`;
   return type === undefined || type === 'ollama'
@@ -45,7 +46,7 @@ export function createLabProvider(id: string, type: string | undefined, model: s
     : { id, type: 'kilo', host, endpoint: `http://${host}/v1`, model };
 }
 
-/** Returns the providers that routes, rotations or the nodes' listings name. Each gets the first model that is named for it. */
+/** Returns every provider that appears in a route or a listing. A provider that appears with several models gets the first. */
 function providersOf({ routes }: Cluster, targetOf: TargetOf, { providers, rotations }: RecordedListings): readonly SpecProvider[] {
   const models = new Map<string, string>();
   const add = (id: string, model: string): void => {
@@ -58,7 +59,7 @@ function providersOf({ routes }: Cluster, targetOf: TargetOf, { providers, rotat
   return [...models].map(([id, model]) => createLabProvider(id, providers.get(id)?.type, model));
 }
 
-/** Returns the rotations that nodes listed, plus invented ones for routes that name a rotation whose members are unknown. */
+/** Returns the lab's rotations. If a route calls a rotation that no node listed, the lab invents the rotation's members. */
 function rotationsOf({ routes }: Cluster, targetOf: TargetOf, { rotations }: RecordedListings, providers: readonly SpecProvider[]) {
   const listed = [...rotations]
     .filter(([, members]) => members.length > 0)
@@ -67,24 +68,24 @@ function rotationsOf({ routes }: Cluster, targetOf: TargetOf, { rotations }: Rec
     );
   const targets = routes.map(targetOf);
   const idsInRoutes = new Set(targets.filter(({ kind }) => kind === 'rotation').map(({ id }) => id));
-  const unknown = [...idsInRoutes].filter((id) => !listed.some((rotation) => rotation.id === id));
-  const all = [...listed, ...unknown.map((id) => inventRotation(id, providers))];
+  const inventedIds = [...idsInRoutes].filter((id) => !listed.some((rotation) => rotation.id === id));
+  const all = [...listed, ...inventedIds.map((id) => inventRotation(id, providers))];
   // An autoselect without anything to choose from would fail in a healthy lab.
-  const lacksChoice = all.length === 0 && targets.some(({ kind }) => kind === 'autoselect');
-  return { listed, unknown, rotations: lacksChoice ? [inventRotation(FALLBACK_ROTATION_ID, providers)] : all };
+  const needsFallback = all.length === 0 && targets.some(({ kind }) => kind === 'autoselect');
+  return { inventedIds, all: needsFallback ? [inventRotation(FALLBACK_ROTATION_ID, providers)] : all };
 }
 
 /** The id of the rotation that is invented for autoselects if no rotation is known. */
 const FALLBACK_ROTATION_ID = 'only-choice';
 
-/** Invents a rotation over the first 2 providers, which prefers the first. */
+/** Invents a rotation of the first 2 providers. The first provider gets the higher weight. */
 const inventRotation = (id: string, providers: readonly SpecProvider[]): SpecRotation => ({
   id,
   members: providers.slice(0, 2).map(({ id: provider, model }, index) => ({ provider, model, weight: index === 0 ? 10 : 5 })),
 });
 
 /**
- * Returns the autoselects that nodes listed or routes name. Those whose choices are `unknown` choose from the first 2 rotations.
+ * Returns the lab's autoselects. If no node listed the choices of an autoselect, the lab gives it the first 2 rotations.
  * @param selector the provider whose model makes the choice
  */
 function autoselectsOf(
@@ -94,18 +95,18 @@ function autoselectsOf(
   rotations: readonly SpecRotation[],
   selector: SpecProvider,
 ) {
-  const named = routes.map(targetOf).filter(({ kind }) => kind === 'autoselect');
+  const calledByRoutes = routes.map(targetOf).filter(({ kind }) => kind === 'autoselect');
   const selectionModel = `${selector.id}/${selector.model}`;
   const choicesOf = (id: string): readonly string[] =>
-    (autoselects.get(id)?.rotations ?? []).filter((choice) => rotations.some((one) => one.id === choice));
-  const ids = [...new Set([...autoselects.keys(), ...named.map(({ id }) => id)])];
-  const unknown = ids.filter((id) => choicesOf(id).length === 0);
+    (autoselects.get(id)?.rotations ?? []).filter((choice) => rotations.some((rotation) => rotation.id === choice));
+  const ids = [...new Set([...autoselects.keys(), ...calledByRoutes.map(({ id }) => id)])];
+  const inventedIds = ids.filter((id) => choicesOf(id).length === 0);
   const defaultChoices = rotations.slice(0, 2).map(({ id }) => id);
-  const all = ids.map((id): SpecAutoselect => ({ id, selectionModel, choices: unknown.includes(id) ? defaultChoices : choicesOf(id) }));
-  return { unknown, autoselects: all };
+  const all = ids.map((id): SpecAutoselect => ({ id, selectionModel, choices: inventedIds.includes(id) ? defaultChoices : choicesOf(id) }));
+  return { inventedIds, all };
 }
 
-/** Converts an identity (a holder of an API token). A user whose route calls a private provider gets that provider as `own`. */
+/** Converts an identity (a holder of an API token) for the lab. `own` is a user's private provider, if a route of that user calls one. */
 function identityOf({ id, kind, username, role, scope, harness }: Identity, routes: readonly Route[], targetOf: TargetOf): SpecIdentity {
   if (kind === 'global') return { id, name: id, kind };
   const userProviderRoute = routes.find((route) => route.identities.includes(id) && targetOf(route).kind === 'user-provider');
@@ -122,18 +123,18 @@ function identityOf({ id, kind, username, role, scope, harness }: Identity, rout
 }
 
 /**
- * Returns the cluster's identities. aisbf-check writes test rows only for the dedicated test user, whom `harness` marks. Its earlier
- * versions (`legacyWrites`) wrote them for any user. For such a run the first user is marked, so that the lab's run writes them too.
+ * Returns the cluster's identities. aisbf-check writes rows to MySQL only for the dedicated test user (`harness: true`).
+ * Old versions wrote rows for any user. For a run of an old version, the first user becomes the test user, so that the lab gets rows too.
  */
-function withTestUser({ ctx: { cluster, legacyWrites } }: RunView): readonly Identity[] {
+function withTestUser({ ctx: { cluster, legacyWrites: isOldVersion } }: RunView): readonly Identity[] {
   const { identities, allow, mysql } = cluster;
-  const wroteRows = legacyWrites === true && allow.includes('mutates') && mysql?.writeUrl !== undefined;
+  const wroteRows = isOldVersion === true && allow.includes('mutates') && mysql?.writeUrl !== undefined;
   if (!wroteRows || identities.some(({ harness }) => harness === true)) return identities;
   const user = identities.find(({ kind }) => kind === 'user');
   return identities.map((identity) => (identity === user ? { ...identity, harness: true } : identity));
 }
 
-/** Whether the lab can serve a route. It seeds no rotations or autoselects of users, and only 1 provider per user. */
+/** Whether the lab can serve a route. In the lab, a user has at most 1 private provider, and no private rotation or autoselect. */
 function canServe(route: Route, { kind, id }: Target, identities: readonly SpecIdentity[]): boolean {
   if (kind === 'user-rotation' || kind === 'user-autoselect') return false;
   if (kind !== 'user-provider') return true;
@@ -150,13 +151,13 @@ const undeclaredIn = (cluster: Cluster): readonly Undeclared[] => [
 /** Gives the lab's 2 environments the names and Redis key prefixes of the cluster and of its first neighbouring environment. */
 function environmentsOf({ environment, redis, neighbours: [neighbour] }: Cluster, { environments }: LabSpec): LabSpec['environments'] {
   const { production, staging } = environments;
-  const named = (name: string, cachePrefix: string | undefined, responsePrefix: string | undefined) => ({
+  const nameAndPrefixes = (name: string, cachePrefix: string | undefined, responsePrefix: string | undefined) => ({
     name,
     ...omitUndefined({ cachePrefix, responsePrefix }),
   });
   return {
-    production: { ...production, ...named(environment, redis?.cachePrefix, redis?.responsePrefix) },
-    staging: { ...staging, ...named(neighbour?.name ?? staging.name, neighbour?.cachePrefix, neighbour?.responsePrefix) },
+    production: { ...production, ...nameAndPrefixes(environment, redis?.cachePrefix, redis?.responsePrefix) },
+    staging: { ...staging, ...nameAndPrefixes(neighbour?.name ?? staging.name, neighbour?.cachePrefix, neighbour?.responsePrefix) },
   };
 }
 
@@ -166,7 +167,7 @@ const noteOn = (label: string, items: readonly string[], suffix = ''): readonly 
 
 /** Derives a lab from a recorded run. It needs no address or secret of the recorded cluster. */
 export function labShapeFromRun(view: RunView): RecordedShape {
-  // `started` holds the cluster as its file declared it, and `detection` what the run found out about the nodes' release.
+  // `started.cluster` is the cluster as its file declared it. `detection` has the AISBF release that the run detected.
   const { started, decided: detection } = view.record;
   const detected = detection === undefined ? {} : { contract: view.ctx.contract.id, release: detection.release };
   const cluster = { ...started.cluster, ...detected, identities: withTestUser(view) };
@@ -175,6 +176,7 @@ export function labShapeFromRun(view: RunView): RecordedShape {
 
 /** Derives a lab from a cluster and from the providers, rotations and autoselects that its nodes list. */
 export function labShapeFromListings(cluster: Cluster, listings: RecordedListings, parseModel: Contract['parseModel']): RecordedShape {
+  // The lab's nodes behave either as AISBF is documented (`playbook`) or as it was released (`aisbf-0.99`).
   const contract = cluster.contract === 'playbook' ? 'playbook' : 'aisbf-0.99';
   const declaredRelease = cluster.release;
   const canImitateRelease = declaredRelease !== undefined && releaseLike(declaredRelease, RELEASES) !== undefined;
@@ -185,7 +187,7 @@ export function labShapeFromListings(cluster: Cluster, listings: RecordedListing
   const providers = providersOf(cluster, targetOf, listings);
   const rotations = rotationsOf(cluster, targetOf, listings, providers);
   const [selector = createLabProvider(DEFAULT_PROVIDER_ID, UNKNOWN_TYPE, DEFAULT_MODEL)] = providers;
-  const autoselects = autoselectsOf(cluster, targetOf, listings, rotations.rotations, selector);
+  const autoselects = autoselectsOf(cluster, targetOf, listings, rotations.all, selector);
   const identities = cluster.identities.map((identity) => identityOf(identity, cluster.routes, targetOf));
   const isSupported = (route: Route): boolean => canServe(route, targetOf(route), identities);
   const routes = cluster.routes
@@ -206,8 +208,8 @@ export function labShapeFromListings(cluster: Cluster, listings: RecordedListing
       nodes: labNodes,
       environments: environmentsOf(cluster, defaults),
       providers,
-      rotations: rotations.rotations,
-      autoselects: autoselects.autoselects,
+      rotations: rotations.all,
+      autoselects: autoselects.all,
       identities,
       routes,
       responseTtl: Math.min(defaults.responseTtl, maxResponseTtl),
@@ -217,8 +219,8 @@ export function labShapeFromListings(cluster: Cluster, listings: RecordedListing
     upstreamHeader: cluster.entry === undefined || cluster.entry.upstreamHeader !== undefined,
     madeUp: [
       ...(listings.providers.size === 0 ? ['the types of the providers'] : []),
-      ...noteOn('the members of the rotations', rotations.unknown),
-      ...noteOn('the choices of the autoselects', autoselects.unknown),
+      ...noteOn('the members of the rotations', rotations.inventedIds),
+      ...noteOn('the choices of the autoselects', autoselects.inventedIds),
       ...(declaredRelease === release ? [] : [`release ${release} in place of ${declaredRelease ?? 'an unknown one'}`]),
       ...noteOn('without the draining nodes', drainingNodes),
       ...noteOn('without the routes', unsupportedRoutes, ' (rows of users that a lab does not write)'),

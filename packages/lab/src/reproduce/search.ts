@@ -29,11 +29,11 @@ export interface ReproductionTrial {
   readonly faults: readonly string[];
   /** How closely the failed test cases match. Its `share` runs from 0 to 1. */
   readonly likeness: FailureSimilarity;
-  /** Whether the lab leads to the findings of the record, with the same suspects, and to no other. */
+  /** Whether the lab has exactly the findings of the record, with the same suspects. */
   readonly findsTheSame: boolean;
   /** The titles of the lab's findings. */
   readonly found: readonly string[];
-  /** The ids of the checks that suffice for the finding, if that was verified. */
+  /** The ids of a few checks that produce the first finding on their own. It is set only if a rerun confirmed this. */
   readonly checks?: readonly string[];
   /** The error, if the trial could not be completed. */
   readonly failed?: string;
@@ -46,7 +46,7 @@ export interface Search {
   readonly trials: readonly ReproductionTrial[];
 }
 
-/** Returns the errors that the user has not waived. Warnings depend on the machine, so they count only if there is no such error. */
+/** Returns the errors that the user has not waived, or all findings if there are none. Warnings depend on the machine. */
 function mainFindings({ findings }: Document): readonly Finding[] {
   const errors = findings.filter(({ severity, waived }) => severity !== 'warning' && waived === null);
   return errors.length > 0 ? errors : findings;
@@ -68,7 +68,7 @@ function symptomsOf({ view, document }: Assessment, byFinding: boolean): Recorde
   };
 }
 
-/** Returns the fewest checks that support the first finding, after verifying that they lead to it in this lab. */
+/** Returns the fewest checks that produce the first finding. It reruns those checks, and returns undefined if the finding is then missing. */
 async function neededChecks(
   lab: Lab,
   { view, document }: Pick<Assessment, 'view' | 'document'>,
@@ -82,7 +82,7 @@ async function neededChecks(
   return repeatedFindings.some((repeated) => fingerprintOf(repeated) === fingerprintOf(finding)) ? checks : undefined;
 }
 
-/** Whether a `node-health` test did not pass, so that a node may fail intermittently. Only then must a trial watch the nodes for a while. */
+/** Whether a trial must watch the nodes for a while. A `node-health` test that did not pass hints at a node that fails intermittently. */
 const needsObservation = ({ view }: Assessment): boolean => failedOrInconclusiveCases(view).some(({ id }) => id.startsWith('node-health/'));
 
 const faultName = ({ fault, target }: CandidateFault): string => (target === '' ? fault.id : `${fault.id}:${target}`);
@@ -90,11 +90,12 @@ const faultName = ({ fault, target }: CandidateFault): string => (target === '' 
 /** Injects the faults in order, diagnoses the lab, and reverts them. */
 async function runTrial(lab: Lab, candidates: readonly CandidateFault[], recorded: Assessment): Promise<ReproductionTrial> {
   const faults = candidates.map(faultName);
-  const injected = candidates.map(({ fault, target }) => fault.on(lab, target));
+  const targetedFaults = candidates.map(({ fault, target }) => fault.on(lab, target));
+  // The lab reproduces 0 of the recorded failures, and has 0 more.
   const noMatch = { same: 0, of: failedOrInconclusiveCases(recorded.view).length, more: 0, share: 0 };
   let trial: ReproductionTrial = { faults, likeness: noMatch, findsTheSame: false, found: [] };
   try {
-    for (const fault of injected) await fault.inject();
+    for (const fault of targetedFaults) await fault.inject();
     // `undefined` keeps the default observation time, and 0 skips the extra observation.
     const observeMs = needsObservation(recorded) ? undefined : 0;
     const { view, document } = await runChecksOnLab(lab, { observeMs });
@@ -110,7 +111,7 @@ async function runTrial(lab: Lab, candidates: readonly CandidateFault[], recorde
   } catch (error) {
     trial = { ...trial, failed: error instanceof Error ? error.message : String(error) };
   }
-  for (const fault of injected.toReversed()) {
+  for (const fault of targetedFaults.toReversed()) {
     // If a revert fails and leaves the lab unhealthy, the lab is replaced before the next trial.
     await fault.revert().catch(() => undefined);
   }
@@ -148,28 +149,30 @@ export async function searchFaults(
   const endsAt = performance.now() + withinMs;
   const trials: ReproductionTrial[] = [];
   const maxFaults = Math.max(1, mainFindings(recorded.document).length);
-  let kept: readonly CandidateFault[] = [];
+  let keptFaults: readonly CandidateFault[] = [];
   let best: ReproductionTrial | undefined;
-  while (kept.length < maxFaults) {
+  // Each round tries to add one more fault to the faults that were kept from the previous rounds.
+  while (keptFaults.length < maxFaults) {
     const round: { readonly trial: ReproductionTrial; readonly combination: readonly CandidateFault[] }[] = [];
     for (const candidate of candidates) {
-      if (kept.includes(candidate)) continue;
+      if (keptFaults.includes(candidate)) continue;
       // Once a trial has the same findings, only the likely candidates are still worth comparing.
-      const isDecided = round.some(({ trial }) => trial.findsTheSame) && !candidate.isLikely;
-      if (isDecided || performance.now() > endsAt) break;
-      const combination = [...kept, candidate];
+      const hasMatch = round.some(({ trial }) => trial.findsTheSame);
+      const isWorthTrying = !hasMatch || candidate.isLikely;
+      if (!isWorthTrying || performance.now() > endsAt) break;
+      const combination = [...keptFaults, candidate];
       const trial = await runTrial(await reusableLab.get(), combination, recorded);
       onTrial(trial);
       trials.push(trial);
       round.push({ trial, combination });
       if (isConclusive(trial)) return { best: trial, trials };
     }
-    const next = bestMatch(round.map(({ trial }) => trial));
-    const isBetter = next !== undefined && (next.findsTheSame || next.likeness.share > (best?.likeness.share ?? 0));
+    const bestOfRound = bestMatch(round.map(({ trial }) => trial));
+    const isBetter = bestOfRound !== undefined && (bestOfRound.findsTheSame || bestOfRound.likeness.share > (best?.likeness.share ?? 0));
     if (!isBetter) break;
-    best = next;
+    best = bestOfRound;
     if (best.findsTheSame) break;
-    kept = round.find(({ trial }) => trial === next)?.combination ?? kept;
+    keptFaults = round.find(({ trial }) => trial === bestOfRound)?.combination ?? keptFaults;
   }
   return { best, trials };
 }

@@ -14,7 +14,7 @@ const literal = (value: unknown): string => JSON.stringify(value);
 /** Generates a Vitest test that expects the finding. It runs in a project that has aisbf-check, its lab and Vitest installed. */
 function renderTest(finding: Finding, { faults }: ReproductionTrial, checks: readonly string[] = []): string {
   const { id, title, suspects } = withSuspects(finding);
-  // A record may also name the user's own checks, which the lab does not have.
+  // The recorded run may have included custom checks of the user. The lab has only the built-in checks.
   const builtIn = checks.filter((name) => allChecks.some((check) => check.id === name));
   return `// ${faults.join(' with ')}, as \`aisbf-check reproduce\` found it. ${LAB_FILE} holds the cluster and the fault.
 import { labFrom } from 'aisbf-check/lab/reproduce';

@@ -9,7 +9,7 @@ import type { Scenario } from './scenario-file.js';
 /** The result of one spec on one target. */
 export interface SpecResult {
   readonly spec: string;
-  /** A node's id, `balancer` or `cluster`. */
+  /** The target: a node's id, `balancer` or `cluster`. */
   readonly on: string;
   readonly status: JudgedCase['verdict']['status'] | 'skipped-by-spec';
   readonly reason: string;
@@ -35,21 +35,26 @@ export function healthyDifferences(results: readonly SpecResult[]): readonly str
 
 /** Lists the differences from the expected failures. The specs must fail where the scenario says, and nowhere else. */
 export function failureDifferences({ fails }: Pick<Scenario, 'fails'>, results: readonly SpecResult[]): readonly string[] {
-  const expected = fails.flatMap(({ spec, on, because }) => on.map((target) => ({ spec, on: target, because })));
-  const isSame = (left: Pick<SpecResult, 'spec' | 'on'>, right: typeof left) => left.spec === right.spec && left.on === right.on;
+  // A scenario lists each failure with its targets (`on`) and with a part of the expected message (`because`).
+  const expected = fails.flatMap(({ spec, on: targets, because }) => targets.map((target) => ({ spec, on: target, because })));
+  const hasSameSpecAndTarget = (left: Pick<SpecResult, 'spec' | 'on'>, right: typeof left) =>
+    left.spec === right.spec && left.on === right.on;
   const missing = expected.flatMap((failure) => {
-    const found = results.filter((result) => isSame(result, failure));
+    const found = results.filter((result) => hasSameSpecAndTarget(result, failure));
     if (found.some(({ status, reason }) => status === 'fail' && reason.includes(failure.because))) return [];
     const actual = found.length === 0 ? `"${failure.spec}" does not run on ${failure.on}` : found.map(describeResult).join('; ');
     const withReason = failure.because === '' ? '' : ` with "${failure.because}"`;
     return [`expected a failure${withReason}, but ${actual}`];
   });
-  const unexpected = results.filter((result) => result.status === 'fail' && !expected.some((failure) => isSame(result, failure)));
+  const unexpected = results.filter(
+    (result) => result.status === 'fail' && !expected.some((failure) => hasSameSpecAndTarget(result, failure)),
+  );
   return [...missing, ...unexpected.map((result) => `expected no failure, but ${describeResult(result)}`)];
 }
 
 type ComparedFinding = Pick<Finding, 'id' | 'symptom' | 'layer' | 'fix' | 'culprits'>;
 
+/** `layer` is the faulty part of the system, and `fix` is the kind of repair. */
 const FINDING_KEYS = ['id', 'symptom', 'layer', 'fix'] as const;
 
 type ExpectedFinding = Scenario['finding'][number];

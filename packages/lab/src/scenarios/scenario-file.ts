@@ -9,7 +9,9 @@ const oneOrMore = z.union([z.string().transform((name) => [name]), z.array(z.str
 const findingSchema = z.strictObject({
   id: z.string().optional(),
   symptom: z.string().optional(),
+  /** The faulty part of the system, such as `database`. */
   layer: z.string().optional(),
+  /** The kind of repair. */
   fix: z.string().optional(),
   /** Each suspect is a kind and a name, such as `node aisbf-2`. */
   suspects: z.array(z.string()),
@@ -37,9 +39,9 @@ const scenarioSchema = z.strictObject({
   fails: z.array(
     z.strictObject({
       spec: z.string(),
-      /** Node ids or `balancer`. A spec that only queries MySQL or Redis fails on `cluster`. */
+      /** The targets on which the spec must fail: node ids, `balancer`, or `cluster` for a spec that only queries MySQL or Redis. */
       on: oneOrMore,
-      /** A part of the failure's message. */
+      /** A text that the failure's message must contain. */
       because: z.string().default(''),
     }),
   ),
@@ -51,7 +53,7 @@ export type Scenario = z.infer<typeof scenarioSchema> & { readonly path: string 
 
 /**
  * Reads and validates a scenario file.
- * @throws with every mistake of the file, by line and column
+ * @throws if the file is invalid. The message lists every mistake with its line and column.
  */
 export async function readScenario(path: string): Promise<Scenario> {
   return { ...(await readDataFile(path, 'scenario', scenarioSchema)), path };

@@ -15,7 +15,7 @@ export interface ScenarioLab {
   readonly userFile?: UserClusterFile;
 }
 
-/** Returns the cluster with the scenario's specs (tests that the user wrote). If the scenario has none, the cluster keeps its own. */
+/** Replaces the cluster's specs (tests that the user wrote) with the scenario's specs, if the scenario has any. */
 async function withScenarioSpecs(cluster: Cluster, { path, specs }: Scenario): Promise<Cluster> {
   return specs.length === 0 ? cluster : { ...cluster, specs: await loadSpecsNamedIn(path, cluster) };
 }
@@ -33,7 +33,7 @@ export async function planScenarioLab(scenario: Scenario): Promise<ScenarioLab> 
   return { options: planLabFor(cluster).options, userFile };
 }
 
-/** Writes the file that describes the running lab to aisbf-check, and returns its path. */
+/** Writes a cluster file for the running lab, and returns its path. */
 async function writeClusterFile(lab: Lab, userFile: UserClusterFile | undefined): Promise<string> {
   if (userFile !== undefined) return writeLabClusterFile(lab, userFile);
   const { dir: labFolder } = lab.internals.warden;

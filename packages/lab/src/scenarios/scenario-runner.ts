@@ -19,7 +19,7 @@ export interface ScenarioOptions extends Pick<LabOptions, 'engine' | 'containers
   readonly runChecks?: (options: RunChecksOptions) => Promise<RunChecksResult>;
 }
 
-/** Your own assertions. They are called once in the healthy lab and once with each fault, before the checks run. */
+/** Extra assertions of the caller. They run once in the healthy lab and once with each fault, before the checks. */
 export type LabAssertions = (lab: Lab, fault: string | undefined) => Promise<void>;
 
 function assertNoDifferences({ path }: Scenario, state: string, differences: readonly string[]): void {
@@ -38,24 +38,25 @@ async function sendStagingChats(lab: Lab, { stagingChats, path }: Scenario): Pro
   }
 }
 
-/** Runs every check. With `onlySpecs` it runs only the specs: those named in `onlySpecs.specs`, or else all. */
-type CheckLab = (onlySpecs?: Pick<RunChecksOptions, 'specs'>) => Promise<RunChecksResult>;
+/** Runs the checks against the lab. Without an argument, every check runs. With a selection, only the selected specs run. */
+type RunChecksOnLab = (specSelection?: Pick<RunChecksOptions, 'specs'>) => Promise<RunChecksResult>;
 
+/** A selection that names no spec selects all specs. */
 const ALL_SPECS = {};
 
 /** Returns the results of the specs among a run's test cases (`cells`). */
 const specResultsOfRun = ({ view }: RunChecksResult) => specResultsOf(view.cells);
 
 /** Runs the checks while a fault is active, and lists how the result differs from what the scenario expects. */
-async function differencesWithFault(scenario: Scenario, check: CheckLab): Promise<readonly string[]> {
-  const run = await check();
+async function differencesWithFault(scenario: Scenario, runChecksOnLab: RunChecksOnLab): Promise<readonly string[]> {
+  const run = await runChecksOnLab();
   const { document } = run;
   const results = specResultsOfRun(run);
-  // A run stops sending chats to a target after one fails, so a built-in check may keep a spec from running. Such specs are rerun alone.
+  // After a chat fails, a run sends no more chats to that target. A spec may be skipped for that reason, so it is rerun alone.
   const skippedSpecs = scenario.fails
     .map(({ spec }) => spec)
     .filter((name) => results.some(({ spec, status }) => spec === name && status === 'not-evaluated'));
-  const repeated = skippedSpecs.length === 0 ? [] : specResultsOfRun(await check({ specs: skippedSpecs }));
+  const repeated = skippedSpecs.length === 0 ? [] : specResultsOfRun(await runChecksOnLab({ specs: skippedSpecs }));
   return [
     ...failureDifferences(scenario, [...results, ...repeated]),
     ...findingDifferences(scenario.finding, document.findings),
@@ -80,7 +81,7 @@ export class ScenarioRunner implements AsyncDisposable {
   async run(source: Scenario | string, assertions?: LabAssertions): Promise<void> {
     const scenario = typeof source === 'string' ? await readScenario(source) : source;
     const plan = await planScenarioLab(scenario);
-    // `findFault` throws for a misspelt fault, which is thus reported before a lab starts. `labSpecForOptions` describes the lab's cluster.
+    // `findFault` throws for a misspelt fault. Calling it here reports the mistake before a lab starts.
     for (const name of scenario.fault) findFault(name, labSpecForOptions(plan.options));
     const lab = await this.#labFor(plan.options);
     try {
@@ -115,11 +116,11 @@ export class ScenarioRunner implements AsyncDisposable {
   }
 
   async #runIn(lab: Lab, scenario: Scenario, plan: ScenarioLab, assertions: LabAssertions | undefined): Promise<void> {
-    const check: CheckLab = async (onlySpecs) => {
+    const runChecksOnLab: RunChecksOnLab = async (specSelection) => {
       await clearResponseCaches(lab);
       await sendStagingChats(lab, scenario);
       const { cluster, checks } = await loadClusterAndChecks(lab, scenario, plan);
-      const selection = onlySpecs === undefined ? { checks } : { checks: checks.filter(({ id }) => id === 'specs'), ...onlySpecs };
+      const selection = specSelection === undefined ? { checks } : { checks: checks.filter(({ id }) => id === 'specs'), ...specSelection };
       return (this.#options.runChecks ?? runChecks)({ cluster, env: lab.env, ...selection });
     };
     const runAssertions = async (fault: string | undefined): Promise<void> => {
@@ -127,15 +128,16 @@ export class ScenarioRunner implements AsyncDisposable {
       await assertions?.(lab, fault);
     };
 
+    // This sets the responses of the fake providers.
     await lab.upstreams.script([...scenario.script, ...(plan.options.script ?? [])]);
     await runAssertions(undefined);
-    const healthyResults = specResultsOfRun(await check(ALL_SPECS));
+    const healthyResults = specResultsOfRun(await runChecksOnLab(ALL_SPECS));
     assertNoDifferences(scenario, 'in a healthy lab', healthyDifferences(healthyResults));
 
     for (const name of scenario.fault) {
       const { fault, place: target } = findFault(name, lab.spec);
-      const compare = () => runAssertions(name).then(() => differencesWithFault(scenario, check));
-      // `withFaults` injects the fault, calls `compare` and reverts the fault. It is told not to verify that the fault is gone.
+      const compare = () => runAssertions(name).then(() => differencesWithFault(scenario, runChecksOnLab));
+      // `withFaults` injects the fault, calls `compare` and reverts the fault. The option skips the test that the fault is gone.
       const differences = await withFaults([fault.on(lab, target)], compare, { provesAbsence: false });
       assertNoDifferences(scenario, `with ${name}`, differences);
     }

@@ -1,7 +1,7 @@
 /** The cases and results of `aisbf-check score`, which injects faults into labs and measures how well they are diagnosed. */
 import type { LabOptions } from '../lab-options.js';
 
-/** The size of a lab that differs from the default, with the ids of the identities and routes that it keeps. */
+/** A custom size for a lab: the number of nodes, and the ids of the default identities and routes to keep. */
 export type LabSize = Required<Pick<LabOptions, 'nodes' | 'contract' | 'identities' | 'routes'>>;
 
 /** One case of `aisbf-check score`: a fault at one target. */
@@ -20,7 +20,7 @@ export interface HealthyCase {
   readonly options: LabSize;
 }
 
-/** The result of a fault case. A case that could not be run counts as a miss, and `failed` has the reason. */
+/** The result of a fault case. */
 export interface FaultOutcome extends FaultCase {
   /** Whether the fault was proven to have taken effect. */
   readonly inForce: boolean;
@@ -28,11 +28,12 @@ export interface FaultOutcome extends FaultCase {
   readonly detected: boolean;
   /** Whether a finding names exactly the expected suspects. */
   readonly culprit: boolean;
-  /** Whether the finding names the expected part of the system. If no finding has the expected suspects, the first one is compared. */
+  // The next 3 fields judge the finding that has the expected suspects. If there is no such finding, they judge the first finding.
+  /** Whether the finding names the expected part of the system. */
   readonly layer: boolean;
-  /** Whether the same finding names the expected kind of repair. */
+  /** Whether the finding names the expected kind of repair. */
   readonly fix: boolean;
-  /** Whether the same finding names the expected symptom. */
+  /** Whether the finding names the expected symptom. */
   readonly symptom: boolean;
   /** Whether the run had the expected exit code. */
   readonly exitCode: boolean;
@@ -44,6 +45,7 @@ export interface FaultOutcome extends FaultCase {
   readonly drawn: Readonly<Record<string, number>>;
   /** The titles of the findings. */
   readonly found: readonly string[];
+  /** The error, if the case could not be run. Such a case does not pass. */
   readonly failed: string | null;
   readonly seconds: number;
 }

@@ -1,14 +1,11 @@
-/**
- * Scores a diagnosis by the components that it blames. A finding lists its suspects in `culprits`, and other possible groups of suspects
- * in `rivals`. Each suspect has a kind (`factor`, such as `node`) and a name (`level`, such as `aisbf-2`). A finding's `layer` is the
- * part of the system that is at fault, such as `database`.
- */
+/** Scores a diagnosis by the components that its findings blame, such as a node, MySQL or Redis. */
 import type { Finding, Suspect } from 'aisbf-check';
 import type { Expected } from '../lab.js';
 
+/** Each suspect has a kind (`factor`, such as `node`) and a name (`level`, such as `aisbf-2`). */
 type Suspects = Expected['culprits'];
 
-/** The store that belongs to a layer. Other layers map to the whole cluster. */
+/** A finding's layer is the faulty part of the system. Only these 2 layers have a store. */
 const STORE_BY_LAYER: Readonly<Record<string, Suspects[number]>> = {
   database: { factor: 'store', level: 'mysql' },
   cache: { factor: 'store', level: 'redis' },
@@ -19,7 +16,7 @@ const EVERYTHING = { factor: 'everything', level: '*' } as const;
 /** These kinds of suspects affect all nodes alike. */
 const CLUSTER_WIDE_FACTORS: readonly string[] = ['setting', 'environment', 'everything'];
 
-/** Maps a suspect to a component. A problem of all nodes belongs to what they share: the layer's store, or else the whole cluster. */
+/** Maps a suspect to a component. A cluster-wide suspect maps to the layer's store, or to the whole cluster if the layer has no store. */
 function componentOf(suspect: Suspects[number], layer: string | null): Suspects[number] {
   if (!CLUSTER_WIDE_FACTORS.includes(suspect.factor)) return suspect;
   const store = layer === null ? undefined : STORE_BY_LAYER[layer];
@@ -38,33 +35,36 @@ export function componentsOf(suspects: Suspects, layer: string | null): readonly
 
 /** Returns a text that is equal for suspects that stand for the same components. */
 const componentsKey = (suspects: Suspects, layer: string | null): string => componentsOf(suspects, layer).join(', ');
+const componentsInKey = (key: string): readonly string[] => key.split(', ');
 
 export interface JudgedComponent {
   /** Whether a finding names exactly the faulty component. */
   readonly named: boolean;
-  /** Whether a finding names it, or lists it as an alternative that the run could not rule out. */
+  /** Whether a finding names the faulty component, or lists it as an alternative that the run could not rule out. */
   readonly offered: boolean;
   /** The healthy components that were named. */
   readonly innocent: readonly string[];
 }
 
 /** Scores a diagnosis by the components that its findings name. The ids of the findings do not matter. */
-export function scoreBlamedComponents(findings: readonly Finding[], { culprits, layer }: Expected): JudgedComponent {
-  const expectedKey = componentsKey(culprits, layer);
-  const isExpected = (suspects: readonly Suspect[], finding: Finding): boolean =>
-    componentsKey(suspects, finding.layer ?? layer) === expectedKey;
-  const hasExpectedAlternative = (finding: Finding): boolean => finding.rivals.some((rival) => isExpected(rival, finding));
+export function scoreBlamedComponents(findings: readonly Finding[], expected: Expected): JudgedComponent {
+  const expectedKey = componentsKey(expected.culprits, expected.layer);
+  const layerOf = (finding: Finding) => finding.layer ?? expected.layer;
+  const isExpected = (suspects: readonly Suspect[], finding: Finding): boolean => componentsKey(suspects, layerOf(finding)) === expectedKey;
+  // A finding lists its suspects in `culprits`, and alternative groups of suspects in `rivals`.
   const named = findings.some((finding) => isExpected(finding.culprits, finding));
-  const faulty = new Set(expectedKey.split(', '));
-  const accused = findings
+  const hasExpectedAlternative = (finding: Finding): boolean => finding.rivals.some((suspects) => isExpected(suspects, finding));
+  const faulty = new Set(componentsInKey(expectedKey));
+  // A finding that offers the faulty component as an alternative does not count as blaming its own suspects.
+  const blamed = findings
     .filter((finding) => !hasExpectedAlternative(finding))
-    .flatMap((finding) => componentsKey(finding.culprits, finding.layer ?? layer).split(', '))
+    .flatMap((finding) => componentsInKey(componentsKey(finding.culprits, layerOf(finding))))
     .filter((name) => name !== '');
   // Blaming the whole cluster does not count as blaming a healthy component.
   const wholeCluster = `${EVERYTHING.factor} ${EVERYTHING.level}`;
   return {
     named,
     offered: named || findings.some(hasExpectedAlternative),
-    innocent: [...new Set(accused)].filter((name) => !faulty.has(name) && name !== wholeCluster),
+    innocent: [...new Set(blamed)].filter((name) => !faulty.has(name) && name !== wholeCluster),
   };
 }

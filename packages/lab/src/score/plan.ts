@@ -55,7 +55,7 @@ export interface ScoreOptions {
   /** The most chat completions that each run may request. By default there is no limit. */
   readonly completions?: number;
   readonly seed: number;
-  /** How often each fault with numeric parameters (`ranges`) is tested with a random target and values. 0 turns these repetitions off. */
+  /** How often to test each fault that has numeric parameters, with a random target and random values each time. 0 turns this off. */
   readonly draws: number;
   /** The number of labs that run at once. */
   readonly jobs: number;
@@ -64,6 +64,10 @@ export interface ScoreOptions {
 }
 
 const DEFAULT_NODE_COUNT = 3;
+/** Makes the nodes behave as AISBF was released. */
+const AS_RELEASED: LabContract = 'aisbf-0.99';
+/** Makes fake nodes behave as AISBF is documented. */
+const AS_DOCUMENTED: LabContract = 'playbook';
 /** The `place` of a fault that takes no target. */
 const NO_TARGET = '';
 const SEED_LIMIT = 2 ** 31;
@@ -93,9 +97,9 @@ function requestedCases({ engine, nodeKind, faults }: ScoreOptions): readonly { 
  * @throws LabUsageError for an unknown fault or target
  */
 export function faultCases(options: ScoreOptions): readonly FaultCase[] {
-  const { sample, oneTarget, drawnSizes: hasRandomSizes, draws, seed } = options;
+  const { sample, oneTarget, drawnSizes: hasRandomSizes, draws: repetitions, seed } = options;
   let cases: readonly FaultCase[] = requestedCases(options).map(({ id, place = NO_TARGET }) => ({ id, place }));
-  if (draws > 0) cases = withRandomValues(cases, draws, seed);
+  if (repetitions > 0) cases = withRandomValues(cases, repetitions, seed);
   else if (oneTarget || hasRandomSizes) cases = oneCasePerFault(cases, seed);
   if (sample !== undefined) cases = randomSample(cases, sample, seededRandom(seed));
   return hasRandomSizes ? withRandomSizes(cases, seed) : cases;
@@ -104,6 +108,7 @@ export function faultCases(options: ScoreOptions): readonly FaultCase[] {
 /** Whether a run can detect the fault at that target. A fault of a provider that no route uses is undetectable. */
 function isDetectable(targetKind: TargetKind, target: string, spec: LabSpec): boolean {
   if (!PROVIDER_TARGET_KINDS.includes(targetKind)) return true;
+  // The target is `PROVIDER` or `NODE/PROVIDER`.
   const providerId = target.split('/').at(-1) ?? target;
   return providersInUse(spec).has(providerId);
 }
@@ -113,7 +118,7 @@ function withRandomSizes(cases: readonly FaultCase[], seed: number): readonly Fa
   const random = seededRandom(seed);
   return cases.map(({ id }) => {
     for (;;) {
-      const size = randomSize('aisbf-0.99', random, MIN_TO_COMPARE);
+      const size = randomSize(AS_RELEASED, random, MIN_TO_COMPARE);
       const spec = narrowLabSpec(labSpec(size), size);
       // Without the dedicated test user (`harness`) no check writes to the database.
       const hasTestUser = spec.identities.some(({ harness }) => harness === true);
@@ -125,14 +130,15 @@ function withRandomSizes(cases: readonly FaultCase[], seed: number): readonly Fa
       const detectable = possible.filter(({ place }) => isDetectable(targetKind, place, spec));
       const picked = pickRandomCase(detectable, id, random);
       if (picked === undefined) continue;
-      if (picked.place !== NO_TARGET || targetKind === 'none') return { ...picked, size };
+      const lacksRequiredTarget = picked.place === NO_TARGET && targetKind !== 'none';
+      if (!lacksRequiredTarget) return { ...picked, size };
     }
   });
 }
 
 /** Picks a random case of the fault with that id. Returns undefined if there is none. */
 function pickRandomCase(cases: readonly FaultCase[], id: string, random: () => number): FaultCase | undefined {
-  const possible = cases.filter((one) => one.id === id);
+  const possible = cases.filter((faultCase) => faultCase.id === id);
   return possible[Math.floor(random() * possible.length)];
 }
 
@@ -142,12 +148,12 @@ function oneCasePerFault(cases: readonly FaultCase[], seed: number): readonly Fa
   return faultIds.map((id) => pickRandomCase(cases, id, random)).filter((picked) => picked !== undefined);
 }
 
-/** Repeats each fault that has ranges `draws` times, each time with a random target and its own seed. */
-function withRandomValues(cases: readonly FaultCase[], draws: number, seed: number): readonly FaultCase[] {
+/** Repeats each fault that has numeric parameters (`ranges`). Each repetition gets a random target, and a seed for the values. */
+function withRandomValues(cases: readonly FaultCase[], repetitions: number, seed: number): readonly FaultCase[] {
   const random = seededRandom(seed);
   const ids = new Set(knownFaults.filter(({ ranges }) => Object.keys(ranges).length > 0).map(({ id }) => id));
   return [...ids].flatMap((id) =>
-    Array.from({ length: draws }).flatMap(() => {
+    Array.from({ length: repetitions }).flatMap(() => {
       const picked = pickRandomCase(cases, id, random);
       return picked === undefined ? [] : { ...picked, seed: Math.floor(random() * SEED_LIMIT) };
     }),
@@ -173,16 +179,16 @@ function randomSize(contract: LabContract, random: () => number, minNodes = 1): 
   const nodes = minNodes + Math.floor(random() * (MAX_SIZE.nodes + 1 - minNodes));
   for (;;) {
     const identities = randomSubset(spec.identities, MAX_SIZE.identities, random).map(({ id }) => id);
-    const possible = spec.routes.filter((route) => route.identities.some((id) => identities.includes(id))).map(({ id }) => id);
-    if (possible.length > 0) return { nodes, contract, identities, routes: randomSubset(possible, MAX_SIZE.routes, random) };
+    const usableRoutes = spec.routes.filter((route) => route.identities.some((id) => identities.includes(id))).map(({ id }) => id);
+    if (usableRoutes.length > 0) return { nodes, contract, identities, routes: randomSubset(usableRoutes, MAX_SIZE.routes, random) };
   }
 }
 
-/** Plans healthy labs of random sizes. Fake nodes alternate between released (`aisbf-0.99`) and documented (`playbook`) behaviour. */
+/** Plans healthy labs of random sizes. Labs with fake nodes alternate between released and documented behaviour. */
 export function healthyCases({ healthy, nodeKind, seed }: ScoreOptions): readonly HealthyCase[] {
   const random = seededRandom(seed);
-  const contracts: readonly LabContract[] = nodeKind === 'fake' ? ['aisbf-0.99', 'playbook'] : ['aisbf-0.99'];
+  const contracts: readonly LabContract[] = nodeKind === 'fake' ? [AS_RELEASED, AS_DOCUMENTED] : [AS_RELEASED];
   return Array.from({ length: healthy }, (_, index) => ({
-    options: randomSize(contracts[index % contracts.length] ?? 'aisbf-0.99', random),
+    options: randomSize(contracts[index % contracts.length] ?? AS_RELEASED, random),
   }));
 }

@@ -34,19 +34,19 @@ function labOptions({ engine, nodeKind, release, repair }: ScoreOptions): LabOpt
   return { engine, nodeKind, repair, ...omitUndefined({ release }) };
 }
 
-/** The number of extra labs for slow faults, whose diagnosis takes minutes but uses almost no CPU. */
+/** Returns how many extra labs may run slow faults. The diagnosis of a slow fault takes minutes, but uses almost no CPU. */
 const maxSlowLabs = ({ engine, nodeKind }: ScoreOptions): number => (engine === 'native' && nodeKind === 'fake' ? 3 : 1);
 
 /** Whether the diagnosis of this fault spends most of its time waiting for timeouts. */
 export const isSlowFault = ({ id }: FaultCase): boolean => knownFaults.some((fault) => fault.id === id && fault.waits);
 
-/** Runs the fault cases and then the healthy ones. Each worker reuses one lab with its own random names. The signal stops it early. */
+/** Runs the fault cases and then the healthy cases. Each worker reuses one lab for its faults. Aborting the signal stops the run early. */
 export async function runScore(options: ScoreOptions, progress: ScoreProgress, signal?: AbortSignal): Promise<Score> {
   const cases = faultCases(options);
   const healthyLabs = healthyCases(options);
   progress.planned(cases.length, healthyLabs.length);
-  const faults: FaultOutcome[] = [];
-  const healthy: HealthyOutcome[] = [];
+  const faultOutcomes: FaultOutcome[] = [];
+  const healthyOutcomes: HealthyOutcome[] = [];
   const numberedFaults = cases.map((fault, position) => ({ fault, position }));
   const slowQueue = numberedFaults.filter(({ fault }) => isSlowFault(fault));
   const faultQueue = numberedFaults.filter(({ fault }) => !isSlowFault(fault));
@@ -54,13 +54,13 @@ export async function runScore(options: ScoreOptions, progress: ScoreProgress, s
 
   async function runFaults(queue: typeof numberedFaults, workerIndex: number): Promise<void> {
     // `disguise` gives the lab's nodes, identities and routes random names, to show that no diagnosis depends on names.
-    const defaultLab = { ...labOptions(options), nodes: 3, disguise: { seed: options.seed + workerIndex } };
-    await using reusableLab = new ReusableLab(defaultLab);
+    const defaultLabOptions = { ...labOptions(options), nodes: 3, disguise: { seed: options.seed + workerIndex } };
+    await using reusableLab = new ReusableLab(defaultLabOptions);
     await drainQueue(queue, signal, async ({ fault, position }) => {
       const outcome = await (fault.size === undefined
         ? scoreInReusedLab(reusableLab, fault, options)
-        : scoreInNewLab({ ...defaultLab, ...fault.size }, fault, options));
-      faults[position] = outcome;
+        : scoreInNewLab({ ...defaultLabOptions, ...fault.size }, fault, options));
+      faultOutcomes[position] = outcome;
       progress.fault(outcome);
     });
   }
@@ -71,18 +71,18 @@ export async function runScore(options: ScoreOptions, progress: ScoreProgress, s
       const { records, otherClients, completions } = options;
       const record = records === undefined ? undefined : join(records, `healthy@${position + 1}.ndjson`);
       const outcome = await scoreHealthy(healthyCase, labOptions(options), { record, otherClients, completions });
-      healthy.push(outcome);
+      healthyOutcomes.push(outcome);
       progress.healthy(outcome);
     });
   }
 
-  const slowLabs = Math.min(maxSlowLabs(options), slowQueue.length);
+  const slowLabCount = Math.min(maxSlowLabs(options), slowQueue.length);
   await Promise.all([
     ...Array.from({ length: options.jobs }, (_, index) => runWorker(index)),
-    ...Array.from({ length: slowLabs }, (_, index) => runFaults(slowQueue, options.jobs + index)),
+    ...Array.from({ length: slowLabCount }, (_, index) => runFaults(slowQueue, options.jobs + index)),
   ]);
   // After an abort, the array has holes for the cases that did not run.
-  return { faults: faults.filter((outcome) => outcome !== undefined), healthy };
+  return { faults: faultOutcomes.filter((outcome) => outcome !== undefined), healthy: healthyOutcomes };
 }
 
 async function scoreInNewLab(lab: LabOptions, fault: FaultCase, options: ScoreOptions): Promise<FaultOutcome> {

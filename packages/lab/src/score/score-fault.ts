@@ -9,18 +9,24 @@ import { judgeFault } from './judge-fault.js';
 import type { ScoreOptions } from './plan.js';
 import { storeFault } from './stored-faults.js';
 
-/** The outcome before anything has succeeded: the fault is not yet injected (`inForce`), diagnosed correctly or reverted (`healed`). */
-const MISSED = {
+/** The initial outcome of a fault case, in which no step has succeeded yet. */
+const NOTHING_SUCCEEDED = {
+  // Whether the fault took effect.
   inForce: false,
+  // Whether there was a finding, and which of its aspects were correct.
   detected: false,
   culprit: false,
   layer: false,
   fix: false,
   symptom: false,
   exitCode: false,
+  // Whether the fault was gone after the revert.
   healed: false,
+  // The number of false positives.
   falseBlame: 0,
+  // The values of the fault's numeric parameters.
   drawn: {},
+  // The titles of the findings.
   found: [],
 } as const;
 
@@ -29,7 +35,7 @@ const messageOf = (error: unknown): string => (error instanceof Error ? error.me
 /** Returns the outcome of a fault case that could not be run. */
 export const notRunFaultOutcome = (fault: FaultCase, error: unknown): FaultOutcome => ({
   ...fault,
-  ...MISSED,
+  ...NOTHING_SUCCEEDED,
   failed: messageOf(error),
   seconds: 0,
 });
@@ -52,10 +58,10 @@ export async function scoreFault(
   const request = target === '' ? { id } : { id, place: target };
   const { fault: definition } = findFault(request, lab.spec);
   const random = seed === undefined ? undefined : seededRandom(seed);
-  // This binds the fault to its target, and picks the values of its numeric parameters (`drawn`).
+  // This binds the fault to its target, and picks the values of its numeric parameters.
   const targeted = definition.on(lab, target, random);
   const faultCase = { id, place: target, ...omitUndefined({ size }) };
-  let outcome: FaultOutcome = { ...faultCase, ...MISSED, drawn: targeted.drawn, failed: null, seconds: 0 };
+  let outcome: FaultOutcome = { ...faultCase, ...NOTHING_SUCCEEDED, drawn: targeted.drawn, failed: null, seconds: 0 };
   try {
     // `withFaults` injects the fault before the callback and reverts it afterwards. It throws if either step has no effect.
     await withFaults([targeted], async () => {

@@ -5,14 +5,14 @@ import { startLab } from '../start-lab.js';
 import type { HealthyCase, HealthyOutcome } from './case.js';
 import { type DiagnoseOptions, diagnoseLab } from './diagnose-lab.js';
 
-/** The suspect of the finding that the cluster file declares no user. `factor` is a suspect's kind, and `level` its name. */
+/** If the cluster file declares no user, a finding blames the setting `identities`. A suspect has a kind (`factor`) and a name (`level`). */
 const MISSING_USER_SUSPECT = suspect.setting('identities');
 
 /**
  * Lists the false positives of a healthy lab. Normally every finding is one. A lab without a user is the exception: its database cannot
  * be tested, so its run must report that no user is declared.
  *
- * @returns the titles of the false findings, plus a note if that expected finding is missing
+ * @returns the titles of the false positives, plus a note if a lab without a user lacks that report
  */
 export function falseAlarmsIn(findings: Document['findings'], hasUser: boolean): readonly string[] {
   const reportsMissingUser = ({ culprits: suspects }: Document['findings'][number]): boolean =>

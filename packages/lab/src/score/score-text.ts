@@ -1,13 +1,13 @@
-/**
- * Formats the result of `aisbf-check score`, which injects faults into labs and measures how well they are diagnosed. An outcome says
- * whether the fault took effect (`inForce`), and whether the diagnosis had the right suspects (`culprit`), part of the system (`layer`)
- * and repair (`fix`). `falseBlame` counts the wrong findings. A healthy lab is "quiet" if it has no finding.
- */
+/** Formats the result of `aisbf-check score`, which injects faults into labs and measures how well they are diagnosed. */
 import { styleOf } from 'aisbf-check/commands';
 import Table from 'cli-table3';
 import { caseName, type FaultOutcome, type HealthyOutcome, isFaultCasePassed, isHealthyCasePassed } from './case.js';
 import type { Score } from './run-score.js';
 
+/**
+ * "place" is the fault's target, and "in force" means that the fault took effect. "culprit", "layer" and "fix" say whether the diagnosis
+ * named the right suspects, part of the system and repair. "s" is the duration in seconds.
+ */
 const TABLE_HEADER = ['', 'fault', 'place', 'in force', 'detected', 'culprit', 'layer', 'fix', 'false positives', 's'];
 
 function faultTable(faults: readonly FaultOutcome[], color: boolean): string {
@@ -15,8 +15,8 @@ function faultTable(faults: readonly FaultOutcome[], color: boolean): string {
   const yesOrNo = (value: boolean): string => (value ? style.green('yes') : style.red('NO'));
   const table = new Table({ head: TABLE_HEADER, style: { head: [], border: [], compact: true } });
   for (const outcome of faults) {
-    const { id, place: target, inForce, detected, culprit, layer, fix, falseBlame, seconds } = outcome;
-    const falsePositives = falseBlame === 0 ? '0' : style.red(String(falseBlame));
+    const { id, place: target, inForce, detected, culprit, layer, fix, falseBlame: falsePositiveCount, seconds } = outcome;
+    const falsePositives = falsePositiveCount === 0 ? '0' : style.red(String(falsePositiveCount));
     const mark = isFaultCasePassed(outcome) ? style.green('✓') : style.red('✗');
     table.push([
       mark,
@@ -51,7 +51,7 @@ function describeLab({ options: { nodes, contract, identities, routes } }: Healt
 /** Describes a healthy lab that had findings or did not start. */
 const alarmText = (outcome: HealthyOutcome): string => `  ✗ ${describeLab(outcome)}: ${outcome.failed ?? outcome.falseAlarms.join('; ')}`;
 
-const share = (count: number, total: number): string => `${count} of ${total}`;
+const countOfTotal = (count: number, total: number): string => `${count} of ${total}`;
 
 /** Counts the outcomes, in total and for each criterion. */
 export function scoreTotals({ faults, healthy }: Score) {
@@ -63,9 +63,12 @@ export function scoreTotals({ faults, healthy }: Score) {
     culprit: faults.filter(({ culprit }) => culprit).length,
     layer: faults.filter(({ layer }) => layer).length,
     fix: faults.filter(({ fix }) => fix).length,
+    /** The false positives in labs with a fault. */
     falseBlame: faults.reduce((sum, { falseBlame }) => sum + falseBlame, 0),
     healthy: healthy.length,
+    /** The healthy labs that had no finding. */
     quiet: healthy.filter(isHealthyCasePassed).length,
+    /** The false positives in healthy labs. */
     falseAlarms: healthy.reduce((sum, { falseAlarms }) => sum + falseAlarms.length, 0),
     notStarted: healthy.filter(({ failed }) => failed !== null).length,
   };
@@ -74,8 +77,8 @@ export function scoreTotals({ faults, healthy }: Score) {
 /** Formats the output of `aisbf-check score`: a table of the faults, each miss with what was found instead, and the totals. */
 export function scoreText(score: Score, color: boolean): string {
   const { faults, healthy } = score;
-  const sums = scoreTotals(score);
-  const faultCount = sums.faults;
+  const totals = scoreTotals(score);
+  const faultCount = totals.faults;
   const misses = faults.filter((outcome) => !isFaultCasePassed(outcome)).map(missText);
   const alarms = healthy.filter((outcome) => !isHealthyCasePassed(outcome)).map(alarmText);
   const lines: string[] = [];
@@ -84,9 +87,10 @@ export function scoreText(score: Score, color: boolean): string {
   if (alarms.length > 0) lines.push('', 'Healthy labs that were not quiet:', ...alarms);
   lines.push('');
   if (faultCount > 0) {
-    const criteria = `in force ${sums.inForce}, detected ${sums.detected}, culprit ${sums.culprit}, layer ${sums.layer}, fix ${sums.fix}`;
-    lines.push(`faults: ${share(sums.right, faultCount)} right; ${criteria}; false positives ${sums.falseBlame}`);
+    const criteria = `in force ${totals.inForce}, detected ${totals.detected}, culprit ${totals.culprit}, layer ${totals.layer}, fix ${totals.fix}`;
+    lines.push(`faults: ${countOfTotal(totals.right, faultCount)} right; ${criteria}; false positives ${totals.falseBlame}`);
   }
-  if (sums.healthy > 0) lines.push(`healthy labs: ${share(sums.quiet, sums.healthy)} quiet; false alarms ${sums.falseAlarms}`);
+  if (totals.healthy > 0)
+    lines.push(`healthy labs: ${countOfTotal(totals.quiet, totals.healthy)} quiet; false alarms ${totals.falseAlarms}`);
   return `${lines.join('\n')}\n`;
 }

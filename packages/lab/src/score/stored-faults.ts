@@ -33,7 +33,7 @@ export interface StoredFault {
 
 /** Writes a fault's expected finding into the folder, and returns the path for its run record. */
 export async function storeFault(folder: string, { id, place: target, seed }: FaultCase, expected: Expected): Promise<string> {
-  // The files are named `ID@TARGET@SEED`, without the parts that the case lacks.
+  // An example of a name is `node-lacks-rotation@aisbf-2@7`: the fault, its target and the seed. The last 2 are optional.
   const parts = [id, target.replaceAll('/', '+'), seed].filter((part) => part !== undefined && part !== '');
   const name = join(folder, parts.join('@'));
   await mkdir(folder, { recursive: true });
@@ -53,13 +53,13 @@ export async function* readStoredFaults(folder: string): AsyncIterable<StoredFau
       `Failed to read run records: ${folder} holds none. Please write them with \`aisbf-check score --records ${folder}\`.`,
     );
   for (const name of names) {
-    const record = `${name.slice(0, -EXPECTED_SUFFIX.length)}.ndjson`;
+    const recordFile = `${name.slice(0, -EXPECTED_SUFFIX.length)}.ndjson`;
     // A fault that could not be injected has no record.
-    if (!files.includes(record)) continue;
-    const run = await readRecord(join(folder, record));
+    if (!files.includes(recordFile)) continue;
+    const record = await readRecord(join(folder, recordFile));
     // A run that was killed is incomplete, so it is skipped.
-    if (run.ended === undefined) continue;
+    if (record.ended === undefined) continue;
     const json = await readFile(join(folder, name), 'utf8');
-    yield { ...storedFaultSchema.parse(JSON.parse(json)), record: run };
+    yield { ...storedFaultSchema.parse(JSON.parse(json)), record };
   }
 }

@@ -1,11 +1,15 @@
 /**
- * Formats the result of `score --without-signature`, which measures how well unforeseen faults are located. Each fault is diagnosed twice:
- * without its `own` rules (those that recognise it), and without `all` rules. A blamed component that is healthy is called `innocent`.
+ * Formats the result of `score --without-signature`. That command disables diagnosis rules, and measures whether the faulty component
+ * is still found. Each fault is diagnosed twice: once without the rules that recognise the fault (`own`), and once without any rule (`all`).
  */
 import type { UnforeseenOutcome } from './without-signature.js';
 
-/** The percentage of faults that must count as `named` and as `quiet` (see {@link UnforeseenTotals}). `undefined` means no minimum. */
-const REQUIRED_PERCENT = { own: { named: 95, quiet: 99 }, all: { named: 90, quiet: undefined } } as const;
+/** The minimum percentages for the 2 counts of {@link UnforeseenTotals} that have these names. */
+const REQUIRED_PERCENT = {
+  own: { named: 95, quiet: 99 },
+  // Without any rule, there is no minimum for `quiet`.
+  all: { named: 90, quiet: undefined },
+} as const;
 const ROW_LABELS = { own: 'rules that may name its finding', all: 'all rules' } as const;
 
 /** The totals for one set of disabled rules. */
@@ -13,11 +17,11 @@ export interface UnforeseenTotals {
   /** Which rules were disabled. */
   readonly without: UnforeseenOutcome['without'];
   readonly faults: number;
-  /** The number of faults whose component was named. */
+  /** The number of diagnoses that blamed the faulty component. */
   readonly named: number;
-  /** The number of faults whose component was named or listed as an alternative. */
+  /** The number of diagnoses that blamed the faulty component, or listed it as an alternative. */
   readonly offered: number;
-  /** The number of faults for which no healthy component was named. */
+  /** The number of diagnoses that blamed no healthy ("innocent") component. */
   readonly quiet: number;
   /** Whether the required percentages are reached. */
   readonly isEnough: boolean;

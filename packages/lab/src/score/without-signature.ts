@@ -10,7 +10,7 @@ export interface UnforeseenOutcome extends JudgedComponent {
   readonly id: string;
   /** The fault's target, such as a node's id. */
   readonly place: string;
-  /** Which rules were disabled: `all`, or the fault's `own` (those that can produce its finding). */
+  /** Which rules were disabled. `own` means only the rules that can propose this fault's finding. */
   readonly without: 'own' | 'all';
   /** The ids of the disabled rules. */
   readonly rules: readonly string[];
@@ -22,15 +22,16 @@ export interface UnforeseenOutcome extends JudgedComponent {
 const assessWith = ({ record }: StoredFault, rules: readonly Rule[]) =>
   assess(record, allChecks, { now: new Date(record.started.at), rules });
 
-/** Picks the findings that belong to this fault: those that name the right component, or all if none does. */
+/** Returns the findings that blame the faulty component. If there are none, it returns all findings. */
 function findingsOfFault(findings: readonly Finding[], { expected }: StoredFault): readonly Finding[] {
   const right = findings.filter((finding) => scoreBlamedComponents([finding], expected).named);
   return right.length > 0 ? right : findings;
 }
 
 /**
- * Diagnoses stored faults without the rules that recognise them (their "signature"). The first pass learns which findings each rule
- * proposes, and which findings each fault causes. The second pass diagnoses each fault without its own rules, and then without any rule.
+ * Diagnoses the recorded runs of faults again, without the rules that recognise those faults.
+ * The first pass learns which findings each rule proposes, and which findings each fault causes.
+ * The second pass diagnoses each fault without its own rules, and then without any rule.
  */
 export async function* scoreWithMatchingRulesDisabled(folder: string): AsyncIterable<UnforeseenOutcome> {
   const findingIdsByRule = new Map(allRules.map((rule) => [rule, new Set<string>()]));
@@ -47,18 +48,18 @@ export async function* scoreWithMatchingRulesDisabled(folder: string): AsyncIter
     );
   }
   for await (const fault of readStoredFaults(folder)) {
-    const ids = findingIdsByFault.get(nameOf(fault)) ?? [];
-    const ownRules = allRules.filter((rule) => ids.some((id) => findingIdsByRule.get(rule)?.has(id)));
-    const enabledRulesWithout = { own: allRules.filter((rule) => !ownRules.includes(rule)), all: [] };
+    const causedFindingIds = findingIdsByFault.get(nameOf(fault)) ?? [];
+    const ownRules = allRules.filter((rule) => causedFindingIds.some((id) => findingIdsByRule.get(rule)?.has(id)));
     for (const without of ['own', 'all'] as const) {
-      const { findings } = assessWith(fault, enabledRulesWithout[without]).document;
+      const disabledRules = without === 'all' ? allRules : ownRules;
+      const enabledRules = allRules.filter((rule) => !disabledRules.includes(rule));
+      const { findings } = assessWith(fault, enabledRules).document;
       const { id, place: target, expected } = fault;
-      const disabledRuleIds = (without === 'all' ? allRules : ownRules).map((rule) => rule.id);
       yield {
         id,
         place: target,
         without,
-        rules: disabledRuleIds,
+        rules: disabledRules.map((rule) => rule.id),
         ...scoreBlamedComponents(findings, expected),
         found: findings.map(({ title }) => title),
       };

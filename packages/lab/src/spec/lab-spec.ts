@@ -16,6 +16,7 @@ import type {
 const MODEL = 'chat-model';
 /** Each production node has its own address, from 127.0.1.1 to 127.0.1.100. */
 export const MAX_NODES = 100;
+/** The staging node has the address 127.0.1.200. */
 const STAGING_LAST_OCTET = 200;
 /** The identities (holders of API tokens) that call the shared routes. */
 const APP_IDENTITIES: readonly string[] = ['ops', 'admin'];
@@ -40,8 +41,8 @@ function autoselect(id: string, selector: string, ...choices: readonly string[])
   return { id, selectionModel: `${selector}/${MODEL}`, choices };
 }
 
-function user(id: string, rest: Partial<SpecIdentity> = {}): SpecIdentity {
-  return { id, name: id, kind: 'user', username: id, role: 'user', ...rest };
+function user(id: string, overrides: Partial<SpecIdentity> = {}): SpecIdentity {
+  return { id, name: id, kind: 'user', username: id, role: 'user', ...overrides };
 }
 
 /** A route is a model name together with the identities that request it. */
@@ -49,9 +50,9 @@ function route(id: string, model: string, identities: readonly string[]): SpecRo
   return { id, name: id, model, identities };
 }
 
-/** Each application route uses a different pair of providers, so that a failing provider can be distinguished from a failing route. */
 const PROVIDERS = [provider('alpha', 'ollama'), provider('beta', 'kilo', '/v1'), provider('gamma', 'ollama')];
 
+/** The rotations use different pairs of providers, so that a failing provider can be distinguished from a failing route. */
 const ROTATIONS = [
   rotation('support-private-rotation', 'alpha', 'beta'),
   rotation('chat-quick', 'alpha', 'gamma'),
@@ -88,13 +89,13 @@ export interface SpecOptions {
   readonly nodes: number;
   /** Whether the nodes behave as AISBF was released (`aisbf-0.99`, the default) or as it is documented (`playbook`). */
   readonly contract?: LabContract;
-  /** The latency limit of every route. Released nodes need more than the default, because their first provider call loads a library. */
+  /** The latency limit of every route. Real nodes need more than the default, because their first provider call loads a library. */
   readonly maxLatencyMs?: number;
-  /** The default is the release marked in `releases/`. */
+  /** The AISBF version of the nodes. */
   readonly release?: string;
 }
 
-/** Returns the default lab cluster, which `docs/faults.md` describes. It is healthy on unmodified released nodes too. */
+/** Returns the default lab cluster, which `docs/faults.md` describes. The cluster is healthy with both fake and real AISBF nodes. */
 export function labSpec({ nodes, contract = 'aisbf-0.99', release = DEFAULT_RELEASE, maxLatencyMs = 4000 }: SpecOptions): LabSpec {
   return {
     cluster: 'example',

@@ -3,8 +3,9 @@ import { LabUsageError } from '../errors.js';
 import type { LabSpec } from './spec.js';
 
 export interface Narrowing {
-  /** The ids to keep. If a list is omitted, all of its kind are kept. */
+  /** The ids of the identities to keep. By default all are kept. */
   readonly identities?: readonly string[];
+  /** The ids of the routes to keep. By default all are kept. */
   readonly routes?: readonly string[];
 }
 
@@ -22,7 +23,7 @@ function assertKnownIds(kind: string, wanted: readonly string[] | undefined, kno
  * @throws LabUsageError for an unknown id, or if no route remains
  */
 export function narrowLabSpec(spec: LabSpec, { identities, routes }: Narrowing): LabSpec {
-  // This skips the check for a remaining route below, because a user's cluster may have no routes at all.
+  // A user's cluster may have no routes at all. Without this early return, such a cluster would be rejected below.
   if (identities === undefined && routes === undefined) return spec;
   const ids = (items: readonly { readonly id: string }[]): readonly string[] => items.map(({ id }) => id);
   assertKnownIds('identity', identities, ids(spec.identities));

@@ -1,6 +1,7 @@
 /**
- * Describes a lab's cluster as plain data (a "spec"), without ports, processes or secrets. Nodes, identities and routes have both an `id`,
- * which faults use as their target, and a `name`, which aisbf-check sees in its cluster file. The 2 differ only in a lab with random names.
+ * Describes a lab's cluster as plain data (a "spec"), without ports, processes or secrets.
+ * Nodes, identities and routes have both an `id` and a `name`. Faults use the id as their target, and aisbf-check sees the name in its
+ * cluster file. The name equals the id, except in a lab with random names.
  */
 import type { LabContract } from '../lab-options.js';
 
@@ -32,7 +33,7 @@ export interface SpecProvider {
   readonly host: string;
   readonly endpoint: string;
   readonly model: string;
-  /** Further models that the nodes list for it. */
+  /** Further models of this provider that the nodes list. */
   readonly otherModels?: readonly string[];
 }
 
@@ -40,7 +41,7 @@ export interface SpecProvider {
 export interface SpecMember {
   readonly provider: string;
   readonly model: string;
-  /** Released AISBF treats the weight as a priority: it calls the member with the highest, and the others only if that one fails. */
+  /** AISBF treats the weight as a priority. It calls the member with the highest weight, and the next member only after a failure. */
   readonly weight: number;
 }
 
@@ -64,7 +65,7 @@ export interface SpecIdentity {
   readonly id: string;
   readonly name: string;
   readonly kind: 'global' | 'user';
-  /** Only user identities have one. */
+  /** Only an identity of the kind `user` has a username. */
   readonly username?: string;
   readonly role?: 'user' | 'admin';
   /** The interfaces for which the token is valid. The default is `both`. */

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import type { MysqlProgram } from './mysql-program.js';
 
 /**
- * Returns a freshly initialised MySQL data folder for labs to copy. It is cached beside the labs' folders, per user and server version.
- * It is built inside the lab's folder and then renamed, so that no other process sees it half finished.
+ * Returns a freshly initialised MySQL data folder, which labs copy. The template is cached for each user and server version.
+ * The template is built as a draft in the lab's folder and then renamed, so that no other process sees it half finished.
  */
 export async function mysqlDataTemplate(program: MysqlProgram, labDir: string): Promise<string> {
   const user = process.getuid?.() ?? 0;
@@ -23,14 +23,14 @@ export async function mysqlDataTemplate(program: MysqlProgram, labDir: string): 
     await rename(draft, cached);
     return cached;
   } catch {
-    // Another process was faster, or another user owns that name. In the second case this lab uses its own draft.
+    // Another process may have created the template first. If the cached path belongs to another user, this lab uses its draft.
     return isFolderOwnedBy(user, cached) ? cached : draft;
   }
 }
 
 /** Replaces a server's data folder with a copy of the template. */
 export async function copyTemplate(template: string, dataDir: string): Promise<void> {
-  // An earlier server of the same name may have left state, such as its replication settings, that this one would resume.
+  // A previous server may have left state in this folder, such as replication settings. The new server must not resume that state.
   await rm(dataDir, { recursive: true, force: true });
   await cp(template, dataDir, { recursive: true });
 }

@@ -40,20 +40,20 @@ const READY_TIMEOUT_MS = 30_000;
 
 /**
  * Starts a database server on loopback with its own data folder. It does not resolve host names, so accounts must be created for `'%'`.
- * @param warden the lab's watchdog, which owns the lab's folder and kills the server when the lab ends
- * @throws with what to install if no server program is found, or with the server's last log lines
+ * @param watchdog owns the lab's folder, and kills the server when the lab ends
+ * @throws if no server program is installed, or if the server does not start
  */
-export async function startMariadb(warden: LabWatchdog, options: MariadbOptions): Promise<Mariadb> {
+export async function startMariadb(watchdog: LabWatchdog, options: MariadbOptions): Promise<Mariadb> {
   const { name } = options;
   const program = await findMysqlProgram(options.program);
   // The port stays reserved until the lab ends, so that the server can be restarted on it.
-  const hold = await holdPort(options.port);
-  warden.onRelease(hold.release);
-  const folder = join(warden.dir, name);
+  const reservedPort = await holdPort(options.port);
+  watchdog.onRelease(reservedPort.release);
+  const folder = join(watchdog.dir, name);
   const dataDir = join(folder, 'data');
   const socketPath = join(folder, 's.sock');
   await mkdir(join(folder, 'tmp'), { recursive: true });
-  await copyTemplate(await mysqlDataTemplate(program, warden.dir), dataDir);
+  await copyTemplate(await mysqlDataTemplate(program, watchdog.dir), dataDir);
 
   const { root, script, ping: isUp } = queryAsRoot(name, () => ({ socketPath }));
   const startServer = () =>
@@ -63,7 +63,7 @@ export async function startMariadb(warden: LabWatchdog, options: MariadbOptions)
       args: [
         '--no-defaults',
         `--datadir=${dataDir}`,
-        `--port=${hold.port}`,
+        `--port=${reservedPort.port}`,
         `--bind-address=${LOOPBACK}`,
         `--socket=${socketPath}`,
         `--pid-file=${join(folder, 'pid')}`,
@@ -77,14 +77,14 @@ export async function startMariadb(warden: LabWatchdog, options: MariadbOptions)
       // A TMPDIR or MYSQL_HOME of the caller must not leak into the server.
       env: { PATH: process.env['PATH'], LC_ALL: 'C' },
       cwd: folder,
-      warden,
+      warden: watchdog,
       ready: isUp,
       readyTimeoutMs: READY_TIMEOUT_MS,
     });
 
   let server = await startServer();
   return {
-    endpoint: { host: LOOPBACK, port: hold.port },
+    endpoint: { host: LOOPBACK, port: reservedPort.port },
     root,
     script,
     stop: () => server.stop(),

@@ -12,14 +12,14 @@ export interface MysqlProgram {
   readonly serverArgs: readonly string[];
 }
 
-/** Both servers refuse to run as root without this option, and other users may not pass it. */
+/** MariaDB and MySQL refuse to run as root without this option. A user other than root must not pass it. */
 const runAsRootArgs = process.getuid?.() === 0 ? ['--user=root'] : [];
-const SMALL_LOG = '--innodb-log-file-size=8M';
+const SMALL_REDO_LOG_ARG = '--innodb-log-file-size=8M';
 
 /**
  * Finds MariaDB, or else MySQL.
  * @param path a server program to use instead
- * @throws with what to install if neither is found
+ * @throws if neither is installed
  */
 export async function findMysqlProgram(path?: string): Promise<MysqlProgram> {
   const server = path ?? findBinary('mariadbd') ?? findBinary('mysqld');
@@ -37,7 +37,7 @@ function mariadb(server: string, version: string): MysqlProgram {
   return {
     server,
     version,
-    serverArgs: [...runAsRootArgs, SMALL_LOG],
+    serverArgs: [...runAsRootArgs, SMALL_REDO_LOG_ARG],
     async initialise(dataDir, tmpDir) {
       const installer = findBinary('mariadb-install-db') ?? findBinary('mysql_install_db');
       if (installer === undefined) {
@@ -49,7 +49,7 @@ function mariadb(server: string, version: string): MysqlProgram {
         '--auth-root-authentication-method=normal',
         '--skip-test-db',
         `--tmpdir=${tmpDir}`,
-        SMALL_LOG,
+        SMALL_REDO_LOG_ARG,
         ...runAsRootArgs,
       ]);
     },

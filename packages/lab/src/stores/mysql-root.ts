@@ -5,7 +5,7 @@ const CONNECT_TIMEOUT_MS = 5_000;
 const QUERY_TIMEOUT_MS = 20_000;
 
 export interface MysqlRoot {
-  /** Runs one statement and returns its rows, if any. */
+  /** Runs one statement as root and returns its rows, if any. */
   root(sql: string, params?: readonly SqlParameter[]): Promise<readonly Row[]>;
   /** Runs several statements. */
   script(sql: string): Promise<void>;
@@ -15,7 +15,8 @@ export interface MysqlRoot {
 
 /**
  * Creates a client that queries a database server as root, with a new connection for each call.
- * @param connectionOptions returns the socket, or the address and root's password; it is called each time, because a server's address may change
+ * @param name the server's name in error messages
+ * @param connectionOptions says how to reach the server. It is called for each connection, because the server's address may change.
  */
 export function queryAsRoot(name: string, connectionOptions: () => ConnectionOptions): MysqlRoot {
   const asRoot = async <T>(work: (connection: Connection) => Promise<T>): Promise<T> => {

@@ -10,8 +10,8 @@ export type RedisCommands = (database: number, ...args: string[]) => Promise<unk
 /** Creates a function that sends commands to a Redis server, with a new connection for each command. */
 export function sendRedis(name: string, getEndpoint: () => Endpoint): RedisCommands {
   return async (database, ...args) => {
-    const [first, ...rest] = args;
-    if (first === undefined) throw new Error('Failed to send a command to Redis: none given. Please name one.');
+    const [command, ...commandArgs] = args;
+    if (command === undefined) throw new Error('Failed to send a command to Redis: none given. Please name one.');
     const client = new Redis({
       ...getEndpoint(),
       db: database,
@@ -22,18 +22,19 @@ export function sendRedis(name: string, getEndpoint: () => Endpoint): RedisComma
       maxRetriesPerRequest: 0,
       retryStrategy: () => null,
     });
-    // The call rejects only with "Connection is closed.", and this event has the real cause.
-    let closedBy: Error | undefined;
+    // If the connection fails, ioredis rejects only with "Connection is closed.". The `error` event has the real cause.
+    let connectionError: Error | undefined;
     client.on('error', (error) => {
-      closedBy = error;
+      connectionError = error;
     });
     try {
       await client.connect();
-      return await client.call(first, ...rest);
+      return await client.call(command, ...commandArgs);
     } catch (error) {
-      const cause = closedBy ?? error;
+      const cause = connectionError ?? error;
+      // The message below adds its own full stop.
       const why = cause instanceof Error ? cause.message.replace(/\.$/, '') : String(cause);
-      throw new Error(`Failed to send ${first} to Redis ${name}: ${why}. Please check that it runs and knows the command.`, { cause });
+      throw new Error(`Failed to send ${command} to Redis ${name}: ${why}. Please check that it runs and knows the command.`, { cause });
     } finally {
       client.disconnect();
     }

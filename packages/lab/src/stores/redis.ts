@@ -36,20 +36,20 @@ const READY_TIMEOUT_MS = 15_000;
 
 /**
  * Starts a Redis server on loopback that keeps nothing on disk.
- * @param warden the lab's watchdog, which owns the lab's folder and kills the server when the lab ends
- * @throws with what to install if no server program is found, or with the server's last log lines
+ * @param watchdog owns the lab's folder, and kills the server when the lab ends
+ * @throws if no server program is installed, or if the server does not start
  */
-export async function startRedis(warden: LabWatchdog, options: RedisOptions): Promise<RedisServer> {
+export async function startRedis(watchdog: LabWatchdog, options: RedisOptions): Promise<RedisServer> {
   const { name } = options;
   const program = options.program ?? findBinary('redis-server') ?? findBinary('valkey-server');
   if (program === undefined) {
     throw new Error('Failed to find a Redis server: redis-server is not in PATH or /usr/bin. Please install redis-server.');
   }
   // The port stays reserved until the lab ends, so that the server can be restarted on it.
-  const hold = await holdPort(options.port);
-  warden.onRelease(hold.release);
-  const { port } = hold;
-  const folder = join(warden.dir, name);
+  const reservedPort = await holdPort(options.port);
+  watchdog.onRelease(reservedPort.release);
+  const { port } = reservedPort;
+  const folder = join(watchdog.dir, name);
   await mkdir(folder, { recursive: true });
 
   const endpoint: Endpoint = { host: LOOPBACK, port };
@@ -76,7 +76,7 @@ export async function startRedis(warden: LabWatchdog, options: RedisOptions): Pr
       ],
       env: { PATH: process.env['PATH'], LC_ALL: 'C' },
       cwd: folder,
-      warden,
+      warden: watchdog,
       ready: async () => (await commandIn(0, 'PING')) === 'PONG',
       readyTimeoutMs: READY_TIMEOUT_MS,
     });

@@ -27,7 +27,7 @@ export class ProviderSettings {
     this.#behaviourChanged ||= path.endsWith('/behaviour');
   }
 
-  /** Makes every provider respond normally. The script and the dialect stay. */
+  /** Makes every provider respond normally. The settings at `/script` and `/dialect` stay as they are. */
   async revertBehaviours(): Promise<void> {
     await this.#control('POST', '/revert');
     for (const path of this.#current.keys()) if (!DEFAULTS.has(path)) this.#current.delete(path);

@@ -28,11 +28,11 @@ export interface Upstreams {
   behave(name: string, behaviour: Behaviour): Promise<void>;
   /** Sets the format of every provider's successful responses. */
   speak(dialect: Dialect): Promise<void>;
-  /** Sets what providers return: a text, JSON, a tool call or an embedding. The rules replace the earlier ones, and survive {@link revert}. */
+  /** Sets what providers return: a text, JSON, a tool call or an embedding. Each call replaces all rules. {@link revert} keeps them. */
   script(rules: readonly ScriptRule[]): Promise<void>;
   /**
-   * In an "autoselect" route, a node lets a provider pick the model from a list in the prompt. This sets the model that the provider picks.
-   * With null it picks the first one.
+   * Sets the model that a provider picks when a node asks it to choose from a list of models (AISBF's "autoselect").
+   * With null, the provider picks the first model of the list.
    */
   select(name: string, modelId: string | null): Promise<void>;
   /** Returns the number of completion and embedding requests that the provider has received. */
@@ -45,7 +45,7 @@ export interface Upstreams {
   heal(): Promise<void>;
 }
 
-/** The providers as the lab itself sees them: it can also save and restore their settings. */
+/** The lab's internal view of the providers, which can also save and restore their settings. */
 export interface StartedUpstreams extends Upstreams {
   readonly settings: ProviderSettings;
 }
@@ -55,16 +55,16 @@ const CONTROL_TIMEOUT_MS = 10_000;
 
 /**
  * Starts the process of the providers and waits until all their ports are open.
- * @param warden owns the lab's temporary folder, and stops the lab's processes at the end
+ * @param watchdog owns the lab's temporary folder, and stops the lab's processes at the end
  */
-export async function startUpstreams(warden: LabWatchdog, names: readonly string[]): Promise<StartedUpstreams> {
-  const portsFile = join(warden.dir, 'upstreams.json');
+export async function startUpstreams(watchdog: LabWatchdog, names: readonly string[]): Promise<StartedUpstreams> {
+  const portsFile = join(watchdog.dir, 'upstreams.json');
   const child = await startChild({
     name: 'upstreams',
     command: process.execPath,
     args: [fakeAisbfScriptPath('upstreams/main.js'), portsFile, ...names],
     env: { PATH: process.env['PATH'] },
-    warden,
+    warden: watchdog,
     ready: async () => existsSync(portsFile),
     readyTimeoutMs: READY_TIMEOUT_MS,
   });

@@ -17,7 +17,7 @@ export const VARIATION_RESULTS = ['right', 'accused', 'inconclusive', 'missed', 
 export type VariationResult = (typeof VARIATION_RESULTS)[number];
 
 /**
- * Scores the diagnosis of a variation. A variation may name a warning that must be reported, or one that is allowed.
+ * Scores the diagnosis of a variation. A variation may declare a warning that the diagnosis must report, or is allowed to report.
  * @param fault the finding that the injected fault should cause, if there is a fault
  */
 export function judgeVariation(
@@ -28,16 +28,17 @@ export function judgeVariation(
   const warningId = requiredWarningId ?? allowedWarningId;
   const isExpectedWarning = ({ id, severity }: Finding): boolean => id === warningId && severity !== 'error' && severity !== 'critical';
   const warning = findings.find(isExpectedWarning);
-  const others = findings.filter((finding) => finding !== warning);
+  const otherFindings = findings.filter((finding) => finding !== warning);
   if (fault === undefined) {
-    if (others.length > 0 || exitCode === EXIT_PROBLEM_FOUND) return 'accused';
+    if (otherFindings.length > 0 || exitCode === EXIT_PROBLEM_FOUND) return 'accused';
     if (exitCode === EXIT_INCONCLUSIVE) return 'inconclusive';
     return requiredWarningId !== undefined && warning === undefined ? 'missed' : 'right';
   }
-  const { falseBlame: falsePositives, ...isCorrect } = judgeFault({ findings: others, exitCode }, fault);
+  const judgement = judgeFault({ findings: otherFindings, exitCode }, fault);
+  const { falseBlame: falsePositives, culprit: hasRightSuspects, layer: hasRightLayer, fix: hasRightFix } = judgement;
+  const { exitCode: hasRightExitCode } = judgement;
   if (falsePositives > 0) return 'accused';
   if (exitCode === EXIT_INCONCLUSIVE) return 'inconclusive';
-  // The symptom is not compared, because what clients notice of a fault depends on the balancer.
-  const isRightFinding = isCorrect.culprit && isCorrect.layer && isCorrect.fix;
-  return isRightFinding && isCorrect.exitCode ? 'right' : 'missed';
+  // The symptom is not compared, because the symptom that clients see depends on the balancer.
+  return hasRightSuspects && hasRightLayer && hasRightFix && hasRightExitCode ? 'right' : 'missed';
 }

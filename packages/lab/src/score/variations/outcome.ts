@@ -44,15 +44,16 @@ export const notRunVariationOutcome = (variationCase: VariationCase, error: unkn
 
 /** Formats an outcome as one line: the case, its random values and, if it is wrong, the diagnosis. */
 export function outcomeText(outcome: VariationOutcome): string {
-  const values = Object.entries(outcome.drawn).map(([name, value]) => `${name} ${value}`);
+  const { result, drawn: parameters, said: diagnosisLines } = outcome;
+  const values = Object.entries(parameters).map(([name, value]) => `${name} ${value}`);
   const caseName = variationCaseName(outcome);
   const name = values.length === 0 ? caseName : `${caseName} [${values.join(', ')}]`;
-  return outcome.result === 'right' ? `✓ ${name}` : `✗ ${name} ${outcome.result}: ${outcome.said.join(' | ')}`;
+  return result === 'right' ? `✓ ${name}` : `✗ ${name} ${result}: ${diagnosisLines.join(' | ')}`;
 }
 
 const countResults = (outcomes: readonly VariationOutcome[]): Readonly<Record<string, number>> => ({
   cases: outcomes.length,
-  ...Object.fromEntries(VARIATION_RESULTS.map((result) => [result, outcomes.filter((one) => one.result === result).length])),
+  ...Object.fromEntries(VARIATION_RESULTS.map((result) => [result, outcomes.filter((outcome) => outcome.result === result).length])),
 });
 
 /** Counts the results, separately for variations `alone` and for `pairs` of a variation and a fault. */
@@ -66,9 +67,9 @@ export function variationsText(outcomes: readonly VariationOutcome[]): string {
   const wrong = outcomes.filter(({ result }) => result !== 'right').map(outcomeText);
   const counts = Object.entries(variationTotals(outcomes))
     .filter(([, { cases }]) => cases !== 0)
-    .map(([kind, { cases, right, ...others }]) => {
-      const otherCounts = Object.entries(others).map(([result, count]) => `${result} ${count}`);
-      return `${kind}: ${right} of ${cases} right; ${otherCounts.join(', ')}`;
+    .map(([group, { cases, right, ...countByWrongResult }]) => {
+      const wrongCounts = Object.entries(countByWrongResult).map(([result, count]) => `${result} ${count}`);
+      return `${group}: ${right} of ${cases} right; ${wrongCounts.join(', ')}`;
     });
   return `${[...wrong, ...counts].join('\n')}\n`;
 }

@@ -22,7 +22,7 @@ export interface VariationCase {
 export interface VariationPlan {
   readonly nodeKind: NodeKindName;
   readonly seed: number;
-  /** The ids of the variations to test. An empty list means all that the node kind supports. */
+  /** The ids of the variations to test. An empty list means every variation that works with this kind of node. */
   readonly variations: readonly string[];
   /** The size of a random sample of the variations. */
   readonly sample?: number | undefined;
@@ -32,7 +32,7 @@ export interface VariationPlan {
   readonly pairs: number;
 }
 
-/** Returns a case's name, which its files also use: `VARIATION`, `VARIATION+FAULT` or `VARIATION+FAULT@TARGET`. */
+/** Returns a case's name: `VARIATION`, `VARIATION+FAULT` or `VARIATION+FAULT@TARGET`. The case's files are named after it. */
 export function variationCaseName({ variation, fault }: Omit<VariationCase, 'seed'>): string {
   if (fault === undefined) return variation;
   const targetSuffix = fault.place === '' ? '' : `@${fault.place.replaceAll('/', '+')}`;
@@ -40,7 +40,7 @@ export function variationCaseName({ variation, fault }: Omit<VariationCase, 'see
 }
 
 /**
- * Derives a pseudo-random 31-bit number from the names alone.
+ * Derives a pseudo-random 31-bit number from its arguments alone.
  * With a shared random generator, adding a variation or fault would change all other cases and invalidate their stored records.
  */
 const hashToNumber = (...names: readonly (string | number)[]): number =>
@@ -51,7 +51,7 @@ function shuffleByHash<T extends { readonly id: string }>(items: readonly T[], .
   return sortBy(ranked, ['rank']).map(({ item }) => item);
 }
 
-/** Returns the faults that must still be found together with a variation, in random order and each at a random target. */
+/** Returns the faults that can be diagnosed despite the variation. Their order is random, and each has a random target. */
 function compatibleFaults(variation: Variation, { faults, nodeKind, seed }: VariationPlan): readonly FaultCase[] {
   const { sameAs: indistinguishable = [], masks: invisible = [], excludes: impossible = [] } = variation;
   const incompatibleIds = [...indistinguishable, ...invisible, ...impossible];
@@ -59,6 +59,7 @@ function compatibleFaults(variation: Variation, { faults, nodeKind, seed }: Vari
   const requested = faults.length > 0 ? faults : allFaults.map(({ id }) => id);
   const possible = requested.flatMap((text) => {
     const { fault, place: requestedTarget } = findFault(text, cluster);
+    // `allFaults` holds only the faults that work without containers.
     if (isFaultListed(fault, incompatibleIds) || !allFaults.includes(fault)) return [];
     const { released: worksOnRealNodes } = fault;
     if (nodeKind === 'real' && !worksOnRealNodes) return [];

@@ -17,14 +17,16 @@ interface RunOptions extends Pick<VariationPlan, 'nodeKind' | 'seed'> {
 }
 
 /**
- * Runs the cases of `score --variations`, each a healthy but unusual cluster, alone or with a fault. Slow faults come last.
- * Each worker reuses one lab, whose components get random names (`disguise`).
+ * Runs the cases of `score --variations`. Each case is a healthy but unusual cluster, with or without a fault.
+ * Cases with a slow fault come last. Each worker reuses one lab.
  */
-export async function runCases(cases: readonly VariationCase[], { nodeKind, seed, jobs, kept, signal, done }: RunOptions): Promise<void> {
+export async function runCases(cases: readonly VariationCase[], options: RunOptions): Promise<void> {
+  const { nodeKind, seed, jobs, kept: storedCases, signal, done: onCaseDone } = options;
   const queue = sortBy(cases, [({ fault }) => fault !== undefined && isSlowFault(fault)]);
   async function worker(index: number): Promise<void> {
+    // `disguise` gives the lab's nodes, identities and routes random names.
     await using reusableLab = new ReusableLab({ engine: 'native', nodeKind, disguise: { seed: seed + index } });
-    await drainQueue(queue, signal, async (variationCase) => done(await runCase(reusableLab, variationCase, kept)));
+    await drainQueue(queue, signal, async (variationCase) => onCaseDone(await runCase(reusableLab, variationCase, storedCases)));
   }
   await Promise.all(range(jobs).map(worker));
 }

@@ -34,7 +34,7 @@ async function writeJsonAtomically(file: string, value: unknown): Promise<void> 
 }
 
 /**
- * The `--records` folder of `score --variations`, whose cases are healthy but unusual clusters, alone or with a fault.
+ * The `--records` folder of `score --variations`. Each case of that command is a healthy but unusual cluster, with or without a fault.
  * The folder stores the command's settings (the plan) and, for each finished case, the run record and the expected finding.
  */
 export class StoredCases {
@@ -60,7 +60,7 @@ export class StoredCases {
     return this.#file(variationCase, 'ndjson');
   }
 
-  /** Marks the case as finished by writing a list with its fault and expected finding. The list is empty for a case without a fault. */
+  /** Marks the case as finished by writing its `expected.json`. The file lists the case's fault with the expected finding, or is `[]`. */
   finish(variationCase: VariationCase, expected: Expected | undefined): Promise<void> {
     return writeJsonAtomically(
       this.#file(variationCase, 'expected.json'),
