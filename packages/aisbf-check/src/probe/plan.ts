@@ -64,7 +64,7 @@ function guarded<T>(check: Check, action: string, reportProblem: ReportProblem, 
 const ignoreProblem: ReportProblem = () => undefined;
 
 const whyNotApplicable = (check: Check, ctx: CheckContext, reportProblem: ReportProblem): string | undefined =>
-  guarded(check, 'tell whether it applies:', reportProblem, () => check.notApplicable(ctx), undefined);
+  guarded(check, 'decide whether to run', reportProblem, () => check.notApplicable(ctx), undefined);
 
 function casesOf(check: Check, ctx: CheckContext, selection: Selection | undefined, reportProblem: ReportProblem): readonly TestCase[] {
   const placeholder: readonly TestCase[] = [{ check: check.id }];
@@ -102,7 +102,7 @@ function worstCaseCosts(cases: readonly PlannedCase[], ctx: CheckContext, report
     if (isPaidByOtherCheck(check, testCase) || isPaidByEarlierCase(check, testCase)) return free;
     return sumUnchargedParts(check.worstCaseParts?.(testCase, ctx) ?? [check.worstCase(testCase, ctx)]);
   };
-  return cases.map((planned) => guarded(planned.check, 'price', reportProblem, () => costOf(planned), free));
+  return cases.map((planned) => guarded(planned.check, 'estimate the cost of', reportProblem, () => costOf(planned), free));
 }
 
 /** Returns the part of a plan that one shard runs. */

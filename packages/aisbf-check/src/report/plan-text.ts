@@ -72,7 +72,9 @@ const caseLines = ({ cells: testCases }: PlanDocument): readonly string[] =>
 function unknownProvidersLine({ sentinelFirst: unknownProviders }: PlanDocument): readonly string[] {
   const { routes, failoverShows: canDetectFailover } = unknownProviders;
   if (routes.length === 0) return [];
-  const failoverNote = canDetectFailover ? 'A failover shows in Redis, and stops the others.' : 'Add redis: to detect a failover too.';
+  const failoverNote = canDetectFailover
+    ? 'A failover is detected in Redis, and stops further calls.'
+    : 'Add redis: to detect a failover too.';
   return [
     `Without a global token the providers behind ${routes.join(', ')} are unknown. To avoid cooldowns, each route is called on one node at a time, until the first provider failure. ${failoverNote}`,
   ];

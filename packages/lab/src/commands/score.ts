@@ -35,22 +35,24 @@ export function scoreCommand({ Command, InvalidArgumentError, io, Option }: Comm
     .addOption(new Option('--node-kind <kind>', 'fake or released nodes').choices(['fake', 'real']).default('fake'))
     .option('--release <version>', `release of AISBF that the nodes are, or behave like (default: ${DEFAULT_RELEASE})`)
     .option('--repair', `nodes of a release that cannot open MySQL (${releasesWith('mysql-unusable').join(', ')}): repair that in memory`)
-    .option('--fault <id[:target]>', 'only this fault, at every target unless one is named (repeatable); then no healthy labs', collect, [])
+    .option('--fault <id[:target]>', 'only this fault and no healthy labs; at every target unless one is named (repeatable)', collect, [])
     .option('--one-target', 'inject each fault at one random target')
     .option('--drawn-sizes', 'inject each fault at one target, in a new lab with a random number of nodes, identities and routes')
     .option('--sample <n>', 'a random sample of n faults or variations (0: only healthy labs)', toCount)
     .option('--healthy <n>', 'how many healthy labs of random sizes (default: 20, real: 5)', toCount)
     .option('--seed <n>', 'seed for all random choices, such as samples, sizes and names (default: a random one)', toCount)
-    .option('--draws <n>', 'only faults whose sizes, periods or shares vary: n times each, with random values and targets', toCount)
+    .option('--draws <n>', 'inject each fault that has parameters n times, with random values and targets', toCount)
     .option('--other-clients <n>', 'background traffic to each cluster, in requests per second (default: none)', toCount)
     .option('--completions <n>', 'the budget of completions of each run: a small one lets fewer identities call each route', toCount)
     .option('--jobs <n>', 'labs at once (default: by cores, memory and kind of node)', toCount)
     .option('--records <dir>', 'keep the run records in this folder')
     .option(
       '--without-signature <dir>',
-      'start no lab: diagnose the records that --records has kept there, each without the rules that know its fault',
+      'start no lab: diagnose the records in this folder again, each with the finding for its fault switched off',
     )
-    .addOption(variationOption('--variations', 'score healthy clusters of many forms, alone and with drawn faults; resumes in --records'))
+    .addOption(
+      variationOption('--variations', 'score unusual but healthy clusters, alone and with random faults; skips those already in --records'),
+    )
     .addOption(variationOption('--variation <id>', 'only this variation (repeatable)').argParser(collect).default([]))
     .addOption(
       variationOption('--pairs <n>', 'pairs of a variation and a fault (default: 150; 0 with --variation or --sample)').argParser(toCount),

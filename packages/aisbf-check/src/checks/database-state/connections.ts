@@ -35,7 +35,7 @@ export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
   if (refusedRequest !== undefined) {
     // `setting` is the key in the cluster file whose account was refused, such as `mysql.url`.
     const { message, setting = '' } = refusedRequest.outcome;
-    return fail('connection-limit', `MySQL accepts no more connections by ${setting}: ${message}`, [refusedRequest.evidence], {
+    return fail('connection-limit', `MySQL accepts no more connections through ${setting}: ${message}`, [refusedRequest.evidence], {
       ...data,
       message,
       setting,

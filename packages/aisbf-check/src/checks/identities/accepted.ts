@@ -39,7 +39,7 @@ function* judgeUser(ctx: CheckContext, node: string, { id, scope }: Identity, us
     return fail('garbage', `${id} gets ${status}, but not from AISBF`, evidence, { status });
   // `let-in` means that the node accepted a caller that it must reject.
   if (isMcpOnly) return fail('let-in', `${id} has the scope mcp and the API accepts it`, evidence, { status });
-  return pass(`${id} is accepted below its own path`, evidence, { status });
+  return pass(`${id} is accepted on its user endpoint`, evidence, { status });
 }
 
 /** Tests whether a node accepts a declared identity: a global token on a global endpoint, a user's token on that user's endpoint. */

@@ -10,7 +10,7 @@ const baseCheck = agreementCheck({
   title: 'every node has the same providers, rotations, autoselects, models and version',
   items: (ctx) => builtInItems(ctx.contract),
   // This reason is reported if the description of the AISBF release's API (the contract) has no items to compare.
-  none: 'the contract lists nothing to compare',
+  none: 'this AISBF release has no listings to compare',
 });
 
 /** Compares the listings of all nodes. Each test case covers one listing (`part`) on one node. */

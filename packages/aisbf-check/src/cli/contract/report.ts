@@ -29,7 +29,7 @@ function headline({ url, order: [best], like: bestMatches }: VerifyResult): stri
   if (best === undefined || best.of === 0) return `${url} matches no known release: it showed nothing to compare`;
   const { same: equalCount, of: comparedCount } = best;
   if (bestMatches.length === 0)
-    return `${url} behaves like no release that is known: the nearest is AISBF ${best.name}, with ${equalCount} of ${plural(comparedCount, 'behaviour')}`;
+    return `${url} matches no known release: the nearest is AISBF ${best.name}, with ${equalCount} of ${plural(comparedCount, 'behaviour')}`;
   return `${url} behaves like AISBF ${namesOf(bestMatches)}${bestMatches.length > 1 ? ' alike' : ''}: ${equalCount} of ${comparedCount} behaviours`;
 }
 
@@ -118,7 +118,7 @@ export function verifyReport(
   const differences = best?.departures ?? [];
   if (matchesNoRelease && differences.length > 0) {
     const cutNote = differences.length > MAX_LISTED_BEHAVIOURS ? `, the first ${MAX_LISTED_BEHAVIOURS} of them` : '';
-    lines.push('', `${plural(differences.length, 'behaviour')} differ from it${cutNote}:`);
+    lines.push('', `it differs in ${plural(differences.length, 'behaviour')}${cutNote}:`);
   }
   const listedDifferences = matchesNoRelease ? differences.slice(0, MAX_LISTED_BEHAVIOURS) : differences;
   for (const difference of listedDifferences) lines.push(...differenceLines(style, best?.name ?? '', difference));

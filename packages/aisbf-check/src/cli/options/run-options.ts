@@ -112,7 +112,7 @@ export function withRunOptions(command: Command): Command {
     .option('--plan', 'dry run: print the test cases, the usual and the maximum cost, send nothing')
     .option(
       '--timeout <duration>',
-      'end the run after 90s, 5m, 1h: what is left is skipped (default: by the plan, at least 5m)',
+      'end the run after a time such as 90s or 5m, and skip the rest (default: estimated, at least 5m)',
       parseDuration,
     )
     .option('--record <file>', 'run record to write (default: reports/<cluster>-<time>.ndjson)');

@@ -12,6 +12,6 @@ export const storeErrors = (cases: readonly JudgedCase[]): string | undefined =>
 
 /** Returns a line of evidence that says whether any request to a node failed because of a database fault. */
 export function failedLookUpsFact(view: RunView, failedLookups: readonly JudgedCase[] = failedDatabaseLookups(view)): string {
-  if (failedLookups.length === 0) return 'no request of this run failed for it';
+  if (failedLookups.length === 0) return 'no request of this run failed because of it';
   return `${plural(failedLookups.length, 'request')} for which a node needs its database failed, on ${nodeNames(failedLookups) ?? ''}`;
 }

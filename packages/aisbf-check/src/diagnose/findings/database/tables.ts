@@ -130,9 +130,8 @@ export const schemaBehind = {
       ...userCasesIfNonePassed(view),
     ],
     // A `factIfDefined` line is undefined if one of its values is missing.
-    // The fallback names the contract, which is this tool's description of an AISBF release.
     facts: ({ failures }) => [
-      factIfDefined`missing: ${joinDistinct(failures, 'missing', '; ')}` ?? 'an inventory query of the contract failed',
+      factIfDefined`missing: ${joinDistinct(failures, 'missing', '; ')}` ?? 'a query of the expected tables failed',
     ],
   },
   values: { nodes: ({ view }) => probedNodesOf(view).join(', ') },

@@ -109,7 +109,7 @@ export const nodeHasSeveralProcesses = {
     facts: (match) => [
       ...processFacts(match),
       // Each process lists HTTP methods in its own random order, so the order identifies the process.
-      'new connections get different orders of methods, and each process draws one when it starts',
+      'new connections get different orders of methods, and each process picks a random order when it starts',
     ],
   },
   variants: {

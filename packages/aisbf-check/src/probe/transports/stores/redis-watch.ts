@@ -226,7 +226,7 @@ export class RedisWatch {
     // Discard earlier stalls of this process, so that only stalls during the round trip are recorded with it.
     this.#stalls.takeLongestMs();
     const sentMs = this.#elapsedMs();
-    const replies: readonly Reply[] = (await withStoreTimeout(this.timeoutMs, pipeline.exec(), 'a look at Redis')) ?? [];
+    const replies: readonly Reply[] = (await withStoreTimeout(this.timeoutMs, pipeline.exec(), 'a round trip to Redis')) ?? [];
     const tookMs = this.#elapsedMs() - sentMs;
     const [pingReply, ...keyReplies] = replies;
     const errors = replies.map(([error]) => error).filter((error) => error !== null);
