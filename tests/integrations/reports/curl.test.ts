@@ -31,7 +31,7 @@ describe('curl', () => {
 
   test('reads the token from a file if the cluster file does', () => {
     const command = curlCommandFor(httpRequest('n1', { bearer: { kind: 'identity', id: 'app' } }), cluster) ?? '';
-    expect(command).toContain(`"Authorization: Bearer $(cat '/run/secrets/app token')"`);
+    expect(command).toContain(`"Authorization: Bearer $(head -n 1 '/run/secrets/app token')"`);
   });
 
   test('keeps the Host header, the server name and a custom CA', () => {
@@ -55,6 +55,6 @@ describe('shell quoting', () => {
 
   test('a name that is not a variable is read as a file', () => {
     expect(shellSecret('A_TOKEN')).toBe('$A_TOKEN');
-    expect(shellSecret('/etc/token')).toBe('$(cat /etc/token)');
+    expect(shellSecret('/etc/token')).toBe('$(head -n 1 /etc/token)');
   });
 });

@@ -24,9 +24,9 @@ export function shellQuote(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Returns the shell expression that reads a secret from its source: `$NAME` for a variable, `$(cat FILE)` for a file. Use it in double quotes. */
+/** Returns the shell expression that reads a secret from a variable, or from the first line of a file. Use it in double quotes. */
 export function shellSecret(name: string): string {
-  return /^[A-Za-z_][A-Za-z0-9_]*$/.test(name) ? `$${name}` : `$(cat ${shellQuote(name)})`;
+  return /^[A-Za-z_][A-Za-z0-9_]*$/.test(name) ? `$${name}` : `$(head -n 1 ${shellQuote(name)})`;
 }
 
 /**

@@ -5,7 +5,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
-import { shellQuote as quoted, shellRedisUrl } from '../../model/shell-quote.js';
+import { shellQuote as quoted, shellRedisUrl, shellSecret } from '../../model/shell-quote.js';
 import type { TestCase } from '../../model/test-case.js';
 import { curlTarget } from './curl.js';
 import { commentOnFirstFailure } from './expectation.js';
@@ -13,17 +13,11 @@ import { commentOnFirstFailure } from './expectation.js';
 // Builds the shell commands that findings suggest to run next. The commands refer to secrets by variable or file, so they run as printed.
 // The cluster's `entry` is its load balancer.
 
-/** Returns the shell expression that reads a secret, for use inside double quotes. The secret's name is a variable or the path of a file. */
-function shellSecret({ name }: Secret): string {
-  const isVariable = /^[A-Za-z_]\w*$/.test(name);
-  return isVariable ? `$${name}` : `$(head -n 1 ${quoted(name)})`;
-}
-
 export const urlOf = (view: RunView, node: string): string => view.ctx.cluster.nodes.find(({ id }) => id === node)?.url ?? '';
 
 /** Returns a curl command for a path below the URL `base`, with the connection options that the cluster file declares for that URL. */
 function curl({ ctx: { cluster } }: RunView, base: string, path: string, token: Secret | undefined): string {
-  const authorization = token === undefined ? '' : `-H "Authorization: Bearer ${shellSecret(token)}" `;
+  const authorization = token === undefined ? '' : `-H "Authorization: Bearer ${shellSecret(token.name)}" `;
   const target = [...cluster.nodes, cluster.entry].find((declared) => declared?.url === base) ?? { url: base };
   const { url, words } = curlTarget(target, path, cluster);
   const options = words.map((word) => `${word} `).join('');
