@@ -122,3 +122,13 @@ test('sends at most 64 MiB in total to many nodes', () => {
   expect(balancer).toBe(2_000_000);
   expect(direct).toEqual(Array(100).fill(Math.floor((64 * 1024 * 1024) / 100)));
 });
+
+test('reports the declared size for a node that refuses the smaller request of a large cluster', () => {
+  const nodes = Array.from({ length: 100 }, (_, at) => ({ id: `n${at}`, url: `http://n${at}` }));
+  const { results } = rerun({
+    checks: [requestSize],
+    cluster: { allow: [], nodes },
+    edits: [instead(http(), answered(404, { detail: 'Not found' })), instead(isLarge, TOO_LARGE)],
+  });
+  expect(results.get('request-size/n0/-/-/-/-')).toMatchObject({ code: 'size-refused', data: { declared: 2_000_000 } });
+});

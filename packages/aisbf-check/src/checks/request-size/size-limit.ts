@@ -11,7 +11,7 @@ import { SMALL_BODY_BYTES, sizedChat } from './sized-chat.js';
 
 // Finds the real limit on request bodies after a request of the size that the cluster file declares was refused.
 
-/** The declared size is divided by these numbers to narrow down the real limit. */
+/** The refused size is divided by these numbers to narrow down the real limit. */
 const DIVISORS = [2, 4, 16, 64, 256] as const;
 /** The refused request is repeated this often, because a broken connection or a node that is down also makes a request fail. */
 const REPETITIONS = 3;
@@ -31,16 +31,21 @@ export interface SizeLimit {
   readonly evidence: readonly string[];
 }
 
-/** After the declared size was refused once, confirms that and narrows down the limit. Ends the test case if no limit can be proven. */
+/**
+ * Confirms that a size was refused, and narrows down the limit. Ends the test case if no limit can be proven.
+ *
+ * @param sentBytes the size of `firstRefusal`; nodes of a large cluster get less than the declared size
+ */
 export function* findSizeLimit(
   ctx: CheckContext,
   to: Destination,
   identity: Identity,
-  declaredBytes: number,
+  sentBytes: number,
   firstRefusal: Observation,
 ): Judging<SizeLimit> {
-  const repetitions = Array.from({ length: REPETITIONS }, (_, nth) => sizedChat(ctx, to, identity, declaredBytes, nth + 1));
-  const smallerSizes = new Set(DIVISORS.map((divisor) => Math.max(SMALL_BODY_BYTES, Math.floor(declaredBytes / divisor))));
+  const declaredBytes = ctx.cluster.entry?.maxBodyBytes ?? sentBytes;
+  const repetitions = Array.from({ length: REPETITIONS }, (_, nth) => sizedChat(ctx, to, identity, sentBytes, nth + 1));
+  const smallerSizes = new Set(DIVISORS.map((divisor) => Math.max(SMALL_BODY_BYTES, Math.floor(sentBytes / divisor))));
   const smallerRequests = [...smallerSizes].map((bytes) => sizedChat(ctx, to, identity, bytes, 1));
   const repeatedObservations = yield* observeAll(repetitions);
   const smallerObservations = yield* observeAll(smallerRequests);
@@ -51,7 +56,7 @@ export function* findSizeLimit(
   // A 413 proves a limit even if other requests failed for unrelated reasons, such as a time-out.
   // Other refusals are less clear: if a node refuses a large request by closing the connection, the balancer reports only a closed connection.
   const hasExplicitRefusal = refusals.some((refusal) => httpResponseOf(refusal)?.status === TOO_LARGE);
-  if (unrelatedFailure !== undefined && !hasExplicitRefusal) end(inconclusiveSizeResult(unrelatedFailure, declaredBytes, evidence));
+  if (unrelatedFailure !== undefined && !hasExplicitRefusal) end(inconclusiveSizeResult(unrelatedFailure, sentBytes, evidence));
   const largestAccepted = Math.max(0, ...bytesOf(observations.filter(wasBodyRead)));
   const smallestRefused = Math.min(...bytesOf(refusals));
   // With a limit, every accepted size is below every refused one. With an intermittent failure it is not.
@@ -59,7 +64,7 @@ export function* findSizeLimit(
     end(
       unknown(
         'inconclusive',
-        `requests of up to ${declaredBytes} bytes fail, but not from a certain size on, so no limit is proven`,
+        `requests of up to ${sentBytes} bytes fail, but not from a certain size on, so no limit is proven`,
         evidence,
         {
           because: 'intermittent',
