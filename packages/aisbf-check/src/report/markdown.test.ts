@@ -57,6 +57,11 @@ describe('the report as Markdown', () => {
     expect(render([waived])).toContain('### WAIVED: n2 does not answer');
   });
 
+  test('names the baseline that tolerates a finding', () => {
+    const tolerated = aFinding({ waived: { reason: 'not new', expires: '2030-01-01', baseline: 'yesterday' } });
+    expect(render([tolerated])).toContain('| waived | not new: yesterday has it too |');
+  });
+
   test('holds no secret', () => {
     expect(render([aFinding()])).not.toContain(CANARY);
   });

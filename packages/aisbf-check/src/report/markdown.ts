@@ -6,7 +6,7 @@ import { renderComparisonMarkdown } from './comparison/comparison-markdown.js';
 import { convergenceOf, convergenceTable } from './convergence.js';
 import type { Document } from './document.js';
 import { groupSimilarCases } from './failing-cases.js';
-import { evidenceLines, explainedSpecLines, likelyCauseLines, reproduceCommand } from './finding-text.js';
+import { evidenceLines, explainedSpecLines, likelyCauseLines, reproduceCommand, waivedText } from './finding-text.js';
 import { gridOf } from './grid-data.js';
 import { headlineOf } from './headline.js';
 import { markdownCode, markdownRow, markdownText } from './markdown-text.js';
@@ -32,7 +32,6 @@ function collapsible(summary: string, blocks: readonly string[]): string {
 function renderFinding(finding: Finding, recordPath: string | null): string {
   const { severity, title, symptom, layer, fix, waived, firstCheck, next, id } = finding;
   const reproduce = reproduceCommand(finding, recordPath);
-  const waiverLink = waived?.link === undefined ? '' : ` ${waived.link}`;
   const fields: readonly (readonly [label: string, text: string])[] = [
     ['evidence', evidenceLines(finding).map(markdownText).join('<br>')],
     ['specs', explainedSpecLines(finding).map(markdownText).join('<br>')],
@@ -45,7 +44,7 @@ function renderFinding(finding: Finding, recordPath: string | null): string {
     ['first check', markdownText(firstCheck)],
     ['explain', `\`aisbf-check explain ${id}\``],
     ['reproduce', reproduce === undefined ? '' : `\`${reproduce}\``],
-    ['waived', waived === null ? '' : markdownText(`until ${waived.expires}: ${waived.reason}${waiverLink}`)],
+    ['waived', waived === null ? '' : markdownText(waivedText(waived))],
   ];
   const rows = fields.filter(([, text]) => text !== '').map(([label, text]) => markdownRow([label, text]));
   return [
