@@ -6,7 +6,7 @@ import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { dueAlerts } from '../../../packages/nightly/src/alerts/due-alerts.js';
-import { type DueFor, type NotifyTarget, sendAlertsToAllChannels } from '../../../packages/nightly/src/alerts/send-through-all.js';
+import { type FindDueAlerts, type NotifyTarget, sendAlertsToAllChannels } from '../../../packages/nightly/src/alerts/send-through-all.js';
 import type { FindingEpisode } from '../../../packages/nightly/src/history/episodes.js';
 import { HistoryStore } from '../../../packages/nightly/src/history/store.js';
 import { CLOSED_URL } from '../../support/closed-url.js';
@@ -45,7 +45,7 @@ async function sendNotifications(
   const notify = { remindAfterHours: 72, ...channels };
   const lines: string[] = [];
   const io = { env, now: () => new Date(AT), stderr: { write: (line: string) => lines.push(line) > 0 } };
-  const dueFor: DueFor = (sent) => dueAlerts('shop', episodes, sent, { ...notify, now: io.now(), findings: new Map() });
+  const dueFor: FindDueAlerts = (sent) => dueAlerts('shop', episodes, sent, { ...notify, now: io.now(), findings: new Map() });
   await sendAlertsToAllChannels({ name: 'shop', notify, redactor: new Redactor(notifySecrets(notify)) }, dueFor, store, io, limit);
   return lines.join('');
 }

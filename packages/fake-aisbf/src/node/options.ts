@@ -34,7 +34,11 @@ const oneOf =
 export function readOptions(argv: readonly string[]): FakeNodeOptions {
   const command = new Command('fake-aisbf-node')
     .requiredOption('--port <port>', 'port to listen on', toPort)
-    .addOption(new Option('--contract <contract>', 'what the node promises').choices(['aisbf-0.99', 'playbook']).default('aisbf-0.99'))
+    .addOption(
+      new Option('--contract <contract>', 'imitate AISBF as released or as documented')
+        .choices(['aisbf-0.99', 'playbook'])
+        .default('aisbf-0.99'),
+    )
     .option('--release <version>', 'release to behave like', DEFAULT_RELEASE)
     .option('--quirk <id>', 'switch a quirk or a fault on (repeatable)', oneOf(allIds), [])
     .option('--without-quirk <id>', 'switch a quirk of the release off (repeatable)', oneOf(allIds.filter(canBeSwitchedOff)), [])

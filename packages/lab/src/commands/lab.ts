@@ -34,7 +34,11 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
     .addOption(new Option('--cache <program>', 'in containers: the shared cache').choices(['redis', 'valkey']))
     .addOption(new Option('--balancer <program>', 'in containers: the load balancer (default: nginx)').choices(['nginx', 'haproxy']))
     .addOption(new Option('--node-kind <kind>', 'fake or released nodes').choices(['fake', 'real']).default('fake'))
-    .addOption(new Option('--contract <contract>', 'contract of the nodes').choices(['aisbf-0.99', 'playbook']).default('aisbf-0.99'))
+    .addOption(
+      new Option('--contract <contract>', 'nodes behave like AISBF as released or as documented')
+        .choices(['aisbf-0.99', 'playbook'])
+        .default('aisbf-0.99'),
+    )
     .option('--release <version>', `release of AISBF that the nodes are, or behave like (default: ${DEFAULT_RELEASE})`)
     .option('--repair', `nodes of a release that cannot open MySQL (${releasesWith('mysql-unusable').join(', ')}): repair that in memory`)
     .option('--install', 'install released AISBF (--release) for --node-kind real, and start nothing')

@@ -1,7 +1,7 @@
 import type { Mariadb } from '../stores/mariadb.js';
 import { queryAsRoot } from '../stores/mysql-root.js';
 import type { ContainerComponent, ContainerContext } from './container-context.js';
-import { storeSettings } from './settings.js';
+import { storeCommandLine } from './settings.js';
 import { type StoreContainer, startStoreContainer } from './store-container.js';
 import { DATABASE_PORT } from './store-ports.js';
 
@@ -17,7 +17,7 @@ export async function startMysqlContainer(
   const env = { MYSQL_ROOT_PASSWORD: password, MARIADB_ROOT_PASSWORD: password };
   const store = await startStoreContainer(context, component, {
     port: DATABASE_PORT,
-    command: storeSettings(component.image.role),
+    command: storeCommandLine(component.image.role),
     env,
     readyTimeoutMs: READY_TIMEOUT_MS,
     ready: (endpoint) => queryAsRoot(component.name, () => ({ ...endpoint, password })).ping(),

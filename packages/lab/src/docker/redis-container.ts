@@ -1,7 +1,7 @@
 import type { RedisServer } from '../stores/redis.js';
 import { sendRedis } from '../stores/redis-commands.js';
 import type { ContainerComponent, ContainerContext } from './container-context.js';
-import { storeSettings } from './settings.js';
+import { storeCommandLine } from './settings.js';
 import { type StoreContainer, startStoreContainer } from './store-container.js';
 import { REDIS_PORT } from './store-ports.js';
 
@@ -12,7 +12,7 @@ const DEFAULT_DATABASE = 0;
 export async function startRedisContainer(context: ContainerContext, component: ContainerComponent): Promise<RedisServer & StoreContainer> {
   const store = await startStoreContainer(context, component, {
     port: REDIS_PORT,
-    command: storeSettings(component.image.role),
+    command: storeCommandLine(component.image.role),
     readyTimeoutMs: READY_TIMEOUT_MS,
     async ready(endpoint) {
       const sendCommand = sendRedis(component.name, () => endpoint);

@@ -16,9 +16,9 @@ const SERVERS: Partial<Record<ImageRole, { readonly program: string; readonly ar
 };
 
 /** Returns the command line of a database or cache container. The arguments come from a file with one setting per line and `#` comments. */
-export function storeSettings(role: ImageRole): readonly string[] {
+export function storeCommandLine(role: ImageRole): readonly string[] {
   const server = SERVERS[role];
-  if (server === undefined) throw new Error(`Failed to find the settings of ${role}: it is no store. Please report this.`);
+  if (server === undefined) throw new Error(`Failed to find the settings of ${role}: it is not a database or cache. Please report this.`);
   const lines = readDockerFolderFile(server.argsFile)
     .split('\n')
     .map((line) => line.trim())

@@ -34,7 +34,7 @@ async function run(action: string, command: string, args: readonly string[], env
   });
   if (result.exitCode === 0) return result.stdout.trim();
   const lastLines = (result.all ?? '').trim().split('\n').slice(-ERROR_OUTPUT_LINES).join('\n');
-  const why = lastLines || result.shortMessage || 'it said nothing';
+  const why = lastLines || result.shortMessage || 'it printed no output';
   throw new Error(`Failed to ${action}: ${why}\nPlease check that the Python package index is reachable and run it again.`);
 }
 

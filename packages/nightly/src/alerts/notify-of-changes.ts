@@ -5,7 +5,7 @@ import { trackFindingEpisodes } from '../history/episodes.js';
 import type { ClusterAndFilter } from '../history/series.js';
 import { ALL_TIME, type HistoryStore } from '../history/store.js';
 import { dueAlerts } from './due-alerts.js';
-import { type DueFor, sendAlertsToAllChannels } from './send-through-all.js';
+import { type FindDueAlerts, sendAlertsToAllChannels } from './send-through-all.js';
 
 /** The latest run of a cluster. */
 export interface LatestRun {
@@ -43,7 +43,7 @@ export async function notifyOfChanges(run: LatestRun, store: HistoryStore, io: I
     .filter(({ severity }) => severity !== 'warning' || failOn === 'warning')
     .filter(({ fingerprint }) => !duplicatesAnotherAlert(fingerprint));
   const { remindAfterHours } = notify;
-  const findDueAlerts: DueFor = (sent) =>
+  const findDueAlerts: FindDueAlerts = (sent) =>
     dueAlerts(seriesId, episodes, sent, { now: io.now(), remindAfterHours, findings: findingsByFingerprint });
   await sendAlertsToAllChannels({ name: seriesId, notify, redactor: new Redactor(secretsOf(cluster)) }, findDueAlerts, store, io);
 }

@@ -7,7 +7,7 @@ import type { SentAlert } from './sent-alert.js';
 // An alert tells people about a finding, which is a problem in a cluster and is identified by its `fingerprint`.
 
 /** Returns the alerts that are due now, given those that were already sent. */
-export type DueFor = (sent: readonly SentAlert[]) => readonly Alert[];
+export type FindDueAlerts = (sent: readonly SentAlert[]) => readonly Alert[];
 
 /** The alerts that are waiting to be sent through one channel. */
 export interface Outbox {
@@ -39,7 +39,7 @@ const SUPERSEDED = 'resolved';
 export function openOutbox(
   store: HistoryStore,
   { series, channel, at }: { readonly series: string; readonly channel: string; readonly at: string },
-  findDueAlerts: DueFor,
+  findDueAlerts: FindDueAlerts,
 ): Outbox {
   // The store keeps the list of undelivered alerts as if it were another channel.
   const undeliveredChannel = `${channel} (failed)`;

@@ -4,9 +4,9 @@ import { type Redactor, startTimeLimit } from 'aisbf-check/runs';
 import type { HistoryStore } from '../history/store.js';
 import { configuredChannels } from './channels/registry.js';
 import { deliver } from './deliver.js';
-import { type DueFor, openOutbox } from './outbox.js';
+import { type FindDueAlerts, openOutbox } from './outbox.js';
 
-export type { DueFor };
+export type { FindDueAlerts };
 
 /** The notification settings of a cluster, or of a fleet of clusters. */
 export interface NotifyTarget {
@@ -19,7 +19,7 @@ export interface NotifyTarget {
 /** Sends the due alerts through all channels under `notify:` concurrently, within one time limit. Failures are logged to stderr. */
 export async function sendAlertsToAllChannels(
   { name, notify, redactor }: NotifyTarget,
-  findDueAlerts: DueFor,
+  findDueAlerts: FindDueAlerts,
   store: HistoryStore,
   io: Pick<Io, 'env' | 'stderr' | 'now'>,
   limit = startTimeLimit(),

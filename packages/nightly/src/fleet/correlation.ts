@@ -2,12 +2,12 @@ import { locate } from 'aisbf-check/runs';
 import type { Correlation } from './fleet-document-schema.js';
 
 /** A cluster that was checked for a cause (a problem that several clusters may share). `isAffected` is true if it has the cause. */
-export interface Evaluated {
+export interface EvaluatedCluster {
   readonly labels: Readonly<Record<string, string>>;
   readonly isAffected: boolean;
 }
 
-const countsOf = (clusters: readonly Evaluated[]): Correlation['inside'] => ({
+const countsOf = (clusters: readonly EvaluatedCluster[]): Correlation['inside'] => ({
   affected: clusters.filter(({ isAffected }) => isAffected).length,
   of: clusters.length,
 });
@@ -18,7 +18,7 @@ type Labels = readonly { readonly factor: string; readonly level: string }[];
 const formatLabels = (labels: Labels): readonly string[] => labels.map(({ factor, level }) => `${factor} ${level}`);
 
 /** Finds the labels that a cause correlates with. It uses `locate`, the statistical search for the properties that explain failures. */
-export function correlationsOf(clusters: readonly Evaluated[]): readonly Correlation[] {
+export function correlationsOf(clusters: readonly EvaluatedCluster[]): readonly Correlation[] {
   const factors = [...new Set(clusters.flatMap(({ labels }) => Object.keys(labels)))];
   // `locate` takes observations of the form "with the labels in `met`, `failed` out of `of` trials failed". Each cluster is 1 trial.
   const observations = clusters.map(({ labels, isAffected }) => ({
@@ -33,7 +33,7 @@ export function correlationsOf(clusters: readonly Evaluated[]): readonly Correla
     const isOnlyCandidate = kind === 'ambiguous' && rivals.length === 0;
     const isWorthReporting = isCertain || rivalsMarkSameClusters || isOnlyCandidate;
     if (!isWorthReporting || suspectedLabels.length === 0) return [];
-    const hasLabels = ({ labels }: Evaluated): boolean => suspectedLabels.every(({ factor, level }) => labels[factor] === level);
+    const hasLabels = ({ labels }: EvaluatedCluster): boolean => suspectedLabels.every(({ factor, level }) => labels[factor] === level);
     const inside = countsOf(clusters.filter(hasLabels));
     const outside = countsOf(clusters.filter((cluster) => !hasLabels(cluster)));
     const allClustersHaveLabels = outside.of === 0;

@@ -19,7 +19,7 @@ async function outcomeOf(
 ): Promise<ClusterOutcome> {
   try {
     const latest = await latestRun(runs, addresses);
-    if (latest === undefined) return { cluster, labels, failure: 'it has no run record there' };
+    if (latest === undefined) return { cluster, labels, failure: 'the folder has no run record of it' };
     const runRecord = await readNamedRecord(latest.path, io.cwd);
     // `checksHere` loads the built-in checks and the custom ones beside the cluster file.
     const checks = await checksHere(file, io);

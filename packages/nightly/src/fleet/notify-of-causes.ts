@@ -1,7 +1,7 @@
 import type { Io } from 'aisbf-check/commands';
 import { notifySecrets, Redactor } from 'aisbf-check/runs';
 import { dueAlerts } from '../alerts/due-alerts.js';
-import { type DueFor, sendAlertsToAllChannels } from '../alerts/send-through-all.js';
+import { type FindDueAlerts, sendAlertsToAllChannels } from '../alerts/send-through-all.js';
 import { trackFindingEpisodes } from '../history/episodes.js';
 import { ALL_TIME, type HistoryStore } from '../history/store.js';
 import { mergeEpisodesByCause } from './cause-episodes.js';
@@ -41,7 +41,7 @@ export async function notifyOfCauses(
   const clustersByCause = new Map(episodes.map((episode) => [episode.fingerprint, episode.clusters]));
   const findings = new Map(causes.map((cause) => [cause.key, cause]));
   const { remindAfterHours } = notify;
-  const findDueAlerts: DueFor = (sent) =>
+  const findDueAlerts: FindDueAlerts = (sent) =>
     dueAlerts(name, episodes, sent, { now: io.now(), remindAfterHours, findings }).map((alert) => ({
       ...alert,
       clusters: [...(clustersByCause.get(alert.fingerprint) ?? [])],

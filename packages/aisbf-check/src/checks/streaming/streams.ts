@@ -99,7 +99,7 @@ export const longestSpreadByNode = (ctx: CheckContext, chat: Chat): Judging<Read
   fromExistingResponses(ctx, (readOnlyCtx) => measureLongestSpreads(readOnlyCtx, chat));
 
 /** The shortest spread among a node's streams. */
-export interface SteadySpread {
+export interface ShortestSpread {
   readonly spreadMs: number;
   /** The request keys of the streams that were not sent. The run ended early, or an earlier version of this tool sent fewer streams. */
   readonly notSent: readonly string[];
@@ -110,7 +110,7 @@ const wasNotSent = (result: TestResult<ChatKind> | undefined): boolean => result
 /** Sends all {@link MAX_TRIES} streams to a node and returns the shortest spread. Returns undefined if one of them did not complete. */
 const measureShortestSpread = sharedAcrossCases(
   ({ node, chat }: ThroughNode) => JSON.stringify([node, chatKey(chat)]),
-  function* (ctx, { node, chat }): Judging<SteadySpread | undefined> {
+  function* (ctx, { node, chat }): Judging<ShortestSpread | undefined> {
     const to = toNode(node);
     const { question: request } = yield* tryChat(ctx, { to, chat });
     const { done, failed } = yield* sendStreams(ctx, to, chat, request, () => true);
@@ -125,7 +125,11 @@ const measureShortestSpread = sharedAcrossCases(
  * Like {@link longestSpreadByNode}, but returns the shortest spread of several streams. A brief stall of this process can stretch one stream, but
  * hardly all of them.
  */
-export function* shortestSpreadByNode(ctx: CheckContext, chat: Chat, nodes: readonly string[]): Judging<ReadonlyMap<string, SteadySpread>> {
+export function* shortestSpreadByNode(
+  ctx: CheckContext,
+  chat: Chat,
+  nodes: readonly string[],
+): Judging<ReadonlyMap<string, ShortestSpread>> {
   const spreads = yield* together(nodes.map((node) => attempt(measureShortestSpread(ctx, { node, chat }))));
   return new Map(
     spreads.flatMap((spread, index) => {

@@ -7,7 +7,7 @@ import { isFullyMatched, proposeUpstream, type UpstreamProposal } from './propos
 import { headerProblem, urlProblem } from './validators.js';
 
 /** The result of the questions about the load balancer in the `init` dialog. */
-export interface BalancerPart {
+export interface BalancerDialogResult {
   /** The response header in which the balancer names the node. Its `nodeOf` maps each header value to the URL of a node. */
   readonly upstream?: UpstreamProposal;
 }
@@ -82,7 +82,7 @@ export async function askForBalancer(
   context: DialogContext,
   nodes: readonly DiscoveredNode[],
   save: (balancer: BalancerAnswer) => void,
-): Promise<BalancerPart> {
+): Promise<BalancerDialogResult> {
   const { dialog, discovery, earlier: earlierAnswers } = context;
   const check = (text: string): string | undefined => {
     if (text.trim() === '') return undefined;

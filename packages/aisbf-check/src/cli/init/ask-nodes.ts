@@ -6,7 +6,7 @@ import { type EnteredNode, parseNodeList } from './node-list.js';
 import { nodesProblem } from './validators.js';
 
 /** The nodes as the user entered them in the `init` dialog, and what probing found at each address. */
-export interface NodesPart {
+export interface NodesDialogResult {
   readonly entered: readonly EnteredNode[];
   readonly discovered: readonly DiscoveredNode[];
 }
@@ -21,7 +21,7 @@ const formatNodes = (nodes: readonly EnteredNode[]): string =>
 export async function askForNodes(
   { dialog, discovery, earlier: earlierAnswers }: DialogContext,
   save: (nodes: readonly EnteredNode[]) => void,
-): Promise<NodesPart> {
+): Promise<NodesDialogResult> {
   let initial = earlierAnswers === undefined ? undefined : formatNodes(earlierAnswers.nodes);
   for (;;) {
     const text = await dialog.text({

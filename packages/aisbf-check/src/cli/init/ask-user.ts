@@ -6,7 +6,7 @@ import { tokenLine } from './messages.js';
 import { proposeRole } from './propose-role.js';
 
 /** The result of the questions about an AISBF user in the `init` dialog. */
-export interface UserPart {
+export interface UserDialogResult {
   readonly answer?: UserAnswer;
   /** The routes and role that one node lists for the user. Undefined if they were not read. */
   readonly listing?: UserListing;
@@ -28,7 +28,7 @@ export async function askForUser(
   context: DialogContext,
   reachableNodes: readonly DiscoveredNode[],
   save: (answer: UserAnswer) => void,
-): Promise<UserPart> {
+): Promise<UserDialogResult> {
   const { dialog, discovery, isSet, earlier: earlierAnswers } = context;
   const username = await dialog.text({
     message: 'Name of a user, exactly as in the database (empty for none)',

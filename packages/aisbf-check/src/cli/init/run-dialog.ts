@@ -1,10 +1,10 @@
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers } from './answers.js';
 import { splitCommaList } from './answers.js';
-import { askForBalancer, type BalancerPart } from './ask-balancer.js';
+import { askForBalancer, type BalancerDialogResult } from './ask-balancer.js';
 import { askForNodes } from './ask-nodes.js';
 import { askForRedis } from './ask-redis.js';
-import { askForUser, type UserPart } from './ask-user.js';
+import { askForUser, type UserDialogResult } from './ask-user.js';
 import { askForVariable, type DialogContext } from './dialog-context.js';
 import type { DiscoveredNode, TokenResult } from './discovery/observations.js';
 import { countWithNoun, tokenLine } from './messages.js';
@@ -33,7 +33,7 @@ function nodesWithIds(
 async function askForIds(
   { dialog }: DialogContext,
   entered: readonly EnteredNode[],
-  { upstream }: BalancerPart,
+  { upstream }: BalancerDialogResult,
   save: (nodes: InitAnswers['nodes']) => void,
 ): Promise<void> {
   const balancerNames = upstream === undefined ? new Map<string, string>() : balancerNamesByUrl(upstream);
@@ -126,7 +126,7 @@ export async function runInitDialog(context: DialogContext, onAnswer: (answers: 
   });
   const token = await askForGlobalToken(context, reachableUrls);
   if (token.name !== undefined) save({ globalToken: token.name });
-  const user: UserPart = await askForUser(context, reachable, (answer) => save({ user: answer }));
+  const user: UserDialogResult = await askForUser(context, reachable, (answer) => save({ user: answer }));
   const mysql = await askForVariable(
     context,
     'Environment variable with the MySQL URL, of an account that may only read (empty for none)',

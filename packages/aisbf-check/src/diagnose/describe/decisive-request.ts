@@ -8,7 +8,7 @@ import { shellQuote } from '../../model/shell-quote.js';
 import { involvesSuspects } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
 import { curlCommandFor } from './curl.js';
-import { repeatChatCommand } from './failed-request.js';
+import { repeatRequestCommand } from './failed-request.js';
 import { redisCommandOf, sqlTextOf } from './store-commands.js';
 
 // Builds the shell command with which a user can repeat the request that made a test fail.
@@ -50,8 +50,8 @@ function whatToLookAt(failure: Failure): string {
 }
 
 function curlCommand(failure: Failure, request: HttpRequest): string | undefined {
-  // Despite its name, `repeatChatCommand` builds the curl command for any HTTP request.
-  const command = isRepeatableByHand(request) && goesToSuspect(failure, request) ? repeatChatCommand(failure.view, request) : undefined;
+  // Despite its name, `repeatRequestCommand` builds the curl command for any HTTP request.
+  const command = isRepeatableByHand(request) && goesToSuspect(failure, request) ? repeatRequestCommand(failure.view, request) : undefined;
   // If the response was only too slow, the command also prints the duration.
   return failedOnlyByTiming(failure.testCase) ? command?.replace('curl -sS -i', "curl -sS -i -w '\\n%{time_total} s\\n'") : command;
 }

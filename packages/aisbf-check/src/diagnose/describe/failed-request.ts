@@ -95,7 +95,7 @@ function withNewNonce({ record }: RunView, request: HttpRequest): HttpRequest {
 }
 
 /** Returns the command that sends this chat again, with a new nonce in its prompt. */
-export const repeatChatCommand = (view: RunView, request: HttpRequest): string | undefined =>
+export const repeatRequestCommand = (view: RunView, request: HttpRequest): string | undefined =>
   curlCommandFor(withNewNonce(view, request), view.ctx.cluster);
 
 /** Returns the command for a read whose status was fine, but whose body was malformed on every attempt. */

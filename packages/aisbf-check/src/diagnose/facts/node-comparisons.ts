@@ -60,7 +60,7 @@ export function chatPassesDirectly(view: RunView, chat: JudgedCase): boolean {
 }
 
 /** True if the same chat passes on some node, and no node fails it with the result code of `chat`. */
-export function chatFailsOtherwiseDirectly(view: RunView, chat: JudgedCase): boolean {
+export function chatPassesOrFailsDifferentlyOnNodes(view: RunView, chat: JudgedCase): boolean {
   const direct = sameChatOnEachNode(view, chat);
   return direct.some(isPassedCase) && !direct.some((same) => failsWithSameCode(same, chat));
 }

@@ -4,7 +4,7 @@ import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { destinationName } from '../../model/key.js';
 import { sentExchanges } from '../describe/expectation.js';
-import { repeatChatCommand } from '../describe/failed-request.js';
+import { repeatRequestCommand } from '../describe/failed-request.js';
 import { quoteResponses } from '../describe/quote-responses.js';
 import { nodesFailingEveryChat } from '../facts/node-states.js';
 import { isCompleted } from '../facts/provider-calls.js';
@@ -56,7 +56,7 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
       ...(workingNodes.length > 0 ? [`it completed on ${workingNodes.join(', ')}`] : []),
       ...(routes.length > 0 ? [`declared routes that depend on it: ${routes.join(', ')}`] : []),
     ],
-    next: first && repeatChatCommand(view, first.request),
+    next: first && repeatRequestCommand(view, first.request),
     explains: casesExplainedByProvider(view, provider).filter(({ verdict }) => verdict.status !== 'fail'),
   });
 }

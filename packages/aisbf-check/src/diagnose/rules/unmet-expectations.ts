@@ -1,6 +1,6 @@
 import { casesOfCheck, dataString, groupedBy, isFailedCase, isOfCheck, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { repeatChatCommand } from '../describe/failed-request.js';
+import { repeatRequestCommand } from '../describe/failed-request.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import { makeClaim } from '../make-claim.js';
@@ -54,7 +54,7 @@ function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): 
     },
     suspects: [{ factor: 'route', level: route }],
     facts: [...expectedAndReceived(unmet), ...(identities.length < byIdentity.size ? [`it fails as ${identities.join(', ')}`] : [])],
-    next: request && repeatChatCommand(view, request),
+    next: request && repeatRequestCommand(view, request),
     explains: [...unmet, ...skippedLimits],
   });
   // An interrupted test case might have met the expectation. Listing it as evidence (`restsOn`) marks the finding as uncertain.

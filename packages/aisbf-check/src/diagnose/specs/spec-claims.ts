@@ -3,7 +3,7 @@ import { dataNumber, dataString, groupedBy, isFailedCase, unique } from '../../j
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { suspectsName } from '../../model/fingerprint.js';
-import { repeatChatCommand } from '../describe/failed-request.js';
+import { repeatRequestCommand } from '../describe/failed-request.js';
 import { rerunDiagnoseCommand } from '../describe/follow-up.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
@@ -45,7 +45,7 @@ function nextCommand(view: RunView, failures: readonly JudgedCase[]): string {
   // A request cannot be repeated by itself if it needs an earlier step, a cleanup or the cookies of a session (`jar`).
   const isRepeatable = request?.kind === 'http' && steps.length === 1 && request.effect !== 'mutates' && request.jar === undefined;
   const ranOnOneMachine = view.vantages === undefined;
-  const command = isRepeatable && ranOnOneMachine ? repeatChatCommand(view, request) : undefined;
+  const command = isRepeatable && ranOnOneMachine ? repeatRequestCommand(view, request) : undefined;
   return command ?? rerunDiagnoseCommand(view, { spec: testCase?.cell.part ?? '' });
 }
 

@@ -22,7 +22,7 @@ import { balancerRedirect, classifyBalancerErrors, shareOfNodeErrors } from '../
 import { balancerTrafficCases, isBalancerReachCase, isBalancerReadsCase, isDirect, isFailedOrBlocked } from '../../facts/case-kinds.js';
 import { errorResponsesOf } from '../../facts/error-responses.js';
 import { scopeOfChats } from '../../facts/failure-scope.js';
-import { chatFailsOtherwiseDirectly, chatPassesDirectly, passesOnEveryNode } from '../../facts/node-comparisons.js';
+import { chatPassesDirectly, chatPassesOrFailsDifferentlyOnNodes, passesOnEveryNode } from '../../facts/node-comparisons.js';
 import { showsWhetherNodeResponds } from '../../facts/node-states.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
@@ -100,7 +100,7 @@ export const balancerFails = {
           failedWith(testCase, 'gateway-error', 'no-answer') &&
           isChat(testCase) &&
           isNotTiedToOneNode(view, testCase) &&
-          chatFailsOtherwiseDirectly(view, testCase),
+          chatPassesOrFailsDifferentlyOnNodes(view, testCase),
       );
       if (someTrafficPasses(match)) return lostChats;
       return [...lostChats, ...blockedCases(match).filter(isBalancerReachCase), ...casesOfCheck(view, 'request-size').filter(isFailedCase)];
