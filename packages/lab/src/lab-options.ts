@@ -56,8 +56,8 @@ export interface LabOptions {
   readonly nodeKind?: NodeKindName;
   /** Whether the nodes behave as released (`aisbf-0.99`, the default) or as documented (`playbook`). */
   readonly contract?: LabContract;
-  /** The AISBF release that the nodes run or imitate. The default is the one marked in `releases/`. */
   /** The AISBF release that the nodes run or imitate. The folder `releases/` marks one release as the default. */
+  readonly release?: string;
   /** Some AISBF releases cannot connect to MySQL. This option patches that bug in memory. By default the release runs as shipped. */
   readonly repair?: boolean;
   /** Keeps only the identities (callers) with these ids, and drops the routes that none of them uses. By default all are kept. */

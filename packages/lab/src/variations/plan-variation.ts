@@ -22,7 +22,7 @@ const MIN_NODES = 3;
 
 /** Returns why the variation cannot be combined with these options, or undefined if it can. */
 function findConflict({ fakeOnly, excludes = [] }: Variation, options: LabOptions): string | undefined {
-  if (options.engine === 'docker' || options.containers !== undefined) return 'containers cannot have it. Please use --engine native';
+  if (options.engine === 'docker' || options.containers !== undefined) return 'it does not work in containers. Please use --engine native';
   if (fakeOnly && options.nodeKind === 'real') return 'it works only on fake nodes. Please use --node-kind fake';
   const hasCustomCluster = options.shape !== undefined;
   if (hasCustomCluster) return "it needs the lab's own cluster. Please omit --from";
