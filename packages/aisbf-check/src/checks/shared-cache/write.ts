@@ -25,6 +25,7 @@ import { cacheWritingChats } from './writers.js';
 
 // The write test of the shared cache: a chat through a node must leave an entry in Redis, under the expected key and with an acceptable TTL.
 // Each `yield*` waits for responses, like `await`. `end` stops the test case with a result, like `throw`, and `attempt` catches that.
+// The runner sends each probe only once. Requesting the same probe again, from any test case, returns its first response.
 
 /** A chat through a node, with the Redis key that its response cache entry should have. */
 export interface CacheWriteAttempt extends CachedChat {
@@ -35,7 +36,7 @@ export interface CacheWriteAttempt extends CachedChat {
   readonly key: string;
 }
 
-/** Sends one compound probe, the `bracket`. It sends the chat and then reads the TTL of the expected Redis key. */
+/** Sends the writer's chat, and then reads the TTL of the expected Redis key. */
 function* sendWriterChat(ctx: CheckContext, redis: RedisTarget, node: string, writer: CachedModel): Judging<CacheWriteAttempt> {
   const to = toNode(node);
   const { value: endpoint } = yield* cacheKeyEndpoint(ctx, node, writer);
@@ -43,10 +44,10 @@ function* sendWriterChat(ctx: CheckContext, redis: RedisTarget, node: string, wr
   return { writer, endpoint, key, ...(yield* sendChatAndReadCache(ctx, to, writer, [{ key, until: { kind: 'key-exists' } }])) };
 }
 
-/** Whether the chat completed. Another check may have sent the chat. */
+/** Whether the chat completed. This reads the response of the chat that was already sent, and sends no new one. */
 function* hasCompleted(ctx: CheckContext, { chat, outcome }: CachedChat): Judging<boolean> {
   if (outcome.kind !== 'answered') {
-    // Wait until all other test cases are idle, because one of them may have sent the same chat.
+    // The attempt failed, possibly before its chat was sent. Another test case may send the same chat, so wait until all are idle.
     const responses = yield* afterAll();
     if (responses.get(chat.key) === undefined) return false;
   }
@@ -112,6 +113,7 @@ function* judgeAbsent(
   if (keyUnderPrefix !== undefined) {
     const ttlResponse = yield* attempt(queryRedis(redisRequest({ name: 'ttl', key: keyUnderPrefix })));
     const ttl = ttlResponse.kind === 'value' ? ttlResponse.value.ttl : undefined;
+    // The prefix is right, so only the TTL is judged. `predicted: false` records that the rest of the key was not the expected one.
     if (ttl !== undefined && ttl !== TTL_KEY_MISSING) return withData(judgeTtl(redis, node, ttl, evidence), { predicted: false });
   }
   const keyUnderOtherPrefix = keys.find((one) => !one.startsWith(expectedPrefix));
@@ -173,7 +175,7 @@ interface FirstWrite extends CacheWriteResult {
 }
 
 /** Runs the write test on a node, with the first of the writers whose chat completes. */
-function* write(ctx: CheckContext, node: string, writers: readonly CachedModel[]): Judging<FirstWrite> {
+function* runWriteTest(ctx: CheckContext, node: string, writers: readonly CachedModel[]): Judging<FirstWrite> {
   const { redis } = ctx.cluster;
   if (redis === undefined) end(skippedForMissingSetting('redis', 'no Redis is declared'));
   const entry = yield* firstToComplete(ctx, redis, node, writers);
@@ -182,14 +184,14 @@ function* write(ctx: CheckContext, node: string, writers: readonly CachedModel[]
   return verdict.status === 'pass' ? { verdict, entry, untried } : { verdict, untried };
 }
 
-/** Like {@link write}, but returns the result instead of ending the test case early. */
-function* tryWrite(ctx: CheckContext, node: string, writers: readonly CachedModel[]): Judging<FirstWrite> {
-  const written = yield* attempt(write(ctx, node, writers));
+/** Like {@link runWriteTest}, but returns the result instead of ending the test case early. */
+function* tryWriteTest(ctx: CheckContext, node: string, writers: readonly CachedModel[]): Judging<FirstWrite> {
+  const written = yield* attempt(runWriteTest(ctx, node, writers));
   return written.kind === 'value' ? written.value : { verdict: written.verdict, untried: [] };
 }
 
-/** Runs the write test on a node. `sharedAcrossCases` memoizes the result, so that all test cases share one test for each node. */
-const firstWriteBy = sharedAcrossCases(nameAsKey, (ctx, node: string) => tryWrite(ctx, node, cacheWritingChats(ctx)));
+/** Runs a node's first write test, which stops at the first completed chat. All test cases share its result. */
+const firstWriteBy = sharedAcrossCases(nameAsKey, (ctx, node: string) => tryWriteTest(ctx, node, cacheWritingChats(ctx)));
 
 /** The codes of a write that left an entry somewhere in the declared Redis. */
 const FOUND_IN_REDIS: readonly CacheWriteResult['verdict']['code'][] = ['ok', 'key-elsewhere', 'ttl-missing', 'ttl-too-long'];
@@ -211,6 +213,6 @@ const isFirstWriteOfAnyNodeInRedis = sharedAcrossCases(
 export const judgeCacheWrite = sharedAcrossCases(nameAsKey, function* (ctx, node: string): Judging<CacheWriteResult> {
   const first = yield* firstWriteBy(ctx, node);
   if (first.verdict.code !== 'key-nowhere' || (yield* isFirstWriteOfAnyNodeInRedis(ctx, undefined))) return first;
-  const furtherWrites = yield* together(first.untried.map((writer) => tryWrite(ctx, node, [writer])));
+  const furtherWrites = yield* together(first.untried.map((writer) => tryWriteTest(ctx, node, [writer])));
   return furtherWrites.find(isInRedis) ?? first;
 });

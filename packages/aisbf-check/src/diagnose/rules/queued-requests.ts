@@ -39,9 +39,11 @@ const hasTimedOut = ({ outcome }: Observation): boolean => outcome.kind === 'una
 
 const isAnswered = ({ outcome }: Observation): boolean => outcome.kind === 'answered';
 
-/** Returns a predicate that is true if a late request was queued on a node that waited for one of these providers. */
-function createQueuePredicate(view: RunView, blockers: readonly BlockingProvider[]): (late: HttpObservation) => boolean {
-  const sent = [...view.seen.all()].filter(wasSentOverHttp);
+/** Decides whether a late request was queued behind a call to a blocker. */
+type WasQueued = (late: HttpObservation) => boolean;
+
+/** Recognises requests that were queued behind a slow call of this run. */
+function queuedBehindThisRun(view: RunView, sent: readonly HttpObservation[], blockers: readonly BlockingProvider[]): WasQueued {
   const providers = blockers.map(({ provider }) => provider);
   const slowCalls = sent.filter(
     ({ question, durationMs }) =>
@@ -52,34 +54,46 @@ function createQueuePredicate(view: RunView, blockers: readonly BlockingProvider
   // A node keeps waiting after the run has given up on a call, so an unanswered call counts as endless.
   // If only one node has unanswered calls, that node itself has failed, and those calls are ignored.
   const [answeredCalls, unansweredCalls] = partition(slowCalls, isAnswered);
-  const unfinishedCalls = isOnSeveralNodes(view, unansweredCalls)
+  const endlessCalls = isOnSeveralNodes(view, unansweredCalls)
     ? unansweredCalls.map((call) => ({ ...call, durationMs: Number.POSITIVE_INFINITY }))
     : [];
-  const slowCallsOfThisRun = [...answeredCalls, ...unfinishedCalls];
+  const blockingCalls = [...answeredCalls, ...endlessCalls];
   // A queued request overlaps the slow call, and ends at most `CATCH_UP_MS` after it.
-  const waitedForThisRun = (late: HttpObservation): boolean =>
-    slowCallsOfThisRun.some((call) => mayOverlapOnNode(call, late) && endMsOf(late) <= endMsOf(call) + CATCH_UP_MS);
-  // Other clients may call the provider too. The sign is that several nodes stand still while this run has no slow call on them.
+  return (late) => blockingCalls.some((call) => mayOverlapOnNode(call, late) && endMsOf(late) <= endMsOf(call) + CATCH_UP_MS);
+}
+
+/** Returns true if other clients seem to call the blockers too: several nodes stood still while this run had no slow call on them. */
+function hasOtherClients(view: RunView, sent: readonly HttpObservation[], wasQueuedBehindThisRun: WasQueued): boolean {
   const isSlowRootPage = ({ question, durationMs }: HttpObservation): boolean =>
     question.path === view.ctx.contract.endpoints.root.path && durationMs >= SLOW_CHAT_MS;
   const unexplainedStandstills = sent.filter(
-    (late) => late.question.to.kind === 'node' && (showsStandstill(late) || isSlowRootPage(late)) && !waitedForThisRun(late),
+    (late) => late.question.to.kind === 'node' && (showsStandstill(late) || isSlowRootPage(late)) && !wasQueuedBehindThisRun(late),
   );
-  const hasOtherClients = isOnSeveralNodes(view, unexplainedStandstills);
+  return isOnSeveralNodes(view, unexplainedStandstills);
+}
+
+/** Recognises requests whose delay fits a queue behind the calls of other clients, which this run cannot see. */
+function queuedBehindOtherClients(sent: readonly HttpObservation[], blockers: readonly BlockingProvider[]): WasQueued {
   const callsMs = blockers.flatMap(({ calls }) => calls.map(({ durationMs }) => durationMs));
   const shortestCallMs = Math.min(...callsMs);
-  const longestCallMs = Math.max(...callsMs);
+  const longestQueueMs = MAX_QUEUED_CALLS * Math.max(...callsMs);
+  // A provider that never responded faster than the blockers is slow by itself. All requests without a provider count as one group.
+  const quickProviders = new Set(
+    sent.filter(({ durationMs }) => durationMs < shortestCallMs).map(({ question }) => question.factors.provider),
+  );
+  return ({ question, durationMs }) => durationMs <= longestQueueMs && quickProviders.has(question.factors.provider);
+}
+
+/** Recognises requests that were queued behind a call to a blocker, whoever made that call. */
+function queuedBehindBlockers(view: RunView, blockers: readonly BlockingProvider[]): WasQueued {
+  const sent = [...view.seen.all()].filter(wasSentOverHttp);
+  const behindThisRun = queuedBehindThisRun(view, sent, blockers);
+  const behindOtherClients = hasOtherClients(view, sent, behindThisRun) ? queuedBehindOtherClients(sent, blockers) : () => false;
   // A target that never responded quickly is slow by itself, and not because of a queue.
   const quickTargets = new Set(
     sent.filter((observation) => isAnswered(observation) && observation.durationMs < SLOW_CHAT_MS).map(targetNameOf),
   );
-  // A provider that never responded faster than the blockers is slow by itself too.
-  const quickProviders = new Set(
-    sent.filter(({ durationMs }) => durationMs < shortestCallMs).map(({ question }) => question.factors.provider),
-  );
-  const waitedForOtherClient = ({ question, durationMs }: HttpObservation): boolean =>
-    hasOtherClients && durationMs <= MAX_QUEUED_CALLS * longestCallMs && quickProviders.has(question.factors.provider);
-  return (late) => quickTargets.has(targetNameOf(late)) && (waitedForThisRun(late) || waitedForOtherClient(late));
+  return (late) => quickTargets.has(targetNameOf(late)) && (behindThisRun(late) || behindOtherClients(late));
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(1);
@@ -97,14 +111,14 @@ function propose(view: RunView): readonly Claim[] {
   const blockers = delayed.length === 0 ? [] : blockingProviders(view);
   if (blockers.length === 0) return [];
   const providers = blockers.map(({ provider }) => provider);
-  const stoodInQueue = createQueuePredicate(view, blockers);
+  const wasQueued = queuedBehindBlockers(view, blockers);
   const reachesBlocker = (testCase: JudgedCase): boolean => providersOf(testCase).some((provider) => providers.includes(provider));
   const queuedCases = delayed.filter((testCase) => {
     const late = observationsOf(testCase, view.seen).filter(
       (observation) => observation.durationMs >= SLOW_CHAT_MS || hasTimedOut(observation),
     );
     if (reachesBlocker(testCase) || late.length === 0) return false;
-    return late.every((observation) => wasSentOverHttp(observation) && stoodInQueue(observation));
+    return late.every((observation) => wasSentOverHttp(observation) && wasQueued(observation));
   });
   if (queuedCases.length === 0) return [];
   const blockerCases = providers.flatMap((provider) => casesExplainedByProvider(view, provider));
@@ -115,6 +129,7 @@ function propose(view: RunView): readonly Claim[] {
       isHarmless: true,
       suspects: providers.map((provider) => ({ factor: 'provider', level: provider })),
       facts: [...blockers.map(describeBlocker), `${plural(queuedCases.length, 'other test')} only waited in the queue of such a node`],
+      // Of a blocker's failed test cases, only the delayed ones belong to this finding. Its other failures need a cause of their own.
       explains: [
         ...blockerCases.filter((testCase) => testCase.verdict.status !== 'fail'),
         ...delayed.filter(reachesBlocker),

@@ -65,6 +65,7 @@ async function sendOne(session: Session, request: SingleRequest): Promise<void> 
   session.observe(request, skipped ?? (await safeOutcome(() => readStore(session, request))), fromMs);
 }
 
+/** Locks keep requests apart that would disturb each other: ordered or timed requests, chats and writes. Other requests need none. */
 function needsNoLock(request: SingleRequest): request is HttpRequest {
   if (request.kind !== 'http') return false;
   const isOrderedOrPaced = Boolean(request.inTurn) || request.pauseMs !== undefined;
@@ -90,5 +91,6 @@ export async function sendBatch(session: Session, requests: readonly ProbeReques
     ...inSendingOrder(mayWait).map((request) => sendOne(session, request)),
     session.concurrency.forEach(lockFree, targetName, (request) => sendLockFree(session, request)),
   ]);
+  // Responses to lock-free requests are recorded later, so that recording does not delay sending.
   await session.deferredWork.flush();
 }

@@ -38,7 +38,7 @@ export async function readInSequence(session: Session, request: ReadRequest): Pr
 /** Reads MySQL or Redis outside a sequence. The account that can write is refused here, because only sequences clean up their rows. */
 export async function readStore(session: Session, request: ReadRequest): Promise<Outcome> {
   if (request.kind === 'sql' && request.account === 'write') {
-    return withheldOutcome('need-missing', 'mysql.writeUrl is used by brackets only, to put rows and take them away');
+    return withheldOutcome('need-missing', 'mysql.writeUrl is used only by probes that insert test rows and remove them again');
   }
   const skipped = session.waitBudget.skipIfUsedUp(request);
   if (skipped !== undefined) return skipped;

@@ -31,6 +31,7 @@ import { hasRedisFailurePattern, isCacheMiss, isRedisHealth } from './redis-case
 // - `next` is the command that the user should run next.
 //
 // Each of the `variants` overrides parts of the finding. A variant applies if its `when` holds, or if its own `detect` matches.
+// If several apply, they are merged in the order of definition, so a later one wins.
 // `likely` lists possible causes, each with a way to confirm it. `symptom: null` means that none of the common symptoms applies.
 
 const UNREACHABLE_CAUSES: Wording['likely'] = [

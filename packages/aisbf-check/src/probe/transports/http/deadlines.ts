@@ -8,7 +8,7 @@ export interface Endable {
 
 /**
  * Aborts requests when their time is up, or when the run is interrupted. All requests share one abort listener to save memory.
- * Listeners form a linked list. With one listener per request, a slow request would keep later requests from being garbage-collected.
+ * Node keeps the listeners of a signal in a linked list. With one listener per request, a slow request would keep later requests from being garbage-collected.
  */
 export class Deadlines {
   /**
