@@ -54,7 +54,7 @@ const COLOR = '\u001b\\[[\\d;]*m';
 const AT_PROGRAM_NAME = '(?=aisbf-check )';
 /** The name must begin a word, and must not be the end of a path. */
 const AT_WORD_START = `(?<=^|[^\\w./@-]|${COLOR})`;
-/** Excludes `npx aisbf-check`, `lab -- aisbf-check` and `Usage: aisbf-check`. */
+/** The name must not follow `npx` and its options, the `--` of another command, or `Usage:`. */
 const NOT_AFTER_PREFIX = '(?<!npx\\s+(?:--?[\\w-]+\\s+)*|-- |Usage: )';
 const BEFORE_SUBCOMMAND = `(?= (?:${SUBCOMMANDS.join('|')})(?![\\w-]))`;
 /** Matches `aisbf-check` at the start of a suggested command. */
