@@ -110,7 +110,7 @@ test('trusts a certificate whose authority is given with --ca', async () => {
   const ran = await verify(place, `https://${address}`, '--ca', await place.write('ca.pem', cert));
   // The server gives the same response to every request: it accepts the token, but it is not a node.
   expect(ran).toMatchObject({ exitCode: 1, stderr: '' });
-  expect(ran.stdout).toMatch(/matches no known release/);
+  expect(ran.stdout).toMatch(/matches no known release: the nearest is AISBF/);
 });
 
 test('a node that differs widely from every release matches none, and the report stays short', async () => {
