@@ -9,7 +9,6 @@ const baseCheck = agreementCheck({
   id: 'same-inventory',
   title: 'every node has the same providers, rotations, autoselects, models and version',
   items: (ctx) => builtInItems(ctx.contract),
-  // This reason is reported if the description of the AISBF release's API (the contract) has no items to compare.
   none: 'this AISBF release has no listings to compare',
 });
 

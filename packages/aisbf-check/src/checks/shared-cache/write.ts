@@ -25,7 +25,7 @@ import { cacheWritingChats } from './writers.js';
 
 // The write test of the shared cache: a chat through a node must leave an entry in Redis, under the expected key and with an acceptable TTL.
 // Each `yield*` waits for responses, like `await`. `end` stops the test case with a result, like `throw`, and `attempt` catches that.
-// The runner sends each probe only once. Requesting the same probe again, from any test case, returns its first response.
+// Test cases share probes: requesting a probe that was already sent returns its response, and sends nothing.
 
 /** A chat through a node, with the Redis key that its response cache entry should have. */
 export interface CacheWriteAttempt extends CachedChat {

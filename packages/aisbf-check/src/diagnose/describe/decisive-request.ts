@@ -50,7 +50,6 @@ function whatToLookAt(failure: Failure): string {
 }
 
 function curlCommand(failure: Failure, request: HttpRequest): string | undefined {
-  // Despite its name, `repeatRequestCommand` builds the curl command for any HTTP request.
   const command = isRepeatableByHand(request) && goesToSuspect(failure, request) ? repeatRequestCommand(failure.view, request) : undefined;
   // If the response was only too slow, the command also prints the duration.
   return failedOnlyByTiming(failure.testCase) ? command?.replace('curl -sS -i', "curl -sS -i -w '\\n%{time_total} s\\n'") : command;

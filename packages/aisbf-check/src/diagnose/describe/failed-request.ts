@@ -94,7 +94,7 @@ function withNewNonce({ record }: RunView, request: HttpRequest): HttpRequest {
   return { ...request, body: JSON.parse(JSON.stringify(request.body).replace(NONCE_IN_PROMPT, nonce)) };
 }
 
-/** Returns the command that sends this chat again, with a new nonce in its prompt. */
+/** Returns the command that sends this request again. The prompt of a chat gets a new nonce. */
 export const repeatRequestCommand = (view: RunView, request: HttpRequest): string | undefined =>
   curlCommandFor(withNewNonce(view, request), view.ctx.cluster);
 

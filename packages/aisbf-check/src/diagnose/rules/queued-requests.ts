@@ -129,7 +129,7 @@ function propose(view: RunView): readonly Claim[] {
       isHarmless: true,
       suspects: providers.map((provider) => ({ factor: 'provider', level: provider })),
       facts: [...blockers.map(describeBlocker), `${plural(queuedCases.length, 'other test')} only waited in the queue of such a node`],
-      // Of a blocker's failed test cases, only the delayed ones belong to this finding. Its other failures need a cause of their own.
+      // This finding explains a blocker's failed test case only if it was delayed. Other failures need a cause of their own.
       explains: [
         ...blockerCases.filter((testCase) => testCase.verdict.status !== 'fail'),
         ...delayed.filter(reachesBlocker),
