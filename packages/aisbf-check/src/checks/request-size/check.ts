@@ -105,7 +105,7 @@ export const requestSize: Check<RequestSizeKind> = defineCheck({
     const large = yield* observe(sizedChat(ctx, to, firstSender, bytes));
     if (wasBodyRead(large)) return passResult(large, bytes, declared);
     // After a time-out the test case ends, because each repetition would time out as well.
-    if (unrelatedFailureOf(large) === TIMEOUT) end(inconclusiveSizeResult(TIMEOUT, bytes, [large.question.key]));
+    if (unrelatedFailureOf(large) === TIMEOUT) end(inconclusiveSizeResult(TIMEOUT, bytes, declared, [large.question.key]));
     // The token may be the cause instead of the size, so the large request is retried with a token that works for a small one.
     const { identity, small } = yield* findAcceptedSender(ctx, to, senders, firstSender);
     if (!wasBodyRead(small))

@@ -44,10 +44,11 @@ export function unrelatedFailureOf(observation: Observation): UnrelatedFailure |
 /** Returns the result for a failure that neither proves nor excludes a size limit. */
 export const inconclusiveSizeResult = (
   { because, description }: UnrelatedFailure,
+  sentBytes: number,
   declared: number,
   evidence: readonly string[],
 ): ProbeResult =>
-  unknown('inconclusive', `a request of ${declared} bytes failed, but that proves no size limit: ${description}`, evidence, {
+  unknown('inconclusive', `a request of ${sentBytes} bytes failed, but that proves no size limit: ${description}`, evidence, {
     because,
     declared,
   });

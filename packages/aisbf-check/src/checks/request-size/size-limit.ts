@@ -56,7 +56,8 @@ export function* findSizeLimit(
   // A 413 proves a limit even if other requests failed for unrelated reasons, such as a time-out.
   // Other refusals are less clear: if a node refuses a large request by closing the connection, the balancer reports only a closed connection.
   const hasExplicitRefusal = refusals.some((refusal) => httpResponseOf(refusal)?.status === TOO_LARGE);
-  if (unrelatedFailure !== undefined && !hasExplicitRefusal) end(inconclusiveSizeResult(unrelatedFailure, sentBytes, evidence));
+  if (unrelatedFailure !== undefined && !hasExplicitRefusal)
+    end(inconclusiveSizeResult(unrelatedFailure, sentBytes, declaredBytes, evidence));
   const largestAccepted = Math.max(0, ...bytesOf(observations.filter(wasBodyRead)));
   const smallestRefused = Math.min(...bytesOf(refusals));
   // With a limit, every accepted size is below every refused one. With an intermittent failure it is not.
