@@ -1,8 +1,10 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { context } from '../../../testing/checks/context.js';
 import { answered } from '../../../testing/checks/outcomes.js';
-import { type Edit, http, instead } from '../../../testing/stored/edits.js';
+import { diagnosedRerun } from '../../../testing/stored/diagnosed.js';
+import { type Edit, http, instead, type Where } from '../../../testing/stored/edits.js';
 import { labOf } from '../../../testing/stored/other-sizes.js';
+import { stored } from '../../../testing/stored/records.js';
 import { goesRed, type Red } from '../../../testing/stored/reds.js';
 import { oddities, rerun } from '../../../testing/stored/rerun.js';
 import { dashboardSession } from './check.js';
@@ -80,6 +82,41 @@ goesRed(dashboardSession, [
     edits: [instead(http({ node: 'aisbf-3', method: 'POST' }), sendsTo('https://elsewhere.example/'))],
   },
 ]);
+
+describe('a fourth node that rejects the sessions of the first three', () => {
+  const ownSession: Where = (request, one) =>
+    http({ node: 'aisbf-4', path: /\/stats$/ })(request, one) && request.kind === 'http' && request.jar?.endsWith('aisbf-4') === true;
+  const withOwnSession = (...edits: readonly Edit[]) => ({
+    record: stored('healthy@3'),
+    checks: [dashboardSession],
+    edits: [apart('aisbf-4'), ...edits],
+  });
+  const titlesWith = (...edits: readonly Edit[]) => diagnosedRerun(withOwnSession(...edits)).findings.map(({ title }) => title);
+
+  test('has its own secret if it accepts its own session', () => {
+    expect(titlesWith(instead(ownSession, answered(200, { enabled: true, hits: 0, misses: 0, backend: 'redis' })))).toEqual([
+      'aisbf-4 signs dashboard sessions with its own secret',
+    ]);
+  });
+
+  test('is not said to have its own secret if it rejects its own session too', () => {
+    expect(titlesWith(instead(ownSession, sendsTo('/dashboard/login')))).toEqual([
+      'aisbf-4 accepts no dashboard session, not even its own',
+    ]);
+  });
+
+  test.each([
+    ['fails', answered(500, 'Internal Server Error')],
+    ['is missing in the record', { kind: 'withheld', because: 'not-asked', detail: 'it was not sent' } as const],
+  ])('keeps both likely causes if the request with its own session %s', (_, outcome) => {
+    expect(titlesWith(instead(ownSession, outcome))).toEqual(['aisbf-4 rejects the dashboard sessions of other nodes']);
+  });
+
+  test('gets 1 request more than in a healthy cluster', () => {
+    const healthyRun = rerun({ ...withOwnSession(), edits: [] });
+    expect(rerun(withOwnSession()).sent).toHaveLength(healthyRun.sent.length + 1);
+  });
+});
 
 test('the number of requests grows with the nodes, not with their square', () => {
   const { cluster, edits } = labOf(9);

@@ -12,6 +12,9 @@ import { judgeSticky, SESSION_CONNECTIONS } from './sticky.js';
 const CHECK = 'dashboard-session';
 const STICKY = 'sticky';
 
+/** Each node gets 1 login and the sessions of the anchors. A node that is no anchor also gets its own session if it rejects theirs. */
+const maxSessionRequests = (nodeCount: number): number => nodeCount * (1 + MAX_ANCHORS) + Math.max(0, nodeCount - MAX_ANCHORS);
+
 /**
  * Tests dashboard logins. The `part` of a test case selects one of 3 tests for an account:
  * - `login`: the account can log in on a node.
@@ -43,9 +46,8 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
   // The test cases of one account share their logins and session requests.
   sharesCost: ({ identity, part }) => (part === STICKY ? undefined : identity),
   // The sticky test sends 1 login, and then 1 request on each new connection.
-  // The other tests send each node 1 login, and then the sessions of up to `MAX_ANCHORS` nodes.
   worstCase: ({ part }, ctx) => ({
-    requests: part === STICKY ? 1 + SESSION_CONNECTIONS : probedNodes(ctx.cluster).length * (1 + MAX_ANCHORS),
+    requests: part === STICKY ? 1 + SESSION_CONNECTIONS : maxSessionRequests(probedNodes(ctx.cluster).length),
     completions: 0,
   }),
   // Evaluates one test case. The generator yields the requests that the runner must send.

@@ -5,8 +5,9 @@ import { hasStickySessions } from '../core/choices.js';
 import type { Judging } from '../core/judging.js';
 import { fail, notApplicable, pass, unknown } from '../core/results.js';
 import { sessionRequest } from '../probes/dashboard.js';
+import { logInToDashboards } from '../scenarios/open-dashboards.js';
 import type { DashboardSessionKind } from './kind.js';
-import { logInAndTrySessions, type SessionGroup } from './sessions.js';
+import { acceptsOwnSession, logInAndTrySessions, type SessionGroup } from './sessions.js';
 
 /** Returns the group that contains more than half of the nodes, if there is one. */
 function majorityOf(groups: readonly SessionGroup[]): SessionGroup | undefined {
@@ -46,7 +47,17 @@ export function* judgeSessionAccepted(
   const majority = majorityOf(groups);
   if (majority === undefined)
     return fail('differs-no-majority', `${node} accepts no session of ${otherIssuers}, and the nodes have no majority`, evidence, data);
-  return majority.nodes.includes(node)
-    ? pass(`${node} accepts what most nodes accept`, evidence, data)
-    : fail('session-refused', `${node} accepts no session of ${refusedIssuers.join(', ')}`, evidence, data);
+  if (majority.nodes.includes(node)) return pass(`${node} accepts what most nodes accept`, evidence, data);
+
+  // A node with a secret of its own accepts its own session. A node that gets no cookies does not. An issuer has been tested for this already.
+  const { value: nodesWithLogin } = yield* logInToDashboards(ctx, account);
+  const hasUntestedSession = nodesWithLogin.includes(node) && !issuers.includes(node);
+  const acceptsOwn = hasUntestedSession ? yield* acceptsOwnSession(ctx, node, account) : undefined;
+  const reason = `${node} accepts no session of ${refusedIssuers.join(', ')}`;
+  if (acceptsOwn === undefined) return fail('session-refused', reason, evidence, data);
+  return fail('session-refused', reason, [...evidence, sessionRequest(ctx, node, account, node).key], {
+    ...data,
+    anchors: [...issuers, node],
+    honours: acceptsOwn ? [...acceptedIssuers, node] : acceptedIssuers,
+  });
 }

@@ -2,7 +2,7 @@
 export interface DashboardSessionKind {
   readonly code: 'login-failed' | 'session-refused' | 'session-lost' | 'differs-no-majority';
   readonly data: {
-    /** The nodes on which the check logged in. The check presented their session cookies to every node. */
+    /** The nodes whose session cookies the check presented to the tested node. */
     readonly anchors: readonly string[];
     /** The nodes whose sessions the tested node accepts. This is a subset of `anchors`. */
     readonly honours: readonly string[];

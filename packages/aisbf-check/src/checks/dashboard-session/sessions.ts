@@ -5,6 +5,7 @@
 
 import type { DashboardAccount } from '../../cluster-file/cluster.js';
 import { classifySessionResponse } from '../../contracts/dashboard.js';
+import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
 import { type Attempt, attempt, end, type Judging, observeAll, together } from '../core/judging.js';
 import { probedNodes } from '../core/nodes.js';
@@ -17,9 +18,8 @@ import { sendUnlessRateLimited } from '../scenarios/send-unless-rate-limited.js'
 /** An anchor is a node that issues a session. That session is presented to all nodes. 3 anchors are enough to find a majority. */
 export const MAX_ANCHORS = 3;
 
-/** Returns whether `node` accepts the session that `issuer` created. Ends the test case if the response shows neither. */
-function* accepts(ctx: CheckContext, node: string, account: DashboardAccount, issuer: string): Judging<boolean> {
-  const request = sessionRequest(ctx, node, account, issuer);
+/** Returns whether the node accepts the session that the request carries. Ends the test case if the response shows neither. */
+function* accepts(request: HttpRequest): Judging<boolean> {
   const { http, view } = yield* sendUnlessRateLimited(request);
   const { status, headers } = http;
   const sessionState = classifySessionResponse(view, headers['location']);
@@ -38,8 +38,14 @@ function* acceptedBy(ctx: CheckContext, node: string, account: DashboardAccount,
   // Sends all requests at once. The loop then reads the stored responses.
   yield* observeAll(anchors.map((issuer) => sessionRequest(ctx, node, account, issuer)));
   const accepted: string[] = [];
-  for (const issuer of anchors) if (yield* accepts(ctx, node, account, issuer)) accepted.push(issuer);
+  for (const issuer of anchors) if (yield* accepts(sessionRequest(ctx, node, account, issuer))) accepted.push(issuer);
   return accepted;
+}
+
+/** Returns whether a node accepts the session of its own login, or undefined if the response does not show it. */
+export function* acceptsOwnSession(ctx: CheckContext, node: string, account: DashboardAccount): Judging<boolean | undefined> {
+  const outcome = yield* attempt(accepts({ ...sessionRequest(ctx, node, account, node), isOptional: true }));
+  return outcome.kind === 'value' ? outcome.value : undefined;
 }
 
 /** Nodes that accept the same sessions. */

@@ -16,7 +16,7 @@ const isSessionComparison = ({ cell }: JudgedCase): boolean => cell.part === 'ho
 const lacksMajority = (view: RunView): boolean =>
   view.cells.some((testCase) => failedWith(testCase, 'differs-no-majority') && isSessionComparison(testCase));
 
-/** True if the run logged in on the failing node itself. The result field `anchors` lists the nodes on which the run logged in. */
+/** True if the failing node was tested with its own session. The result field `anchors` lists the nodes whose sessions it was sent. */
 const wasLoggedInOn = ({ failures }: Match): boolean =>
   failures.some((testCase) => dataStrings(testCase, 'anchors').includes(testCase.cell.node ?? ''));
 
@@ -40,7 +40,7 @@ export const nodeOwnSessionSecret = {
     ],
   },
   variants: {
-    // The run logs in on the first nodes only. For any other node, it is unknown whether the node accepts its own sessions.
+    // The node's own session could not be tested, for example because the login failed there.
     'own-untested': {
       when: (match) => !wasLoggedInOn(match),
       title: '{suspect} rejects the dashboard sessions of other nodes',
