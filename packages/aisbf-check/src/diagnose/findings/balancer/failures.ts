@@ -5,6 +5,7 @@ import {
   failedWith,
   failsWith,
   hasCode,
+  hasErrorClass,
   hasRefusal,
   isChat,
   isFailedCase,
@@ -220,5 +221,20 @@ export const balancerUnreachable = {
     facts: ({ failures }) => [
       factIfDefined`no request to the balancer got a response (${joinDistinct(failures, 'class')}); the nodes respond when probed directly`,
     ],
+  },
+  variants: {
+    // No request got as far as a connection, so the run shows nothing about the balancer's process.
+    'no-address': {
+      when: ({ failures }) => failures.every((testCase) => hasErrorClass(testCase, 'dns')),
+      title: "The balancer's host name does not resolve from here",
+      likely: [
+        {
+          cause: 'the name in `entry.url` is wrong, or its DNS record is gone',
+          check: "it does not resolve on an application's machine either",
+        },
+        { cause: 'this machine uses a name server that does not know the name', check: "it resolves on an application's machine" },
+      ],
+      firstCheck: "Look up the host name of `entry.url` with `getent hosts`, here and on an application's machine.",
+    },
   },
 } as const satisfies FindingDefinition;

@@ -1,9 +1,18 @@
-import { casesOfCheck, failedWith, failsWith, hasCode, hasErrorClass, isOfCheck, isPassedCase } from '../../../judge/result-queries.js';
+import {
+  casesOfCheck,
+  failedWith,
+  failsWith,
+  hasCode,
+  hasErrorClass,
+  isChat,
+  isOfCheck,
+  isPassedCase,
+} from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { countText, distinctValues, factIf, factIfDefined, nodeNames } from '../../describe/fact-text.js';
 import { identityProbeCommand } from '../../describe/follow-up.js';
 import { storeErrors } from '../../describe/store-text.js';
-import { hasNode, isUserCase, userTokenProbes } from '../../facts/case-kinds.js';
+import { hasNode, isDirect, isTokenProbe, isUserCase, userTokenProbes } from '../../facts/case-kinds.js';
 import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../../facts/consequences.js';
 import {
   casesDelayedByStore,
@@ -16,9 +25,10 @@ import {
   userCasesIfNonePassed,
 } from '../../facts/look-ups.js';
 import { isOnUnreachableNode } from '../../facts/node-of-case.js';
-import { isFailedStatement, isMissingInSchema, isMysqlIntermittent, storeErrorMatches } from '../../facts/store-errors.js';
+import { requestEndTimesOf } from '../../facts/partial-failures.js';
+import { isFailedStatement, isMissingInSchema, isMysqlIntermittent, isMysqlServing, storeErrorMatches } from '../../facts/store-errors.js';
 import { mysqlSuspect, nodesAccountSuspect } from '../../facts/suspects.js';
-import type { FindingDefinition, Match, Wording } from '../definition.js';
+import type { FindingDefinition, Match, PossibleCause, Wording } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads } from '../effects.js';
 import { suggestDoctor } from '../next-commands.js';
 
@@ -85,6 +95,26 @@ function userRequestsFact(view: RunView): string | undefined {
   return factIf(servesUsers, 'nodes still serve users: the link from here to MySQL may be the cause');
 }
 
+/** True if MySQL never responded here, and a node served a user after that was first seen. A node looks up a user's token for every request. */
+function servesUsersMeanwhile({ view, failures }: Match): boolean {
+  if (isMysqlServing(view) || !userTokenProbes(view, view.cells).some(isPassedCase)) return false;
+  const firstFailureMs = Math.min(...failures.flatMap((testCase) => requestEndTimesOf(view, testCase)));
+  const servedToUsers = view.cells
+    .filter((testCase) => isDirect(testCase) && isUserCase(view, testCase) && isPassedCase(testCase))
+    .filter((testCase) => isTokenProbe(testCase) || isChat(testCase));
+  return servedToUsers.some(({ verdict: { evidence } }) => (view.seen.get(evidence[0] ?? '')?.atMs ?? 0) > firstFailureMs);
+}
+
+const BLOCKED_FROM_HERE: PossibleCause = {
+  cause: 'a firewall, tunnel or bind address keeps only this machine from MySQL',
+  check: "`mysqladmin ping` succeeds on a node's machine",
+};
+
+const OTHER_ADDRESS: PossibleCause = {
+  cause: 'mysql.url names another address than the nodes use, and nothing works there',
+  check: "compare it with mysql_host and mysql_port in a node's aisbf.json",
+};
+
 const FAILED_LOOK_UP_CAUSES: Wording['likely'] = [
   { cause: 'a firewall, route or name lookup keeps the node from MySQL', check: "its log says Can't connect (error 2003)" },
   {
@@ -123,17 +153,13 @@ export const databaseUnreachable = {
     'from-here': {
       when: ({ view }) => failedDatabaseLookups(view).length === 0,
       title: 'The shared MySQL is unreachable from here',
-      likely: [
-        {
-          cause: 'a firewall, tunnel or bind address keeps only this machine from MySQL',
-          check: "`mysqladmin ping` succeeds on a node's machine",
-        },
-        {
-          cause: 'mysql.url names another address than the nodes use, and nothing works there',
-          check: "compare it with mysql_host and mysql_port in a node's aisbf.json",
-        },
-        { cause: 'MySQL is down', check: "`mysqladmin ping` fails on a node's machine too" },
-      ],
+      likely: [BLOCKED_FROM_HERE, OTHER_ADDRESS, { cause: 'MySQL is down', check: "`mysqladmin ping` fails on a node's machine too" }],
+    },
+    // This narrows `from-here`: the database that the nodes use is not down.
+    'only-from-here': {
+      when: (match) => failedDatabaseLookups(match.view).length === 0 && servesUsersMeanwhile(match),
+      likely: [BLOCKED_FROM_HERE, OTHER_ADDRESS],
+      firstCheck: "Compare host and port of mysql.url with those in a node's aisbf.json, then connect to them from this machine.",
     },
     'rejects-commands': {
       when: ({ failures }) => failures.some((testCase) => failedWith(testCase, 'query-failed') || hasErrorClass(testCase, 'store-unready')),

@@ -1,5 +1,5 @@
 import { partition } from 'es-toolkit';
-import { dataFlag, dataObject, failsWith, isFailedCase, numberAtKey } from '../../../judge/result-queries.js';
+import { dataFlag, dataObject, failsWith, hasRefusal, isFailedCase, isOfCheck, numberAtKey } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import { factIf, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../../describe/fact-text.js';
 import { isTokenProbe, isUnknownToken, isUserCase } from '../../facts/case-kinds.js';
@@ -53,6 +53,12 @@ function unprobedNeighboursFact({ view }: Match): string | undefined {
   const names = view.ctx.cluster.neighbours.filter(({ probe }) => probe === undefined).map(({ name }) => name);
   return factIf(names.length > 0, `${names.join(', ')} could not be compared: add neighbours[].probe`);
 }
+
+/** True if the node got a token in a request that was sent without one. AISBF has different errors for a missing and an unknown token. */
+const getsTokenFromProxy = ({ view, cases }: Match): boolean =>
+  cases
+    .filter((testCase) => isOfCheck(testCase, 'identities') && testCase.cell.part === 'no-token')
+    .some((testCase) => hasRefusal(testCase, 'unknown-token') && passesOnSomeNode(view, testCase));
 
 export const nodeConfigDiffers = {
   id: 'node-config-differs',
@@ -157,6 +163,15 @@ export const nodeOfAnotherEnvironment = {
   },
   values: { environment: listFromFailures('environment') },
   variants: {
+    'token-from-proxy': {
+      when: getsTokenFromProxy,
+      title: 'A proxy in front of {suspect} sets the Authorization header',
+      firstCheck: 'Find the rule that sets the Authorization header in the proxy in front of {suspect} (nginx: `proxy_set_header`).',
+      facts: (match) => [
+        rejectedIdentitiesFact(match),
+        'it reports an unknown token even for a request that was sent without one; other nodes report a missing token',
+      ],
+    },
     'declared-neighbour': {
       title: 'The address of {suspect} leads to a node of {environment}',
       detect: {
