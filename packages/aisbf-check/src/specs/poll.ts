@@ -1,5 +1,5 @@
 import type { Judging } from '../checks/core/judging.js';
-import { pauseMsAfterPolls } from '../checks/core/retries.js';
+import { type PollAttempt, pauseMsAfterPolls, pollUntilFinal } from '../checks/core/retries.js';
 import type { SpecStep } from '../model/spec.js';
 import { type CallResult, withEvaluation } from './call-result.js';
 import { undecided } from './expect/mismatch.js';
@@ -34,35 +34,49 @@ function withDeadlineInReason(callResult: CallResult, withinMs: number): CallRes
   return { ...callResult, result: { ...result, reason: `${result.reason} (still after ${withinMs / 1000} s)` } };
 }
 
+const final = (result: CallResult): PollAttempt<CallResult> => ({ result, isFinal: true, pauseMs: 0 });
+
+/**
+ * Decides whether the polling of a step goes on after a poll.
+ * @param deadlineStartMs when the step's deadline began to count
+ */
+function assessPoll(step: SpecStep, polled: CallResult, count: number, deadlineStartMs: number | undefined): PollAttempt<CallResult> {
+  const { withinMs } = step;
+  // `time` is undefined if the request was not sent.
+  if (withinMs === undefined || polled.time === undefined || deadlineStartMs === undefined) return final(polled);
+  const { sentMs, endMs } = polled.time;
+  const withTotalTime = { ...polled, time: { sentMs: deadlineStartMs, endMs } };
+  const sentAfterMs = sentMs - deadlineStartMs;
+  if (polled.result.status === 'pass' && sentAfterMs > withinMs + SENDING_TOLERANCE_MS) {
+    const why = `it was met, but this run sent the request only after ${sentAfterMs} ms, and the spec allows ${withinMs} ms`;
+    return final({ ...withTotalTime, result: withEvaluation(polled.result, undecided(why, 'busy')) });
+  }
+  if (polled.result.status !== 'fail') return final(withTotalTime);
+  const leftMs = deadlineStartMs + withinMs - endMs;
+  if (leftMs <= 0) return final(withDeadlineInReason(withTotalTime, withinMs));
+  return { result: withTotalTime, isFinal: false, pauseMs: Math.min(pauseBefore(count, step), leftMs) };
+}
+
 /**
  * Repeats a step until it passes or its deadline expires. The `time` of the result covers the whole wait.
  * This is a generator (`Judging`) that yields requests to the runner, so `yield*` reads like `await`.
  * @param sinceMs when the previous step ended. The deadline counts from that time, or else from this step's first request.
+ * @param send sends the step once. Its `pollNumber` starts at 0.
  */
-export function* poll(
+export function poll(
   step: SpecStep,
   sinceMs: number | undefined,
   send: (pollNumber: number, pauseMs?: number) => Judging<CallResult>,
 ): Judging<CallResult> {
-  const { withinMs } = step;
-  let latest = yield* send(0);
-  // `time` is undefined if the request was not sent.
-  if (withinMs === undefined || latest.time === undefined) return latest;
-  const startMs = sinceMs ?? latest.time.sentMs;
-  for (let pollNumber = 1; latest.time !== undefined; pollNumber++) {
-    const { sentMs, endMs } = latest.time;
-    const withTotalTime = { ...latest, time: { sentMs: startMs, endMs } };
-    const wasSentTooLate = sentMs - startMs > withinMs + SENDING_TOLERANCE_MS;
-    if (latest.result.status === 'pass' && wasSentTooLate) {
-      const why = `it was met, but this run sent the request only after ${sentMs - startMs} ms, and the spec allows ${withinMs} ms`;
-      return { ...withTotalTime, result: withEvaluation(latest.result, undecided(why, 'busy')) };
-    }
-    if (latest.result.status !== 'fail') return withTotalTime;
-    const leftMs = startMs + withinMs - endMs;
-    if (leftMs <= 0) return withDeadlineInReason(withTotalTime, withinMs);
-    latest = yield* send(pollNumber, Math.min(pauseBefore(pollNumber, step), leftMs));
+  let deadlineStartMs = sinceMs;
+  let previous: CallResult | undefined;
+  return pollUntilFinal(function* (count, pauseMs): Judging<PollAttempt<CallResult>> {
+    const polled = yield* send(count - 1, pauseMs);
     // A node disables a provider that fails repeatedly (cooldown). If the runner skips a poll to prevent that, the previous failure stands.
-    if (latest.result.data.because === 'would-trip-cooldown') return withTotalTime;
-  }
-  return latest;
+    if (previous !== undefined && polled.result.data.because === 'would-trip-cooldown') return final(previous);
+    deadlineStartMs ??= polled.time?.sentMs;
+    const attempt = assessPoll(step, polled, count, deadlineStartMs);
+    previous = attempt.result;
+    return attempt;
+  });
 }

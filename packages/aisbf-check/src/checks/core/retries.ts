@@ -1,4 +1,4 @@
-/** The exponential backoff for polling until a change becomes visible. */
+// Polling until a change becomes visible: the backoff, and the loop that specs, convergence probes and store reads share.
 
 const FIRST_PAUSE_MS = 20;
 const MAX_PAUSE_MS = 500;
@@ -11,4 +11,27 @@ export function maxPollsWithin(withinMs: number): number {
   let polls = 1;
   for (let elapsedMs = 0; elapsedMs < withinMs; polls++) elapsedMs += pauseMsAfterPolls(polls);
   return polls;
+}
+
+/** What one poll found. */
+export interface PollAttempt<Result> {
+  readonly result: Result;
+  /** True ends the polling with this result. */
+  readonly isFinal: boolean;
+  /** How long to wait before the next poll. */
+  readonly pauseMs: number;
+}
+
+/**
+ * Repeats `attempt` until one is final, and returns its result. The loop is a generator and has no timer, so that a check can use it
+ * and be replayed from a record. It passes on whatever `attempt` yields, such as the requests of a check.
+ *
+ * @param attempt makes poll number `count`, from 1, after a pause of `pauseMs`. The first poll has no pause.
+ */
+export function* pollUntilFinal<Result, Yielded, Received>(
+  attempt: (count: number, pauseMs: number | undefined) => Generator<Yielded, PollAttempt<Result>, Received>,
+): Generator<Yielded, Result, Received> {
+  let latest = yield* attempt(1, undefined);
+  for (let count = 2; !latest.isFinal; count++) latest = yield* attempt(count, latest.pauseMs);
+  return latest.result;
 }

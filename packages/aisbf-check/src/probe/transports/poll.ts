@@ -1,18 +1,21 @@
+import { type PollAttempt, pollUntilFinal } from '../../checks/core/retries.js';
 import { pause } from './pause.js';
 
-export interface PollAttempt<T> {
-  readonly result: T;
-  /** True ends the polling with this result. */
-  readonly isFinal: boolean;
-  /** How long to wait before the next attempt. */
-  readonly pauseMs: number;
-}
-
-/** Repeats `attempt` until one is final or the signal has aborted, and returns the last result. `count` starts at 1. */
+/**
+ * Runs the polling loop with real pauses, until an attempt is final or the signal has aborted. Returns the last result.
+ * @param attempt makes poll number `count`, from 1
+ */
 export async function poll<T>(signal: AbortSignal, attempt: (count: number) => Promise<PollAttempt<T>>): Promise<T> {
-  for (let count = 1; ; count++) {
-    const { result, isFinal, pauseMs } = await attempt(count);
-    if (isFinal || signal.aborted) return result;
-    await pause(pauseMs, signal);
+  async function attemptAfterPause(count: number, pauseMs: number | undefined): Promise<PollAttempt<T>> {
+    if (pauseMs !== undefined) await pause(pauseMs, signal);
+    const polled = await attempt(count);
+    return signal.aborted ? { ...polled, isFinal: true } : polled;
   }
+  // A generator cannot await, so the loop yields each promise and is resumed with its value.
+  const loop = pollUntilFinal<T, Promise<PollAttempt<T>>, PollAttempt<T>>(function* (count, pauseMs) {
+    return yield attemptAfterPause(count, pauseMs);
+  });
+  let step = loop.next();
+  while (!step.done) step = loop.next(await step.value);
+  return step.value;
 }
