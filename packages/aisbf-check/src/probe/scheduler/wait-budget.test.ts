@@ -79,6 +79,27 @@ describe('a sick cluster', () => {
   });
 });
 
+describe('an overdue run', () => {
+  it('skips a node that cost it less than the whole budget, even for a first chat, but no write, spec or healthy node', () => {
+    const { wait, send, skips } = simulatedRun();
+    send(read, 11_000, TIMEOUT);
+    send(read, 3000);
+    wait(60_000);
+    expect(skips(read)).toBe(false);
+    wait(1000);
+    expect([read, chatOver('alpha'), repeatOver('alpha')].map(skips)).toEqual([true, true, true]);
+    expect([{ ...read, effect: 'mutates' as const }, { ...read, step: {} }, get(node('n2'), '/')].filter(skips)).toEqual([]);
+  });
+
+  it('skips a node whose chats are mostly late, although no provider is late twice in a row', () => {
+    const { wait, send, skips } = simulatedRun();
+    for (const provider of ['a', 'b', 'c', 'd', 'e', 'f']) send(chatOver(provider), 8000, undefined, true);
+    expect([read, chatOver('g')].filter(skips)).toEqual([]);
+    wait(27_000);
+    expect([read, chatOver('g'), get(node('n2'), '/')].map(skips)).toEqual([true, true, false]);
+  });
+});
+
 describe('nothing is skipped', () => {
   it('for concurrent time-outs, which count once', () => {
     const { budget, wait, skips } = simulatedRun();

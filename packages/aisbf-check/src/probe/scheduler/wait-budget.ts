@@ -14,6 +14,13 @@ const MIN_RUN_MS = 45_000;
 /** A run may observe the cluster for a set period. Nothing is skipped until this long after that period. */
 const MIN_MS_BEYOND_OBSERVATION = 35_000;
 
+/** This long after skipping may begin, a run is overdue. That leaves half a default chat time-out for requests in flight and for clean-up. */
+const OVERDUE_AFTER_MS = 30_000;
+/** An overdue run skips a target that has cost it this much time. A single read that reaches the default time-out costs less. */
+const MAX_STALLED_WHEN_OVERDUE_MS = 12_000;
+/** A target counts as slow for all chats if at least this many of them stalled, and these are the majority. */
+const MIN_STALLED_CHATS = 6;
+
 const BALANCER = destinationName({ kind: 'balancer' });
 
 type Request = HttpRequest | ReadRequest;
@@ -34,10 +41,18 @@ function providerLinksOf(request: Request, target = targetOf(request)): readonly
   return providers.map((provider) => `${provider} on ${target}`);
 }
 
+/** Only chats and reads may be skipped. Steps of user-written tests, writes and clean-up are always sent. */
+function isAlwaysSent(request: Request): boolean {
+  if (request.step !== undefined) return true;
+  const isChat = request.kind === 'http' && request.chat !== undefined;
+  return !isChat && request.effect !== 'read';
+}
+
 /**
  * Limits the time that a run loses to unhealthy targets. A request stalls if it times out, if it is a chat that exceeds its declared latency
  * limit, or if it is another request that takes seconds for a reason other than the load of this run. Once stalls have used up the budget,
- * unhealthy targets and providers get no further probes. Healthy targets, user-written tests, writes and clean-up are not affected.
+ * unhealthy targets and providers get no further probes. An overdue run has a smaller budget and makes fewer exceptions.
+ * Healthy targets, user-written tests, writes and clean-up are not affected, and a request in flight keeps its time-out.
  */
 export class WaitBudget {
   /**
@@ -49,6 +64,10 @@ export class WaitBudget {
   readonly #triedLinks = new Set<string>();
   /** The provider links whose latest chat stalled. */
   readonly #linksThatJustStalled = new Set<string>();
+  /** Counts the chats that have ended, by target. */
+  readonly #chatCounts = new Map<string, { total: number; stalled: number }>();
+  /** The time lost to requests other than chats, by target. */
+  readonly #stalledMsByTarget = new Map<string, number>();
   readonly #minRunMs: number;
   #stalledMs = 0;
   /** Concurrent stalls count once, so time before this moment is not counted again. */
@@ -56,8 +75,8 @@ export class WaitBudget {
   #lastResponseMs = 0;
   #chatsInFlight = 0;
   #lastChatEndMs = Number.NEGATIVE_INFINITY;
-  /** Set once the stalls have reached `MAX_STALLED_MS` and the run is also at least `#minRunMs` old. It is never reset. */
-  #isUsedUp = false;
+  /** The greatest age that the run is known to have reached. It saves reading the load of this machine for every skipped request. */
+  #reachedAgeMs = 0;
 
   /** @param clock gives the time since the run began, with and without the time in which this machine was starved of CPU */
   constructor(
@@ -83,15 +102,27 @@ export class WaitBudget {
     const stallStartMs = this.#stallStartOf(request, outcome, sentMs, isLateChat);
     const links = providerLinksOf(request);
     for (const link of links) this.#triedLinks.add(link);
+    if (links.length > 0) this.#countChat(targetOf(request), stallStartMs !== undefined);
     if (outcome.kind === 'answered') this.#lastResponseMs = nowMs;
     if (stallStartMs === undefined) {
       for (const link of links) this.#linksThatJustStalled.delete(link);
       return;
     }
-    this.#stalledMs += this.clock.unstarvedMsSince(Math.max(stallStartMs, this.#countedUntilMs));
+    const lostMs = this.clock.unstarvedMsSince(Math.max(stallStartMs, this.#countedUntilMs));
+    this.#stalledMs += lostMs;
     this.#countedUntilMs = nowMs;
     if (links.length > 0) this.#recordStalledChat(request, outcome, sentMs);
-    else this.#unhealthy.set(targetOf(request), targetOf(request));
+    else this.#recordStalledTarget(targetOf(request), lostMs);
+  }
+
+  #recordStalledTarget(target: string, lostMs: number): void {
+    this.#unhealthy.set(target, target);
+    this.#stalledMsByTarget.set(target, (this.#stalledMsByTarget.get(target) ?? 0) + lostMs);
+  }
+
+  #countChat(target: string, hasStalled: boolean): void {
+    const { total = 0, stalled = 0 } = this.#chatCounts.get(target) ?? {};
+    this.#chatCounts.set(target, { total: total + 1, stalled: stalled + Number(hasStalled) });
   }
 
   /** A healthy provider is late now and then, so one late chat does not make its link unhealthy. */
@@ -109,28 +140,45 @@ export class WaitBudget {
 
   /** Returns a skipped outcome if the budget is used up and the request would go to something unhealthy. */
   skipIfUsedUp(request: Request): Outcome | undefined {
-    if (this.#stalledMs < MAX_STALLED_MS || !this.#maySkip(request)) return undefined;
-    const [stalledName] = [targetOf(request), ...providerLinksOf(request)].flatMap((name) => this.#unhealthy.get(name) ?? []);
+    if (this.#stalledMs < MAX_STALLED_WHEN_OVERDUE_MS || isAlwaysSent(request)) return undefined;
+    const stalledName = this.#causeToAvoid(request) ?? this.#targetToAvoidWhenOverdue(request);
     if (stalledName === undefined) return undefined;
-    // The stalls have exceeded their limit, but a young run skips nothing. Time in which this machine was starved does not add to its age.
-    this.#isUsedUp ||= this.clock.now() >= this.#minRunMs && this.clock.unstarvedMsSince(0) >= this.#minRunMs;
-    if (!this.#isUsedUp) return undefined;
+    const lostSeconds = (this.#stalledMs < MAX_STALLED_MS ? MAX_STALLED_WHEN_OVERDUE_MS : MAX_STALLED_MS) / 1000;
     return withheldOutcome(
       'waited-too-long',
-      `${stalledName} was slow or timed out, and the run has already lost ${MAX_STALLED_MS / 1000} s to such waits`,
+      `${stalledName} was slow or timed out, and the run has already lost ${lostSeconds} s to such waits`,
     );
   }
 
-  #maySkip(request: Request): boolean {
-    const isStepOfUserTest = request.step !== undefined;
-    if (isStepOfUserTest) return false;
-    // Apart from chats, only reads may be skipped. Writes and clean-up are always sent.
-    if (request.kind !== 'http' || request.chat === undefined) return request.effect === 'read';
+  /** Returns the name of what stalled, if the request would go to it and the run is old enough to skip it. */
+  #causeToAvoid(request: Request): string | undefined {
+    if (this.#stalledMs < MAX_STALLED_MS || this.#mayShowWhichProviderStalls(request)) return undefined;
+    const [name] = [targetOf(request), ...providerLinksOf(request)].flatMap((part) => this.#unhealthy.get(part) ?? []);
+    return name !== undefined && this.#isOlderThan(this.#minRunMs) ? name : undefined;
+  }
+
+  /** Returns the target if it has cost an overdue run much time, or if most of its chats were late, as they are behind a slow database. */
+  #targetToAvoidWhenOverdue(request: Request): string | undefined {
+    const target = targetOf(request);
+    const { total = 0, stalled = 0 } = this.#chatCounts.get(target) ?? {};
+    const areMostChatsLate = stalled >= MIN_STALLED_CHATS && 2 * stalled > total;
+    const hasCostMuchTime = (this.#stalledMsByTarget.get(target) ?? 0) >= MAX_STALLED_WHEN_OVERDUE_MS;
+    return (areMostChatsLate || hasCostMuchTime) && this.#isOlderThan(this.#minRunMs + OVERDUE_AFTER_MS) ? target : undefined;
+  }
+
+  /** Time in which this machine was starved of CPU does not add to the age of the run. */
+  #isOlderThan(ageMs: number): boolean {
+    if (this.#reachedAgeMs < ageMs && this.clock.now() >= ageMs) this.#reachedAgeMs = this.clock.unstarvedMsSince(0);
+    return this.#reachedAgeMs >= ageMs;
+  }
+
+  /** The first chat over each link, and the repeat of a late chat, go even to an unhealthy node. They show whether a provider is the cause. */
+  #mayShowWhichProviderStalls(request: Request): boolean {
+    if (request.kind !== 'http' || request.chat === undefined) return false;
     const links = providerLinksOf(request);
-    if (links.some((link) => this.#unhealthy.has(link))) return true;
-    // The first chat over each link, and the repeat of a late chat, go even to an unhealthy node. They show whether a provider is the cause.
+    if (links.some((link) => this.#unhealthy.has(link))) return false;
     const isRepeat = request.chat.confirms !== undefined;
-    return !isRepeat && links.every((link) => this.#triedLinks.has(link));
+    return isRepeat || links.some((link) => !this.#triedLinks.has(link));
   }
 
   /** Returns when the request began to stall the run, or undefined if it did not. */
