@@ -6,13 +6,13 @@ import { rerun } from '../../../testing/stored/rerun.js';
 import type { Allowance } from '../../model/effect.js';
 import { nodeHealth } from './check.js';
 
-/** Replaces the recorded times: a probe with a pause is sent that long after the previous one to its node, all others immediately. */
-function paced(takes: (node: string | undefined, atMs: number) => number = () => 5): Edit {
+/** Replaces the recorded times: a probe with a pause is sent that long after the previous one to its node, all others at `startMs`. */
+function paced(takes: (node: string | undefined, atMs: number) => number = () => 5, startMs = 0): Edit {
   const ends = new Map<string | undefined, number>();
   return ({ question }) => {
     const { node } = question.factors;
     const pauseMs = question.kind === 'http' ? question.pauseMs : undefined;
-    const atMs = (ends.get(node) ?? 0) + (pauseMs ?? 0);
+    const atMs = (ends.get(node) ?? startMs) + (pauseMs ?? 0);
     const durationMs = takes(node, atMs);
     if (pauseMs !== undefined) ends.set(node, atMs + durationMs);
     return { atMs, durationMs };
@@ -50,6 +50,11 @@ describe('pausing for 1.5 s every 4 s', () => {
   it('fails a node that is the only one to pause', () => {
     const alone = paced((node, atMs) => (node === 'aisbf-3' ? pauseAt(atMs) : 5));
     expect(steadyOf(10_000, ['spends'], [alone])).toMatchObject([{ status: 'pass' }, { status: 'fail', code: 'pauses' }]);
+  });
+
+  it('fails that node even if the other checks used up the observation period and met no pause', () => {
+    const afterPeriod = paced((node, atMs) => (node === 'aisbf-3' ? pauseAt(atMs) : 5), 12_000);
+    expect(steadyOf(10_000, ['spends'], [afterPeriod])).toMatchObject([{ status: 'pass' }, { status: 'fail', code: 'pauses' }]);
   });
 
   it('fails no node if all of them pause', () => {
