@@ -9,12 +9,17 @@ import { otlpSetting } from './setting.js';
 /** The gRPC exporter is an optional package that users install themselves. The HTTP exporters ship with aisbf-check. */
 const GRPC_PACKAGE = '@opentelemetry/exporter-trace-otlp-grpc';
 
+/** The exporter cannot be created. The message already tells the user what to do. */
+export class ExporterSetupError extends Error {
+  override readonly name = 'ExporterSetupError';
+}
+
 async function grpcExporter(): Promise<SpanExporter> {
   try {
     return new (await import('@opentelemetry/exporter-trace-otlp-grpc')).OTLPTraceExporter();
   } catch (cause) {
     if (!(cause instanceof Error && 'code' in cause && cause.code === 'ERR_MODULE_NOT_FOUND')) throw cause;
-    throw new Error(
+    throw new ExporterSetupError(
       `${GRPC_PACKAGE} is not installed. Please run: npm install --save-dev ${GRPC_PACKAGE}@${packageInfo().devDependencies[GRPC_PACKAGE]}`,
       {
         cause,
@@ -43,6 +48,6 @@ export async function exporterFor(protocol: string): Promise<SpanExporter> {
     case 'grpc':
       return grpcExporter();
     default:
-      throw new Error(`OTEL_EXPORTER_OTLP_PROTOCOL has an unknown value. Please set it to http/protobuf, http/json or grpc`);
+      throw new ExporterSetupError(`OTEL_EXPORTER_OTLP_PROTOCOL has an unknown value. Please set it to http/protobuf, http/json or grpc`);
   }
 }

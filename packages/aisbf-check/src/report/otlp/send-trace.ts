@@ -4,7 +4,7 @@ import type { Assessment } from '../assessment.js';
 import { causeAndAdvice, ServiceError } from '../outbound/index.js';
 import { plural } from '../words.js';
 import { batches } from './batches.js';
-import { exporterFor } from './exporter.js';
+import { ExporterSetupError, exporterFor } from './exporter.js';
 import { collectWarnings } from './sdk-warnings.js';
 import { otlpSetting } from './setting.js';
 import { SpanIds } from './span-ids.js';
@@ -28,24 +28,29 @@ const exportBatch = (exporter: SpanExporter, spans: ReadableSpan[]): Promise<voi
     );
   });
 
-/** Describes an export error. A host with two addresses produces an `AggregateError` without a message, so its first error is used. */
-function describeError(error: unknown): string {
-  if (error instanceof AggregateError && error.message === '') return describeError(error.errors[0]);
-  if (error instanceof ServiceError) return `${causeAndAdvice(error, 'check OTEL_EXPORTER_OTLP_ENDPOINT')}.`;
-  if (!(error instanceof Error)) return String(error);
-  // The `code` is an HTTP status, or a smaller gRPC code. The message of a gRPC error already begins with its code.
-  return 'code' in error && Number(error.code) >= LOWEST_HTTP_STATUS ? `HTTP ${error.code} ${error.message}` : error.message;
+/** Returns the HTTP status of an export error. Its `code` is an HTTP status, or a smaller gRPC code. */
+function httpStatusOf(error: unknown): number | undefined {
+  const code = error instanceof Error && 'code' in error ? Number(error.code) : 0;
+  return code >= LOWEST_HTTP_STATUS ? code : undefined;
 }
 
-function adviceFor(reason: string): string {
-  if (/^HTTP 40[13]/.test(reason)) return 'set its credentials in OTEL_EXPORTER_OTLP_HEADERS';
-  if (/^HTTP 404/.test(reason)) return 'set OTEL_EXPORTER_OTLP_ENDPOINT to the address before /v1/traces';
+function adviceFor(status: number | undefined): string {
+  if (status === 401 || status === 403) return 'set its credentials in OTEL_EXPORTER_OTLP_HEADERS';
+  if (status === 404) return 'set OTEL_EXPORTER_OTLP_ENDPOINT to the address before /v1/traces';
   return 'start an OpenTelemetry collector there, or set OTEL_EXPORTER_OTLP_ENDPOINT';
 }
 
-/** Appends advice to a reason, unless the reason already has a sentence with "Please". */
-function withAdvice(reason: string): string {
-  return reason.includes('Please') ? reason : `${reason.replace(/\.$/, '')}. Please ${adviceFor(reason)}.`;
+/** Returns the cause of an export error, and what the user can do about it. */
+export function describeExportError(error: unknown): string {
+  // A host with two addresses produces an `AggregateError` without a message, so its first error is used.
+  if (error instanceof AggregateError && error.message === '') return describeExportError(error.errors[0]);
+  if (error instanceof ExporterSetupError) return error.message;
+  if (error instanceof ServiceError) return `${causeAndAdvice(error, 'check OTEL_EXPORTER_OTLP_ENDPOINT')}.`;
+  const status = httpStatusOf(error);
+  const message = error instanceof Error ? error.message : String(error);
+  // The message of a gRPC error already begins with its code.
+  const cause = status === undefined ? message : `HTTP ${status} ${message}`;
+  return `${cause.replace(/\.$/, '')}. Please ${adviceFor(status)}.`;
 }
 
 /**
@@ -72,7 +77,7 @@ export async function sendTrace(assessment: Assessment): Promise<string> {
   } catch (cause) {
     const progressNote = sentSpans === 0 ? '' : ` after ${plural(sentSpans, 'span')}`;
     const lines = [
-      `Failed to send the trace to ${endpoint}${progressNote}: ${withAdvice(describeError(cause))}`,
+      `Failed to send the trace to ${endpoint}${progressNote}: ${describeExportError(cause)}`,
       ...sdk.warnings,
       ...(document.record === null ? [] : [`To send it again: aisbf-check judge ${document.record} --report otlp`]),
     ];
