@@ -103,7 +103,8 @@ const route = z.strictObject({
   model: modelNameSchema.describe('With a colon or a slash: autoselect:ID or autoselect/ID, PROVIDER/MODEL, user-provider:ID ...'),
   identities: z
     .array(idSchema)
-    .min(1, 'is missing: which identity calls this route?')
+    .refine((ids) => ids.length > 0, { error: 'which identity calls this route?', params: { isMissing: true } })
+    .meta({ minItems: 1 })
     .describe('Ids of the identities whose apps call it.'),
   expect: expectation.prefault({}).describe('The conditions that the response must meet.'),
   timeoutMs: optional(positiveInteger).describe('How long to wait for one chat of this route. Default: 60000.'),

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { didYouMean } from './did-you-mean.js';
-import type { ValidationError } from './zod-problems.js';
+import { missingValueError, type ValidationError } from './zod-problems.js';
 
 // Validates the rules of a cluster file that span several keys. These cross-checks also run on a file that has other mistakes, so the
 // schemas below never fail: they replace a missing or invalid value with an empty one.
@@ -115,7 +115,7 @@ function findDuplicates(list: string, key: string, ids: readonly string[]): read
 
 function checkUsername({ kind, username }: IdentityOutline, path: readonly (string | number)[]): readonly ValidationError[] {
   if (kind !== 'user' || username !== undefined) return [];
-  return [{ path: [...path, 'username'], at: 'value', message: 'is missing: which user owns this token?' }];
+  return [missingValueError([...path, 'username'], 'which user owns this token?')];
 }
 
 /** A dashboard account needs a username and a password. Any other identity needs a token, unless authentication is disabled. */
@@ -130,7 +130,7 @@ function checkCredentials(
   const neededKey = isDashboard ? 'password' : 'token';
   const forbiddenKey = isDashboard ? 'token' : 'password';
   const needsCredential = isDashboard || isAuthEnabled;
-  const missing = (key: string, why: string): ValidationError => ({ path: [...path, key], at: 'value', message: `is missing: ${why}` });
+  const missing = (key: string, why: string): ValidationError => missingValueError([...path, key], why);
   const forbidden = (key: string, message: string): ValidationError => ({ path: [...path, key], at: 'key', message });
 
   const errors: ValidationError[] = [];
@@ -192,16 +192,15 @@ function checkIdentityReferences({ identities, routes, consistency }: Outline): 
 /** A consistency item is a request that is sent to every node, so that the responses can be compared. */
 function checkConsistencyItems({ consistency: items, identities }: Outline): readonly ValidationError[] {
   return items.flatMap((item, index): readonly ValidationError[] => {
-    const problemAt = (key: string, message: string): readonly ValidationError[] => [
-      { path: ['consistency', index, key], at: 'value', message },
-    ];
+    const pathOf = (key: string) => ['consistency', index, key];
+    const problemAt = (key: string, message: string): readonly ValidationError[] => [{ path: pathOf(key), at: 'value', message }];
     const sender = identities.find(({ id }) => id === item.as);
     const lacksValue = item.expect === 'equal' && item.value === undefined;
     const lacksQuery = item.expect === 'rows' && item.sql === undefined;
     const lacksUser = item.request.includes('{username}') && sender?.kind !== 'user';
     return [
-      ...(lacksValue ? problemAt('value', 'is missing: "expect: equal" needs a value to compare with') : []),
-      ...(lacksQuery ? problemAt('sql', 'is missing: "expect: rows" needs a query to compare with') : []),
+      ...(lacksValue ? [missingValueError(pathOf('value'), '"expect: equal" needs a value to compare with')] : []),
+      ...(lacksQuery ? [missingValueError(pathOf('sql'), '"expect: rows" needs a query to compare with')] : []),
       ...(lacksUser ? problemAt('as', '{username} in the request needs a user identity here') : []),
     ];
   });

@@ -9,6 +9,8 @@ export interface Problem {
   /** The path of the key, such as `nodes[1].url`. It is empty if the problem concerns the whole file. */
   readonly path: string;
   readonly message: string;
+  /** Set if the key has no value. The message then continues the path as a sentence. */
+  readonly isMissing?: true;
 }
 
 /** Reports all problems of an unusable cluster file. The command then exits with 78. */
@@ -31,10 +33,10 @@ export class ClusterFileError extends Error {
 
 /** Formats a problem as one line: `cluster.yaml:2:11 require[0]: no check has the id ...`. */
 export function formatProblem(problem: Problem, clusterFile: string): string {
-  const { file = clusterFile, line, column, path, message } = problem;
+  const { file = clusterFile, line, column, path, message, isMissing } = problem;
   if (path === '') return `${file}:${line}:${column} ${message}`;
   // `nodes[1].url is missing` reads as a sentence, so it gets no colon.
-  const separator = message.startsWith('is missing') ? '' : ':';
+  const separator = isMissing ? '' : ':';
   return `${file}:${line}:${column} ${path}${separator} ${message}`;
 }
 

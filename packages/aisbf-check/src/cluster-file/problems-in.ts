@@ -25,9 +25,9 @@ function distinct(problems: readonly Problem[]): Problem[] {
 
 /** Gives each validation error its line and column, and returns them together with the YAML errors, in the order of the file. */
 export function locateProblems(source: YamlSource, errors: readonly ValidationError[]): readonly Problem[] {
-  const located = errors.map(({ at, path, message }): Problem => {
+  const located = errors.map(({ at, path, ...description }): Problem => {
     const position = at === 'key' ? source.keyAt(path) : source.valueAt(path);
-    return { ...position, path: formatPath(path), message };
+    return { ...position, path: formatPath(path), ...description };
   });
   return distinct([...source.problems, ...located]).sort((a, b) => a.line - b.line || a.column - b.column);
 }

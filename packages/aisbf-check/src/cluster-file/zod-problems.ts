@@ -8,7 +8,17 @@ export interface ValidationError {
   /** Whether the error points at the key or at its value. */
   readonly at: 'key' | 'value';
   readonly message: string;
+  /** Set if the key has no value. */
+  readonly isMissing?: true;
 }
+
+/** Returns the error for a key that has no value. `advice` tells the user what to write. */
+export const missingValueError = (path: Path, advice?: string): ValidationError => ({
+  path,
+  at: 'value',
+  message: advice === undefined ? 'is missing' : `is missing: ${advice}`,
+  isMissing: true,
+});
 
 /**
  * Translates Zod's issues into messages for the author of a YAML file. The messages never quote a value, because it may be a secret.
@@ -38,7 +48,7 @@ function translateIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkno
     }
     case 'invalid_type': {
       const found = valueAt(value, path);
-      if (found === undefined) return [{ path, at: 'value', message: `is missing: add ${describeType(issue.expected)}` }];
+      if (found === undefined) return [missingValueError(path, `add ${describeType(issue.expected)}`)];
       const looksLikeKeyAndValue = typeof found === 'string' && /^\w+:[^\s/]/.test(found);
       const lacksSpace = issue.expected === 'object' && looksLikeKeyAndValue;
       const hint = lacksSpace ? ': a space is missing after the colon' : quotingHint(issue.expected, found);
@@ -48,21 +58,24 @@ function translateIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkno
     }
     case 'invalid_value': {
       const found = valueAt(value, path);
-      if (found === undefined) return [{ path, at: 'value', message: `is missing: add one of ${issue.values.join(', ')}` }];
+      if (found === undefined) return [missingValueError(path, `add one of ${issue.values.join(', ')}`)];
       const guess = typeof found === 'string' ? didYouMean(found, issue.values.map(String)) : '';
       return [{ path, at: 'value', message: `must be one of ${issue.values.join(', ')}${guess}` }];
     }
     case 'invalid_union': {
       const found = valueAt(value, path);
-      const branchIssues = issuesOfMatchingBranch(issue.errors, found);
-      if (branchIssues === undefined) {
-        const message = found === undefined ? 'is missing' : `cannot be ${describeType(kindOf(found))}`;
-        return [{ path, at: 'value', message }];
-      }
+      if (found === undefined) return [missingValueError(path)];
+      const branchIssues = issuesOfMatchingBranch(issue.errors);
+      if (branchIssues === undefined) return [{ path, at: 'value', message: `cannot be ${describeType(kindOf(found))}` }];
       return branchIssues.flatMap((inner) =>
         translateIssue({ ...inner, path: [...issue.path, ...inner.path] }, schema, value, isWholeFile),
       );
     }
+    case 'custom':
+      // A refinement sets the parameter `isMissing` if an empty value counts as none. Its message is then the advice.
+      return [
+        issue.params?.['isMissing'] === true ? missingValueError(path, issue.message) : { path, at: 'value', message: issue.message },
+      ];
     default:
       return [{ path, at: 'value', message: issue.message }];
   }
@@ -82,11 +95,7 @@ function quotingHint(expected: string, found: unknown): string {
  * Returns the issues of the union's branch that has the same type as the value. For a union of a string and an object, an invalid object
  * then gets errors about its keys, instead of "expected string".
  */
-function issuesOfMatchingBranch(
-  issuesByBranch: readonly (readonly z.core.$ZodIssue[])[],
-  found: unknown,
-): readonly z.core.$ZodIssue[] | undefined {
-  if (found === undefined) return undefined;
+function issuesOfMatchingBranch(issuesByBranch: readonly (readonly z.core.$ZodIssue[])[]): readonly z.core.$ZodIssue[] | undefined {
   const isWrongType = (issue: z.core.$ZodIssue): boolean => issue.code === 'invalid_type' && issue.path.length === 0;
   return issuesByBranch.find((branch) => !branch.some(isWrongType));
 }

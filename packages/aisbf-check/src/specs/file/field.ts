@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { Path } from '../../cluster-file/yaml-source.js';
-import { toValidationErrors } from '../../cluster-file/zod-problems.js';
+import { missingValueError, toValidationErrors } from '../../cluster-file/zod-problems.js';
 import type { SourceLocation } from '../../model/spec.js';
 import type { SpecSource } from './spec-source.js';
 import { type Bindings, fillText, fillValue, isMap } from './variables.js';
@@ -84,6 +84,11 @@ export class Field {
     this.source.errors.push({ path: this.path, at: 'value', message });
   }
 
+  /** Reports that the key has no value. `advice` tells the user what to write. */
+  failAsMissing(advice: string): undefined {
+    this.source.errors.push(missingValueError(this.path, advice));
+  }
+
   failKey(message: string): undefined {
     this.source.errors.push({ path: this.path, at: 'key', message });
   }
@@ -114,9 +119,9 @@ export class Field {
 
   private report(issues: readonly z.core.$ZodIssue[], schema: z.ZodType): void {
     const isRoot = this.path.length === 0;
-    for (const { path, at, message } of toValidationErrors(issues, schema, this.value, isRoot)) {
+    for (const { path, ...error } of toValidationErrors(issues, schema, this.value, isRoot)) {
       const field = path.reduce<Field>((parent, key) => parent.get(key), this);
-      this.source.errors.push({ path: field.path, at, message });
+      this.source.errors.push({ path: field.path, ...error });
     }
   }
 }

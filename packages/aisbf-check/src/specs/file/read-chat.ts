@@ -28,8 +28,8 @@ export function readChat(chat: Field): ChatAction | undefined {
   for (const key of chat.keys) if (!KNOWN_FIELDS.includes(key)) reportUnknownField(chat.get(key), key);
   // A misspelt key was reported above, and must not be reported as missing too. So a key is lacking only if no written key resembles it.
   const lacks = (...wantedKeys: readonly string[]): boolean => chat.keys.every((key) => didYouMean(key, wantedKeys) === '');
-  if (lacks('model')) chat.get('model').fail('is missing: which route does the chat call?');
-  if (lacks('prompt', 'messages')) chat.get('prompt').fail('is missing: add prompt or messages');
+  if (lacks('model')) chat.get('model').failAsMissing('which route does the chat call?');
+  if (lacks('prompt', 'messages')) chat.get('prompt').failAsMissing('add prompt or messages');
   if (chat.get('prompt').exists && chat.get('messages').exists) chat.get('prompt').failKey('write prompt or messages, not both');
 
   const { model, prompt, ...fields } = written;

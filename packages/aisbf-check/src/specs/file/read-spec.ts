@@ -35,7 +35,7 @@ function readPasses(field: Field): Spec['passes'] {
 }
 
 function readName(field: Field, written: string | undefined): string | undefined {
-  if (!field.exists) return field.fail('is missing: what does this spec demand?');
+  if (!field.exists) return field.failAsMissing('what does this spec demand?');
   const name = written?.trim().replace(/\s+/g, ' ');
   if (name === undefined) return undefined;
   if (name === '' || /\p{Cc}/u.test(name)) return field.fail('must be one line of text');
@@ -117,7 +117,7 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
     const callsProvider = parsedStep?.effect === 'spends';
     const hasIdentity = stepIdentities !== undefined || identityField.exists;
     if (callsProvider && !hasIdentity) {
-      step.get('as').fail('is missing: which identity pays for this call? Write as: nobody to send no token');
+      step.get('as').failAsMissing('which identity pays for this call? Write as: nobody to send no token');
     }
     for (const capture of step.get('capture').keys) captured.add(capture);
     const [as] = stepIdentities ?? [];
