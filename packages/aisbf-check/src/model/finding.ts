@@ -109,6 +109,8 @@ export interface Finding {
   readonly next: string;
   /** The ids of the checks whose test cases this finding explains. */
   readonly checks: readonly string[];
+  /** Only for `unattributed`: the checks whose failures the title counts, in its order. `checks` may also list checks that they blocked. */
+  readonly failedChecks?: readonly string[];
   /** The names of the user's specs whose failures this finding explains. It is left out if there are none. */
   readonly specs?: readonly string[];
   readonly attribution: AttributionKind;

@@ -1,4 +1,3 @@
-import { titleValues } from 'aisbf-check/runs';
 import type { RunFinding } from '../history/run-summary.js';
 
 // A fingerprint identifies a finding across runs. It has the form `ID: SUSPECT,SUSPECT`, where a suspect is a component that the finding
@@ -20,16 +19,28 @@ export const nodesInFingerprint = (fingerprint: string): readonly string[] =>
     .filter((suspect) => suspect.startsWith(NODE_PREFIX))
     .map((suspect) => suspect.slice(NODE_PREFIX.length));
 
+const MAX_CHECKS_IN_KEY = 3;
+
+/** Lists checks in a cause key. Open alerts are stored under their key, so this format must never change. */
+const checksInKey = (checks: readonly string[]): string =>
+  checks.length <= MAX_CHECKS_IN_KEY ? checks.join(', ') : `${checks[0]} and ${checks.length - 1} other checks`;
+
+/** Older versions stored the failed checks of `unattributed` only in its title. This pattern is frozen: it must not follow today's title. */
+const checksInLegacyTitle = (title: string): string | undefined =>
+  /^\d+ failures? in (.+) do(?:es)? not correlate with any component$/.exec(title)?.[1];
+
 /**
  * Returns a key that is equal for the same cause in different clusters. The key omits the names and number of nodes, which differ between
  * clusters: `ID: node n1,node n3,provider alpha` becomes `ID: node,provider alpha`.
  */
-export function causeKey({ fingerprint, title }: Pick<RunFinding, 'fingerprint' | 'title'>): string {
+export function causeKey({ fingerprint, title, failedChecks }: Pick<RunFinding, 'fingerprint' | 'title' | 'failedChecks'>): string {
   const id = findingIn(fingerprint);
   const suspects = suspectsIn(fingerprint).map((suspect) => (suspect.startsWith(NODE_PREFIX) ? 'node' : suspect));
-  // The finding `unattributed` reports failures without a known cause. Its key also contains the failed checks, and must keep doing so,
-  // because open alerts are stored under that key. The history has these checks only in the title, so they are parsed from the title.
-  const failedChecks = id === 'unattributed' ? titleValues(id, title)?.['checks'] : undefined;
-  const keyParts = [...new Set(suspects), failedChecks].filter(Boolean);
+  const keyParts = [...new Set(suspects)].filter(Boolean);
+  // The finding `unattributed` reports failures without a known cause, so its key also contains the failed checks.
+  if (id === 'unattributed') {
+    const checks = failedChecks === undefined ? checksInLegacyTitle(title) : checksInKey(failedChecks);
+    if (checks !== undefined) keyParts.push(checks);
+  }
   return `${id}: ${keyParts.join(',')}`;
 }

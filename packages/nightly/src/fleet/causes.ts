@@ -1,5 +1,5 @@
 import { type Document, type Finding, fingerprintOf, severityRank } from 'aisbf-check';
-import { groupBy, orderBy } from 'es-toolkit';
+import { groupBy, orderBy, pick } from 'es-toolkit';
 import { causeKey } from './cause-key.js';
 import type { ClusterOutcome } from './cluster-outcome.js';
 import { correlationsOf } from './correlation.js';
@@ -65,7 +65,9 @@ export function groupFindingsByCause(outcomes: readonly ClusterOutcome[]): reado
   const clusterFindings = outcomes.flatMap(({ cluster, run }) =>
     (run?.document.findings ?? []).map((finding): ClusterFinding => ({ cluster, finding })),
   );
-  const byKey = groupBy(clusterFindings, ({ finding }) => causeKey({ title: finding.title, fingerprint: fingerprintOf(finding) }));
+  const byKey = groupBy(clusterFindings, ({ finding }) =>
+    causeKey({ ...pick(finding, ['title', 'failedChecks']), fingerprint: fingerprintOf(finding) }),
+  );
   const causes = Object.entries(byKey).map(([key, all]) => causeOf(key, all, outcomes));
   return orderBy(causes, [isWaived, ({ severity }) => severityRank(severity), ({ clusters }) => clusters.length], ['asc', 'desc', 'desc']);
 }

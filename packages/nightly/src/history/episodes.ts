@@ -1,9 +1,9 @@
-import { orderBy } from 'es-toolkit';
+import { orderBy, pick } from 'es-toolkit';
 import type { RunFinding } from './run-summary.js';
 import type { PastRun } from './store.js';
 
 /** One continuous occurrence of a finding, from the first run that had it until it was resolved. */
-export interface FindingEpisode {
+export interface FindingEpisode extends Pick<RunFinding, 'failedChecks'> {
   /** Identifies the finding across runs. */
   readonly fingerprint: string;
   readonly title: string;
@@ -33,11 +33,8 @@ function coversPermissions(current: Permissions, earlier: Permissions = []): boo
   return current === undefined || earlier.every((effect) => current.includes(effect));
 }
 
-const startEpisode = ({ fingerprint, title, severity, isWaived }: RunFinding, at: string, before: number): FindingEpisode => ({
-  fingerprint,
-  title,
-  severity,
-  isWaived,
+const startEpisode = (finding: RunFinding, at: string, before: number): FindingEpisode => ({
+  ...pick(finding, ['fingerprint', 'title', 'severity', 'isWaived', 'failedChecks']),
   before,
   from: at,
   seen: at,
@@ -60,14 +57,12 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
   for (const { at, isWhole: isComplete, allowed, findings } of runs) {
     const reportedFingerprints = new Set(findings.map(({ fingerprint }) => fingerprint));
     for (const finding of findings) {
-      const { fingerprint, title, severity, isWaived } = finding;
+      const { fingerprint } = finding;
       const ongoing = open.get(fingerprint);
       const before = resolvedCounts.get(fingerprint) ?? 0;
-      const episode =
-        ongoing === undefined
-          ? startEpisode(finding, at, before)
-          : { ...ongoing, title, severity, isWaived, seen: at, runs: ongoing.runs + 1 };
-      open.set(fingerprint, episode);
+      const episode = startEpisode(finding, at, before);
+      // An ongoing episode keeps its start, and describes the finding as the latest run reported it.
+      open.set(fingerprint, ongoing === undefined ? episode : { ...episode, from: ongoing.from, runs: ongoing.runs + 1 });
       permissionsAtLastSeen.set(fingerprint, allowed);
     }
     if (!isComplete) continue;

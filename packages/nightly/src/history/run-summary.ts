@@ -1,8 +1,9 @@
 import { type Assessment, type CaseId, type Check, type ClusterChange, type Finding, fingerprintOf } from 'aisbf-check';
+import { pick } from 'es-toolkit';
 import { type ClusterAndFilter, clusterAndFilterOf } from './series.js';
 
 /** A finding of one run. */
-export interface RunFinding extends Pick<Finding, 'id' | 'title' | 'severity'> {
+export interface RunFinding extends Pick<Finding, 'id' | 'title' | 'severity' | 'failedChecks'> {
   /** Equal in every run that has the same finding and blames the same components. */
   readonly fingerprint: string;
   /** True if the user has accepted the finding. */
@@ -52,9 +53,7 @@ export function summariseRun({ view, document, causes }: Assessment, checks: rea
     isWhole: !isIncomplete && document.verdict !== 'unknown',
     allowed: started.cluster.allow,
     findings: document.findings.map((finding) => ({
-      id: finding.id,
-      title: finding.title,
-      severity: finding.severity,
+      ...pick(finding, ['id', 'title', 'severity', 'failedChecks']),
       fingerprint: fingerprintOf(finding),
       isWaived: finding.waived !== null,
     })),

@@ -21,7 +21,7 @@ export const ALL_TIME = '';
 const monthOf = (isoTime: string): string => isoTime.slice(0, 7);
 
 /** The schema version, stored in the file. New versions only add tables, so an older program can still use a newer file. */
-const TABLES_VERSION = 4;
+const TABLES_VERSION = 5;
 
 /** Despite its name, the column `cluster` holds the id of a series. Only in the tables `series` and `addresses` does it identify a cluster. */
 const TABLES = `
@@ -31,6 +31,8 @@ CREATE INDEX IF NOT EXISTS runs_by_time ON runs (cluster, at);
 CREATE TABLE IF NOT EXISTS findings (run INTEGER NOT NULL REFERENCES runs (id), fingerprint TEXT NOT NULL, id TEXT NOT NULL, title TEXT NOT NULL,
   severity TEXT NOT NULL, is_waived INTEGER NOT NULL);
 CREATE INDEX IF NOT EXISTS findings_by_run ON findings (run);
+CREATE TABLE IF NOT EXISTS failed_checks (run INTEGER NOT NULL REFERENCES runs (id), fingerprint TEXT NOT NULL, checks TEXT NOT NULL,
+  PRIMARY KEY (run, fingerprint)) WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS results (cluster TEXT NOT NULL, test_case TEXT NOT NULL, month TEXT NOT NULL, runs INTEGER NOT NULL, failures INTEGER NOT NULL,
   changes INTEGER NOT NULL, last_passed TEXT, last_failed TEXT, PRIMARY KEY (cluster, test_case, month)) WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS alerts (cluster TEXT NOT NULL, channel TEXT NOT NULL, fingerprint TEXT NOT NULL, kind TEXT NOT NULL,
@@ -77,6 +79,7 @@ const findingOf = (row: Row): RunFinding => ({
   title: text(row, 'title'),
   severity: oneOf(row, 'severity', SEVERITIES),
   isWaived: flag(row, 'is_waived'),
+  ...(row['checks'] === null ? {} : { failedChecks: text(row, 'checks').split(',') }),
 });
 
 const changeOf = (row: Row): RunChange => ({
@@ -211,8 +214,11 @@ export class HistoryStore implements Disposable {
       values,
     );
     database.run('INSERT INTO permissions VALUES (?, ?)', [run, allowed.join()]);
-    for (const { fingerprint, id, title, severity, isWaived } of findings)
+    for (const { fingerprint, id, title, severity, isWaived, failedChecks } of findings) {
       database.run('INSERT INTO findings VALUES (?, ?, ?, ?, ?, ?)', [run, fingerprint, id, title, severity, isWaived ? 1 : 0]);
+      if (failedChecks !== undefined)
+        database.run('INSERT OR REPLACE INTO failed_checks VALUES (?, ?, ?)', [run, fingerprint, failedChecks.join()]);
+    }
     this.#addResults(series, at, results);
   }
 
@@ -279,10 +285,11 @@ export class HistoryStore implements Disposable {
        WHERE cluster = ? AND at >= ? AND is_forgotten = 0 ORDER BY at`,
       [seriesId, since],
     );
-    const findingRows = database.all('SELECT f.* FROM findings f JOIN runs r ON r.id = f.run WHERE r.cluster = ? AND r.at >= ?', [
-      seriesId,
-      since,
-    ]);
+    const findingRows = database.all(
+      `SELECT f.*, c.checks FROM findings f JOIN runs r ON r.id = f.run
+       LEFT JOIN failed_checks c ON c.run = f.run AND c.fingerprint = f.fingerprint WHERE r.cluster = ? AND r.at >= ?`,
+      [seriesId, since],
+    );
     const changes = database.all('SELECT * FROM changes WHERE cluster = ? AND seen >= ? ORDER BY rowid', [seriesId, since]).map(changeOf);
     const changesAt = groupBy(changes, ({ seen }) => seen);
     const byRun = groupBy(findingRows, (row) => number(row, 'run'));
@@ -350,6 +357,7 @@ export class HistoryStore implements Disposable {
   forget(before: string): number {
     const database = this.#database;
     database.run('DELETE FROM findings WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
+    database.run('DELETE FROM failed_checks WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
     database.run('DELETE FROM permissions WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
     database.run('DELETE FROM changes WHERE seen < ?', [before]);
     database.run('DELETE FROM results WHERE month < ?', [monthOf(before)]);

@@ -94,6 +94,8 @@ function storeCorrelationFinding({ level }: Suspect, { rivals }: Attribution): N
   return { id, variant: isRedis ? 'redis-tied' : 'tied', values: { rivals: describeAlternatives(rivals, formatSuspects) } };
 }
 
+const failedChecksOf = ({ cells }: Attribution): readonly string[] => unique(cells.map((testCase) => testCase.cell.check));
+
 const MAX_CHECKS_IN_TITLE = 3;
 
 const summarizeChecks = (checks: readonly string[]): string =>
@@ -138,7 +140,7 @@ function withConfoundedProvider(view: RunView, attribution: Attribution): Attrib
 
 /** Chooses the finding by the kind of the first culprit. */
 function findingOf(attribution: Attribution): NamedFinding {
-  const checks = summarizeChecks(unique(attribution.cells.map((testCase) => testCase.cell.check)));
+  const checks = summarizeChecks(failedChecksOf(attribution));
   if (attribution.kind === 'everything')
     return {
       id: 'everything-fails',
@@ -186,7 +188,7 @@ export const isAttributed = ({ rule }: Claim): boolean => rule === RULE;
 export function attributedClaim(view: RunView, initialAttribution: Attribution): Claim {
   const attribution = withConfoundedProvider(view, initialAttribution);
   const finding = findingOf(attribution);
-  return makeClaim(RULE, {
+  const claim = makeClaim(RULE, {
     finding: areServerErrors(view, attribution) ? asServerError(finding) : finding,
     suspects: attribution.culprits,
     facts: [
@@ -202,4 +204,5 @@ export function attributedClaim(view: RunView, initialAttribution: Attribution):
     attribution: attribution.kind,
     rivals: attribution.rivals,
   });
+  return finding.id === 'unattributed' ? { ...claim, finding: { ...claim.finding, failedChecks: failedChecksOf(attribution) } } : claim;
 }

@@ -111,6 +111,7 @@ describe('a failure that no rule explains', () => {
     expect(more).toEqual([]);
     expect(finding).toMatchObject({
       id: 'unattributed',
+      failedChecks: ['prefix-isolation'],
       culprits: [],
       symptom: null,
       layer: null,
