@@ -61,7 +61,9 @@ export type ProbeData = {
   readonly need: string;
   /** The key that the user must add to the cluster file. */
   readonly declare: string;
-  /** The permissions that the user would have to grant. */
+  /** The name of the setting whose example line the reason quotes. Several settings share one key. */
+  readonly missingSetting: string;
+  /** The permissions that the user would have to grant, such as `spends and mutates` or `mutates or spends`. */
   readonly allow: string;
   /** The URL of the proxy that failed. */
   readonly proxy: string;

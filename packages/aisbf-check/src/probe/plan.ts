@@ -3,7 +3,7 @@ import type { Check, CheckContext, Cost } from '../checks/core/check.js';
 import { costCounter } from '../checks/core/cost-parts.js';
 import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
-import type { Planned } from '../record/events.js';
+import type { InapplicableCheck, Planned } from '../record/events.js';
 import { specNameOf } from '../specs/short-forms.js';
 import { contractRequests, declaredContract, testsTokens } from './detect-contract.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
@@ -65,6 +65,11 @@ const ignoreProblem: ReportProblem = () => undefined;
 
 const whyNotApplicable = (check: Check, ctx: CheckContext, reportProblem: ReportProblem): string | undefined =>
   guarded(check, 'decide whether to run', reportProblem, () => check.notApplicable(ctx), undefined);
+
+function describeInapplicable(check: Check, why: string, ctx: CheckContext): InapplicableCheck {
+  if (check.missingSetting === undefined) return { check: check.id, why };
+  return { check: check.id, why, missingSetting: check.missingSetting(ctx) ?? null };
+}
 
 function casesOf(check: Check, ctx: CheckContext, selection: Selection | undefined, reportProblem: ReportProblem): readonly TestCase[] {
   const placeholder: readonly TestCase[] = [{ check: check.id }];
@@ -131,10 +136,10 @@ export function planRun(
   shard?: ShardOf,
 ): Plan {
   const cases: PlannedCase[] = [];
-  const notApplicable: { check: string; why: string }[] = [];
+  const notApplicable: InapplicableCheck[] = [];
   for (const check of checks) {
     const why = whyNotApplicable(check, ctx, reportProblem);
-    if (why !== undefined) notApplicable.push({ check: check.id, why });
+    if (why !== undefined) notApplicable.push(describeInapplicable(check, why, ctx));
     else for (const cell of casesOf(check, ctx, selection, reportProblem)) cases.push({ check, cell });
   }
   // If the budget is too small for all chats, each route is called by one identity on each node instead of by all identities.

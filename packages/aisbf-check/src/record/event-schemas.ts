@@ -100,7 +100,7 @@ const plannedShape = z.looseObject({
   type: z.literal('planned'),
   // In all events, a "cell" is a test case.
   cells: z.array(testCase),
-  notApplicable: z.array(z.looseObject({ check: z.string(), why: z.string() })),
+  notApplicable: z.array(z.looseObject({ check: z.string(), why: z.string(), missingSetting: z.string().nullable().exactOptional() })),
   worstCase: cost,
   // For a shard: the indexes (`places`) of its test cases in the plan of the whole run, and the size of that plan (`of`).
   share: z.looseObject({ places: z.array(z.int().min(0)), of: z.int() }).exactOptional(),

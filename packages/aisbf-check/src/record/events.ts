@@ -58,11 +58,19 @@ export interface ContractDecided {
   readonly why: string;
 }
 
+/** A check that does not apply to the cluster. */
+export interface InapplicableCheck {
+  readonly check: string;
+  readonly why: string;
+  /** The name of the setting that `why` asks for, or null if there is none. It is absent for custom checks and in older records. */
+  readonly missingSetting?: string | null;
+}
+
 /** The test cases (`cells`) that the run will evaluate, and their maximum cost. */
 export interface Planned {
   readonly type: 'planned';
   readonly cells: readonly TestCase[];
-  readonly notApplicable: readonly { readonly check: string; readonly why: string }[];
+  readonly notApplicable: readonly InapplicableCheck[];
   readonly worstCase: { readonly requests: number; readonly completions: number };
   /** For a shard: the indexes (`places`) of its test cases in the plan of the whole run, and the size of that plan (`of`). */
   readonly share?: { readonly places: readonly number[]; readonly of: number };

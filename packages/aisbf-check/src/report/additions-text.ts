@@ -51,7 +51,7 @@ const PERMISSIONS = [
 /** Suggests the most useful next step after a run that passed, in one line. */
 export function stepAfterPass(view: RunView, additions: readonly Addition[]): string {
   const { ctx, record } = view;
-  const permission = PERMISSIONS.find(({ effect }) => additions.some(({ label }) => label === `--allow ${effect}`));
+  const permission = PERMISSIONS.find(({ effect }) => additions.some((addition) => addition.permission === effect));
   // `rerunDiagnoseCommand` returns the command line that repeats a run. Its second argument holds filters such as a node.
   const noFilters = {};
   if (permission !== undefined) {

@@ -5,7 +5,9 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import { dataString, groupedBy, unique } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { omitUndefined } from '../model/omit-undefined.js';
+import { decodePermissionSets } from '../model/permission-sets.js';
 import { Secret } from '../model/secret.js';
+import { declarationLabel, settingMissingForCase, settingMissingForCheck } from './remedies.js';
 
 /*
  * Finds the settings of the cluster file and the permissions (`--allow`) that would let skipped checks run. `DECLARATIONS` lists the
@@ -18,34 +20,11 @@ export interface Addition {
   readonly label: string;
   /** The line to write into the cluster file. It is absent for an option. */
   readonly example?: string;
+  /** The value of `--allow`. It is absent for a setting. */
+  readonly permission?: 'spends' | 'mutates';
   /** The ids of the checks that it enables or completes. */
   readonly checks: readonly string[];
 }
-
-/** Reports name a setting by its key in the cluster file. These settings get a label instead, because their key is long or not unique. */
-const LABELS: Readonly<Partial<Record<DeclarationName, string>>> = {
-  global: 'a global token',
-  user: 'a user token',
-  testUser: 'a test user',
-  dashboard: 'a dashboard login',
-  directRoute: "a user's own route",
-  company: 'two direct routes',
-  latency: 'maxLatencyMs:',
-  tokens: 'maxTokens:',
-  streaming: 'streaming:',
-  prompt: 'prompt:',
-};
-
-const isDeclarationName = (name: string): name is DeclarationName => Object.hasOwn(DECLARATIONS, name);
-
-/** Returns the setting that a skip reason asks for. The reason quotes the example line of that setting. */
-export const declarationIn = (reason: string): DeclarationName | undefined =>
-  Object.keys(DECLARATIONS)
-    .filter(isDeclarationName)
-    .find((name) => reason.includes(DECLARATIONS[name].example));
-
-/** Returns the name of a setting in reports. */
-export const declarationLabel = (name: DeclarationName): string => LABELS[name] ?? `${DECLARATIONS[name].key}:`;
 
 const lacksPermission = ({ verdict }: JudgedCase): boolean => verdict.data['because'] === 'effect-not-allowed';
 
@@ -76,9 +55,8 @@ type Need = Omit<Addition, 'checks'> & { readonly check: string };
 /** A cluster without authentication has no users, so these settings are impossible there. `company` stands for the direct routes of two identities. */
 const SETTINGS_THAT_NEED_A_USER: readonly (DeclarationName | undefined)[] = ['user', 'testUser', 'directRoute', 'company'];
 
-/** Returns the setting that a check's skip reason asks for. Returns an empty list if adding the setting would not help. */
-function settingNeeded(check: string, reason: string, view: RunView): readonly Need[] {
-  const requested = declarationIn(reason);
+/** Returns the addition for a setting that a check lacks. Returns an empty list if adding the setting would not help. */
+function settingNeeded(check: string, requested: DeclarationName | undefined, view: RunView): readonly Need[] {
   if (isAuthenticationOff(view.ctx.cluster) && SETTINGS_THAT_NEED_A_USER.includes(requested)) return [];
   // `writeUrl` is a key inside `mysql`, so a missing `mysql` section is suggested first.
   const name = requested === 'writeUrl' && view.ctx.cluster.mysql === undefined ? 'mysql' : requested;
@@ -89,14 +67,15 @@ function settingNeeded(check: string, reason: string, view: RunView): readonly N
 /** Returns the permissions that a skipped test case needs and that the run lacks. */
 function permissionNeeded(skipped: JudgedCase, { ctx, seen: observationsByKey, checks }: RunView): readonly Need[] {
   const { check } = skipped.cell;
-  // The result may list alternatives in `data.allow`, such as `spends and mutates or harm`. The first alternative is suggested.
-  const firstAlternative = dataString(skipped, 'allow')?.split(' or ')[0];
+  // The result may list alternatives in `data.allow`. The first alternative is suggested.
+  const allow = dataString(skipped, 'allow');
+  const [firstAlternative] = allow === undefined ? [] : decodePermissionSets(allow);
   // Otherwise the side effects are those of the test case's requests (`question`), and those that the check declares.
   const effectsOfRequests = () => skipped.verdict.evidence.map((key) => observationsByKey.get(key)?.question.effect);
   const effectsOfCheck = () => checks?.find(({ id }) => id === check)?.needs(ctx)[0] ?? [];
-  const effects = firstAlternative?.split(' and ') ?? [...effectsOfRequests(), ...effectsOfCheck()];
+  const effects = firstAlternative ?? [...effectsOfRequests(), ...effectsOfCheck()];
   const missing = (['spends', 'mutates'] as const).filter((effect) => effects.includes(effect) && !ctx.cluster.allow.includes(effect));
-  return missing.map((effect) => ({ check, label: `--allow ${effect}` }));
+  return missing.map((effect) => ({ check, label: `--allow ${effect}`, permission: effect }));
 }
 
 /**
@@ -107,17 +86,19 @@ export function suggestedAdditionsOf(view: RunView): readonly Addition[] {
   const skippedByReason = groupedBy(view.cells.filter(lacksSettingOrPermission), ({ cell, verdict }) => `${cell.check} ${verdict.reason}`);
   const oneCasePerReason = [...skippedByReason.values()].flatMap((group) => group.slice(0, 1));
   const needs = [
-    ...(view.record.planned?.notApplicable ?? []).flatMap(({ check, why }) => settingNeeded(check, why, view)),
+    ...(view.record.planned?.notApplicable ?? []).flatMap((entry) => settingNeeded(entry.check, settingMissingForCheck(entry), view)),
     ...oneCasePerReason.flatMap((skipped) =>
-      lacksPermission(skipped) ? permissionNeeded(skipped, view) : settingNeeded(skipped.cell.check, skipped.verdict.reason, view),
+      lacksPermission(skipped)
+        ? permissionNeeded(skipped, view)
+        : settingNeeded(skipped.cell.check, settingMissingForCase(skipped, view.checks), view),
     ),
   ];
   // A setting has an example line, and a permission has none.
   const permissionsFirst = (a: Addition, b: Addition): number => Number(a.example !== undefined) - Number(b.example !== undefined);
   return [...groupedBy(needs, ({ label }) => label)]
     .map(([label, group]): Addition => {
-      const example = group[0]?.example;
-      return { label, ...omitUndefined({ example }), checks: unique(group.map(({ check }) => check)) };
+      const { example, permission } = group[0] ?? {};
+      return { label, ...omitUndefined({ example, permission }), checks: unique(group.map(({ check }) => check)) };
     })
     .sort((a, b) => permissionsFirst(a, b) || b.checks.length - a.checks.length);
 }

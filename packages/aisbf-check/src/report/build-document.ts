@@ -14,9 +14,10 @@ import { inconclusiveComparison } from './comparison/comparison-rows.js';
 import { convergenceOf } from './convergence.js';
 import { coverageOf } from './coverage.js';
 import type { CheckSummary, Document } from './document.js';
-import { allowOptions, inconclusiveChecksOf } from './inconclusive.js';
+import { inconclusiveChecksOf } from './inconclusive.js';
 import { proxyDocument } from './proxy-text.js';
 import { remarksOf } from './remarks.js';
+import { allowOptions, permissionSetsOf } from './remedies.js';
 import { summarizeSpecs } from './specs/spec-summary.js';
 import { timingOf } from './timing-of.js';
 
@@ -38,22 +39,22 @@ function overallVerdict(exitCode: 0 | 1 | 2, { findings }: Diagnosis): Document[
   return exitCode === 0 && findings.some(({ waived }) => waived === null) ? 'warn' : VERDICT_BY_EXIT_CODE[exitCode];
 }
 
+const SIDE_EFFECTS: Readonly<Record<string, string>> = { spends: 'sends completions', mutates: 'writes test data' };
+
 /** If a check was skipped for lack of a permission, replaces its reason with the `--allow` option that it needs. */
 function withPermissionHint(summary: CheckSummary, view: RunView, checks: readonly Check[]): CheckSummary {
   const check = checks.find(({ id }) => id === summary.id);
   if (summary.verdict !== 'not-evaluated' || check === undefined) return summary;
   const hasPermissions = canPass(check, view.ctx);
   if (hasPermissions) return summary;
-  // A check lists alternative sets of side effects, and needs the permissions for one set. Reading needs no permission.
-  const alternatives = check.needs(view.ctx).map((effects) => effects.filter((effect) => effect !== 'read').join(' and '));
+  const alternatives = permissionSetsOf(check, view.ctx);
   // If the cluster file also lacks a setting for the check, a permission alone would not help.
   const lacksSetting = view.cells.some(
     ({ cell: testCase, verdict: result }) => testCase.check === check.id && isSkippedForMissingSetting(result),
   );
   if (alternatives.length === 0 || lacksSetting) return summary;
-  const permissions = alternatives.join(' or ');
-  const sideEffects = permissions.replaceAll('spends', 'sends completions').replaceAll('mutates', 'writes test data');
-  return { ...summary, reason: `${sideEffects}: add ${allowOptions(permissions)}` };
+  const sideEffects = alternatives.map((set) => set.map((effect) => SIDE_EFFECTS[effect] ?? effect).join(' and ')).join(' or ');
+  return { ...summary, reason: `${sideEffects}: add ${allowOptions(alternatives)}`, hasRemedy: true };
 }
 
 /** Builds the document that `--json` prints from an evaluated run and its diagnosis. It has no side effects. */
@@ -66,7 +67,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
   const exitCode = exitCodeOfChecks === 0 && notCompared.length > 0 ? 2 : exitCodeOfChecks;
   const { started, decided: contractDecision, ended } = view.record;
   const convergence = convergenceOf(view);
-  const summaries = summarizeChecks(view);
+  const summaries = summarizeChecks(view, checks);
   const specs = summarizeSpecs(view);
   const proxy = proxyDocument(started.cluster);
   const missingShards = missingShardsIn(view.record);

@@ -13,6 +13,6 @@ describe('the verdict of a check', () => {
   ] as const)('%j is %s', (statuses, verdict) => {
     const view = viewOf(statuses.map((status, at) => judged({ check: 'tls', node: `n${at}` }, status, 'why')));
     const record = { ...view.record, started: { ...view.record.started, checks: [{ id: 'tls', version: 1 }] } };
-    expect(summarizeChecks({ ...view, record })).toMatchObject([{ id: 'tls', verdict }]);
+    expect(summarizeChecks({ ...view, record }, [])).toMatchObject([{ id: 'tls', verdict }]);
   });
 });

@@ -1,7 +1,9 @@
+import type { Check } from '../checks/core/check.js';
 import { casesOfCheck } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { ResultStatus } from '../model/test-result.js';
 import type { CheckSummary } from './document.js';
+import { hasRemedy } from './remedies.js';
 
 // Combines the results (`verdict`) of a check's test cases into one summary. The status `not-evaluated` means skipped.
 
@@ -25,16 +27,18 @@ function commonestReason(cases: readonly JudgedCase[], status: ResultStatus): st
   return reason;
 }
 
-function summaryOf(view: RunView, id: string): CheckSummary {
+function summaryOf(view: RunView, id: string, checks: readonly Check[]): CheckSummary {
   const cases = casesOfCheck(view, id);
   const count = (status: ResultStatus) => cases.filter(({ verdict }) => verdict.status === status).length;
   // The summary stores these counts in its field `cells`.
   const counts = { pass: count('pass'), fail: count('fail'), unknown: count('unknown'), notEvaluated: count('not-evaluated') };
   const worstStatus = mergeStatuses(cases.map(({ verdict }) => verdict.status));
+  // A failed check has no reason here, because the findings state the cause.
+  if (worstStatus === 'pass' || worstStatus === 'fail') return { id, verdict: worstStatus, cells: counts, reason: null };
   if (worstStatus !== undefined) {
-    // A failed check has no reason here, because the findings state the cause.
-    const reason = worstStatus === 'pass' || worstStatus === 'fail' ? null : commonestReason(cases, worstStatus);
-    return { id, verdict: worstStatus, cells: counts, reason };
+    const reason = commonestReason(cases, worstStatus);
+    const quotedCase = cases.find(({ verdict }) => verdict.reason === reason);
+    return { id, verdict: worstStatus, cells: counts, reason, hasRemedy: quotedCase !== undefined && hasRemedy(quotedCase, checks) };
   }
   // The check has no applicable test case. The reason is in the plan, or else in the results of its test cases.
   const { planned } = view.record;
@@ -42,11 +46,13 @@ function summaryOf(view: RunView, id: string): CheckSummary {
   const notApplicableReason = reasonInPlan ?? commonestReason(cases, 'not-applicable');
   if (notApplicableReason !== null) return { id, verdict: 'not-applicable', cells: counts, reason: notApplicableReason };
   const skipReason = planned === undefined ? 'the run ended before this check was planned' : 'none of its test cases is selected';
-  return { id, verdict: 'not-evaluated', cells: counts, reason: skipReason };
+  return { id, verdict: 'not-evaluated', cells: counts, reason: skipReason, hasRemedy: false };
 }
 
 /** Returns one summary for each check, in the order of the run. A shard lists only the checks that it has test cases for. */
-export function summarizeChecks(view: RunView): readonly CheckSummary[] {
+export function summarizeChecks(view: RunView, loadedChecks: readonly Check[]): readonly CheckSummary[] {
   const { checks, shard } = view.record.started;
-  return checks.filter(({ id }) => shard === undefined || casesOfCheck(view, id).length > 0).map(({ id }) => summaryOf(view, id));
+  return checks
+    .filter(({ id }) => shard === undefined || casesOfCheck(view, id).length > 0)
+    .map(({ id }) => summaryOf(view, id, loadedChecks));
 }

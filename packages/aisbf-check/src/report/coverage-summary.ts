@@ -5,6 +5,8 @@ export interface NotCovered {
   readonly declare: string;
   /** A line to add to the cluster file, or a command to run. */
   readonly example: string;
+  /** What to add, such as `redis:`, `a test user` or `--allow spends`. It is null if `declare` holds a reason. Older documents lack it. */
+  readonly remedy?: string | null;
 }
 
 /** This `area` is reported if the budget was too small to test each route with every identity (API token) on every node. */

@@ -1,12 +1,13 @@
 import type { CheckContext } from '../checks/core/check.js';
 import { declaresSeveralWorkers, isAuthenticationOff, isResponseCacheInMysql } from '../checks/core/choices.js';
-import { DECLARATIONS, type DeclarationName, declarationOf } from '../checks/core/declare.js';
+import { declarationWithKey } from '../checks/core/declare.js';
 import { settingMissingForCanary } from '../checks/scenarios/canary-row.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Allowance } from '../model/effect.js';
 import { type Coverage, EVERY_IDENTITY, type NotCovered } from './coverage-summary.js';
 import type { CheckSummary } from './document.js';
+import { needsSetting } from './remedies.js';
 import { untestedForms } from './request-forms.js';
 
 /*
@@ -14,18 +15,12 @@ import { untestedForms } from './request-forms.js';
  * result (`verdict`).
  */
 
-/** The area was not tested because the cluster file lacks a setting. `DECLARATIONS` lists the settings. */
-const needsSetting = (area: string, name: DeclarationName): NotCovered => ({
-  area,
-  declare: DECLARATIONS[name].key,
-  example: DECLARATIONS[name].example,
-});
-
 /** The area was not tested because the run lacked a permission: `spends` for paid chat completions, or `mutates` for writing test data. */
 const needsPermission = (area: string, allow: Allowance): NotCovered => ({
   area,
   declare: `--allow ${allow}`,
   example: `aisbf-check diagnose --allow ${allow}`,
+  remedy: `--allow ${allow}`,
 });
 
 /** The area could not be tested, and no setting would help. The user is pointed to the explanation of the check. */
@@ -33,6 +28,7 @@ const untestable = (area: string, why: string, check: string): NotCovered => ({
   area,
   declare: why,
   example: `aisbf-check explain ${check}`,
+  remedy: null,
 });
 
 const hasResult = ({ verdict }: JudgedCase): boolean => verdict.status === 'pass' || verdict.status === 'fail';
@@ -42,8 +38,8 @@ function missingSettingOf(area: string, cases: readonly JudgedCase[]): readonly 
   if (cases.some(hasResult)) return [];
   // The result of a test case that lacks a setting has the setting's key in `data.declare`.
   const missingKey = cases.map(({ verdict }) => verdict.data['declare']).find((key) => typeof key === 'string');
-  const declaration = declarationOf(missingKey ?? '');
-  return declaration === undefined ? [] : [{ area, declare: declaration.key, example: declaration.example }];
+  const name = declarationWithKey(missingKey ?? '');
+  return name === undefined ? [] : [needsSetting(area, name)];
 }
 
 /** The database is tested by writing a test row (the canary) and looking for it on every node, so write access is needed too. */
@@ -80,6 +76,7 @@ function identityCoverage({ record: { planned, started } }: RunView): readonly N
       area: EVERY_IDENTITY,
       declare: `budget of ${started.cluster.budget?.completions} completions`,
       example: `budget: { completions: ${completionsNeeded} }`,
+      remedy: null,
     },
   ];
 }

@@ -53,6 +53,7 @@ const finding = z.looseObject({
     .string()
     .exactOptional()
     .describe('The subject of a finding without suspects, such as a waiver. It distinguishes findings with the same id.'),
+  failedChecks: z.array(z.string()).exactOptional().describe('Only for unattributed: the checks whose failures the title counts.'),
   pattern: z.enum(PATTERN_NAMES).exactOptional().describe('Which requests of the suspects fail or are slow.'),
   // `inside` counts the test cases that involve the suspects, and `outside` counts the others.
   evidence: z.looseObject({ inside: failureCount, outside: failureCount, facts: z.array(z.string()) }),
@@ -81,6 +82,10 @@ const checkSummary = z.looseObject({
   // The number of test cases with each result.
   cells: z.looseObject({ pass: count, fail: count, unknown: count, notEvaluated: count }),
   reason: z.string().nullable(),
+  hasRemedy: z
+    .boolean()
+    .exactOptional()
+    .describe('For an inconclusive or skipped check: whether the reason names a setting or an option to add.'),
 });
 
 /** One execution of a spec, which is a test that a user wrote. */
@@ -180,7 +185,14 @@ export const documentSchema = z
     coverage: z.looseObject({
       evaluated: count.describe('The number of checks in which at least one test case passed or failed.'),
       of: count.describe('The total number of checks in the run.'),
-      notCovered: z.array(z.looseObject({ area: z.string(), declare: z.string(), example: z.string() })),
+      notCovered: z.array(
+        z.looseObject({
+          area: z.string(),
+          declare: z.string(),
+          example: z.string(),
+          remedy: z.string().nullable().exactOptional().describe('The setting or option to add; null if declare holds a reason.'),
+        }),
+      ),
     }),
     inconclusive: z
       .array(z.looseObject({ check: z.string(), testCases: count, reason: z.string(), hint: z.string() }))

@@ -20,6 +20,8 @@ export interface CheckSummary {
   readonly cells: { readonly pass: number; readonly fail: number; readonly unknown: number; readonly notEvaluated: number };
   /** Why the check was inconclusive, skipped or not applicable. It is null if the check passed or failed. */
   readonly reason: string | null;
+  /** For a check that was inconclusive or skipped: whether `reason` names a setting or an option to add. Older documents lack it. */
+  readonly hasRemedy?: boolean;
 }
 
 /** The result of a run, as `diagnose --json`, `gate --json` and `judge --json` print it. Later versions may add fields, but never change one. */

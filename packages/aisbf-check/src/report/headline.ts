@@ -1,7 +1,8 @@
+import { readLegacyReason } from '../compat/legacy-reasons.js';
 import type { Gap } from '../record/gaps.js';
-import { declarationIn, declarationLabel } from './additions.js';
 import type { NotCovered } from './coverage-summary.js';
-import type { Document } from './document.js';
+import type { CheckSummary, Document } from './document.js';
+import { declarationLabel } from './remedies.js';
 import { lackingPermissionText } from './specs/spec-rows.js';
 import { plural } from './words.js';
 
@@ -12,12 +13,13 @@ export interface Headline {
   readonly text: string;
 }
 
-/** Returns advice such as `add mysql:` or `add --allow spends`, or undefined if no setting would help. */
-function remedyOf({ declare, example }: NotCovered): string | undefined {
-  // `declare` is the missing option, the missing key of the cluster file, or the reason why the area cannot be tested.
-  if (declare.startsWith('--')) return `add ${declare}`;
-  const name = declarationIn(example);
-  return name === undefined ? undefined : `add ${declarationLabel(name)}`;
+/** Returns what to add, such as `mysql:` or `--allow spends`, or null if no setting would help. */
+function remedyOf({ remedy, declare, example }: NotCovered): string | null {
+  if (remedy !== undefined) return remedy;
+  // The document was written by an older version.
+  if (readLegacyReason(declare).isOption) return declare;
+  const { setting } = readLegacyReason(example);
+  return setting === undefined ? null : declarationLabel(setting);
 }
 
 /** Lists the areas that were not tested, each with its remedy or reason. `brief` omits the remedies. */
@@ -25,8 +27,8 @@ function notTestedText({ coverage }: Document, brief: boolean): string {
   const areas = coverage.notCovered.map((gap) => {
     const remedy = remedyOf(gap);
     const { area, declare: reason } = gap;
-    if (remedy === undefined) return `${area} (${reason})`;
-    return brief ? area : `${area} (${remedy})`;
+    if (remedy === null) return `${area} (${reason})`;
+    return brief ? area : `${area} (add ${remedy})`;
   });
   return areas.length === 0 ? '' : ` Not tested: ${areas.join(', ')}.`;
 }
@@ -42,11 +44,11 @@ function coveredText(document: Document, brief = false): string {
 
 /** Lists the checks that have test cases without a result. Checks that only lack a setting or a permission are omitted. */
 function incompleteChecksText({ checks }: Document): string {
-  const lacksSettingOrPermission = (reason: string | null): boolean =>
-    reason !== null && (declarationIn(reason) !== undefined || reason.includes('--allow '));
+  const lacksSettingOrPermission = ({ reason, hasRemedy }: CheckSummary): boolean =>
+    hasRemedy ?? (reason !== null && readLegacyReason(reason).hasRemedy);
   const incomplete = checks
     .filter(({ cells: counts, verdict }) => counts.unknown > 0 || counts.notEvaluated > 0 || verdict === 'not-evaluated')
-    .filter(({ reason }) => !lacksSettingOrPermission(reason))
+    .filter((summary) => !lacksSettingOrPermission(summary))
     .map(({ id }) => id);
   return incomplete.length === 0 ? '' : ` Incomplete: ${incomplete.join(', ')}.`;
 }

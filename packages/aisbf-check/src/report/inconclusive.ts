@@ -1,10 +1,13 @@
 import type { Check } from '../checks/core/check.js';
 import { isSkippedForMissingSetting } from '../checks/core/results.js';
 import { didYouMean } from '../cluster-file/did-you-mean.js';
+import { readLegacyReason } from '../compat/legacy-reasons.js';
 import { testsDeclaredRoute } from '../diagnose/policy/declared-routes.js';
 import { requiredChecks, type UnmetCheck, unexplainedInconclusiveCases, unmetChecks } from '../diagnose/policy/exit-code.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
+import { decodePermissionSets, type PermissionSets } from '../model/permission-sets.js';
+import { allowOptions, isBuiltIn, permissionSetsOf } from './remedies.js';
 
 /*
  * Explains why a run is inconclusive: a check that the cluster file lists under `require` has no result. A `JudgedCase` is a test case
@@ -21,9 +24,6 @@ export interface Inconclusive {
   /** What the user can do to get a result. */
   readonly hint: string;
 }
-
-/** Formats permissions as options: `spends` becomes `--allow spends`, and `mutates or spends` becomes `--allow mutates or --allow spends`. */
-export const allowOptions = (allow: string): string => `--allow ${allow.replaceAll(' or ', ' or --allow ').replaceAll(' and ', ',')}`;
 
 const RETRY_HINT = 'Run it again: another run may have a result.';
 
@@ -51,15 +51,11 @@ const HINTS: Readonly<Record<string, string>> = {
 
 const addSettingOrDropCheckHint = (check: string): string => `Add that line to the cluster file, or remove ${check} from require.`;
 
-/** Returns the permission that a skipped test case lacked. If the result names no permission, the check's side effects determine it. */
-function missingPermissionOf({ cell, verdict: { data } }: JudgedCase, view: RunView, checks: readonly Check[]): string | undefined {
-  if (typeof data['allow'] === 'string') return data['allow'];
-  if (data['because'] !== 'effect-not-allowed') return undefined;
-  // A check lists alternative sets of side effects, and needs the permissions for one set. Reading needs no permission.
-  const effectSets = checks.find(({ id }) => id === cell.check)?.needs(view.ctx) ?? [];
-  const alternatives = effectSets.map((effects) => effects.filter((effect) => effect !== 'read').join(' and '));
-  const permissions = alternatives.join(' or ');
-  return permissions === '' ? undefined : permissions;
+/** Returns the permissions that a skipped test case lacked. If the result names none, the check's side effects determine them. */
+function missingPermissionsOf({ cell, verdict: { data } }: JudgedCase, view: RunView, checks: readonly Check[]): PermissionSets {
+  if (typeof data['allow'] === 'string') return decodePermissionSets(data['allow']);
+  const check = checks.find(({ id }) => id === cell.check);
+  return data['because'] === 'effect-not-allowed' && check !== undefined ? permissionSetsOf(check, view.ctx) : [];
 }
 
 function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]): string {
@@ -67,8 +63,8 @@ function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]):
   // The cluster file lacks a setting. The reason, which is printed before the hint, quotes the line to add.
   if (isSkippedForMissingSetting(verdict))
     return testsDeclaredRoute(view, testCase) ? 'Add that line to the cluster file.' : addSettingOrDropCheckHint(cell.check);
-  const allow = missingPermissionOf(testCase, view, checks);
-  if (allow !== undefined) return `Run it with ${allowOptions(allow)}: ${cell.check} needs that.`;
+  const allow = missingPermissionsOf(testCase, view, checks);
+  if (allow.flat().length > 0) return `Run it with ${allowOptions(allow)}: ${cell.check} needs that.`;
   if (verdict.data['class'] === 'store-denied') return 'Grant the permission: aisbf-check doctor prints the line.';
   if (verdict.code === 'store-access') return 'Correct the account in the cluster file: aisbf-check doctor tests it.';
   const { because } = verdict.data;
@@ -79,8 +75,16 @@ function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]):
   return `aisbf-check explain ${cell.check} says what the check needs; --skip ${cell.check} skips it.`;
 }
 
+/** Whether the reason why a check has no test cases quotes a line to add to the cluster file. */
+function asksForSetting(check: string, why: string, view: RunView, checks: readonly Check[]): boolean {
+  const planEntry = view.record.planned?.notApplicable.find((entry) => entry.check === check);
+  if (planEntry === undefined && isBuiltIn(check, checks)) return false;
+  const missingSetting = planEntry?.missingSetting;
+  return missingSetting === undefined ? readLegacyReason(why).asksForLine : missingSetting !== null;
+}
+
 /** Describes a required check that has no test cases, because its id is unknown or because it does not apply to this cluster. */
-function describeCheckWithoutCases({ check, why }: UnmetCheck, checks: readonly Check[]): Inconclusive {
+function describeCheckWithoutCases({ check, why }: UnmetCheck, view: RunView, checks: readonly Check[]): Inconclusive {
   // Only a check with an unknown id has no reason.
   if (why === undefined) {
     const checkIds = checks.map(({ id }) => id);
@@ -91,8 +95,7 @@ function describeCheckWithoutCases({ check, why }: UnmetCheck, checks: readonly 
       hint: 'Correct it under require in the cluster file.',
     };
   }
-  const reasonQuotesSetting = /; (add|declare) /.test(why);
-  const hint = reasonQuotesSetting
+  const hint = asksForSetting(check, why, view, checks)
     ? addSettingOrDropCheckHint(check)
     : `Remove ${check} from require, or see aisbf-check explain ${check}.`;
   return { check, testCases: 0, reason: why, hint };
@@ -108,7 +111,7 @@ export function inconclusiveChecksOf(view: RunView, checks: readonly Check[], ex
   const unmetById = new Map(unmetChecks(view, checks).map((entry) => [entry.check, entry]));
   return [...new Set(requiredChecks(view, checks))].flatMap((check) => {
     const unmetCheck = unmetById.get(check);
-    if (unmetCheck !== undefined) return [describeCheckWithoutCases(unmetCheck, checks)];
+    if (unmetCheck !== undefined) return [describeCheckWithoutCases(unmetCheck, view, checks)];
     const cases = casesWithoutResult.filter(({ cell }) => cell.check === check);
     const reasonCount = ({ verdict }: JudgedCase): number => cases.filter((other) => other.verdict.reason === verdict.reason).length;
     const [caseWithCommonestReason] = cases.toSorted((a, b) => reasonCount(b) - reasonCount(a));

@@ -1,5 +1,5 @@
 import { isPlainObject } from 'es-toolkit';
-import { DECLARATIONS, type DeclarationName } from '../checks/core/declare.js';
+import type { DeclarationName } from '../checks/core/declare.js';
 import { isSkippedForMissingSetting } from '../checks/core/results.js';
 import { chatThatWritesUsage, isUsageCount } from '../checks/scenarios/usage-rows.js';
 import { casesOfCheck, isConclusive } from '../judge/result-queries.js';
@@ -7,6 +7,7 @@ import type { RunView } from '../judge/run-view.js';
 import type { HttpRequest } from '../model/probe-request.js';
 import { isFilteredOrShard } from '../record/gaps.js';
 import type { NotCovered } from './coverage-summary.js';
+import { needsSetting } from './remedies.js';
 
 // Finds the kinds of request that a run never sent, so that the report can list them as not covered.
 
@@ -110,9 +111,9 @@ export function untestedForms(view: RunView): readonly NotCovered[] {
     const [firstUntested] = untested;
     if (firstUntested === undefined) return [];
     const setting = missingSetting?.(view);
-    // The report shows the reason for the gap, and an example of how to close the gap.
-    const { key: reason, example } = setting ? DECLARATIONS[setting] : { key: 'this run sent none', example: 'aisbf-check diagnose --all' };
     const isUntestedEverywhere = untested.length === usedEntries.length;
-    return { area: isUntestedEverywhere ? name : `${name} ${ENTRY_LABELS[firstUntested.entry]}`, declare: reason, example };
+    const area = isUntestedEverywhere ? name : `${name} ${ENTRY_LABELS[firstUntested.entry]}`;
+    if (setting) return needsSetting(area, setting);
+    return { area, declare: 'this run sent none', example: 'aisbf-check diagnose --all', remedy: null };
   });
 }

@@ -3,6 +3,7 @@ import type { CheckContext } from '../checks/core/check.js';
 import { identityOf, isEffectAllowed, testUserOf } from '../checks/core/nodes.js';
 import { needMissing, notEvaluated } from '../checks/core/results.js';
 import { whyChangesAreForbidden } from '../checks/scenarios/convergence.js';
+import { encodePermissionSets } from '../model/permission-sets.js';
 import type { Spec, SpecStep } from '../model/spec.js';
 import type { SpecResult } from './call-result.js';
 import { dashboardAccountOf } from './send/login.js';
@@ -38,7 +39,7 @@ export function whyNotRun(ctx: CheckContext, spec: Spec, identity: string): Spec
   if (missing.length > 0)
     return notEvaluated('withheld', `skipped: it needs --allow ${missing.join(',')}`, noEvidence, {
       because: 'effect-not-allowed',
-      allow: missing.join(' and '),
+      allow: encodePermissionSets([missing]),
     });
   if (!changesCluster(spec)) return undefined;
   const productionReason = whyChangesAreForbidden(ctx);

@@ -4,7 +4,7 @@ import { hasReloadedConfig } from '../../contracts/dashboard.js';
 import type { Watcher } from '../../model/probe-request.js';
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
-import { declarationHint, missingSettingReason } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import { attempt, type Judging, together } from '../core/judging.js';
 import { isEffectAllowed, probedNodes, writableUsers } from '../core/nodes.js';
 import { answered } from '../core/responses.js';
@@ -68,7 +68,7 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
     if (ctx.contract.requiredColumns['user_rotations'] === undefined) return 'this release has no user rotations';
     if (writableUsers(ctx).length === 0) return missingSettingReason('testUser');
     if (dashboardTestUser(ctx) === undefined)
-      return `needs the dashboard login of the dedicated test user; ${declarationHint('dashboard')}`;
+      return missingSettingReason('dashboard', 'needs the dashboard login of the dedicated test user');
     return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : whyChangesAreForbidden(ctx);
   },
   // The check needs the permission to change data.

@@ -5,6 +5,7 @@ import type { Contract } from '../../contracts/contract.js';
 import type { Effect } from '../../model/effect.js';
 import type { Layer, Severity, TestCase } from '../../model/test-case.js';
 import type { ResultKind, TestResult } from '../../model/test-result.js';
+import type { SkipReason } from './declare.js';
 import type { Judging } from './judging.js';
 import type { SoleCallers } from './sole-callers.js';
 
@@ -51,6 +52,8 @@ export interface Check<K extends ResultKind = ResultKind> {
   readonly version: number;
   /** Returns why the check does not apply to this cluster (no Redis declared, only one node), or undefined if it applies. */
   notApplicable(ctx: CheckContext): string | undefined;
+  /** Returns the name of the setting that `notApplicable` asks for, if any. Only the built-in checks have this method. */
+  missingSetting?(ctx: CheckContext): string | undefined;
   /** Returns alternative sets of permissions, any one of which is enough to reach a pass. A read-only check returns `[[]]`. */
   needs(ctx: CheckContext): readonly (readonly Effect[])[];
   /** Returns the test cases, for example one for each node. */
@@ -69,5 +72,16 @@ export interface Check<K extends ResultKind = ResultKind> {
   readonly isChatOfEach?: true;
 }
 
-/** Returns the check unchanged and gives it its type. `K` declares the codes and data of its results. */
-export const defineCheck = <K extends ResultKind = ResultKind>(check: Check<K>): Check<K> => check;
+/** A built-in check as it is written. Its `notApplicable` may return a missing setting together with the reason. */
+interface CheckDefinition<K extends ResultKind> extends Omit<Check<K>, 'notApplicable' | 'missingSetting'> {
+  notApplicable(ctx: CheckContext): SkipReason | string | undefined;
+}
+
+/** Builds a built-in check. `K` declares the codes and data of its results. */
+export function defineCheck<K extends ResultKind = ResultKind>(definition: CheckDefinition<K>): Check<K> {
+  const skipReasonOf = (ctx: CheckContext): SkipReason | undefined => {
+    const reason = definition.notApplicable(ctx);
+    return typeof reason === 'string' ? { why: reason } : reason;
+  };
+  return { ...definition, notApplicable: (ctx) => skipReasonOf(ctx)?.why, missingSetting: (ctx) => skipReasonOf(ctx)?.missingSetting };
+}

@@ -58,7 +58,12 @@ export const skippedForMissingSetting: SkippedResultBuilder<DeclarationName> = (
   reason: string,
   evidence: Evidence = [],
   data: ResultData = {},
-) => needMissing(DECLARATIONS[name].key, `${reason}; ${declarationHint(name)}`, evidence, { ...data, declare: DECLARATIONS[name].key });
+) =>
+  needMissing(DECLARATIONS[name].key, `${reason}; ${declarationHint(name)}`, evidence, {
+    ...data,
+    declare: DECLARATIONS[name].key,
+    missingSetting: name,
+  });
 
 /** Returns a builder for the result of a test case that lacks the permission to spend tokens (`spends`) or to change data (`mutates`). */
 const notAllowed = (allow: 'spends' | 'mutates') => (reason: string) =>

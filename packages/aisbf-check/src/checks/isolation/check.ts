@@ -35,7 +35,11 @@ export const isolation: Check<IsolationKind> = defineCheck({
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     const [noTenantsReason, noClientsReason] = [whyNoTenantCases(ctx), whyNoConcurrentClients(ctx)];
-    return noTenantsReason !== undefined && noClientsReason !== undefined ? `${noTenantsReason}; or it ${noClientsReason}` : undefined;
+    if (noTenantsReason === undefined || noClientsReason === undefined) return undefined;
+    return {
+      why: `${noTenantsReason.why}; or it ${noClientsReason.why}`,
+      missingSetting: noTenantsReason.missingSetting ?? noClientsReason.missingSetting,
+    };
   },
   // Detecting swapped responses needs the permission to spend tokens. Finding routes with equal ids only reads and needs none.
   needs: (ctx) => (whyNoConcurrentClients(ctx) === undefined ? [['spends']] : [[]]),

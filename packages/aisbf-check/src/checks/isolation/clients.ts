@@ -3,7 +3,7 @@ import type { ModelRef } from '../../contracts/contract.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../core/check.js';
-import { declarationHint } from '../core/declare.js';
+import { missingSettingReason, type SkipReason } from '../core/declare.js';
 import { identityOf, routesExpectedToSucceed } from '../core/nodes.js';
 import { chatRequest, directProvidersOf } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
@@ -42,9 +42,9 @@ export const concurrentClients = memoizePerObject((ctx: CheckContext): readonly 
 });
 
 /** Returns why concurrent chats cannot be tested, or undefined if they can. */
-export const whyNoConcurrentClients = (ctx: CheckContext): string | undefined =>
+export const whyNoConcurrentClients = (ctx: CheckContext): SkipReason | undefined =>
   // `company` names the hint that says how to declare 2 such users.
-  concurrentClients(ctx).length < 2 ? `needs two users with routes to different providers; ${declarationHint('company')}` : undefined;
+  concurrentClients(ctx).length < 2 ? missingSettingReason('company', 'needs two users with routes to different providers') : undefined;
 
 /** Returns an ordinary chat that shows whether the client's provider works on this node. The check `route-matrix` sends the same chat. */
 export const clientControlChat = (

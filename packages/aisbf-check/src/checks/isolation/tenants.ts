@@ -2,7 +2,7 @@ import type { Identity } from '../../cluster-file/cluster.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext, Cost } from '../core/check.js';
-import { declarationHint } from '../core/declare.js';
+import { missingSettingReason, type SkipReason } from '../core/declare.js';
 import { attempt, type Judging, observe, together } from '../core/judging.js';
 import { identityOf, isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { answered } from '../core/responses.js';
@@ -19,10 +19,10 @@ import { type GlobalRoute, globalRoutesOf, type Tenant, tenantsIn, tenantsReques
 // autoselect has the same id as a global one, so that both may share entries in the response cache.
 
 /** Returns why routes with equal ids cannot be tested, or undefined if they can. */
-export function whyNoTenantCases(ctx: CheckContext): string | undefined {
-  if (ctx.cluster.mysql === undefined) return `needs MySQL to find users whose routes have the same id; ${declarationHint('mysql')}`;
-  if (ctx.contract.requiredColumns['user_rotations'] === undefined) return 'this release has no user rotations';
-  return globalRoutesOf(ctx).length === 0 ? `needs a route to a rotation or autoselect; ${declarationHint('routes')}` : undefined;
+export function whyNoTenantCases(ctx: CheckContext): SkipReason | undefined {
+  if (ctx.cluster.mysql === undefined) return missingSettingReason('mysql', 'needs MySQL to find users whose routes have the same id');
+  if (ctx.contract.requiredColumns['user_rotations'] === undefined) return { why: 'this release has no user rotations' };
+  return globalRoutesOf(ctx).length === 0 ? missingSettingReason('routes', 'needs a route to a rotation or autoselect') : undefined;
 }
 
 /** The assumed maximum of direct chats that test the providers of a route before the route itself is called. */

@@ -1,5 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { omit } from 'es-toolkit';
 import { readConfigurationBytes, whyUnreadable } from '../../cluster-file/read-text.js';
 import { toCurrentCheck } from '../../compat/current-check.js';
 import { SPECS_CHECK } from '../../model/spec.js';
@@ -50,7 +51,8 @@ async function exportsOf(file: string): Promise<readonly unknown[]> {
 
 /** Sets the check's id on all of its test cases (`cells`), so that they are never evaluated by another check. */
 const withCheckIdOnCases = (check: Check): Check => ({
-  ...check,
+  // A custom check that copies a built-in one may replace its reasons, so it must not inherit the setting that those asked for.
+  ...omit(check, ['missingSetting']),
   cells: (ctx) => check.cells(ctx).map((testCase) => ({ ...testCase, check: check.id })),
 });
 

@@ -1,7 +1,7 @@
 import type { Identity } from '../../cluster-file/cluster.js';
 import { TEST_ROTATION_PREFIX } from '../config-convergence/dashboard-user.js';
 import type { Check, CheckContext } from '../core/check.js';
-import { declarationHint } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import { testUserOf } from '../core/nodes.js';
 import { agreementCheck } from '../scenarios/agreement/check.js';
 import type { AgreementItem } from '../scenarios/agreement/items.js';
@@ -60,7 +60,10 @@ export const sameUserConfig: Check<AgreementKind> = agreementCheck({
     return user === undefined ? [] : LISTINGS.map((listing) => comparisonItemFor(ctx, user, listing));
   },
   // This is the reason to report if there are no items.
-  none: `needs a dedicated test user, because reading a user's listings freezes that user's configuration on a node; ${declarationHint('testUser')}`,
+  none: missingSettingReason(
+    'testUser',
+    "needs a dedicated test user, because reading a user's listings freezes that user's configuration on a node",
+  ),
   // Each test case names the identity that reads the listing.
   namesReader: true,
 });

@@ -1,4 +1,5 @@
 import type { Effect } from '../../model/effect.js';
+import { encodePermissionSets } from '../../model/permission-sets.js';
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../core/check.js';
 import { AUTHENTICATION_OFF, isAuthenticationOff } from '../core/choices.js';
@@ -53,7 +54,8 @@ function unprovenResult(ctx: CheckContext, node: string): ProbeResult {
     return skippedForMissingSetting(missingSetting, `reading alone cannot prove that ${node} uses the declared database`);
   const reason = `reading alone cannot prove that ${node} uses the declared database: a copy of it would look the same`;
   const notAllowed = effects.filter((effect) => !isEffectAllowed(ctx, effect));
-  return needMissing(effects.join(' or '), reason, [], notAllowed.length === 0 ? {} : { allow: notAllowed.join(' or ') });
+  const allow = encodePermissionSets(notAllowed.map((effect) => [effect]));
+  return needMissing(effects.join(' or '), reason, [], notAllowed.length === 0 ? {} : { allow });
 }
 
 /** Whether the database dropped the connection. */

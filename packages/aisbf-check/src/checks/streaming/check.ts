@@ -1,5 +1,5 @@
 import { type Check, defineCheck } from '../core/check.js';
-import { declarationHint } from '../core/declare.js';
+import { missingSettingReason } from '../core/declare.js';
 import { isEffectAllowed, probedNodes } from '../core/nodes.js';
 import { spendsNotAllowed } from '../core/results.js';
 import { readCountBeforeChat, splitOffSharedReadCost } from '../scenarios/chat-cases.js';
@@ -22,7 +22,7 @@ export const streaming: Check<StreamingKind> = defineCheck({
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     return streamPairs(ctx).length === 0
-      ? `needs a route that streams, or a direct route to a provider; ${declarationHint('streaming')}`
+      ? missingSettingReason('streaming', 'needs a route that streams, or a direct route to a provider')
       : undefined;
   },
   // The check needs the permission to send chats, which cost money.

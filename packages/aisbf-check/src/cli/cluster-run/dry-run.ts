@@ -53,7 +53,7 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
     assumed: declaredContract(cluster) === undefined,
     allow: cluster.allow,
     cells: testCases,
-    notApplicable: plan.notApplicable,
+    notApplicable: plan.notApplicable.map(({ check, why }) => ({ check, why })),
     worstCase: {
       requests: plan.worstCase.requests,
       completions: plan.worstCase.completions,

@@ -1,5 +1,5 @@
 import { type Check, type CheckContext, defineCheck } from '../../checks/core/check.js';
-import { missingSettingReason } from '../../checks/core/declare.js';
+import { missingSettingReason, type SkipReason } from '../../checks/core/declare.js';
 import { type Judging, observe, observeAll } from '../../checks/core/judging.js';
 import { fail, pass } from '../../checks/core/results.js';
 import { withoutResponse } from '../../checks/core/without-response.js';
@@ -88,7 +88,7 @@ const aclLines = ({ cluster: { redis } }: CheckContext): readonly string[] => [r
 /** Builds a `notApplicable` function that skips a check if MySQL, or this account of it, is not declared. */
 const skipUnlessDeclared =
   (account: 'url' | 'writeUrl' | 'nodesAccount') =>
-  ({ cluster: { mysql } }: CheckContext): string | undefined => {
+  ({ cluster: { mysql } }: CheckContext): SkipReason | string | undefined => {
     if (mysql === undefined) return missingSettingReason('mysql');
     if (mysql[account] !== undefined) return undefined;
     return account === 'writeUrl' ? missingSettingReason('writeUrl') : `mysql.${account} is not declared`;

@@ -1,6 +1,7 @@
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
+import { decodePermissionSets } from '../../model/permission-sets.js';
 import type { ShortForm, Spec } from '../../model/spec.js';
 import type { ResultStatus, TestResult } from '../../model/test-result.js';
 import { mergeStatuses } from '../check-summary.js';
@@ -64,8 +65,7 @@ function testSummary(spec: Spec | ShortForm, judged: JudgedCase, view: RunView):
   // A `ShortForm` is a spec that has no steps. Its result stores no latency, so the duration of its probe is used.
   const latencyMs = 'steps' in spec ? specDataOf(result).latencyMs : durationOf(result, view);
   const missingPermissions = data['because'] === 'effect-not-allowed' ? data['allow'] : undefined;
-  // The result lists missing permissions as `spends and mutates`, but `--allow` takes `spends,mutates`.
-  const allow = typeof missingPermissions === 'string' ? missingPermissions.replaceAll(' and ', ',') : undefined;
+  const allow = typeof missingPermissions === 'string' ? decodePermissionSets(missingPermissions)[0]?.join(',') : undefined;
   const failure = { file, line, column, ...omitUndefined({ expected, received }) };
   return {
     id,

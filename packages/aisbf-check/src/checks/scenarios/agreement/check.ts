@@ -2,6 +2,7 @@ import { memoizePerObject } from '../../../model/once.js';
 import type { TestCase } from '../../../model/test-case.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { type Check, type CheckContext, defineCheck } from '../../core/check.js';
+import type { SkipReason } from '../../core/declare.js';
 import { toJson } from '../../core/json.js';
 import { attempt, type Judging, observe, together } from '../../core/judging.js';
 import { globalIdentities, probedNodes } from '../../core/nodes.js';
@@ -42,7 +43,7 @@ export interface AgreementOptions {
   /** Returns the items to compare. */
   readonly items: (ctx: CheckContext) => readonly AgreementItem[];
   /** The reason why the check does not apply if there are no items. */
-  readonly none: string;
+  readonly none: SkipReason | string;
   /** If true, each test case includes the identity that sends the request. */
   readonly namesReader?: boolean;
 }
