@@ -67,6 +67,13 @@ const MIN_FAILURES_TO_DESCRIBE = 3;
 
 const TIME_INDEPENDENT_PATTERNS: readonly PatternName[] = ['always', 'some', 'by-kind', 'by-size'];
 
+/**
+ * True if every probe of a store failed, while every look-up of the nodes succeeded. The two alternate in the series, which would look
+ * like outages of the store. Only the samples of the nodes' look-ups have an HTTP `exchange`.
+ */
+const failsOnlyForProbes = ({ site: [{ kind }], samples }: RequestSeries): boolean =>
+  kind === 'store' && samples.every(({ failed, exchange }) => failed === (exchange === undefined));
+
 /** Adds the failure pattern of its suspects (such as `always` or `by-size`) to a claim, which is a proposed finding. */
 export function withFailurePattern(view: RunView, claim: Claim): Claim {
   const { finding } = claim;
@@ -87,6 +94,7 @@ export function withFailurePattern(view: RunView, claim: Claim): Claim {
   const series = link ?? maxBy(relevantSeries, (candidate) => failedKeys(candidate).size);
   const detected = series && patternOfSeries(series);
   if (series === undefined || detected === undefined) return claim;
+  if (failsOnlyForProbes(series)) return { ...claim, finding: { ...finding, pattern: 'always' } };
   // A merged run combines several runs with separate clocks. Patterns over time are not reliable then, so they become the plain `some`.
   const isReliable = view.record.merged === undefined || TIME_INDEPENDENT_PATTERNS.includes(detected.pattern);
   const pattern = isReliable ? detected.pattern : 'some';
