@@ -91,6 +91,23 @@ describe('an overdue run', () => {
     expect([{ ...read, effect: 'mutates' as const }, { ...read, step: {} }, get(node('n2'), '/')].filter(skips)).toEqual([]);
   });
 
+  it('skips the balancer in front of a slow node only after the balancer has stalled too', () => {
+    const { wait, send, skips } = simulatedRun();
+    const throughBalancer = get({ kind: 'balancer' }, '/');
+    send(read, 13_000);
+    wait(70_000);
+    expect(skips(throughBalancer)).toBe(false);
+    send(throughBalancer, 3000);
+    expect(skips(throughBalancer)).toBe(true);
+  });
+
+  it('is overdue after 75 s even on a busy machine', () => {
+    const { wait, send, skips } = simulatedRun({ cpuShare: 0.7 });
+    send(read, 20_000, TIMEOUT);
+    wait(55_000);
+    expect(skips(read)).toBe(true);
+  });
+
   it('skips a node whose chats are mostly late, although no provider is late twice in a row', () => {
     const { wait, send, skips } = simulatedRun();
     for (const provider of ['a', 'b', 'c', 'd', 'e', 'f']) send(chatOver(provider), 8000, undefined, true);

@@ -41,6 +41,19 @@ function providerLinksOf(request: Request, target = targetOf(request)): readonly
   return providers.map((provider) => `${provider} on ${target}`);
 }
 
+interface TargetDelays {
+  /** The time lost to requests other than chats. */
+  stalledMs: number;
+  chats: number;
+  stalledChats: number;
+}
+
+/** True if a target stalled for long, or if most of its chats were late whatever their provider, as they are behind a slow database. */
+function hasCostMuchTime({ stalledMs, chats, stalledChats }: TargetDelays): boolean {
+  const areMostChatsLate = stalledChats >= MIN_STALLED_CHATS && 2 * stalledChats > chats;
+  return areMostChatsLate || stalledMs >= MAX_STALLED_WHEN_OVERDUE_MS;
+}
+
 /** Only chats and reads may be skipped. Steps of user-written tests, writes and clean-up are always sent. */
 function isAlwaysSent(request: Request): boolean {
   if (request.step !== undefined) return true;
@@ -64,10 +77,7 @@ export class WaitBudget {
   readonly #triedLinks = new Set<string>();
   /** The provider links whose latest chat stalled. */
   readonly #linksThatJustStalled = new Set<string>();
-  /** Counts the chats that have ended, by target. */
-  readonly #chatCounts = new Map<string, { total: number; stalled: number }>();
-  /** The time lost to requests other than chats, by target. */
-  readonly #stalledMsByTarget = new Map<string, number>();
+  readonly #delaysByTarget = new Map<string, TargetDelays>();
   readonly #minRunMs: number;
   #stalledMs = 0;
   /** Concurrent stalls count once, so time before this moment is not counted again. */
@@ -75,8 +85,8 @@ export class WaitBudget {
   #lastResponseMs = 0;
   #chatsInFlight = 0;
   #lastChatEndMs = Number.NEGATIVE_INFINITY;
-  /** The greatest age that the run is known to have reached. It saves reading the load of this machine for every skipped request. */
-  #reachedAgeMs = 0;
+  /** Set once the run is `#minRunMs` old. It saves reading the load of this machine for every skipped request. */
+  #isOldEnough = false;
 
   /** @param clock gives the time since the run began, with and without the time in which this machine was starved of CPU */
   constructor(
@@ -117,12 +127,13 @@ export class WaitBudget {
 
   #recordStalledTarget(target: string, lostMs: number): void {
     this.#unhealthy.set(target, target);
-    this.#stalledMsByTarget.set(target, (this.#stalledMsByTarget.get(target) ?? 0) + lostMs);
+    this.#delaysOf(target).stalledMs += lostMs;
   }
 
   #countChat(target: string, hasStalled: boolean): void {
-    const { total = 0, stalled = 0 } = this.#chatCounts.get(target) ?? {};
-    this.#chatCounts.set(target, { total: total + 1, stalled: stalled + Number(hasStalled) });
+    const delays = this.#delaysOf(target);
+    delays.chats++;
+    if (hasStalled) delays.stalledChats++;
   }
 
   /** A healthy provider is late now and then, so one late chat does not make its link unhealthy. */
@@ -154,22 +165,29 @@ export class WaitBudget {
   #causeToAvoid(request: Request): string | undefined {
     if (this.#stalledMs < MAX_STALLED_MS || this.#mayShowWhichProviderStalls(request)) return undefined;
     const [name] = [targetOf(request), ...providerLinksOf(request)].flatMap((part) => this.#unhealthy.get(part) ?? []);
-    return name !== undefined && this.#isOlderThan(this.#minRunMs) ? name : undefined;
+    return name !== undefined && this.#hasReachedMinAge() ? name : undefined;
   }
 
-  /** Returns the target if it has cost an overdue run much time, or if most of its chats were late, as they are behind a slow database. */
+  /** Returns the target if it is slow and the run is overdue. A busy machine does not postpone that moment, because the user waits all the same. */
   #targetToAvoidWhenOverdue(request: Request): string | undefined {
+    if (this.clock.now() < this.#minRunMs + OVERDUE_AFTER_MS) return undefined;
     const target = targetOf(request);
-    const { total = 0, stalled = 0 } = this.#chatCounts.get(target) ?? {};
-    const areMostChatsLate = stalled >= MIN_STALLED_CHATS && 2 * stalled > total;
-    const hasCostMuchTime = (this.#stalledMsByTarget.get(target) ?? 0) >= MAX_STALLED_WHEN_OVERDUE_MS;
-    return (areMostChatsLate || hasCostMuchTime) && this.#isOlderThan(this.#minRunMs + OVERDUE_AFTER_MS) ? target : undefined;
+    // A balancer that has stalled probably forwarded the request to a slow node, and will do so again.
+    const targets = target === BALANCER && this.#unhealthy.has(BALANCER) ? [...this.#delaysByTarget.keys()] : [target];
+    const isSlowTarget = targets.some((name) => hasCostMuchTime(this.#delaysOf(name)));
+    return isSlowTarget && this.#hasReachedMinAge() ? target : undefined;
   }
 
-  /** Time in which this machine was starved of CPU does not add to the age of the run. */
-  #isOlderThan(ageMs: number): boolean {
-    if (this.#reachedAgeMs < ageMs && this.clock.now() >= ageMs) this.#reachedAgeMs = this.clock.unstarvedMsSince(0);
-    return this.#reachedAgeMs >= ageMs;
+  /** A young run skips nothing. Time in which this machine was starved of CPU does not add to its age. */
+  #hasReachedMinAge(): boolean {
+    this.#isOldEnough ||= this.clock.now() >= this.#minRunMs && this.clock.unstarvedMsSince(0) >= this.#minRunMs;
+    return this.#isOldEnough;
+  }
+
+  #delaysOf(target: string): TargetDelays {
+    const delays = this.#delaysByTarget.get(target) ?? { stalledMs: 0, chats: 0, stalledChats: 0 };
+    this.#delaysByTarget.set(target, delays);
+    return delays;
   }
 
   /** The first chat over each link, and the repeat of a late chat, go even to an unhealthy node. They show whether a provider is the cause. */
