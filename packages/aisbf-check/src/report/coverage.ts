@@ -1,6 +1,6 @@
 import type { CheckContext } from '../checks/core/check.js';
 import { declaresSeveralWorkers, isAuthenticationOff, isResponseCacheInMysql } from '../checks/core/choices.js';
-import { declarationWithKey } from '../checks/core/declare.js';
+import { declarationWithKey, isDeclarationName } from '../checks/core/declare.js';
 import { settingMissingForCanary } from '../checks/scenarios/canary-row.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
@@ -36,9 +36,9 @@ const hasResult = ({ verdict }: JudgedCase): boolean => verdict.status === 'pass
 /** If none of the test cases has a result, reports the cluster file setting that they need. */
 function missingSettingOf(area: string, cases: readonly JudgedCase[]): readonly NotCovered[] {
   if (cases.some(hasResult)) return [];
-  // The result of a test case that lacks a setting has the setting's key in `data.declare`.
-  const missingKey = cases.map(({ verdict }) => verdict.data['declare']).find((key) => typeof key === 'string');
-  const name = declarationWithKey(missingKey ?? '');
+  // The result of a test case that lacks a setting has the setting's key in `data.declare`. Several settings may share that key.
+  const { declare: key, missingSetting } = cases.find(({ verdict }) => typeof verdict.data['declare'] === 'string')?.verdict.data ?? {};
+  const name = isDeclarationName(missingSetting) ? missingSetting : declarationWithKey(String(key));
   return name === undefined ? [] : [needsSetting(area, name)];
 }
 

@@ -102,6 +102,12 @@ describe('coverage in the headline', () => {
     expect(lineOf(cases)).toContain('Not tested: cache (add routes:), nodes behind the balancer (add entry.upstreamHeader:).');
   });
 
+  it('asks for a user token, and not for a global one, if a check lacks a user', () => {
+    const reach = judged({ check: 'balancer-parity', node: 'n1', entry: 'balancer', part: 'reach' }, 'not-evaluated', '');
+    const line = lineOf([green, routeGreen, withResult(reach, skippedForMissingSetting('user', 'no user'))]);
+    expect(line).toContain('nodes behind the balancer (add a user token)');
+  });
+
   it('is shown for a run with warnings, but not for a failed run', () => {
     expect(lineOf([green, routeGreen], { findings: [aFinding({ severity: 'warning' })] })).toMatch(
       /^WARN {2}1 warning; 2 tests passed in 2 of 3 checks/,
