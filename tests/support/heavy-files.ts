@@ -11,7 +11,7 @@ interface Group {
 /** Test files that run as a sample, to keep `.ci/run` within its time. All other files always run. */
 export const HEAVY_FILES: Readonly<Record<string, Group>> = {
   catalogue: {
-    budgetSeconds: 260,
+    budgetSeconds: 200,
     files: {
       'diagnosis/faults/similar-faults': 150,
       'diagnosis/faults/closed-loop': 80,
@@ -41,7 +41,7 @@ export const HEAVY_FILES: Readonly<Record<string, Group>> = {
     },
   },
   labs: {
-    budgetSeconds: 520,
+    budgetSeconds: 360,
     files: {
       'probe/bad-targets/every-check': 155,
       'cli/first-finding': 40,
