@@ -95,10 +95,18 @@ describe('an overdue run', () => {
     const { wait, send, skips } = simulatedRun();
     const throughBalancer = get({ kind: 'balancer' }, '/');
     send(read, 13_000);
+    send(get(node('n2'), '/'), 10);
     wait(70_000);
     expect(skips(throughBalancer)).toBe(false);
     send(throughBalancer, 3000);
     expect(skips(throughBalancer)).toBe(true);
+  });
+
+  it('skips the balancer at once if all nodes are slow', () => {
+    const { wait, send, skips } = simulatedRun();
+    send(read, 13_000);
+    wait(70_000);
+    expect(skips(get({ kind: 'balancer' }, '/'))).toBe(true);
   });
 
   it('is overdue after 75 s even on a busy machine', () => {

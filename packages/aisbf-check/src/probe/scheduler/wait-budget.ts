@@ -78,6 +78,8 @@ export class WaitBudget {
   /** The provider links whose latest chat stalled. */
   readonly #linksThatJustStalled = new Set<string>();
   readonly #delaysByTarget = new Map<string, TargetDelays>();
+  /** The nodes that the run has probed. */
+  readonly #nodes = new Set<string>();
   readonly #minRunMs: number;
   #stalledMs = 0;
   /** Concurrent stalls count once, so time before this moment is not counted again. */
@@ -112,6 +114,7 @@ export class WaitBudget {
     const stallStartMs = this.#stallStartOf(request, outcome, sentMs, isLateChat);
     const links = providerLinksOf(request);
     for (const link of links) this.#triedLinks.add(link);
+    if (request.kind === 'http' && request.to.kind === 'node') this.#nodes.add(targetOf(request));
     if (links.length > 0) this.#countChat(targetOf(request), stallStartMs !== undefined);
     if (outcome.kind === 'answered') this.#lastResponseMs = nowMs;
     if (stallStartMs === undefined) {
@@ -172,10 +175,15 @@ export class WaitBudget {
   #targetToAvoidWhenOverdue(request: Request): string | undefined {
     if (this.clock.now() < this.#minRunMs + OVERDUE_AFTER_MS) return undefined;
     const target = targetOf(request);
-    // A balancer that has stalled probably forwarded the request to a slow node, and will do so again.
-    const targets = target === BALANCER && this.#unhealthy.has(BALANCER) ? [...this.#delaysByTarget.keys()] : [target];
-    const isSlowTarget = targets.some((name) => hasCostMuchTime(this.#delaysOf(name)));
+    const isSlowTarget = hasCostMuchTime(this.#delaysOf(target)) || (target === BALANCER && this.#balancerUsesSlowNodes());
     return isSlowTarget && this.#hasReachedMinAge() ? target : undefined;
+  }
+
+  /** True if all nodes are slow, or if one is and the balancer has stalled too. */
+  #balancerUsesSlowNodes(): boolean {
+    const slowNodes = [...this.#nodes].filter((node) => hasCostMuchTime(this.#delaysOf(node)));
+    const hasBalancerStalled = this.#unhealthy.has(BALANCER) || this.#delaysOf(BALANCER).stalledChats > 0;
+    return slowNodes.length > 0 && (hasBalancerStalled || slowNodes.length === this.#nodes.size);
   }
 
   /** A young run skips nothing. Time in which this machine was starved of CPU does not add to its age. */
