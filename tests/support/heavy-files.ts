@@ -75,6 +75,17 @@ export const HEAVY_FILES: Readonly<Record<string, Group>> = {
       'lab/released/upgrade': 160,
     },
   },
+  endToEnd: {
+    budgetSeconds: 205,
+    files: {
+      'package/new-user/new-user': 205,
+      'package/install/pack': 100,
+      'diagnosis/faults/healthy': 55,
+      'lab/healthy': 40,
+      'cli/run': 65,
+      'cli/proxy': 40,
+    },
+  },
 };
 
 export const pathOf = (file: string): string => `tests/${file}.test.ts`;
