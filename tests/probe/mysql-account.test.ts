@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { runChecks, Secret } from 'aisbf-check';
 import { createConnection } from 'mysql2/promise';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { LockedTables } from '../../packages/aisbf-check/src/probe/transports/stores/locked-tables.js';
 import { MysqlAccount } from '../../packages/aisbf-check/src/probe/transports/stores/mysql-account.js';
@@ -48,6 +48,25 @@ test('an idle connection that the server closed is reopened silently', async () 
   } finally {
     account.close();
     await stores.mariadb.script('SET GLOBAL wait_timeout = 28800');
+  }
+});
+
+test('a stall that delays the ping of an idle connection counts as the duration of the statement', async () => {
+  const account = reader();
+  let skippedMs = 0;
+  const realNow = performance.now.bind(performance);
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => realNow() + skippedMs);
+  try {
+    await account.query('SELECT 1', []);
+    skippedMs += 1000;
+    const statement = account.query('SELECT 1', []);
+    // By the next tick the ping has been sent, and its answer cannot have been read. So the clock jumps while the ping waits.
+    await new Promise((resolve) => process.nextTick(resolve));
+    skippedMs += 60_000;
+    expect((await statement).tookMs).toBeGreaterThanOrEqual(60_000);
+  } finally {
+    clock.mockRestore();
+    account.close();
   }
 });
 

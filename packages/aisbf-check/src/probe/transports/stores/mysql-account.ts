@@ -30,6 +30,12 @@ interface IdleConnection {
   readonly sinceMs: number;
 }
 
+interface ReusedConnection {
+  readonly connection: Connection;
+  /** How long the server took to answer the ping, or 0 if none was needed. */
+  readonly pingMs: number;
+}
+
 /** The result of a statement and its duration. `connectMs` is set if a connection had to be opened first. */
 export interface StatementResult {
   readonly result: QueryResult;
@@ -87,7 +93,7 @@ export class MysqlAccount {
       if (!useNewConnection) this.lockedTables.check(sql);
       const reused = useNewConnection ? undefined : await this.#takeIdle();
       const openMs = performance.now();
-      const connection = reused ?? (await this.#open());
+      const connection = reused?.connection ?? (await this.#open());
       try {
         const fromMs = performance.now();
         const pendingQuery = connection.query({ sql, values: [...values], timeout: this.timeoutMs });
@@ -96,7 +102,9 @@ export class MysqlAccount {
         if (useNewConnection) connection.destroy();
         else this.#idle = [...this.#idle, { connection, sinceMs: endedMs }];
         const connectTime = reused === undefined ? { connectMs: Math.round(fromMs - openMs) } : {};
-        return { result, tookMs: Math.round(endedMs - fromMs), ...connectTime };
+        // If the server stalls, the ping waits in place of the statement. A sum would count the round trip to a distant server twice.
+        const tookMs = Math.round(Math.max(endedMs - fromMs, reused?.pingMs ?? 0));
+        return { result, tookMs, ...connectTime };
       } catch (error) {
         connection.destroy();
         if (error instanceof Error && classifyStoreError(error) === 'store-locked') this.lockedTables.recordLockTimeout(sql, error);
@@ -114,16 +122,17 @@ export class MysqlAccount {
   }
 
   /** Returns an idle connection that is still open, and silently drops closed ones. @throws {StoreTimeout} */
-  async #takeIdle(): Promise<Connection | undefined> {
+  async #takeIdle(): Promise<ReusedConnection | undefined> {
     for (;;) {
       const last = this.#idle.at(-1);
       if (last === undefined) return undefined;
       const { connection, sinceMs } = last;
       this.#drop(connection);
-      if (performance.now() - sinceMs < SURELY_OPEN_MS) return connection;
+      const takenMs = performance.now();
+      if (takenMs - sinceMs < SURELY_OPEN_MS) return { connection, pingMs: 0 };
       try {
         await withStoreTimeout(this.timeoutMs, connection.ping(), 'the answer on an open connection');
-        return connection;
+        return { connection, pingMs: performance.now() - takenMs };
       } catch (error) {
         connection.destroy();
         if (classifyStoreError(error) === 'store-timeout') throw error;
