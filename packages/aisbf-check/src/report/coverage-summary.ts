@@ -5,7 +5,7 @@ export interface NotCovered {
   readonly declare: string;
   /** A line to add to the cluster file, or a command to run. */
   readonly example: string;
-  /** What to add, such as `redis:`, `a test user` or `--allow spends`. It is null if `declare` holds a reason. Older documents lack it. */
+  /** Names the setting or option to add, such as `redis:`. It is null if `declare` holds a reason. Older documents lack it. */
   readonly remedy?: string | null;
 }
 

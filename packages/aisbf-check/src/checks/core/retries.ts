@@ -13,7 +13,7 @@ export function maxPollsWithin(withinMs: number): number {
   return polls;
 }
 
-/** What one poll found. */
+/** Holds the result of one poll, and says whether and when to poll again. */
 export interface PollAttempt<Result> {
   readonly result: Result;
   /** True ends the polling with this result. */
