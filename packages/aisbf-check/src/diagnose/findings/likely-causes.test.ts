@@ -13,9 +13,9 @@ describe('a node that rejects every token', () => {
   const withToken: Where = (request, one) => toNode(request, one) && request.kind === 'http' && request.bearer.kind !== 'none';
   const checks = ['identities'];
 
-  it('is behind a proxy that sets the header if it reports an unknown token for a request without one', () => {
+  it('gets its own title if it reports an unknown token for a request without one', () => {
     expect(findingsWith(checks, instead(toNode, unknownToken))).toEqual([
-      { title: 'A proxy in front of aisbf-2 sets the Authorization header', causes: [] },
+      { title: 'aisbf-2 reports an unknown token even for requests without one', causes: [] },
     ]);
   });
 

@@ -165,12 +165,9 @@ export const nodeOfAnotherEnvironment = {
   variants: {
     'token-from-proxy': {
       when: getsTokenFromProxy,
-      title: 'A proxy in front of {suspect} sets the Authorization header',
-      firstCheck: 'Find the rule that sets the Authorization header in the proxy in front of {suspect} (nginx: `proxy_set_header`).',
-      facts: (match) => [
-        rejectedIdentitiesFact(match),
-        'it reports an unknown token even for a request that was sent without one; other nodes report a missing token',
-      ],
+      title: '{suspect} reports an unknown token even for requests without one',
+      firstCheck: 'Look for a proxy in front of {suspect} that sets the Authorization header (nginx: `proxy_set_header`).',
+      facts: (match) => [rejectedIdentitiesFact(match), 'other nodes report a missing token for such requests'],
     },
     'declared-neighbour': {
       title: 'The address of {suspect} leads to a node of {environment}',
