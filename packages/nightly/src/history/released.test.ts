@@ -13,10 +13,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test('a history written by a released commit opens with all its findings', () => {
+test.each(['87fd6f3', '6247466b'])('a history written by %s opens with all its findings', (commit) => {
   const file = join(folder, 'history.sqlite');
-  copyFileSync(join(RELEASED, '87fd6f3/history/history.sqlite'), file);
-  const { version: _, ...then } = JSON.parse(readFileSync(join(RELEASED, '87fd6f3/history/history.json'), 'utf8'));
+  copyFileSync(join(RELEASED, commit, 'history/history.sqlite'), file);
+  const { version: _, ...then } = JSON.parse(readFileSync(join(RELEASED, commit, 'history/history.json'), 'utf8'));
   using store = new HistoryStore(file);
-  expect(historyOf(store, 'three', '2026-01-01')).toMatchObject(then);
+  expect(historyOf(store, then.cluster, '2026-01-01')).toMatchObject(then);
 });

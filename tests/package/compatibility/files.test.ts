@@ -1,0 +1,36 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { loadCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
+import { recordOf } from '../../../packages/aisbf-check/src/record/reader.js';
+import { readScenario } from '../../../packages/lab/src/scenarios/index.js';
+
+const RELEASED = join(import.meta.dirname, '../../../fixtures/released');
+const SUITES = join(RELEASED, '6247466b/suites');
+const SCENARIOS = join(RELEASED, '6247466b/scenarios');
+
+function valueFor(variable: string) {
+  const protocol = /MYSQL|REDIS/.exec(variable)?.[0].toLowerCase() ?? 'http';
+  return variable.endsWith('URL') ? `${protocol}://${variable.replaceAll('_', '-')}.example/0` : `value-of-${variable}`;
+}
+
+test.each(readdirSync(SUITES))('the spec files of the suite %s mean what 6247466b read in them', async (suite) => {
+  const file = join(SUITES, suite, 'aisbf-check.yaml');
+  const variables = [...readFileSync(file, 'utf8').matchAll(/\$\{(\w+)\}/g)];
+  const { specs } = await loadCluster(file, Object.fromEntries(variables.map(([, name = '']) => [name, valueFor(name)])));
+  const packed = readFileSync(join(RELEASED, `6247466b/records/${suite}-healthy.ndjson.gz`));
+  const lines = gunzipSync(packed).toString().trim().split('\n');
+  const recorded = recordOf(lines.map((line) => JSON.parse(line))).started.cluster.specs ?? [];
+  expect(recorded).toHaveLength(14);
+  expect(specs).toMatchObject(recorded.map((spec) => ({ ...spec, file: expect.stringContaining(spec.file ?? '') })));
+});
+
+test.each(readdirSync(SCENARIOS))('the scenario %s of 6247466b opens whole', async (name) => {
+  const file = join(SCENARIOS, name);
+  const written = parse(readFileSync(file, 'utf8'));
+  const scenario = await readScenario(file);
+  expect(scenario).toMatchObject({ name: written.name, fault: [written.fault].flat(), finding: [written.finding].flat() });
+  expect(scenario.fails).toHaveLength(written.fails.length);
+});
