@@ -6,8 +6,8 @@ const CHECKS = 'packages/aisbf-check/src/checks';
 const INDEX = 'docs/index/checks.md';
 const NAMES = 'packages/aisbf-check/src/run/vitest/check-names.ts';
 
-const checks = readdirSync(path(CHECKS))
-  .map((id) => ({ id, page: `${CHECKS}/${id}/README.md` }))
+const checks = ['verify', 'audit', 'watch']
+  .flatMap((stage) => readdirSync(path(`${CHECKS}/${stage}`)).map((id) => ({ id, page: `${CHECKS}/${stage}/${id}/README.md` })))
   .filter(({ page }) => existsSync(path(page)));
 const rows = checks.map(({ id, page }) => {
   const [, title] = /^# [^:\n]+: (.*)/.exec(readFileSync(path(page), 'utf8')) ?? [];

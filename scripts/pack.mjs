@@ -42,10 +42,9 @@ function unlinkUnpacked(folder) {
 
 /** Puts the pages of checks into `docs/checks`, and leads every link there. */
 function placeCheckPages(folder) {
-  const ids = readdirSync(join(root, CHECKS)).filter((id) => existsSync(join(root, CHECKS, id, 'README.md')));
-  for (const id of ids) cpSync(join(root, CHECKS, id, 'README.md'), join(folder, 'docs/checks', `${id}.md`));
-  const from = (page) => (ids.some((id) => page === `docs/checks/${id}.md`) ? `${CHECKS}/${posix.basename(page, '.md')}/README.md` : page);
-  const moved = new Map(ids.map((id) => [`${CHECKS}/${id}/README.md`, `docs/checks/${id}.md`]));
+  const moved = new Map(pagesIn(join(root, CHECKS)).map((page) => [`${CHECKS}/${page}`, `docs/checks/${page.split('/').at(-2)}.md`]));
+  for (const [source, page] of moved) cpSync(join(root, source), join(folder, page));
+  const from = (page) => [...moved.keys()].find((source) => moved.get(source) === page) ?? page;
   for (const page of pagesIn(folder)) {
     const text = readFileSync(join(folder, page), 'utf8');
     const led = text.replace(/(\]\()([^)#\s:]+)(?=[)#])/g, (link, start, to) => {

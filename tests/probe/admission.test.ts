@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { balancerParity } from '../../packages/aisbf-check/src/checks/balancer-parity/check.js';
+import { balancerParity } from '../../packages/aisbf-check/src/checks/watch/balancer-parity/check.js';
 import { runChecks } from '../../packages/aisbf-check/src/run/run-checks.js';
 import { clusterOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { httpServer } from './support/servers.js';

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { observe } from '../../packages/aisbf-check/src/checks/core/judging.js';
-import { bracketRequest } from '../../packages/aisbf-check/src/checks/probes/bracket.js';
-import { redisRequest } from '../../packages/aisbf-check/src/checks/probes/redis.js';
-import { sqlRequest } from '../../packages/aisbf-check/src/checks/probes/sql.js';
 import type { Cluster } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
+import { observe } from '../../packages/aisbf-check/src/engine/judging.js';
+import { bracketRequest } from '../../packages/aisbf-check/src/engine/probes/bracket.js';
+import { redisRequest } from '../../packages/aisbf-check/src/engine/probes/redis.js';
+import { sqlRequest } from '../../packages/aisbf-check/src/engine/probes/sql.js';
 import type { BracketResponse, Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import type { BracketRequest, HttpRequest, ProbeRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
 import type { TestDataEvent } from '../../packages/aisbf-check/src/model/test-data.js';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { Check } from '../../packages/aisbf-check/src/checks/core/check.js';
-import { observe } from '../../packages/aisbf-check/src/checks/core/judging.js';
-import { sameUserConfig } from '../../packages/aisbf-check/src/checks/same-user-config/check.js';
+import { sameUserConfig } from '../../packages/aisbf-check/src/checks/verify/same-user-config/check.js';
 import type { Cluster } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
 import { httpResponseOf } from '../../packages/aisbf-check/src/contracts/http-response.js';
+import type { Check } from '../../packages/aisbf-check/src/engine/check.js';
+import { observe } from '../../packages/aisbf-check/src/engine/judging.js';
 import { withoutDigests } from '../../packages/aisbf-check/src/model/redacted.js';
 import { Secret } from '../../packages/aisbf-check/src/model/secret.js';
 import { checkSending, clusterOf, eventsOf, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { convergenceRequest } from '../../packages/aisbf-check/src/checks/probes/convergence.js';
-import { sqlRequest } from '../../packages/aisbf-check/src/checks/probes/sql.js';
 import type { Cluster } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
+import { convergenceRequest } from '../../packages/aisbf-check/src/engine/probes/convergence.js';
+import { sqlRequest } from '../../packages/aisbf-check/src/engine/probes/sql.js';
 import type { ConvergenceResponse, Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import type { Change, ConvergenceRequest, HttpRequest, ResponseCondition } from '../../packages/aisbf-check/src/model/probe-request.js';
 import { checkSending, clusterOf, eventsOf, observationsOf, outcomesOf } from '../../packages/aisbf-check/testing/probe/clusters.js';

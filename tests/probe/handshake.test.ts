@@ -4,7 +4,7 @@ import { createServer } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { tls as check } from '../../packages/aisbf-check/src/checks/tls/check.js';
+import { tls as check } from '../../packages/aisbf-check/src/checks/verify/tls/check.js';
 import type { Limits, Tls } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
 import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
 import { runChecks } from '../../packages/aisbf-check/src/run/run-checks.js';

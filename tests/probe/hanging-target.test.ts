@@ -1,6 +1,6 @@
 import { EventEmitter, once } from 'node:events';
 import { expect, test } from 'vitest';
-import { observe, observeAll } from '../../packages/aisbf-check/src/checks/core/judging.js';
+import { observe, observeAll } from '../../packages/aisbf-check/src/engine/judging.js';
 import { checkSending, clusterOf, eventsOf, LIMITS, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { httpServer } from './support/servers.js';

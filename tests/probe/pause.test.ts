@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { clockSkew } from '../../packages/aisbf-check/src/checks/clock-skew/check.js';
-import type { Responses } from '../../packages/aisbf-check/src/checks/core/judging.js';
+import { clockSkew } from '../../packages/aisbf-check/src/checks/verify/clock-skew/check.js';
+import type { Responses } from '../../packages/aisbf-check/src/engine/judging.js';
 import type { HttpRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
 import { run } from '../../packages/aisbf-check/src/probe/run.js';
 import { judged } from '../../packages/aisbf-check/testing/checks/judged.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { observe } from '../../packages/aisbf-check/src/checks/core/judging.js';
+import { observe } from '../../packages/aisbf-check/src/engine/judging.js';
 import { run } from '../../packages/aisbf-check/src/probe/run.js';
 import { phaseOf } from '../../packages/aisbf-check/src/probe/scheduler/phase.js';
 import {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { CheckContext } from '../../packages/aisbf-check/src/checks/core/check.js';
-import { observe, observeAll } from '../../packages/aisbf-check/src/checks/core/judging.js';
-import { loginRequest, sessionRequest } from '../../packages/aisbf-check/src/checks/probes/dashboard.js';
 import type { DashboardAccount } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
+import type { CheckContext } from '../../packages/aisbf-check/src/engine/check.js';
+import { observe, observeAll } from '../../packages/aisbf-check/src/engine/judging.js';
+import { loginRequest, sessionRequest } from '../../packages/aisbf-check/src/engine/probes/dashboard.js';
 import { Secret } from '../../packages/aisbf-check/src/model/secret.js';
 import { CONTRACT, checkSending, clusterOf, eventsOf, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { httpServer } from './support/servers.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { spreadLimit } from '../../packages/aisbf-check/src/checks/spread-limit/check.js';
+import { spreadLimit } from '../../packages/aisbf-check/src/checks/audit/spread-limit/check.js';
 import type { Cluster, RateLimit } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
 import { Secret } from '../../packages/aisbf-check/src/model/secret.js';
 import { runChecks } from '../../packages/aisbf-check/src/run/run-checks.js';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { redisRequest } from '../../packages/aisbf-check/src/checks/probes/redis.js';
-import { sqlRequest } from '../../packages/aisbf-check/src/checks/probes/sql.js';
+import { redisRequest } from '../../packages/aisbf-check/src/engine/probes/redis.js';
+import { sqlRequest } from '../../packages/aisbf-check/src/engine/probes/sql.js';
 import type { Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import { Secret } from '../../packages/aisbf-check/src/model/secret.js';
 import { classifyStoreError } from '../../packages/aisbf-check/src/probe/transports/stores/store-outcome.js';

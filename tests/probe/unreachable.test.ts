@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { redisRequest } from '../../packages/aisbf-check/src/checks/probes/redis.js';
-import { sqlRequest } from '../../packages/aisbf-check/src/checks/probes/sql.js';
+import { redisRequest } from '../../packages/aisbf-check/src/engine/probes/redis.js';
+import { sqlRequest } from '../../packages/aisbf-check/src/engine/probes/sql.js';
 import type { Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import type { ProbeRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
 import { Secret } from '../../packages/aisbf-check/src/model/secret.js';

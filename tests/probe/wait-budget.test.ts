@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { observe } from '../../packages/aisbf-check/src/checks/core/judging.js';
+import { observe } from '../../packages/aisbf-check/src/engine/judging.js';
 import { checkSending, clusterOf, eventsOf, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { httpServer } from './support/servers.js';

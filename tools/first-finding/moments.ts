@@ -1,8 +1,8 @@
-import type { Check } from '../../packages/aisbf-check/src/checks/core/check.js';
-import { CheckDriver } from '../../packages/aisbf-check/src/checks/core/check-driver.js';
-import { judgeCase } from '../../packages/aisbf-check/src/checks/core/judge-case.js';
-import type { Judging, Responses } from '../../packages/aisbf-check/src/checks/core/judging.js';
-import { notSentPlaceholder } from '../../packages/aisbf-check/src/checks/core/not-sent.js';
+import type { Check } from '../../packages/aisbf-check/src/engine/check.js';
+import { CheckDriver } from '../../packages/aisbf-check/src/engine/check-driver.js';
+import { judgeCase } from '../../packages/aisbf-check/src/engine/judge-case.js';
+import type { Judging, Responses } from '../../packages/aisbf-check/src/engine/judging.js';
+import { notSentPlaceholder } from '../../packages/aisbf-check/src/engine/not-sent.js';
 import type { RunView } from '../../packages/aisbf-check/src/judge/run-view.js';
 import { type CaseId, caseId } from '../../packages/aisbf-check/src/model/case-id.js';
 import type { Observation } from '../../packages/aisbf-check/src/model/observation.js';

@@ -1,5 +1,5 @@
-import { fail, pass } from '../../../packages/aisbf-check/src/checks/core/results.js';
 import { attributeRemainder } from '../../../packages/aisbf-check/src/diagnose/locate/cases/attribution.js';
+import { fail, pass } from '../../../packages/aisbf-check/src/engine/results.js';
 import { groupedBy } from '../../../packages/aisbf-check/src/judge/result-queries.js';
 import type { JudgedCase } from '../../../packages/aisbf-check/src/judge/run-view.js';
 import { caseId } from '../../../packages/aisbf-check/src/model/case-id.js';

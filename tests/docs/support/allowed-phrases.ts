@@ -7,7 +7,7 @@ export interface AllowedPhrase {
 
 export const ALLOWED: readonly AllowedPhrase[] = [
   {
-    file: 'packages/aisbf-check/src/checks/scenarios/canary-row.ts',
+    file: 'packages/aisbf-check/src/checks/verify/shared-database/canary-row.ts',
     text: ', asked for on every node',
     why: 'part of a key that stored records hold',
   },

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
-import { specs } from '../../../packages/aisbf-check/src/checks/specs/check.js';
+import { specs } from '../../../packages/aisbf-check/src/checks/verify/specs/check.js';
 import type { RunChecksOptions } from '../../../packages/aisbf-check/src/run/run-checks.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { httpServer } from '../support/servers.js';

@@ -3,15 +3,15 @@ import { context } from '../../testing/checks/context.js';
 import { isRecorded, labOf } from '../../testing/stored/other-sizes.js';
 import { healthy } from '../../testing/stored/records.js';
 import { contextOf, oddities, type Rerun, rerun } from '../../testing/stored/rerun.js';
+import type { Cost } from '../engine/check.js';
+import { maxPollsWithin } from '../engine/retries.js';
 import { caseId } from '../model/case-id.js';
 import type { ConvergenceRequest, ProbeRequest, Step } from '../model/probe-request.js';
 import { planRun, type Selection } from '../probe/plan.js';
-import type { Cost } from './core/check.js';
-import { maxPollsWithin } from './core/retries.js';
+import { revocation } from './audit/revocation/check.js';
 import { allChecks } from './registry.js';
-import { revocation } from './revocation/check.js';
-import { routeMatrix } from './route-matrix/check.js';
-import { sharedCache } from './shared-cache/check.js';
+import { routeMatrix } from './verify/route-matrix/check.js';
+import { sharedCache } from './verify/shared-cache/check.js';
 
 const recorded = allChecks.filter(isRecorded);
 

@@ -7,10 +7,11 @@ import { type Edit, http, httpOf, instead } from '../../testing/stored/edits.js'
 import { isRecorded, labOf } from '../../testing/stored/other-sizes.js';
 import { rerun } from '../../testing/stored/rerun.js';
 import { caseId } from '../model/case-id.js';
+import { checkPages } from '../model/package-info.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import { allChecks, checkById } from './registry.js';
 
-const page = (id: string): URL => new URL(`./${id}/README.md`, import.meta.url);
+const page = (id: string): string => checkPages().get(id) ?? '';
 
 /** Makes every node miss every change of a convergence probe. */
 const nothingShown: Edit = ({ outcome }) => {

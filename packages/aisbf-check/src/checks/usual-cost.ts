@@ -7,27 +7,26 @@
  * A check may have several kinds of test cases. The field `part` names the kind.
  */
 
+import { balancerRootRequests } from '../engine/balancer/balancer-roots.js';
+import { connectionRequests } from '../engine/balancer/new-connections.js';
+import { usualControlChatsCost, usualRouteChatCost } from '../engine/chat/chat-cases.js';
+import type { CheckContext, CostPart } from '../engine/check.js';
+import { whyChangesAreForbidden } from '../engine/convergence.js';
+import { costOfChats, costOfReads } from '../engine/cost-parts.js';
+import { globalIdentities, isEffectAllowed, probedNodes, testUserOf, userIdentities } from '../engine/nodes.js';
+import { providerRoutingKind } from '../engine/probes/chat.js';
+import { toNode } from '../engine/probes/http.js';
 import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
-import { usualCostParts } from '../specs/cost.js';
-import type { CheckContext, CostPart } from './core/check.js';
-import { costOfChats, costOfReads } from './core/cost-parts.js';
-import { globalIdentities, isEffectAllowed, probedNodes, testUserOf, userIdentities } from './core/nodes.js';
-import { concurrentClients } from './isolation/clients.js';
-import { CHATS_PER_CLIENT } from './isolation/marked-chats.js';
-import { WORKER_CONNECTIONS } from './node-health/steady.js';
-import { watchRequests } from './node-health/watch.js';
-import { protectedPaths } from './private-responses/protected-paths.js';
-import { protectedPathRound, sendingOrderOf } from './private-responses/rounds.js';
-import { providerRoutingKind } from './probes/chat.js';
-import { toNode } from './probes/http.js';
-import { balancerRootRequests } from './scenarios/balancer-roots.js';
-import { usualControlChatsCost, usualRouteChatCost } from './scenarios/chat-cases.js';
-import { whyChangesAreForbidden } from './scenarios/convergence.js';
-import { deliveryRequests } from './scenarios/delivery.js';
-import { connectionRequests } from './scenarios/new-connections.js';
-import { CONNECTIONS } from './separate-processes/workers.js';
-import { runnableTest } from './specs/check.js';
+import { concurrentClients } from './audit/isolation/clients.js';
+import { CHATS_PER_CLIENT } from './audit/isolation/marked-chats.js';
+import { protectedPaths } from './audit/private-responses/protected-paths.js';
+import { protectedPathRound, sendingOrderOf } from './audit/private-responses/rounds.js';
+import { CONNECTIONS } from './audit/separate-processes/workers.js';
+import { usualSpecCost } from './verify/specs/check.js';
+import { deliveryRequests } from './watch/delivery.js';
+import { WORKER_CONNECTIONS } from './watch/node-health/steady.js';
+import { watchRequests } from './watch/node-health/watch.js';
 
 type Estimate = (testCase: TestCase, ctx: CheckContext) => readonly CostPart[];
 
@@ -105,11 +104,6 @@ const privateResponses: Estimate = ({ part }, ctx) => {
   ];
 };
 
-const specs: Estimate = (testCase, ctx) => {
-  const test = runnableTest(ctx, testCase);
-  return test === undefined ? [] : usualCostParts(test);
-};
-
 /** The estimate of each built-in check, by its id. */
 const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'node-health': nodeHealth,
@@ -151,7 +145,7 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   latency: ifSpending(routeChat),
   cost: ifSpending(routeChat),
   streaming: ifSpending(() => [costOfChats(1)]),
-  [SPECS_CHECK]: specs,
+  [SPECS_CHECK]: usualSpecCost,
 };
 
 /** Returns the usual cost of a test case. Returns undefined for custom checks, and for checks whose usual cost is close to their upper bound. */

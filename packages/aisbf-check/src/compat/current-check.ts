@@ -1,5 +1,5 @@
-import type { Check, CheckContext } from '../checks/core/check.js';
-import type { Judging } from '../checks/core/judging.js';
+import type { Check, CheckContext } from '../engine/check.js';
+import type { Judging } from '../engine/judging.js';
 import type { TestCase } from '../model/test-case.js';
 import type { ResultKind, TestResult } from '../model/test-result.js';
 import { type EarlierCheck, isLegacyCheck, type Seen } from './earlier-check.js';

@@ -1,9 +1,9 @@
 /** Deprecated aliases that keep custom checks working. Earlier versions called a request a "question", and a response an "answer". */
 
-import { probedNodes } from '../checks/core/nodes.js';
-import { chatRequest } from '../checks/probes/chat.js';
-import { getRequest } from '../checks/probes/http.js';
 import { httpResponseOf, responseView } from '../contracts/http-response.js';
+import { probedNodes } from '../engine/nodes.js';
+import { chatRequest } from '../engine/probes/chat.js';
+import { getRequest } from '../engine/probes/http.js';
 import { requestKey } from '../model/key.js';
 import type { BracketRequest, HttpRequest, ProbeRequest, RedisRequest, SqlRequest } from '../model/probe-request.js';
 import type { TestResult } from '../model/test-result.js';

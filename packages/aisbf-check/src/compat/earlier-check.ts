@@ -1,5 +1,5 @@
-import type { Check, CheckContext } from '../checks/core/check.js';
-import type { Responses } from '../checks/core/judging.js';
+import type { Check, CheckContext } from '../engine/check.js';
+import type { Responses } from '../engine/judging.js';
 import type { Factors, ProbeRequest } from '../model/probe-request.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';

@@ -1,8 +1,8 @@
-import type { CheckContext } from '../checks/core/check.js';
-import { attempt, canResume, type Judging } from '../checks/core/judging.js';
-import type { Reading } from '../checks/scenarios/endpoint.js';
-import * as current from '../checks/scenarios/endpoint.js';
 import type { EndpointId } from '../contracts/contract.js';
+import type { CheckContext } from '../engine/check.js';
+import type { Reading } from '../engine/endpoint.js';
+import * as current from '../engine/endpoint.js';
+import { attempt, canResume, type Judging } from '../engine/judging.js';
 import type { Bearer, ProbeRequest } from '../model/probe-request.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Seen } from './earlier-check.js';

@@ -1,5 +1,5 @@
-import type { CheckContext } from '../checks/core/check.js';
-import { afterAll, type Judging, type Responses } from '../checks/core/judging.js';
+import type { CheckContext } from '../engine/check.js';
+import { afterAll, type Judging, type Responses } from '../engine/judging.js';
 import type { ChatHarm, ProbeRequest } from '../model/probe-request.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';

@@ -1,4 +1,4 @@
-import type { DeclarationName } from '../checks/core/declare.js';
+import type { DeclarationName } from '../engine/declare.js';
 
 // Older run records and JSON documents, and users' custom checks, give only a sentence as the reason why something was skipped. This file
 // recovers from that sentence what newer data holds in typed fields. The wording here is frozen: it must not follow today's messages.

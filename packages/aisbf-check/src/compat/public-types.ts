@@ -5,9 +5,9 @@
  * probes (requests). The deprecated form lists its probes in `asks`, gets the responses in `seen`, and returns the result directly.
  */
 
-import type { CheckContext, Check as CurrentCheck } from '../checks/core/check.js';
-import type { Judging } from '../checks/core/judging.js';
 import type { Claim as CurrentClaim, Rule as CurrentRule } from '../diagnose/rule.js';
+import type { CheckContext, Check as CurrentCheck } from '../engine/check.js';
+import type { Judging } from '../engine/judging.js';
 import type { RunView } from '../judge/run-view.js';
 import type { TestCase } from '../model/test-case.js';
 import type { ResultKind, TestResult } from '../model/test-result.js';

@@ -1,6 +1,6 @@
-import { TestCaseEnded } from '../checks/core/judging.js';
-import { notSentPlaceholder } from '../checks/core/not-sent.js';
-import { type Response, responseOf } from '../checks/core/responses.js';
+import { TestCaseEnded } from '../engine/judging.js';
+import { notSentPlaceholder } from '../engine/not-sent.js';
+import { type Response, responseOf } from '../engine/responses.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Seen } from './earlier-check.js';

@@ -1,6 +1,6 @@
-import type { Responses } from '../checks/core/judging.js';
 import type { Author } from '../contracts/author.js';
 import { interpretResponse } from '../contracts/reading.js';
+import type { Responses } from '../engine/judging.js';
 import type { TestResult } from '../model/test-result.js';
 
 /** Summarizes the responses that a test result is based on. */

@@ -1,9 +1,9 @@
-import type { Check, CheckContext } from '../checks/core/check.js';
-import { judgeCase } from '../checks/core/judge-case.js';
-import type { Responses } from '../checks/core/judging.js';
-import { type Replayed, replayRounds } from '../checks/core/replay-rounds.js';
-import { soleCallersIn } from '../checks/core/sole-callers.js';
 import type { Contract } from '../contracts/contract.js';
+import type { Check, CheckContext } from '../engine/check.js';
+import { judgeCase } from '../engine/judge-case.js';
+import type { Responses } from '../engine/judging.js';
+import { type Replayed, replayRounds } from '../engine/replay-rounds.js';
+import { soleCallersIn } from '../engine/sole-callers.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import type { Observation } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';

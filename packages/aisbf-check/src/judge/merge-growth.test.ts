@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { viewOf } from '../../testing/report/a-view.js';
-import { pass } from '../checks/core/results.js';
+import { pass } from '../engine/results.js';
 import { caseId } from '../model/case-id.js';
 import type { Observation } from '../model/observation.js';
 import type { RunRecord } from '../record/events.js';

@@ -1,5 +1,5 @@
 import { isEqualWith } from 'es-toolkit';
-import type { Responses } from '../checks/core/judging.js';
+import type { Responses } from '../engine/judging.js';
 import { caseId } from '../model/case-id.js';
 import type { Observation, Outcome } from '../model/observation.js';
 import type { MergedFrom, RunRecord } from '../record/events.js';

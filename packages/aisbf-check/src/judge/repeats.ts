@@ -1,8 +1,8 @@
-import type { Check, CheckContext } from '../checks/core/check.js';
-import { replay } from '../checks/core/check-driver.js';
-import { contextForRepetition, isRepeat, judgeAgain } from '../checks/core/judge-again.js';
-import type { Responses } from '../checks/core/judging.js';
-import { notSentPlaceholder } from '../checks/core/not-sent.js';
+import type { Check, CheckContext } from '../engine/check.js';
+import { replay } from '../engine/check-driver.js';
+import { contextForRepetition, isRepeat, judgeAgain } from '../engine/judge-again.js';
+import type { Responses } from '../engine/judging.js';
+import { notSentPlaceholder } from '../engine/not-sent.js';
 import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';

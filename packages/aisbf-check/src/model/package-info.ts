@@ -23,13 +23,13 @@ export function checkPages(): ReadonlyMap<string, string> {
   const sourceFolder = join(packageFolder(), 'src', 'checks');
   const isRepository = existsSync(sourceFolder);
   const folder = isRepository ? sourceFolder : join(docsFolder(), 'checks');
-  const pagePattern = isRepository ? /^([a-z-]+)[\\/]README\.md$/ : /^([a-z-]+)\.md$/;
+  const pagePattern = isRepository ? /([a-z-]+)[\\/]README\.md$/ : /^([a-z-]+)\.md$/;
   const pages = new Map<string, string>();
-  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()) {
+  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
     const checkId = pagePattern.exec(name)?.[1];
     if (checkId !== undefined) pages.set(checkId, join(folder, name));
   }
-  return pages;
+  return new Map([...pages].sort(([a], [b]) => a.localeCompare(b)));
 }
 
 /** The fields of this package's package.json that the code reads. */

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { context } from '../../testing/checks/context.js';
 import { answered, unanswered } from '../../testing/checks/outcomes.js';
-import { asIdentity, asNobody, getRequest, toNode } from '../checks/probes/http.js';
-import { redisRequest } from '../checks/probes/redis.js';
-import { sqlRequest } from '../checks/probes/sql.js';
+import { asIdentity, asNobody, getRequest, toNode } from '../engine/probes/http.js';
+import { redisRequest } from '../engine/probes/redis.js';
+import { sqlRequest } from '../engine/probes/sql.js';
 import type { Observation, Outcome } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import { failurePatternOf } from './failure-pattern.js';

@@ -1,12 +1,12 @@
-import type { Check } from '../checks/core/check.js';
-import type { Responses } from '../checks/core/judging.js';
-import { factorsOf } from '../checks/probes/http.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
 import { type Decision, decideContract, isHealthIntercepted, type NodeTraits } from '../contracts/decide-contract.js';
 import { httpResponseOf, responseView } from '../contracts/http-response.js';
 import { interpretResponse } from '../contracts/reading.js';
 import { contractFor, type Variant } from '../contracts/registry.js';
+import type { Check } from '../engine/check.js';
+import type { Responses } from '../engine/judging.js';
+import { factorsOf } from '../engine/probes/http.js';
 import { requestKey } from '../model/key.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { Bearer, Destination, HttpRequest } from '../model/probe-request.js';

@@ -1,6 +1,6 @@
 import { pick } from 'es-toolkit';
-import type { Check, CheckContext, Cost } from '../checks/core/check.js';
-import { costCounter } from '../checks/core/cost-parts.js';
+import type { Check, CheckContext, Cost } from '../engine/check.js';
+import { costCounter } from '../engine/cost-parts.js';
 import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import type { InapplicableCheck, Planned } from '../record/events.js';

@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { omit, pick } from 'es-toolkit';
-import type { Check, CheckContext } from '../checks/core/check.js';
-import { judgeCase } from '../checks/core/judge-case.js';
-import { soleCallersIn } from '../checks/core/sole-callers.js';
 import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
+import type { Check, CheckContext } from '../engine/check.js';
+import { judgeCase } from '../engine/judge-case.js';
+import { soleCallersIn } from '../engine/sole-callers.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import type { ObserverHealth } from '../model/observer-health.js';
 import { omitUndefined } from '../model/omit-undefined.js';

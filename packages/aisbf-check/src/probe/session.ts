@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events';
 import { performance } from 'node:perf_hooks';
 import { memoize } from 'es-toolkit';
-import type { CheckContext } from '../checks/core/check.js';
-import { asNobody, getRequest, toNode } from '../checks/probes/http.js';
 import type { Cluster } from '../cluster-file/cluster.js';
+import type { CheckContext } from '../engine/check.js';
+import { asNobody, getRequest, toNode } from '../engine/probes/http.js';
 import type { Admission, Observation, Outcome, SideProbe } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';

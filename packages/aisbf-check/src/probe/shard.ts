@@ -1,5 +1,5 @@
-import type { CheckContext } from '../checks/core/check.js';
-import { casesWithOneUsageRow } from '../checks/duplicate-chats/subjects.js';
+import { casesWithOneUsageRow } from '../checks/audit/duplicate-chats/subjects.js';
+import type { CheckContext } from '../engine/check.js';
 import { memoizePerObject } from '../model/once.js';
 import type { TestCase } from '../model/test-case.js';
 import { allStepsOf } from '../specs/permissions.js';

@@ -1,6 +1,6 @@
-import type { CheckContext, Cost } from '../checks/core/check.js';
-import { costCounter, sumOfCosts } from '../checks/core/cost-parts.js';
 import { usualCostOf } from '../checks/usual-cost.js';
+import type { CheckContext, Cost } from '../engine/check.js';
+import { costCounter, sumOfCosts } from '../engine/cost-parts.js';
 import type { Plan } from './plan.js';
 
 /** An estimate of what a run sends to a healthy cluster. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { observe } from '../checks/core/judging.js';
-import { selectedColumnsOf } from '../checks/core/missing-stored-columns.js';
-import { bracketRequest } from '../checks/probes/bracket.js';
-import { sqlRequest } from '../checks/probes/sql.js';
+import { observe } from '../engine/judging.js';
+import { selectedColumnsOf } from '../engine/missing-stored-columns.js';
+import { bracketRequest } from '../engine/probes/bracket.js';
+import { sqlRequest } from '../engine/probes/sql.js';
 import type { Observation, Row } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import type { EarlierProbe } from './earlier-probes.js';

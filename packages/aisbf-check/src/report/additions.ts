@@ -1,7 +1,7 @@
-import { isAuthenticationOff } from '../checks/core/choices.js';
-import { DECLARATIONS, type DeclarationName } from '../checks/core/declare.js';
-import { isSkippedForMissingSetting } from '../checks/core/results.js';
 import type { Cluster } from '../cluster-file/cluster.js';
+import { isAuthenticationOff } from '../engine/choices.js';
+import { DECLARATIONS, type DeclarationName } from '../engine/declare.js';
+import { isSkippedForMissingSetting } from '../engine/results.js';
 import { dataString, groupedBy, unique } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { omitUndefined } from '../model/omit-undefined.js';

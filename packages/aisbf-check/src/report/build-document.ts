@@ -1,9 +1,9 @@
 import { omit, pick } from 'es-toolkit';
 import type { Comparison } from '../changes/against/comparison.js';
-import type { Check } from '../checks/core/check.js';
-import { isSkippedForMissingSetting } from '../checks/core/results.js';
 import type { Diagnosis } from '../diagnose/diagnosis.js';
 import { canPass, exitCodeOf } from '../diagnose/policy/exit-code.js';
+import type { Check } from '../engine/check.js';
+import { isSkippedForMissingSetting } from '../engine/results.js';
 import type { RunView } from '../judge/run-view.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { Severity } from '../model/test-case.js';

@@ -1,4 +1,4 @@
-import type { Check } from '../checks/core/check.js';
+import type { Check } from '../engine/check.js';
 import { casesOfCheck } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { ResultStatus } from '../model/test-result.js';

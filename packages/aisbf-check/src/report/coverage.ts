@@ -1,8 +1,8 @@
-import type { CheckContext } from '../checks/core/check.js';
-import { declaresSeveralWorkers, isAuthenticationOff, isResponseCacheInMysql } from '../checks/core/choices.js';
-import { declarationWithKey, isDeclarationName } from '../checks/core/declare.js';
-import { settingMissingForCanary } from '../checks/scenarios/canary-row.js';
+import { settingMissingForCanary } from '../checks/verify/shared-database/canary-row.js';
 import type { Cluster } from '../cluster-file/cluster.js';
+import type { CheckContext } from '../engine/check.js';
+import { declaresSeveralWorkers, isAuthenticationOff, isResponseCacheInMysql } from '../engine/choices.js';
+import { declarationWithKey, isDeclarationName } from '../engine/declare.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Allowance } from '../model/effect.js';
 import { type Coverage, EVERY_IDENTITY, type NotCovered } from './coverage-summary.js';

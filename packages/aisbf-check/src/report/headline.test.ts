@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { aCheck, aFinding, judged, cluster as shop, viewOf } from '../../testing/report/a-view.js';
-import { skippedForMissingSetting } from '../checks/core/results.js';
 import type { Cluster } from '../cluster-file/cluster.js';
+import { skippedForMissingSetting } from '../engine/results.js';
 import { Secret } from '../model/secret.js';
 import { buildDocument } from './build-document.js';
 import { headlineOf } from './headline.js';

@@ -1,9 +1,9 @@
-import type { Check } from '../checks/core/check.js';
-import { isSkippedForMissingSetting } from '../checks/core/results.js';
 import { didYouMean } from '../cluster-file/did-you-mean.js';
 import { readLegacyReason } from '../compat/legacy-reasons.js';
 import { testsDeclaredRoute } from '../diagnose/policy/declared-routes.js';
 import { requiredChecks, type UnmetCheck, unexplainedInconclusiveCases, unmetChecks } from '../diagnose/policy/exit-code.js';
+import type { Check } from '../engine/check.js';
+import { isSkippedForMissingSetting } from '../engine/results.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import { decodePermissionSets, type PermissionSets } from '../model/permission-sets.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { aFinding, httpRequest, judged, observed, viewOf } from '../../testing/report/a-view.js';
-import { redisRequest } from '../checks/probes/redis.js';
+import { redisRequest } from '../engine/probes/redis.js';
 import { createProgress } from './progress.js';
 
 const view = viewOf([

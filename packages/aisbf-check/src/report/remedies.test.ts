@@ -1,9 +1,9 @@
 import { omit } from 'es-toolkit';
 import { describe, expect, it } from 'vitest';
 import { aCheck, judged, viewOf } from '../../testing/report/a-view.js';
-import { type Check, defineCheck } from '../checks/core/check.js';
-import { DECLARATIONS, type SkipReason } from '../checks/core/declare.js';
-import { notEvaluated, skippedForMissingSetting } from '../checks/core/results.js';
+import { type Check, defineCheck } from '../engine/check.js';
+import { DECLARATIONS, type SkipReason } from '../engine/declare.js';
+import { notEvaluated, skippedForMissingSetting } from '../engine/results.js';
 import type { RunView } from '../judge/run-view.js';
 import type { TestResult } from '../model/test-result.js';
 import { planRun } from '../probe/plan.js';

@@ -1,6 +1,6 @@
-import type { Check, CheckContext } from '../checks/core/check.js';
-import { DECLARATIONS, type DeclarationName, isDeclarationName } from '../checks/core/declare.js';
 import { readLegacyReason } from '../compat/legacy-reasons.js';
+import type { Check, CheckContext } from '../engine/check.js';
+import { DECLARATIONS, type DeclarationName, isDeclarationName } from '../engine/declare.js';
 import type { JudgedCase } from '../judge/run-view.js';
 import type { PermissionSets } from '../model/permission-sets.js';
 import type { InapplicableCheck } from '../record/events.js';

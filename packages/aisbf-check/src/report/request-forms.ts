@@ -1,7 +1,7 @@
 import { isPlainObject } from 'es-toolkit';
-import type { DeclarationName } from '../checks/core/declare.js';
-import { isSkippedForMissingSetting } from '../checks/core/results.js';
-import { chatThatWritesUsage, isUsageCount } from '../checks/scenarios/usage-rows.js';
+import { chatThatWritesUsage, isUsageCount } from '../checks/verify/shared-database/usage-rows.js';
+import type { DeclarationName } from '../engine/declare.js';
+import { isSkippedForMissingSetting } from '../engine/results.js';
 import { casesOfCheck, isConclusive } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import type { HttpRequest } from '../model/probe-request.js';

@@ -1,5 +1,5 @@
-import { probedNodes } from '../checks/core/nodes.js';
 import { httpResponseOf } from '../contracts/http-response.js';
+import { probedNodes } from '../engine/nodes.js';
 import type { RunView } from '../judge/run-view.js';
 
 /** Matches the names of headers in which a balancer may name the server behind it, such as `x-upstream-addr`. */

@@ -1,7 +1,6 @@
 import { compareClusters } from '../changes/against/compare-clusters.js';
 import type { Comparison } from '../changes/against/comparison.js';
 import { comparisonFindings } from '../changes/against/findings.js';
-import type { Check } from '../checks/core/check.js';
 import { toCurrentCheck } from '../compat/current-check.js';
 import type { EarlierCheck } from '../compat/earlier-check.js';
 import { contractOf } from '../contracts/registry.js';
@@ -9,6 +8,7 @@ import { diagnoseFully } from '../diagnose/diagnose.js';
 import type { Cause } from '../diagnose/diagnosis.js';
 import { applyBaseline, type Baseline } from '../diagnose/policy/baseline.js';
 import type { Rule } from '../diagnose/rule.js';
+import type { Check } from '../engine/check.js';
 import { judgeRecord } from '../judge/judge.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';

@@ -1,4 +1,4 @@
-import type { Check } from '../checks/core/check.js';
+import type { Check } from '../engine/check.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 
 /** Narrows checks to the wanted test cases, and drops the checks that have none of them. */

@@ -1,6 +1,6 @@
-import type { Check } from '../checks/core/check.js';
 import { contractOf } from '../contracts/registry.js';
 import { casesToRepeat } from '../diagnose/cases-to-repeat.js';
+import type { Check } from '../engine/check.js';
 import { judgeRecord } from '../judge/judge.js';
 import type { Allowance } from '../model/effect.js';
 import type { ChooseRepeats } from '../probe/scheduler/repeat-cases.js';

@@ -1,5 +1,5 @@
-import type { Check } from '../checks/core/check.js';
 import { allChecks } from '../checks/registry.js';
+import type { Check } from '../engine/check.js';
 import type { CaseId } from '../model/case-id.js';
 import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';

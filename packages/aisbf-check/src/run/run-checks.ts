@@ -1,4 +1,3 @@
-import type { Check } from '../checks/core/check.js';
 import { loadBuiltInAndOwnChecks } from '../checks/own/load-own-checks.js';
 import { OwnCheckError } from '../checks/own/own-check-error.js';
 import { allChecks } from '../checks/registry.js';
@@ -10,6 +9,7 @@ import { withProxy } from '../cluster-file/with-proxy.js';
 import { toCurrentCheck } from '../compat/current-check.js';
 import type { EarlierCheck } from '../compat/earlier-check.js';
 import type { Baseline } from '../diagnose/policy/baseline.js';
+import type { Check } from '../engine/check.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import type { ComparedClusters } from '../model/configuration-snapshot.js';
 import type { Allowance } from '../model/effect.js';

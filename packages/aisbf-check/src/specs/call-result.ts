@@ -1,4 +1,4 @@
-import type { ChatKind } from '../checks/scenarios/chat-result.js';
+import type { ChatKind } from '../engine/chat/chat-result.js';
 import type { Response } from '../model/observation.js';
 import type { Destination } from '../model/probe-request.js';
 import type { SourceLocation, Spec } from '../model/spec.js';

@@ -1,8 +1,8 @@
-import type { Cost, CostPart } from '../checks/core/check.js';
-import { costOfChats, costOfReads } from '../checks/core/cost-parts.js';
-import { nodesReachedThrough, probedNodes } from '../checks/core/nodes.js';
-import { providerRoutingKind } from '../checks/probes/chat.js';
-import { MAX_MEMBERS, readCountBeforeChat, usualControlChatsCost } from '../checks/scenarios/chat-cases.js';
+import { MAX_MEMBERS, readCountBeforeChat, usualControlChatsCost } from '../engine/chat/chat-cases.js';
+import type { Cost, CostPart } from '../engine/check.js';
+import { costOfChats, costOfReads } from '../engine/cost-parts.js';
+import { nodesReachedThrough, probedNodes } from '../engine/nodes.js';
+import { providerRoutingKind } from '../engine/probes/chat.js';
 import type { Destination } from '../model/probe-request.js';
 import type { SpecStep } from '../model/spec.js';
 import { allStepsOf } from './permissions.js';

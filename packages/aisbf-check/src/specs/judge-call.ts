@@ -1,11 +1,11 @@
 import { uniq } from 'es-toolkit';
-import { attempt, type Judging, observe } from '../checks/core/judging.js';
-import { pass } from '../checks/core/results.js';
-import { withoutResponse } from '../checks/core/without-response.js';
-import { timeoutsOf } from '../checks/probes/request-timeouts.js';
-import { sendAndJudgeChat } from '../checks/scenarios/chat-result.js';
 import { capturedValue } from '../contracts/captured-value.js';
 import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../contracts/exchange.js';
+import { sendAndJudgeChat } from '../engine/chat/chat-result.js';
+import { attempt, type Judging, observe } from '../engine/judging.js';
+import { timeoutsOf } from '../engine/probes/request-timeouts.js';
+import { pass } from '../engine/results.js';
+import { withoutResponse } from '../engine/without-response.js';
 import { isTimeout } from '../model/lost-connection.js';
 import type { Observation, Response } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';

@@ -1,8 +1,8 @@
 import { uniq } from 'es-toolkit';
-import type { CheckContext } from '../checks/core/check.js';
-import { identityOf, isEffectAllowed, testUserOf } from '../checks/core/nodes.js';
-import { needMissing, notEvaluated } from '../checks/core/results.js';
-import { whyChangesAreForbidden } from '../checks/scenarios/convergence.js';
+import type { CheckContext } from '../engine/check.js';
+import { whyChangesAreForbidden } from '../engine/convergence.js';
+import { identityOf, isEffectAllowed, testUserOf } from '../engine/nodes.js';
+import { needMissing, notEvaluated } from '../engine/results.js';
 import { encodePermissionSets } from '../model/permission-sets.js';
 import type { Spec, SpecStep } from '../model/spec.js';
 import type { SpecResult } from './call-result.js';

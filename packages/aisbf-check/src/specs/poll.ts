@@ -1,5 +1,5 @@
-import type { Judging } from '../checks/core/judging.js';
-import { type PollAttempt, pauseMsAfterPolls, pollUntilFinal } from '../checks/core/retries.js';
+import type { Judging } from '../engine/judging.js';
+import { type PollAttempt, pauseMsAfterPolls, pollUntilFinal } from '../engine/retries.js';
 import type { SpecStep } from '../model/spec.js';
 import { type CallResult, withEvaluation } from './call-result.js';
 import { undecided } from './expect/mismatch.js';

@@ -1,6 +1,6 @@
 import { sumBy, uniq } from 'es-toolkit';
-import type { Judging } from '../checks/core/judging.js';
-import { notApplicable, worst } from '../checks/core/results.js';
+import type { Judging } from '../engine/judging.js';
+import { notApplicable, worst } from '../engine/results.js';
 import { destinationName } from '../model/key.js';
 import type { SpecStep } from '../model/spec.js';
 import type { CallResult, SpecResult } from './call-result.js';

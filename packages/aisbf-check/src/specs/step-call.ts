@@ -1,4 +1,4 @@
-import type { CheckContext } from '../checks/core/check.js';
+import type { CheckContext } from '../engine/check.js';
 import type { Destination, HttpRequest, ReadRequest } from '../model/probe-request.js';
 import type { Spec, SpecStep } from '../model/spec.js';
 import type { StepOptions } from '../model/step-options.js';

@@ -1,6 +1,6 @@
-import type { CheckContext } from '../checks/core/check.js';
-import { probedNodes } from '../checks/core/nodes.js';
-import { toNode } from '../checks/probes/http.js';
+import type { CheckContext } from '../engine/check.js';
+import { probedNodes } from '../engine/nodes.js';
+import { toNode } from '../engine/probes/http.js';
 import type { Destination } from '../model/probe-request.js';
 import { NOBODY, SPECS_CHECK, type Spec, type SpecStep } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';

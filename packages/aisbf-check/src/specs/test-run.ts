@@ -1,7 +1,7 @@
 import { omit } from 'es-toolkit';
-import { type Judging, together } from '../checks/core/judging.js';
-import { toNode } from '../checks/probes/http.js';
 import { capturedValue } from '../contracts/captured-value.js';
+import { type Judging, together } from '../engine/judging.js';
+import { toNode } from '../engine/probes/http.js';
 import { destinationName, digest } from '../model/key.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { memoizePerObject } from '../model/once.js';

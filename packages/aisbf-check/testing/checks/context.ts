@@ -1,6 +1,6 @@
-import type { CheckContext } from '../../src/checks/core/check.js';
 import type { Cluster, Identity } from '../../src/cluster-file/cluster.js';
 import { contractFor } from '../../src/contracts/registry.js';
+import type { CheckContext } from '../../src/engine/check.js';
 import { Secret } from '../../src/model/secret.js';
 import { NO_LIMITS } from '../probe/no-limits.js';
 

@@ -1,8 +1,8 @@
-import type { Check, CheckContext } from '../../src/checks/core/check.js';
-import { CheckDriver, replay } from '../../src/checks/core/check-driver.js';
-import { judgeCase } from '../../src/checks/core/judge-case.js';
-import type { Responses } from '../../src/checks/core/judging.js';
-import { notSentPlaceholder } from '../../src/checks/core/not-sent.js';
+import type { Check, CheckContext } from '../../src/engine/check.js';
+import { CheckDriver, replay } from '../../src/engine/check-driver.js';
+import { judgeCase } from '../../src/engine/judge-case.js';
+import type { Responses } from '../../src/engine/judging.js';
+import { notSentPlaceholder } from '../../src/engine/not-sent.js';
 import type { ProbeRequest } from '../../src/model/probe-request.js';
 import type { TestCase } from '../../src/model/test-case.js';
 import type { TestResult } from '../../src/model/test-result.js';

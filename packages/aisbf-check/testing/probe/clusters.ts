@@ -1,7 +1,7 @@
-import type { Check } from '../../src/checks/core/check.js';
-import { type Judging, observeAll } from '../../src/checks/core/judging.js';
 import type { Cluster, Limits } from '../../src/cluster-file/cluster.js';
 import { contractFor } from '../../src/contracts/registry.js';
+import type { Check } from '../../src/engine/check.js';
+import { type Judging, observeAll } from '../../src/engine/judging.js';
 import type { Observation, Outcome } from '../../src/model/observation.js';
 import type { ProbeRequest } from '../../src/model/probe-request.js';
 import { Secret } from '../../src/model/secret.js';

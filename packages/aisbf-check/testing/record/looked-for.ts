@@ -1,6 +1,6 @@
-import type { Check, CheckContext } from '../../src/checks/core/check.js';
-import type { Judging } from '../../src/checks/core/judging.js';
 import { allChecks } from '../../src/checks/registry.js';
+import type { Check, CheckContext } from '../../src/engine/check.js';
+import type { Judging } from '../../src/engine/judging.js';
 import { memoizePerObject } from '../../src/model/once.js';
 import type { ProbeRequest } from '../../src/model/probe-request.js';
 import type { RunRecord } from '../../src/record/events.js';

@@ -7,7 +7,7 @@ import type { RunRecord } from '../../src/record/events.js';
 import { recordOf } from '../../src/record/reader.js';
 import { type PartOptions, partRecord } from './part-record.js';
 
-export { routeMatrix } from '../../src/checks/route-matrix/check.js';
+export { routeMatrix } from '../../src/checks/verify/route-matrix/check.js';
 export { mergeRecords } from '../../src/record/merge-records.js';
 export { runEvents } from '../../src/record/run-events.js';
 export { assess } from '../../src/run/assess.js';

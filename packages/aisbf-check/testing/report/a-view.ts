@@ -1,7 +1,7 @@
-import type { Check } from '../../src/checks/core/check.js';
-import { defineCheck } from '../../src/checks/core/check.js';
 import type { Cluster } from '../../src/cluster-file/cluster.js';
 import { contractOf } from '../../src/contracts/registry.js';
+import type { Check } from '../../src/engine/check.js';
+import { defineCheck } from '../../src/engine/check.js';
 import { seenOf } from '../../src/judge/judge.js';
 import type { JudgedCase, RunView } from '../../src/judge/run-view.js';
 import { caseId } from '../../src/model/case-id.js';

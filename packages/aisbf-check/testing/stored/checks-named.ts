@@ -1,5 +1,5 @@
-import type { Check } from '../../src/checks/core/check.js';
 import { allChecks, checkById } from '../../src/checks/registry.js';
+import type { Check } from '../../src/engine/check.js';
 
 /** Returns the checks with these ids, in the order in which they run. */
 export function checksNamed(...ids: readonly string[]): readonly Check[] {

@@ -1,5 +1,5 @@
-import type { Check } from '../../src/checks/core/check.js';
 import type { Cluster } from '../../src/cluster-file/cluster.js';
+import type { Check } from '../../src/engine/check.js';
 import type { ConvergenceResponse, Outcome } from '../../src/model/observation.js';
 import { baseCluster } from '../checks/context.js';
 import { answered } from '../checks/outcomes.js';

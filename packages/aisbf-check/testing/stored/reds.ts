@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Check } from '../../src/checks/core/check.js';
 import { contractOf } from '../../src/contracts/registry.js';
+import type { Check } from '../../src/engine/check.js';
 import { judgeRecord } from '../../src/judge/judge.js';
 import type { TestResult } from '../../src/model/test-result.js';
 import { stored } from './records.js';

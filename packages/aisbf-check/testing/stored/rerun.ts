@@ -1,11 +1,11 @@
-import type { Check, CheckContext } from '../../src/checks/core/check.js';
-import { CheckDriver } from '../../src/checks/core/check-driver.js';
-import { judgeCase } from '../../src/checks/core/judge-case.js';
-import type { Judging, Responses } from '../../src/checks/core/judging.js';
-import { notSentPlaceholder } from '../../src/checks/core/not-sent.js';
 import { allChecks } from '../../src/checks/registry.js';
 import type { Cluster } from '../../src/cluster-file/cluster.js';
 import { contractOf } from '../../src/contracts/registry.js';
+import type { Check, CheckContext } from '../../src/engine/check.js';
+import { CheckDriver } from '../../src/engine/check-driver.js';
+import { judgeCase } from '../../src/engine/judge-case.js';
+import type { Judging, Responses } from '../../src/engine/judging.js';
+import { notSentPlaceholder } from '../../src/engine/not-sent.js';
 import { caseId } from '../../src/model/case-id.js';
 import type { Observation } from '../../src/model/observation.js';
 import type { ProbeRequest } from '../../src/model/probe-request.js';

@@ -1,5 +1,5 @@
 import { omit, once } from 'es-toolkit';
-import { balancerRootRequests } from '../../src/checks/scenarios/balancer-roots.js';
+import { balancerRootRequests } from '../../src/engine/balancer/balancer-roots.js';
 import type { HttpRequest } from '../../src/model/probe-request.js';
 import { type Edit, http, httpOf, patched } from './edits.js';
 import { healthy } from './records.js';

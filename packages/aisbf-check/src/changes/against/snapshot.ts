@@ -2,10 +2,10 @@
 
 import { groupBy, orderBy, uniq } from 'es-toolkit';
 import stringify from 'fast-json-stable-stringify';
-import { globalIdentities, probedNodes } from '../../checks/core/nodes.js';
-import { settingsRequest } from '../../checks/database-state/requests.js';
-import { prefixesOf } from '../../checks/prefix-isolation/declared.js';
-import { columnsRequest } from '../../checks/scenarios/columns.js';
+import { columnsRequest } from '../../checks/verify/migration-level/columns.js';
+import { prefixesOf } from '../../checks/verify/prefix-isolation/declared.js';
+import { settingsRequest } from '../../checks/watch/database-state/requests.js';
+import { globalIdentities, probedNodes } from '../../engine/nodes.js';
 import type { RunView } from '../../judge/run-view.js';
 import {
   COMPARED_TOPICS,

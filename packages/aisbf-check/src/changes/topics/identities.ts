@@ -4,7 +4,7 @@
  */
 
 import { mapValues } from 'es-toolkit';
-import { tokenOwnerRequest } from '../../checks/scenarios/token-owner.js';
+import { tokenOwnerRequest } from '../../checks/verify/identities/token-owner.js';
 import { inventoryRowsOf, rowsOf } from '../sources.js';
 import {
   compareFields,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { EarlierCheck } from '../../compat/earlier-check.js';
-import type { Check } from '../core/check.js';
+import type { Check } from '../../engine/check.js';
 
 const callable = z.custom<(...args: never[]) => unknown>((value) => typeof value === 'function', 'must be a function');
 

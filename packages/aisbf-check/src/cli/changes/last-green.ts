@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { Check } from '../../checks/core/check.js';
+import type { Check } from '../../engine/check.js';
 import type { RunStarted } from '../../record/events.js';
 import { readRecord } from '../../record/reader.js';
 import { RecordError } from '../../record/record-error.js';

@@ -1,6 +1,6 @@
 import { changesBetween, touchesAny } from '../../changes/changes-between.js';
 import { stateOf } from '../../changes/state.js';
-import type { Check } from '../../checks/core/check.js';
+import type { Check } from '../../engine/check.js';
 import type { Finding } from '../../model/finding.js';
 import { messageOf } from '../../record/record-error.js';
 import type { Assessment } from '../../report/assessment.js';

@@ -1,6 +1,6 @@
 import { pick } from 'es-toolkit';
-import { routesNeedingSentinel } from '../../checks/scenarios/sentinel-routes.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { routesNeedingSentinel } from '../../engine/chat/sentinel-routes.js';
 import { caseId } from '../../model/case-id.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { SPECS_CHECK } from '../../model/spec.js';

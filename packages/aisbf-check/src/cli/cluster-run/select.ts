@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { uniq } from 'es-toolkit';
-import type { Check } from '../../checks/core/check.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import type { Contract } from '../../contracts/contract.js';
 import { contractFor } from '../../contracts/registry.js';
+import type { Check } from '../../engine/check.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { declaredContract } from '../../probe/detect-contract.js';
 import { selectsAnyCase } from '../../probe/plan.js';

@@ -1,9 +1,9 @@
-import { type Check, type CheckContext, defineCheck } from '../../checks/core/check.js';
-import { missingSettingReason, type SkipReason } from '../../checks/core/declare.js';
-import { type Judging, observe, observeAll } from '../../checks/core/judging.js';
-import { fail, pass } from '../../checks/core/results.js';
-import { withoutResponse } from '../../checks/core/without-response.js';
-import { missingColumns } from '../../checks/scenarios/columns.js';
+import { missingColumns } from '../../checks/verify/migration-level/columns.js';
+import { type Check, type CheckContext, defineCheck } from '../../engine/check.js';
+import { missingSettingReason, type SkipReason } from '../../engine/declare.js';
+import { type Judging, observe, observeAll } from '../../engine/judging.js';
+import { fail, pass } from '../../engine/results.js';
+import { withoutResponse } from '../../engine/without-response.js';
 import type { ProbeRequest, SqlRequest } from '../../model/probe-request.js';
 import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { accountOf, readGrants, redisAcl, writeGrants } from './grants.js';

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Check } from '../../checks/core/check.js';
 import { allChecks } from '../../checks/registry.js';
 import { contractOf } from '../../contracts/registry.js';
+import type { Check } from '../../engine/check.js';
 import { judgeRecord } from '../../judge/judge.js';
 import type { RunView } from '../../judge/run-view.js';
 import { SPECS_CHECK } from '../../model/spec.js';

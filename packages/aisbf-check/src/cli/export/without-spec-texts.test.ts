@@ -5,7 +5,7 @@ import { aSpec, aStep } from '../../../testing/report/specs.js';
 import { http, instead } from '../../../testing/stored/edits.js';
 import { healthy } from '../../../testing/stored/records.js';
 import { allChecks } from '../../checks/registry.js';
-import { specs as specsCheck } from '../../checks/specs/check.js';
+import { specs as specsCheck } from '../../checks/verify/specs/check.js';
 import type { Action, Spec } from '../../model/spec.js';
 import type { RunRecord } from '../../record/events.js';
 import { mergeRecords } from '../../record/merge-records.js';

@@ -1,6 +1,6 @@
 import { mapValues, omit, pick } from 'es-toolkit';
-import type { Check } from '../../checks/core/check.js';
 import { contractOf } from '../../contracts/registry.js';
+import type { Check } from '../../engine/check.js';
 import { judgeRecord } from '../../judge/judge.js';
 import { caseId } from '../../model/case-id.js';
 import { type SourceLocation, SPECS_CHECK, type Spec, type SpecStep } from '../../model/spec.js';

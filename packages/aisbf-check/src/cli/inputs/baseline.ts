@@ -1,7 +1,7 @@
 import { partition } from 'es-toolkit';
-import type { Check } from '../../checks/core/check.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Baseline } from '../../diagnose/policy/baseline.js';
+import type { Check } from '../../engine/check.js';
 import type { RunStarted } from '../../record/events.js';
 import { type Narrowed, scopeOf } from '../../record/scope-of-run.js';
 import { type Assessment, assessOnItsDay } from '../../run/assess.js';

@@ -1,8 +1,8 @@
-import type { Check } from '../../checks/core/check.js';
 import { loadBuiltInAndOwnChecks } from '../../checks/own/load-own-checks.js';
 import { allChecks } from '../../checks/registry.js';
 import { findClusterFile } from '../../cluster-file/find-cluster-file.js';
 import { ClusterFileError } from '../../cluster-file/problem.js';
+import type { Check } from '../../engine/check.js';
 import type { Io } from '../process/io.js';
 
 /**

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import type { Cost } from '../../checks/core/check.js';
+import type { Cost } from '../../engine/check.js';
 
 const MS_PER_UNIT = { s: 1_000, m: 60_000, h: 3_600_000 } as const;
 const MIN_TIMEOUT_MS = 5 * MS_PER_UNIT.m;

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { Attachment } from 'allure-js-commons';
-import type { Check } from '../../checks/core/check.js';
+import type { Check } from '../../engine/check.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { allureAttachments, allureCase } from '../../report/allure/allure-case.js';
 import type { AllureAttachment } from '../../report/allure/responses.js';

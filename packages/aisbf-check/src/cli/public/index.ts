@@ -3,8 +3,6 @@
  * An export of the form `TestCase as Cell` is an alias, which keeps the name from an earlier release working.
  */
 
-export type { CheckContext, Cost } from '../../checks/core/check.js';
-export type { Judging, Responses } from '../../checks/core/judging.js';
 export { loadOwnChecks } from '../../checks/own/load-own-checks.js';
 export { allChecks } from '../../checks/registry.js';
 export type { Cluster, ClusterNode, Identity, Route } from '../../cluster-file/cluster.js';
@@ -16,6 +14,8 @@ export { defineFault, type Expected, type Lab, type LabOptions, type Proof, star
 export type { Check, Claim, Rule } from '../../compat/public-types.js';
 export type { Contract } from '../../contracts/contract.js';
 export { allRules } from '../../diagnose/rules/registry.js';
+export type { CheckContext, Cost } from '../../engine/check.js';
+export type { Judging, Responses } from '../../engine/judging.js';
 export type { JudgedCase, JudgedCase as JudgedCell, RunView } from '../../judge/run-view.js';
 export { type CaseId, type CaseId as CellId, caseId, caseId as cellId } from '../../model/case-id.js';
 export type { Allowance, Effect } from '../../model/effect.js';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { globalIdentities, userIdentities } from '../../checks/core/nodes.js';
 import { opensslProxy, proxyOption } from '../../cluster-file/proxy-arguments.js';
+import { globalIdentities, userIdentities } from '../../engine/nodes.js';
 import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';

@@ -1,5 +1,5 @@
-import { timeoutsOf } from '../../checks/probes/request-timeouts.js';
 import type { Timeout } from '../../cluster-file/timeouts.js';
+import { timeoutsOf } from '../../engine/probes/request-timeouts.js';
 import { observationsOf } from '../../judge/observer/timing-failures.js';
 import { casesWithIds, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';

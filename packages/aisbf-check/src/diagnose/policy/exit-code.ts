@@ -1,5 +1,5 @@
-import type { Check, CheckContext } from '../../checks/core/check.js';
-import { isSkippedForMissingSetting } from '../../checks/core/results.js';
+import type { Check, CheckContext } from '../../engine/check.js';
+import { isSkippedForMissingSetting } from '../../engine/results.js';
 import { casesOfCheck, dataString, hasCode, hasErrorClass } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';

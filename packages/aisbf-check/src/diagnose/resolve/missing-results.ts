@@ -1,4 +1,4 @@
-import { isSkippedForMissingSetting } from '../../checks/core/results.js';
+import { isSkippedForMissingSetting } from '../../engine/results.js';
 import { casesWithIds, dataFieldIs, hasCode, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';

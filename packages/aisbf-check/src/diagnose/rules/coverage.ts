@@ -1,5 +1,5 @@
-import { isAuthenticationOff } from '../../checks/core/choices.js';
-import { DECLARATIONS } from '../../checks/core/declare.js';
+import { isAuthenticationOff } from '../../engine/choices.js';
+import { DECLARATIONS } from '../../engine/declare.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import { isFilteredOrShard } from '../../record/gaps.js';

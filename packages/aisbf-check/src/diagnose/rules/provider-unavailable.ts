@@ -1,4 +1,4 @@
-import { saysDisabled, whyDisabled } from '../../checks/scenarios/disabled-providers.js';
+import { saysDisabled, whyDisabled } from '../../engine/chat/disabled-providers.js';
 import { dataString, failedWith, isFailedCase, isPassedCase, plural, sameChatOnEachNode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { uncachedChatCommand } from '../describe/follow-up.js';

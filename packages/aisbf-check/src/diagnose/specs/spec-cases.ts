@@ -1,4 +1,4 @@
-import { generalEvidenceIn } from '../../checks/core/judging.js';
+import { generalEvidenceIn } from '../../engine/judging.js';
 import { casesOfCheck, dataString, dataStrings, groupedBy, hasCode, servingNodeOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';

@@ -1,6 +1,6 @@
 import { maxBy, partition } from 'es-toolkit';
-import type { Responses } from '../../checks/core/judging.js';
 import { hasResponse, httpExchanges } from '../../contracts/exchange.js';
+import type { Responses } from '../../engine/judging.js';
 import type { Observation } from '../../model/observation.js';
 import { countSeparateIncidents } from '../../patterns/moments.js';
 import { detectConstantSlowness } from '../../patterns/slowness.js';

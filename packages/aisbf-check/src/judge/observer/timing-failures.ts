@@ -1,4 +1,4 @@
-import type { Responses } from '../../checks/core/judging.js';
+import type { Responses } from '../../engine/judging.js';
 import { isLostConnection } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import { dataObject, failedWith, hasCode, type ResultCode } from '../result-queries.js';

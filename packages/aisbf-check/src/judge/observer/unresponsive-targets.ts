@@ -1,4 +1,4 @@
-import type { Responses } from '../../checks/core/judging.js';
+import type { Responses } from '../../engine/judging.js';
 import type { Observation } from '../../model/observation.js';
 
 /** Even on a busy machine, a working target responds within this time. A request without a response by then counts as ignored. */

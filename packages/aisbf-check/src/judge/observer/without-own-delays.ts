@@ -1,4 +1,4 @@
-import type { Responses } from '../../checks/core/judging.js';
+import type { Responses } from '../../engine/judging.js';
 import type { Observation } from '../../model/observation.js';
 import type { ObserverHealth } from '../../model/observer-health.js';
 import { omitUndefined } from '../../model/omit-undefined.js';

@@ -1,6 +1,6 @@
-import type { Check } from '../../checks/core/check.js';
-import { CheckDriver } from '../../checks/core/check-driver.js';
-import type { Judging } from '../../checks/core/judging.js';
+import type { Check } from '../../engine/check.js';
+import { CheckDriver } from '../../engine/check-driver.js';
+import type { Judging } from '../../engine/judging.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { Session } from '../session.js';

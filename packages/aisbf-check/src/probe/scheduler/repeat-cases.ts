@@ -1,5 +1,5 @@
-import type { CheckContext } from '../../checks/core/check.js';
-import { contextForRepetition, judgeAgain } from '../../checks/core/judge-again.js';
+import type { CheckContext } from '../../engine/check.js';
+import { contextForRepetition, judgeAgain } from '../../engine/judge-again.js';
 import { type CaseId, caseId } from '../../model/case-id.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Repeated, RunRecord } from '../../record/events.js';

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
-import type { Judging } from '../../checks/core/judging.js';
+import type { Judging } from '../../engine/judging.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
 import { type PlannedCase, startTestCases } from './collect-probes.js';

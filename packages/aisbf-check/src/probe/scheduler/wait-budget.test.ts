@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { answered } from '../../../testing/checks/outcomes.js';
 import { chat, get, node } from '../../../testing/probe/requests.js';
-import { sqlRequest } from '../../checks/probes/sql.js';
+import { sqlRequest } from '../../engine/probes/sql.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { WaitBudget } from './wait-budget.js';

@@ -1,4 +1,4 @@
-import { type PollAttempt, pollUntilFinal } from '../../checks/core/retries.js';
+import { type PollAttempt, pollUntilFinal } from '../../engine/retries.js';
 import { pause } from './pause.js';
 
 /**

@@ -1,7 +1,7 @@
 import { omit } from 'es-toolkit';
-import { timeoutsOf } from '../../checks/probes/request-timeouts.js';
 import { nonChatTimeouts } from '../../cluster-file/timeouts.js';
 import type { LimitResponse } from '../../contracts/client-limits.js';
+import { timeoutsOf } from '../../engine/probes/request-timeouts.js';
 import type { Admission, SideProbe } from '../../model/observation.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';

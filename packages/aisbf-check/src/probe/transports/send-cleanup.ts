@@ -1,4 +1,4 @@
-import { timeoutsOf } from '../../checks/probes/request-timeouts.js';
+import { timeoutsOf } from '../../engine/probes/request-timeouts.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';

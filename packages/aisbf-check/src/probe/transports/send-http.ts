@@ -1,4 +1,4 @@
-import { confirmationRequest } from '../../checks/probes/confirmation-request.js';
+import { confirmationRequest } from '../../engine/probes/confirmation-request.js';
 import { destinationName } from '../../model/key.js';
 import type { Observation, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';

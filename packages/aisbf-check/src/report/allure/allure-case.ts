@@ -1,4 +1,4 @@
-import type { Check } from '../../checks/core/check.js';
+import type { Check } from '../../engine/check.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import type { Spec } from '../../model/spec.js';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { http, taking, type Where } from '../../../testing/stored/edits.js';
 import { rerun } from '../../../testing/stored/rerun.js';
-import { nodeHealth } from '../../checks/node-health/check.js';
+import { nodeHealth } from '../../checks/verify/node-health/check.js';
 import { candidatesIn } from './certain-findings.js';
 
 const onNewConnection: Where = (request, stored) =>

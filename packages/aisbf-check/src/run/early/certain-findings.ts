@@ -1,8 +1,8 @@
-import type { Check } from '../../checks/core/check.js';
 import { contractOf } from '../../contracts/registry.js';
 import { isGeneralEvidence } from '../../contracts/spec-traffic.js';
 import { diagnoseFully } from '../../diagnose/diagnose.js';
 import type { Cause } from '../../diagnose/diagnosis.js';
+import type { Check } from '../../engine/check.js';
 import { judgeRecord } from '../../judge/judge.js';
 import { isTimingFailure } from '../../judge/observer/timing-failures.js';
 import type { Finding } from '../../model/finding.js';

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
-import type { Check } from '../../checks/core/check.js';
 import { applyBaseline } from '../../diagnose/policy/baseline.js';
 import { failsRun } from '../../diagnose/policy/exit-code.js';
+import type { Check } from '../../engine/check.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { RunSnapshot, RunSnapshotReader, Waiting } from '../../probe/interim.js';

@@ -1,9 +1,9 @@
 import { once } from 'es-toolkit';
 import { groupProbesByComponent, isRedisMonitor, targetOf } from '../../changes/sources.js';
-import type { Check } from '../../checks/core/check.js';
-import { replay } from '../../checks/core/check-driver.js';
-import { judgeCase } from '../../checks/core/judge-case.js';
-import { notSentPlaceholder } from '../../checks/core/not-sent.js';
+import type { Check } from '../../engine/check.js';
+import { replay } from '../../engine/check-driver.js';
+import { judgeCase } from '../../engine/judge-case.js';
+import { notSentPlaceholder } from '../../engine/not-sent.js';
 import { isTimingFailure } from '../../judge/observer/timing-failures.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';

@@ -1,7 +1,7 @@
-import { probedNodes } from '../../checks/core/nodes.js';
-import { asIdentity, asNobody, type GetOptions, getRequest, toNode } from '../../checks/probes/http.js';
 import { allChecks } from '../../checks/registry.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { probedNodes } from '../../engine/nodes.js';
+import { asIdentity, asNobody, type GetOptions, getRequest, toNode } from '../../engine/probes/http.js';
 import type { Outcome } from '../../model/observation.js';
 import { NOBODY, SPECS_CHECK } from '../../model/spec.js';
 import { withheldOutcome } from '../../probe/scheduler/permissions.js';

@@ -1,12 +1,12 @@
 import { uniq } from 'es-toolkit';
-import { toJson } from '../../checks/core/json.js';
 import { completionDetails, type ToolCall } from '../../contracts/completion-details.js';
 import type { ChatMeaning } from '../../contracts/contract.js';
+import { applyExpression } from '../../engine/jmespath.js';
+import { toJson } from '../../engine/json.js';
 import { parseJson } from '../../model/json-text.js';
 import type { HttpResponse } from '../../model/observation.js';
 import type { Expected } from '../../model/spec.js';
 import { fillExpression, fillMatcher, fillText, type Variables } from '../variables.js';
-import { applyExpression } from './jmespath.js';
 import { quote } from './matchers.js';
 import { type Evaluation, evaluateMatcher, evaluateTime, mismatch, undecided } from './mismatch.js';
 import { evaluateSchema } from './response-assertions.js';

@@ -1,13 +1,13 @@
-import type { CheckContext } from '../../checks/core/check.js';
-import { toJson } from '../../checks/core/json.js';
 import { jsonIn } from '../../contracts/captured-value.js';
 import { describeResponseBody } from '../../contracts/http-response.js';
+import type { CheckContext } from '../../engine/check.js';
+import { applyExpression } from '../../engine/jmespath.js';
+import { toJson } from '../../engine/json.js';
 import type { HttpResponse, Response } from '../../model/observation.js';
 import type { Expected, JsonSchema, Matcher } from '../../model/spec.js';
 import { DROPPED_HEADERS } from '../../record/redact.js';
 import { compileJsonSchema } from '../json-schema.js';
 import { fillExpression, fillMatcher, type Variables } from '../variables.js';
-import { applyExpression } from './jmespath.js';
 import { describeMatcher, isNumeric, meetsMatcher, quote } from './matchers.js';
 import { type Evaluation, evaluateMatcher, evaluateTime, mismatch, undecided } from './mismatch.js';
 

@@ -1,6 +1,6 @@
-import { REJECTIONS } from '../../checks/scenarios/chat-result.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { describeResponseBody } from '../../contracts/http-response.js';
+import { REJECTIONS } from '../../engine/chat/chat-result.js';
 import type { Assertion, SourceLocation, SpecStep } from '../../model/spec.js';
 import { matchesStatus } from '../../model/status-pattern.js';
 import type { SpecResult } from '../call-result.js';

@@ -1,5 +1,5 @@
 import { mapValues } from 'es-toolkit';
-import { asIdentity, asNobody, factorsOf } from '../../checks/probes/http.js';
+import { asIdentity, asNobody, factorsOf } from '../../engine/probes/http.js';
 import { destinationName, digest, requestKey } from '../../model/key.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';

@@ -1,9 +1,9 @@
-import type { CheckContext } from '../../checks/core/check.js';
-import { type Judging, observe } from '../../checks/core/judging.js';
-import { balancerLoginRequest, loginRequest } from '../../checks/probes/dashboard.js';
 import type { DashboardAccount } from '../../cluster-file/cluster.js';
 import { classifyLoginResponse } from '../../contracts/dashboard.js';
 import { httpResponseOf, responseView } from '../../contracts/http-response.js';
+import type { CheckContext } from '../../engine/check.js';
+import { type Judging, observe } from '../../engine/judging.js';
+import { balancerLoginRequest, loginRequest } from '../../engine/probes/dashboard.js';
 import { requestKey } from '../../model/key.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import { sessionName } from './http-request.js';

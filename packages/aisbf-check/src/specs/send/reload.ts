@@ -1,9 +1,9 @@
-import type { CheckContext } from '../../checks/core/check.js';
-import { type Judging, observeAll } from '../../checks/core/judging.js';
-import { nodesReachedThrough, testUserOf } from '../../checks/core/nodes.js';
-import { reloadRequest } from '../../checks/probes/dashboard.js';
-import { toNode } from '../../checks/probes/http.js';
 import type { DashboardAccount } from '../../cluster-file/cluster.js';
+import type { CheckContext } from '../../engine/check.js';
+import { type Judging, observeAll } from '../../engine/judging.js';
+import { nodesReachedThrough, testUserOf } from '../../engine/nodes.js';
+import { reloadRequest } from '../../engine/probes/dashboard.js';
+import { toNode } from '../../engine/probes/http.js';
 import { requestKey } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { changesCluster } from '../permissions.js';

@@ -1,7 +1,7 @@
-import { end, type Judging } from '../../checks/core/judging.js';
-import { needMissing } from '../../checks/core/results.js';
-import { isWrongTarget, sendAndClassifyChat } from '../../checks/scenarios/chat-targets.js';
 import type { ChatTarget } from '../../contracts/contract.js';
+import { isWrongTarget, sendAndClassifyChat } from '../../engine/chat/chat-targets.js';
+import { end, type Judging } from '../../engine/judging.js';
+import { needMissing } from '../../engine/results.js';
 import { isJsonObject } from '../../model/json-value.js';
 import type { ChatAction } from '../../model/spec.js';
 import type { SentStep, StepCall } from '../step-call.js';

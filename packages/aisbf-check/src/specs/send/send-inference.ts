@@ -1,11 +1,11 @@
-import { attempt, end, type Judging, observe, together } from '../../checks/core/judging.js';
-import { nodesReachedThrough } from '../../checks/core/nodes.js';
-import { providerRoutingKind } from '../../checks/probes/chat.js';
-import { toNode } from '../../checks/probes/http.js';
-import { sendAndClassifyChat } from '../../checks/scenarios/chat-targets.js';
-import { providerGroupNameOf } from '../../checks/scenarios/send-chat.js';
-import { whyNoStream, withStreamEnding } from '../../checks/scenarios/streamable.js';
 import type { ModelRef } from '../../contracts/contract.js';
+import { sendAndClassifyChat } from '../../engine/chat/chat-targets.js';
+import { providerGroupNameOf } from '../../engine/chat/send-chat.js';
+import { whyNoStream, withStreamEnding } from '../../engine/chat/streamable.js';
+import { attempt, end, type Judging, observe, together } from '../../engine/judging.js';
+import { nodesReachedThrough } from '../../engine/nodes.js';
+import { providerRoutingKind } from '../../engine/probes/chat.js';
+import { toNode } from '../../engine/probes/http.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
 import type { SentStep, StepCall } from '../step-call.js';

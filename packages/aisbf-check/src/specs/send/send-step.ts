@@ -1,8 +1,8 @@
-import { toJson } from '../../checks/core/json.js';
-import { end, type Judging } from '../../checks/core/judging.js';
-import { notEvaluated } from '../../checks/core/results.js';
 import { isInferencePath } from '../../contracts/inference-paths.js';
 import { inferenceKindAt, modelInPath, quirkThatBreaks } from '../../contracts/provider-endpoints.js';
+import { toJson } from '../../engine/json.js';
+import { end, type Judging } from '../../engine/judging.js';
+import { notEvaluated } from '../../engine/results.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { RequestAction } from '../../model/spec.js';
 import type { SentStep, StepCall } from '../step-call.js';

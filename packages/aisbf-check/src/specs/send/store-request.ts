@@ -1,5 +1,5 @@
-import { globLiteral, redisRequest } from '../../checks/probes/redis.js';
-import { sqlRequest } from '../../checks/probes/sql.js';
+import { globLiteral, redisRequest } from '../../engine/probes/redis.js';
+import { sqlRequest } from '../../engine/probes/sql.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ReadRequest } from '../../model/probe-request.js';
 import type { Action } from '../../model/spec.js';

@@ -1,5 +1,5 @@
-import { modelName } from '../../../checks/probes/chat.js';
 import type { ModelRef } from '../../../contracts/contract.js';
+import { modelName } from '../../../engine/probes/chat.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { Caller, Traffic, Usage } from './read-traffic.js';
 

@@ -1,7 +1,7 @@
 import { uniq } from 'es-toolkit';
 import { z } from 'zod';
-import { type Judging, observe, observeAll } from '../../../checks/core/judging.js';
-import { withoutResponse } from '../../../checks/core/without-response.js';
+import { type Judging, observe, observeAll } from '../../../engine/judging.js';
+import { withoutResponse } from '../../../engine/without-response.js';
 import type { Observation, Row } from '../../../model/observation.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
 import type { ProbeResult } from '../../../model/test-result.js';

@@ -1,7 +1,7 @@
-import { type Check, defineCheck } from '../../../checks/core/check.js';
-import { missingSettingReason } from '../../../checks/core/declare.js';
-import { pass } from '../../../checks/core/results.js';
 import type { Cluster } from '../../../cluster-file/cluster.js';
+import { type Check, defineCheck } from '../../../engine/check.js';
+import { missingSettingReason } from '../../../engine/declare.js';
+import { pass } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { plural } from '../../../report/words.js';
 import type { Complaint } from '../complaint.js';

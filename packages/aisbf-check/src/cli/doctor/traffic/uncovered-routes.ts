@@ -1,7 +1,7 @@
-import { modelName } from '../../../checks/probes/chat.js';
 import type { Cluster, Identity } from '../../../cluster-file/cluster.js';
 import type { ModelRef } from '../../../contracts/contract.js';
 import { parseModel } from '../../../contracts/model-grammar.js';
+import { modelName } from '../../../engine/probes/chat.js';
 import type { SpecStep } from '../../../model/spec.js';
 import type { CalledRoute } from './called-routes.js';
 

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
-import { requestsToReachAllNodes } from '../../../checks/scenarios/balancer-roots.js';
 import { rootSchema } from '../../../contracts/schemas.js';
+import { requestsToReachAllNodes } from '../../../engine/balancer/balancer-roots.js';
 import type { GetResult, HttpGet } from './http-get.js';
 import type { BalancerResponse, DiscoveredNode } from './observations.js';
 

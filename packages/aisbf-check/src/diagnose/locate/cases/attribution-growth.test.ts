@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { fail, pass } from '../../../checks/core/results.js';
+import { fail, pass } from '../../../engine/results.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import { caseId } from '../../../model/case-id.js';
 import { attributeRemainder } from './attribution.js';

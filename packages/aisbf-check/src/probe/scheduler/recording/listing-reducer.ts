@@ -1,6 +1,6 @@
-import type { Judging } from '../../../checks/core/judging.js';
 import { configListingAt } from '../../../contracts/config-listings.js';
 import { httpResponseOf, responseView } from '../../../contracts/http-response.js';
+import type { Judging } from '../../../engine/judging.js';
 import type { Observation } from '../../../model/observation.js';
 import type { ProbeRequest } from '../../../model/probe-request.js';
 

@@ -1,4 +1,4 @@
-import type { Responses } from '../../../checks/core/judging.js';
+import type { Responses } from '../../../engine/judging.js';
 import type { Observation } from '../../../model/observation.js';
 
 /** Holds the observations (each a probe with its outcome) of a run in progress, by probe key. If a probe was sent twice, the later one wins. */

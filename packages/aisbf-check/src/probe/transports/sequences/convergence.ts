@@ -1,5 +1,5 @@
-import { meetsResponseCondition } from '../../../checks/core/response-condition.js';
-import { pauseMsAfterPolls } from '../../../checks/core/retries.js';
+import { meetsResponseCondition } from '../../../engine/response-condition.js';
+import { pauseMsAfterPolls } from '../../../engine/retries.js';
 import type { ConvergenceResponse, Outcome, Watched } from '../../../model/observation.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { Change, ConvergenceRequest, Step, Watcher } from '../../../model/probe-request.js';

@@ -1,4 +1,4 @@
-import { tablesIn } from '../../../checks/probes/sql.js';
+import { tablesIn } from '../../../engine/probes/sql.js';
 import { destinationName } from '../../../model/key.js';
 import type { ErrorClass, Outcome } from '../../../model/observation.js';
 import type { BracketRequest, ConvergenceRequest, SqlRequest, SqlValue, Step } from '../../../model/probe-request.js';

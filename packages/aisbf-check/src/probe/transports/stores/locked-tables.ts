@@ -1,4 +1,4 @@
-import { tablesIn } from '../../../checks/probes/sql.js';
+import { tablesIn } from '../../../engine/probes/sql.js';
 import { StoreLocked } from './store-outcome.js';
 
 const isWrite = (sql: string): boolean => !sql.startsWith('SELECT');

@@ -1,0 +1,141 @@
+import { type Judging, observe, valueOrEarlyResult } from '../../../engine/judging.js';
+import { meetsResponseCondition } from '../../../engine/response-condition.js';
+import { fail, notEvaluated, pass, unknown } from '../../../engine/results.js';
+import { sendUnlessRateLimited } from '../../../engine/send-unless-rate-limited.js';
+import { withoutResponse } from '../../../engine/without-response.js';
+import type { ConvergenceResponse, Outcome } from '../../../model/observation.js';
+import type { Change, ConvergenceRequest, Watcher } from '../../../model/probe-request.js';
+import type { ProbeResult, TestResult } from '../../../model/test-result.js';
+import { canaryVanishedResult } from '../../verify/shared-database/canary-row.js';
+
+// Evaluates a convergence probe, which makes changes one after the other (such as revoking a token) and polls the nodes after each.
+// A `Watcher` describes how one node is polled.
+
+/** The result codes and data of checks that change shared state and expect every node to show the change. */
+export interface ChangeKind {
+  readonly code: 'change-not-seen' | 'row-vanished';
+  readonly data: {
+    /** The first change that the node did not show. */
+    readonly change: string;
+    /** The time that a node has to show each change. */
+    readonly withinMs: number;
+    /** When the node showed each change, or null if it never did. */
+    readonly changes: readonly { readonly change: string; readonly shownMs: number | null }[];
+    /** The kind of the identity that the node rejected. */
+    readonly kind: 'user';
+  };
+}
+
+type ChangeOutcome = ConvergenceResponse['changes'][number];
+
+/** The wording and the special cases of one kind of change. */
+export interface ChangeRules {
+  /** Maps the name of a change to what a node must do, for use after "did not": `know a new token`. */
+  readonly expectations: Readonly<Record<string, string>>;
+  /** Judges a response that shows neither the old nor the new state. If it returns undefined, the response is reported as unexpected. */
+  readonly judgeUnexpected?: (watcher: Watcher, status: number) => ProbeResult | undefined;
+  /** Is called if a node still shows the old state. Returns a result if the node is not at fault for that, otherwise undefined. */
+  readonly explainOldState?: (watcher: Watcher) => Judging<ProbeResult | undefined>;
+  /** If true, a rejected request is an authentication failure and not one of the states being watched. */
+  readonly requiresAccess?: true;
+}
+
+/** Returns when a node showed each of the changes. */
+const timingsOf = (changes: readonly Change[], outcomes: readonly ChangeOutcome[], node: string): ChangeKind['data']['changes'] =>
+  changes.map(({ name }) => {
+    const changeOutcome = outcomes.find((outcome) => outcome.name === name);
+    const polling = changeOutcome?.watched.find((polled) => polled.node === node);
+    return { change: name, shownMs: polling?.shown?.cameMs ?? null };
+  });
+
+const matchedNoRow = (outcome: Outcome): boolean =>
+  outcome.kind === 'answered' && outcome.answer.kind === 'sql' && outcome.answer.affected === 0;
+
+/** Returns the result for a change that could not be made, or undefined if it was made. */
+function judgeFailedWrite({ make: writeRequest }: Change, outcome: Outcome): ProbeResult | undefined {
+  const noResponse = withoutResponse(writeRequest, outcome);
+  // A write that fails says nothing about the nodes, so it is inconclusive rather than a failure.
+  if (noResponse !== undefined) return noResponse.status === 'fail' ? { ...noResponse, status: 'unknown' } : noResponse;
+  if (outcome.kind !== 'answered') return undefined;
+  const { answer: response } = outcome;
+  if (matchedNoRow(outcome)) return unknown('query-failed', 'the statement matched no row', [writeRequest.key]);
+  if (response.kind === 'http' && (response.status < 200 || response.status > 299))
+    return unknown('query-failed', `the change got status ${response.status}`, [writeRequest.key], { status: response.status });
+  return undefined;
+}
+
+/**
+ * Judges a node that did not show a change.
+ * @param lastPollMs how long after the change the node was last polled
+ */
+function* judgeMissedChange(
+  { name, withinMs }: Change,
+  watcher: Watcher,
+  lastPollMs: number,
+  rules: ChangeRules,
+): Judging<TestResult<ChangeKind>> {
+  const { node, ask: pollRequest, meanwhile: oldState } = watcher;
+  // The probe has already recorded the response to the last poll, so this call only looks it up.
+  const { http, reading: interpretation, observation } = yield* sendUnlessRateLimited(pollRequest);
+  const { status } = http;
+  const evidence = [pollRequest.key];
+  if (meetsResponseCondition(pollRequest, observation.outcome, oldState)) {
+    if (lastPollMs < withinMs)
+      return notEvaluated('withheld', 'the run was interrupted before the change was due', evidence, { because: 'interrupted' });
+    const explanation = rules.explainOldState === undefined ? undefined : yield* rules.explainOldState(watcher);
+    if (explanation !== undefined) return explanation;
+    const reason = `${node} did not ${rules.expectations[name] ?? `show ${name}`} within ${withinMs / 1000} s`;
+    return fail('change-not-seen', reason, evidence, { change: name, status });
+  }
+  const unexpected = rules.judgeUnexpected?.(watcher, status);
+  if (unexpected !== undefined) return unexpected;
+  const { refusal } = interpretation;
+  if (rules.requiresAccess === true && refusal !== undefined)
+    return fail('refused', `${node} rejected the request for the change: ${refusal}`, evidence, { refusal, status, kind: 'user' });
+  const statusReason = `${node} returned ${status} to the request for the change`;
+  // A poll normally gets 200 or 403, so with these statuses only the body can be wrong. The code for that is `garbage`.
+  return status === 200 || status === 403
+    ? fail('garbage', `${statusReason}, with an unexpected body`, evidence, { status })
+    : fail('unexpected-status', statusReason, evidence, { status });
+}
+
+/** Returns the result for the first change that a node did not show, or undefined if it showed all. */
+function* judgeFirstMissed(
+  changes: readonly Change[],
+  outcomes: readonly ChangeOutcome[],
+  node: string,
+  rules: ChangeRules,
+): Judging<TestResult<ChangeKind> | undefined> {
+  for (const change of changes) {
+    const changeOutcome = outcomes.find(({ name }) => name === change.name);
+    if (changeOutcome === undefined) return notEvaluated('withheld', `${change.name} was not tried`, [], { because: 'not-asked' });
+    const writeFailure = judgeFailedWrite(change, changeOutcome.made);
+    if (writeFailure !== undefined) return writeFailure;
+    const watcher = change.watchers.find((candidate) => candidate.node === node);
+    const polling = changeOutcome.watched.find((candidate) => candidate.node === node);
+    if (watcher === undefined || polling === undefined)
+      return notEvaluated('withheld', `${node} was not probed`, [], { because: 'not-asked' });
+    if (polling.shown === undefined) return yield* judgeMissedChange(change, watcher, polling.lastMs, rules);
+  }
+  return undefined;
+}
+
+/** Makes the changes, once for all nodes, and judges whether one node showed each of them in time. */
+export function* judgeChanges(request: ConvergenceRequest, node: string, rules: ChangeRules): Judging<TestResult<ChangeKind>> {
+  const { outcome } = yield* observe(request);
+  const noResponse = withoutResponse(request, outcome);
+  if (noResponse !== undefined) return noResponse;
+  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'convergence')
+    return unknown('inconclusive', 'the changes got no usable response', [request.key], { because: 'foreign-answer' });
+  const { changes } = request;
+  const { changes: outcomes } = outcome.answer;
+  // The first change inserts a row. If a later statement matches no row, something else has deleted that row.
+  if (outcomes.slice(1).some((change) => matchedNoRow(change.made))) return canaryVanishedResult(request.key);
+  const withinMs = changes[0]?.withinMs ?? 0;
+  const nodeWatchers = changes.flatMap(({ watchers }) => watchers).filter((watcher) => watcher.node === node);
+  const pollKeys = nodeWatchers.map(({ ask: pollRequest }) => pollRequest.key);
+  const missed = yield* valueOrEarlyResult(judgeFirstMissed(changes, outcomes, node, rules));
+  const result: TestResult<ChangeKind> = missed ?? pass(`${node} shows every change within ${withinMs / 1000} s`, pollKeys);
+  const data = { withinMs, changes: timingsOf(changes, outcomes, node), ...result.data };
+  return { ...result, evidence: [...result.evidence, request.key], data };
+}

@@ -1,0 +1,96 @@
+/** The `config-convergence` check. Its `Judging` generators yield requests for the runner to send, and return a test result. */
+
+import { hasReloadedConfig } from '../../../contracts/dashboard.js';
+import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
+import { whyChangesAreForbidden } from '../../../engine/convergence.js';
+import { missingSettingReason } from '../../../engine/declare.js';
+import { attempt, type Judging, together } from '../../../engine/judging.js';
+import { isEffectAllowed, probedNodes, writableUsers } from '../../../engine/nodes.js';
+import { answered } from '../../../engine/responses.js';
+import { mutatesNotAllowed, needMissing, notApplicable, unknown } from '../../../engine/results.js';
+import type { Watcher } from '../../../model/probe-request.js';
+import type { ProbeResult, TestResult } from '../../../model/test-result.js';
+import { CONNECTIONS, hasSeveralWorkers } from '../separate-processes/workers.js';
+import { type ChangeRules, judgeChanges } from './changes.js';
+import { type DashboardUser, dashboardTestUser } from './dashboard-user.js';
+import type { ConfigConvergenceKind } from './kind.js';
+import { judgeLostChange } from './lost-change.js';
+import { MAX_ANCHORS, saveAndRemoveRotation } from './saves.js';
+import { maxSeriesRequests } from './series.js';
+
+const CHECK = 'config-convergence';
+
+/**
+ * Returns an inconclusive result if the node may still serve a cached listing. A missing change then proves nothing.
+ * The `Watcher` holds the requests that polled the node: first the `reloads` of its configuration, then the request for the `listing`.
+ */
+function* inconclusiveIfCached(ctx: CheckContext, { node, first: reloads = [], ask: listing }: Watcher): Judging<ProbeResult | undefined> {
+  if (node !== undefined && (yield* hasSeveralWorkers(ctx, node))) {
+    const reason = `a reload reaches one worker of ${node}, and another one may show a cached listing`;
+    return notApplicable('inconclusive', reason, [listing.key], { because: 'reload-of-one-worker' });
+  }
+  const responses = yield* together(reloads.map((request) => attempt(answered(request))));
+  if (responses.some((response) => response.kind === 'value' && hasReloadedConfig(response.value.view))) return undefined;
+  const reason = `${node} was not made to reload, and may show a cached listing`;
+  return unknown('inconclusive', reason, [...reloads.map(({ key }) => key), listing.key], { because: 'config-frozen' });
+}
+
+const changeRulesFor = (ctx: CheckContext): ChangeRules => ({
+  expectations: { saved: 'list a rotation that was saved', removed: 'drop a rotation that was removed' },
+  explainOldState: (watcher) => inconclusiveIfCached(ctx, watcher),
+  requiresAccess: true,
+});
+
+function* judgeNode(ctx: CheckContext, user: DashboardUser, node: string): Judging<TestResult<ConfigConvergenceKind>> {
+  const { lost: lostAttempts, landed: storedAttempt } = yield* saveAndRemoveRotation(ctx, user);
+  const lostOnNode = lostAttempts.find(({ anchor: savedOn }) => savedOn === node);
+  if (lostOnNode !== undefined) return yield* judgeLostChange(lostOnNode);
+  // `needMissing` skips the test case. Its first argument names the missing prerequisite.
+  if (storedAttempt === undefined)
+    return needMissing('a save that reached the declared database', 'no dashboard saved into the declared database');
+  const { question: saveAndRemove, anchor: savedOn } = storedAttempt;
+  const result = yield* judgeChanges(saveAndRemove, node, changeRulesFor(ctx));
+  return { ...result, data: { ...result.data, savedOn } };
+}
+
+/**
+ * Saves a rotation on the dashboard of one node and removes it again. Every node must show both changes in its model listing within the
+ * declared time. Each test case covers one node, and all of them share one save.
+ */
+export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
+  id: CHECK,
+  title: 'every node shows a change made on the dashboard of one node within the declared time',
+  layer: 'database',
+  severity: 'error',
+  version: 2,
+  notApplicable(ctx) {
+    if (ctx.cluster.mysql === undefined) return missingSettingReason('mysql');
+    if (ctx.contract.requiredColumns['user_rotations'] === undefined) return 'this release has no user rotations';
+    if (writableUsers(ctx).length === 0) return missingSettingReason('testUser');
+    if (dashboardTestUser(ctx) === undefined)
+      return missingSettingReason('dashboard', 'needs the dashboard login of the dedicated test user');
+    return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : whyChangesAreForbidden(ctx);
+  },
+  // The check needs the permission to change data.
+  needs: () => [['mutates']],
+  // Lists the test cases.
+  cells(ctx) {
+    const identity = dashboardTestUser(ctx)?.identity.id ?? '';
+    return probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id, identity }));
+  },
+  // All test cases use the same requests, so the plan counts them once, under this group name.
+  sharesCost: () => 'series',
+  worstCase(_testCase, ctx) {
+    // Each node gets 1 login, and up to `CONNECTIONS.most` new connections that detect its worker processes.
+    const requestsPerNode = 1 + CONNECTIONS.most;
+    // The save is tried on one node after another, on at most `MAX_ANCHORS` nodes.
+    const saveRequests = MAX_ANCHORS * maxSeriesRequests(ctx);
+    return { requests: probedNodes(ctx.cluster).length * requestsPerNode + saveRequests, completions: 0 };
+  },
+  *judge({ node = '' }, ctx) {
+    const user = dashboardTestUser(ctx);
+    if (user === undefined) return needMissing('an account', 'no identity of kind dashboard is the account of the dedicated test user');
+    if (!isEffectAllowed(ctx, 'mutates')) return mutatesNotAllowed('something is saved');
+    return yield* judgeNode(ctx, user, node);
+  },
+});

@@ -1,0 +1,60 @@
+/**
+ * Explains why a change on a node's dashboard did not reach the database of the cluster file. A `SaveSeries` holds the requests that save
+ * a rotation and then remove it. In the `Judging` generators, `yield* observe(request)` returns the outcome of a request.
+ */
+
+import { classifySaveResponse } from '../../../contracts/dashboard.js';
+import { responseView } from '../../../contracts/http-response.js';
+import { type Judging, observe } from '../../../engine/judging.js';
+import { fail, notEvaluated, unknown } from '../../../engine/results.js';
+import { withoutResponse } from '../../../engine/without-response.js';
+import type { TestResult } from '../../../model/test-result.js';
+import type { ConfigConvergenceKind } from './kind.js';
+import { pollsOfLostRemoval, saveOutcomeIn } from './saves.js';
+import type { SaveSeries } from './series.js';
+
+/** Evaluates a removal that the node confirmed while the database still held the rotation after `waitedMs`. */
+function* judgeLostRemoval(series: SaveSeries, waitedMs: number): Judging<TestResult<ConfigConvergenceKind>> {
+  const { anchor: node, kept: queryAfterRemoval, question: request } = series;
+  const { outcome } = yield* observe(queryAfterRemoval);
+  // `withoutResponse` returns a test result only if the request got no response.
+  const readFailure = withoutResponse(queryAfterRemoval, outcome);
+  if (readFailure !== undefined) return readFailure;
+  const evidence = [queryAfterRemoval.key, request.key];
+  const [, removal] = request.changes;
+  const withinMs = removal?.withinMs ?? 0;
+  if (waitedMs < withinMs)
+    return notEvaluated('withheld', 'the wait for the removal was interrupted', evidence, { because: 'interrupted' });
+  const reason = `${node} confirmed a removal, and the declared database still holds the rotation`;
+  return fail('change-not-seen', reason, evidence, { change: 'removed', withinMs, stored: false });
+}
+
+/** Returns the test result for a series whose save or removal did not reach the database. */
+export function* judgeLostChange(series: SaveSeries): Judging<TestResult<ConfigConvergenceKind>> {
+  const { anchor: node, save, stored: queryAfterSave, question: request } = series;
+  const observation = yield* observe(request);
+  const removal = pollsOfLostRemoval(observation);
+  if (removal !== undefined) return yield* judgeLostRemoval(series, removal.lastMs);
+  // `made` is the outcome of the request that made the change.
+  const saveOutcome = saveOutcomeIn(observation)?.made;
+  const noResponse = withoutResponse(request, observation.outcome) ?? withoutResponse(save, saveOutcome);
+  if (noResponse !== undefined) return noResponse;
+  const evidence = [save.key, request.key];
+  if (saveOutcome?.kind !== 'answered' || saveOutcome.answer.kind !== 'http')
+    return unknown('inconclusive', `${save.key} did not get an HTTP response`, evidence, { because: 'foreign-answer' });
+  const { status } = saveOutcome.answer;
+  const saveResult = classifySaveResponse(responseView(saveOutcome.answer));
+  if (saveResult === 'refused' || (status !== 200 && saveResult === 'unknown'))
+    return fail('unexpected-status', `${node} did not save on its dashboard (${status})`, evidence, { status, expected: 200 });
+  // The code `garbage` means that the status is right, but the body is not.
+  if (saveResult === 'unknown') return fail('garbage', `${node} returned an unexpected response to a save`, evidence, { status });
+  const read = yield* observe(queryAfterSave);
+  const readFailure = withoutResponse(queryAfterSave, read.outcome);
+  if (readFailure !== undefined) return readFailure;
+  const withinMs = request.changes[0]?.withinMs ?? 0;
+  return fail('change-not-seen', `${node} says that it saved, and the declared database does not hold it`, evidence, {
+    change: 'saved',
+    withinMs,
+    stored: false,
+  });
+}

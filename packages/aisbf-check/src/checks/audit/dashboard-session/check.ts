@@ -1,0 +1,62 @@
+import { type Check, defineCheck } from '../../../engine/check.js';
+import { hasStickySessions } from '../../../engine/choices.js';
+import { missingSettingReason } from '../../../engine/declare.js';
+import { probedNodes } from '../../../engine/nodes.js';
+import { needMissing } from '../../../engine/results.js';
+import { judgeSessionAccepted } from './honoured.js';
+import type { DashboardSessionKind } from './kind.js';
+import { judgeLogin } from './login.js';
+import { MAX_ANCHORS } from './sessions.js';
+import { judgeSticky, SESSION_CONNECTIONS } from './sticky.js';
+
+const CHECK = 'dashboard-session';
+const STICKY = 'sticky';
+
+/** Each node gets 1 login and the sessions of the anchors. A node that is no anchor also gets its own session if it rejects theirs. */
+const maxSessionRequests = (nodeCount: number): number => nodeCount * (1 + MAX_ANCHORS) + Math.max(0, nodeCount - MAX_ANCHORS);
+
+/**
+ * Tests dashboard logins. The `part` of a test case selects one of 3 tests for an account:
+ * - `login`: the account can log in on a node.
+ * - `honoured`: the node accepts the sessions that other nodes issued.
+ * - `sticky`: a session stays valid through the balancer. This is tested only if the cluster file declares sticky sessions.
+ */
+export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
+  id: CHECK,
+  title: 'every node accepts a dashboard login of every other node',
+  layer: 'auth',
+  severity: 'error',
+  version: 1,
+  notApplicable(ctx) {
+    if ((ctx.cluster.dashboards ?? []).length === 0) return missingSettingReason('dashboard');
+    return probedNodes(ctx.cluster).length < 2 ? 'it needs two nodes, and only one is probed' : undefined;
+  },
+  // The check needs no permissions.
+  needs: () => [[]],
+  // Lists the test cases.
+  cells({ cluster }) {
+    const accounts = (cluster.dashboards ?? []).map(({ id }) => ({ check: CHECK, identity: id }));
+    const nodeCases = probedNodes(cluster).flatMap(({ id: node }) =>
+      accounts.flatMap((account) => ['login', 'honoured'].map((part) => ({ ...account, node, part }))),
+    );
+    if (!hasStickySessions(cluster)) return nodeCases;
+    const stickyCases = accounts.map((account) => ({ ...account, entry: 'balancer' as const, part: STICKY }));
+    return [...nodeCases, ...stickyCases];
+  },
+  // The test cases of one account share their logins and session requests.
+  sharesCost: ({ identity, part }) => (part === STICKY ? undefined : identity),
+  // The sticky test sends 1 login, and then 1 request on each new connection.
+  worstCase: ({ part }, ctx) => ({
+    requests: part === STICKY ? 1 + SESSION_CONNECTIONS : maxSessionRequests(probedNodes(ctx.cluster).length),
+    completions: 0,
+  }),
+  // Evaluates one test case. The generator yields the requests that the runner must send.
+  *judge({ node = '', identity, part }, ctx) {
+    const account = ctx.cluster.dashboards?.find(({ id }) => id === identity);
+    if (account === undefined) return needMissing('a dashboard identity', `${identity} is not declared`);
+    if (part === STICKY) return yield* judgeSticky(ctx, account);
+    const login = yield* judgeLogin(ctx, node, account);
+    if (part === 'login' || login.status === 'not-applicable') return login;
+    return yield* judgeSessionAccepted(ctx, node, account);
+  },
+});

@@ -1,0 +1,63 @@
+import type { DashboardAccount } from '../../../cluster-file/cluster.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { hasStickySessions } from '../../../engine/choices.js';
+import type { Judging } from '../../../engine/judging.js';
+import { sessionRequest } from '../../../engine/probes/dashboard.js';
+import { fail, notApplicable, pass, unknown } from '../../../engine/results.js';
+import type { TestResult } from '../../../model/test-result.js';
+import type { DashboardSessionKind } from './kind.js';
+import { logInToDashboards } from './open-dashboards.js';
+import { acceptsOwnSession, logInAndTrySessions, type SessionGroup } from './sessions.js';
+
+/** Returns the group that contains more than half of the nodes, if there is one. */
+function majorityOf(groups: readonly SessionGroup[]): SessionGroup | undefined {
+  const nodeCount = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
+  return groups.find(({ nodes }) => nodes.length * 2 > nodeCount);
+}
+
+/**
+ * Tests whether a node accepts the dashboard sessions that a few nodes (the issuers) created. Nodes that accept the same sessions form a
+ * group. A node outside the majority group fails. The generator yields requests for the runner to send.
+ */
+export function* judgeSessionAccepted(
+  ctx: CheckContext,
+  node: string,
+  account: DashboardAccount,
+): Judging<TestResult<DashboardSessionKind>> {
+  const { anchors: issuers, accepted: outcomeByNode, groups } = yield* logInAndTrySessions(ctx, account);
+  const outcome = outcomeByNode.get(node);
+  // The node's sessions could not be tested. `verdict` is the test result that says why.
+  if (outcome?.kind === 'ended') return outcome.verdict;
+  const acceptedIssuers = outcome?.value ?? [];
+  const evidence = issuers.map((issuer) => sessionRequest(ctx, node, account, issuer).key);
+  const otherIssuers = issuers.filter((issuer) => issuer !== node).join(', ');
+  const refusedIssuers = issuers.filter((issuer) => !acceptedIssuers.includes(issuer));
+  const issuerData = { honours: acceptedIssuers, anchors: issuers };
+  if (refusedIssuers.length === 0)
+    return otherIssuers === ''
+      ? unknown('inconclusive', `no node other than ${node} issued a session`, evidence, { because: 'nobody-to-compare-with' })
+      : pass(`${node} accepts sessions of ${otherIssuers}`, evidence, issuerData);
+  // With sticky sessions a client stays on one node, so a node needs to accept only its own sessions.
+  if (hasStickySessions(ctx.cluster) && !refusedIssuers.includes(node))
+    return notApplicable('inconclusive', `${node} accepts no session of ${refusedIssuers.join(', ')}, and sessions are sticky`, evidence, {
+      because: 'sticky-sessions',
+    });
+
+  const data = { ...issuerData, groups: groups.map(({ nodes }) => nodes) };
+  const majority = majorityOf(groups);
+  if (majority === undefined)
+    return fail('differs-no-majority', `${node} accepts no session of ${otherIssuers}, and the nodes have no majority`, evidence, data);
+  if (majority.nodes.includes(node)) return pass(`${node} accepts what most nodes accept`, evidence, data);
+
+  // A node with a secret of its own accepts its own session. A node that gets no cookies does not. An issuer has been tested for this already.
+  const { value: nodesWithLogin } = yield* logInToDashboards(ctx, account);
+  const hasUntestedSession = nodesWithLogin.includes(node) && !issuers.includes(node);
+  const acceptsOwn = hasUntestedSession ? yield* acceptsOwnSession(ctx, node, account) : undefined;
+  const reason = `${node} accepts no session of ${refusedIssuers.join(', ')}`;
+  if (acceptsOwn === undefined) return fail('session-refused', reason, evidence, data);
+  return fail('session-refused', reason, [...evidence, sessionRequest(ctx, node, account, node).key], {
+    ...data,
+    anchors: [...issuers, node],
+    honours: acceptsOwn ? [...acceptedIssuers, node] : acceptedIssuers,
+  });
+}

@@ -1,0 +1,17 @@
+import type { ChatKind } from '../../../engine/chat/chat-result.js';
+
+/** The result codes and data of the `duplicate-chats` check, which detects a balancer that retries chats. */
+export interface DuplicateChatsKind {
+  /** `executed-twice` means that one chat through the balancer was executed more than once. */
+  readonly code: 'executed-twice' | ChatKind['code'];
+  readonly data: ChatKind['data'] & {
+    /** The number of usage rows that each chat through the balancer left. */
+    readonly rows: readonly number[];
+    /** The number of usage rows that a direct chat left. */
+    readonly rowsDirect: number;
+    /** How long the first chat took. */
+    readonly ms: number;
+    /** How long the response was in the response cache before it arrived. */
+    readonly cachedMs: number;
+  };
+}

@@ -1,0 +1,54 @@
+import type { Identity } from '../../../cluster-file/cluster.js';
+import type { ModelRef } from '../../../contracts/contract.js';
+import { whyChatIsImpossible } from '../../../engine/chat/send-chat.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { missingSettingReason, type SkipReason } from '../../../engine/declare.js';
+import { identityOf, routesExpectedToSucceed } from '../../../engine/nodes.js';
+import { chatRequest, directProvidersOf } from '../../../engine/probes/chat.js';
+import { toNode } from '../../../engine/probes/http.js';
+import { memoizePerObject } from '../../../model/once.js';
+import type { HttpRequest } from '../../../model/probe-request.js';
+
+// Chooses the clients that send chats at the same time, to test that a node does not swap their responses.
+
+/** A run has at most this many chats in flight, so more clients would not help. */
+const MAX_CLIENTS = 4;
+
+/** A sender of concurrent chats. Each client needs a different provider, because a run sends a provider only one chat at a time. */
+export interface ConcurrentClient {
+  readonly identity: Identity;
+  readonly model: ModelRef;
+  readonly provider: string;
+  /** The id of the route in the cluster file. */
+  readonly route: string;
+}
+
+/** Picks at most one client for each identity, from its first route to a provider that is still unused. The result is cached for the run. */
+export const concurrentClients = memoizePerObject((ctx: CheckContext): readonly ConcurrentClient[] => {
+  const clientsByIdentity = new Map<string, ConcurrentClient>();
+  for (const route of routesExpectedToSucceed(ctx.cluster)) {
+    const model = ctx.contract.parseModel(route.model);
+    if (model === undefined || route.expect.streaming === true) continue;
+    for (const id of route.identities) {
+      const identity = identityOf(ctx.cluster, id);
+      if (identity === undefined || clientsByIdentity.has(id)) continue;
+      if (whyChatIsImpossible(ctx, { identity, model }) !== undefined) continue;
+      const [provider] = directProvidersOf(model, identity) ?? [];
+      const isProviderTaken = [...clientsByIdentity.values()].some((client) => client.provider === provider);
+      if (provider !== undefined && !isProviderTaken) clientsByIdentity.set(id, { identity, model, provider, route: route.id });
+    }
+  }
+  return [...clientsByIdentity.values()].slice(0, MAX_CLIENTS);
+});
+
+/** Returns why concurrent chats cannot be tested, or undefined if they can. */
+export const whyNoConcurrentClients = (ctx: CheckContext): SkipReason | undefined =>
+  // `company` names the hint that says how to declare 2 such users.
+  concurrentClients(ctx).length < 2 ? missingSettingReason('company', 'needs two users with routes to different providers') : undefined;
+
+/** Returns an ordinary chat that shows whether the client's provider works on this node. The check `route-matrix` sends the same chat. */
+export const clientControlChat = (
+  ctx: CheckContext,
+  node: string,
+  { identity, model, provider }: ConcurrentClient,
+): HttpRequest | undefined => chatRequest(ctx, { to: toNode(node), identity, model, providers: [provider] });

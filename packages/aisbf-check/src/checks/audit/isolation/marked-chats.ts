@@ -1,0 +1,52 @@
+import type { CheckContext } from '../../../engine/check.js';
+import { probedNodes } from '../../../engine/nodes.js';
+import { chatRequest } from '../../../engine/probes/chat.js';
+import { toNode } from '../../../engine/probes/http.js';
+import { digest } from '../../../model/key.js';
+import { memoizePerObject } from '../../../model/once.js';
+import type { HttpRequest } from '../../../model/probe-request.js';
+import { type ConcurrentClient, concurrentClients } from './clients.js';
+
+// Builds marked chats. The prompt of such a chat tells the model to repeat a unique word, so a response shows which request it belongs to.
+
+/** Each client sends this many chats, so that they overlap with those of other clients. */
+export const CHATS_PER_CLIENT = 3;
+
+/** A unique word is an `m` followed by this many hexadecimal digits. */
+const MARKER_DIGITS = 20;
+const MARKER_WORD = new RegExp(`m[0-9a-f]{${MARKER_DIGITS}}`, 'g');
+
+/** A marked chat that a client sends to a node. */
+export interface MarkedChat {
+  readonly node: string;
+  readonly client: ConcurrentClient;
+  readonly word: string;
+  /** The request that carries the prompt. */
+  readonly question: HttpRequest;
+}
+
+/** Returns a list with the nth marked chat of a client on a node, or an empty list if that chat cannot be sent. */
+export function markedChat(ctx: CheckContext, node: string, client: ConcurrentClient, nth: number): readonly MarkedChat[] {
+  const { identity, model, provider } = client;
+  const word = `m${digest([ctx.seed, node, identity.id, nth, 'concurrent'], MARKER_DIGITS)}`;
+  const prompt = `aisbf-check: please repeat after me, this one word and nothing else: ${word}`;
+  const request = chatRequest(ctx, { to: toNode(node), identity, model, providers: [provider], prompt, nth: `concurrent ${nth}` });
+  if (request?.chat === undefined) return [];
+  // The latency limit is removed, because the latency of these chats is not evaluated. `atOnce` makes the runner send them together.
+  const { lateAfterMs: _latencyLimit, ...chat } = request.chat;
+  return [{ node, client, word, question: { ...request, chat: { ...chat, atOnce: true } } }];
+}
+
+/** Maps each unique word of the run to its chat. */
+const markedChatsByWord = memoizePerObject((ctx: CheckContext): ReadonlyMap<string, MarkedChat> => {
+  const all = probedNodes(ctx.cluster).flatMap(({ id }) =>
+    concurrentClients(ctx).flatMap((client) =>
+      Array.from({ length: CHATS_PER_CLIENT }, (_, nth) => markedChat(ctx, id, client, nth)).flat(),
+    ),
+  );
+  return new Map(all.map((chat) => [chat.word, chat]));
+});
+
+/** Returns the chats whose unique words occur in the text. */
+export const markedChatsIn = (ctx: CheckContext, text: string): readonly MarkedChat[] =>
+  (text.match(MARKER_WORD) ?? []).flatMap((word) => markedChatsByWord(ctx).get(word) ?? []);

@@ -1,0 +1,56 @@
+import { readCountBeforeChat, splitOffSharedReadCost } from '../../../engine/chat/chat-cases.js';
+import { type Check, defineCheck } from '../../../engine/check.js';
+import { missingSettingReason } from '../../../engine/declare.js';
+import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
+import { spendsNotAllowed } from '../../../engine/results.js';
+import { judgeStreams } from './judge-streams.js';
+import type { StreamingKind } from './kind.js';
+import { streamPairs } from './pairs.js';
+import { MAX_TRIES } from './streams.js';
+
+const CHECK = 'streaming';
+/** A rotation is assumed to have at most this many providers. Each provider is tested with a direct chat before the rotation is streamed. */
+const MAX_PROVIDERS_PER_ROTATION = 16;
+
+/** Streams a chat over each suitable route, and checks that its chunks are complete and that no proxy buffers them. */
+export const streaming: Check<StreamingKind> = defineCheck({
+  id: CHECK,
+  title: 'streams arrive complete, in order and unbuffered, from every node and through the balancer',
+  layer: 'route',
+  severity: 'error',
+  version: 1,
+  notApplicable(ctx) {
+    if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
+    return streamPairs(ctx).length === 0
+      ? missingSettingReason('streaming', 'needs a route that streams, or a direct route to a provider')
+      : undefined;
+  },
+  // The check needs the permission to send chats, which cost money.
+  needs: () => [['spends']],
+  // The test cases: each pair of route and identity on each node, and through the balancer (`cluster.entry`) if there is one.
+  cells(ctx) {
+    const pairs = streamPairs(ctx).map((pair) => ({ check: CHECK, ...pair }));
+    const direct = probedNodes(ctx.cluster).flatMap(({ id }) => pairs.map((pair) => ({ ...pair, node: id, entry: 'direct' as const })));
+    return ctx.cluster.entry === undefined ? direct : [...direct, ...pairs.map((pair) => ({ ...pair, entry: 'balancer' as const }))];
+  },
+  worstCase(testCase, ctx) {
+    if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
+    const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
+    const modelKind = ctx.contract.parseModel(route?.model ?? '')?.kind;
+    const isThroughBalancer = testCase.node === undefined;
+    // A stream through the balancer is first sent to every node.
+    const nodeCount = isThroughBalancer ? probedNodes(ctx.cluster).length : 1;
+    const directChats = modelKind === 'provider' ? 1 : MAX_PROVIDERS_PER_ROTATION;
+    // Each node gets the direct chats and 1 stream.
+    const chatsPerNode = directChats + 1;
+    // A stream is sent up to `MAX_TRIES` times. The first try on a node is already part of `chatsPerNode`.
+    const furtherStreams = isThroughBalancer ? MAX_TRIES : MAX_TRIES - 1;
+    const completions = chatsPerNode * nodeCount + furtherStreams;
+    return { requests: completions + probedNodes(ctx.cluster).length * readCountBeforeChat(ctx), completions };
+  },
+  // The same cost as `worstCase`, but with the reads that several test cases share listed separately.
+  worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(streaming.worstCase(testCase, ctx), testCase, ctx),
+  *judge(testCase, ctx) {
+    return isEffectAllowed(ctx, 'spends') ? yield* judgeStreams(ctx, testCase) : spendsNotAllowed('a stream is a completion');
+  },
+});

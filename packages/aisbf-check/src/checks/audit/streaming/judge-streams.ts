@@ -1,0 +1,154 @@
+import { maxBy } from 'es-toolkit';
+import { streamDefects } from '../../../contracts/event-stream.js';
+import { httpExchanges } from '../../../contracts/exchange.js';
+import type { ChatData, ChatKind } from '../../../engine/chat/chat-result.js';
+import type { Chat } from '../../../engine/chat/identity-chat.js';
+import { chatFactors, destinationOf, judgeRouteChat, type RouteAndChat, routeAndChatOf } from '../../../engine/chat/route-chat.js';
+import { tryChat } from '../../../engine/chat/send-chat.js';
+import { whyNoStream } from '../../../engine/chat/streamable.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { afterAll, attempt, type Judging, observeAll, together } from '../../../engine/judging.js';
+import { globalIdentities, nodesReachedThrough, probedNodes } from '../../../engine/nodes.js';
+import { toNode } from '../../../engine/probes/http.js';
+import {
+  fail,
+  isSkippedForMissingSetting,
+  needMissing,
+  notApplicable,
+  skippedForMissingSetting,
+  unknown,
+  withData,
+} from '../../../engine/results.js';
+import { sharedAcrossCases } from '../../../engine/shared.js';
+import { fromExistingResponses } from '../../../engine/without-sending.js';
+import type { Observation } from '../../../model/observation.js';
+import { omitUndefined } from '../../../model/omit-undefined.js';
+import type { TestCase } from '../../../model/test-case.js';
+import type { TestResult } from '../../../model/test-result.js';
+import { judgeTiming } from './judge-timing.js';
+import type { StreamingKind } from './kind.js';
+import { asStream, longestSpreadByNode, streamThroughBalancer, streamThroughNode } from './streams.js';
+import type { StreamTiming } from './timing.js';
+
+// Evaluates one test case of the check `streaming`. A test case without a node goes through the balancer.
+// `attempt(step)` returns the value of the step, or `kind: 'ended'` and a result (`verdict`) if the step gave up.
+
+type Result = TestResult<StreamingKind>;
+
+/** Streaming causes these failures if the same chat completes without streaming. `garbage` means a malformed response. */
+const STREAM_FAILURES: readonly string[] = ['garbage', 'upstream-failed', 'no-answer'];
+/** Any request may get these errors. Streaming is not their cause if other requests get them too. */
+const GENERAL_ERRORS: readonly string[] = ['gateway-error', 'internal-error'];
+
+/** Whether any request of the run that is not a stream got a 5xx from a node or a proxy. */
+const doOtherRequestsFail = sharedAcrossCases(
+  // The cache key is constant, so this runs once for all test cases of a run.
+  () => '',
+  function* (_ctx, _: undefined): Judging<boolean> {
+    // `afterAll` waits until the other test cases have their responses.
+    const responses = yield* afterAll();
+    return httpExchanges(responses.all()).some(({ request, reading }) => {
+      // `author` is the component that produced the response.
+      const { status = 500, author } = reading;
+      const isFromNodeOrProxy = author !== 'provider' && author !== 'unknown';
+      return request.chat?.stream !== true && status >= 500 && isFromNodeOrProxy;
+    });
+  },
+);
+
+const declaresStreaming = (ctx: CheckContext, { route }: TestCase): boolean =>
+  ctx.cluster.routes.some(({ id, expect }) => id === route && expect.streaming === true);
+
+/**
+ * Turns a result into "not evaluated", with `need` as the missing prerequisite.
+ * A result about a missing setting is returned unchanged, because it tells the user what to add to the cluster file.
+ */
+const asMissingNeed = (result: Result, need: string): Result =>
+  isSkippedForMissingSetting(result) ? result : needMissing(need, result.reason, result.evidence);
+
+/** A route is slow if its non-streaming chat takes longer than this. A slow route is streamed only if it declares streaming. */
+const MAX_UNDECLARED_CHAT_MS = 10_000;
+
+/** Returns the result of a test case that sends no stream, or undefined if a stream is to be sent. */
+function* whyNotStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }: RouteAndChat): Judging<Result | undefined> {
+  if (!declaresStreaming(ctx, testCase) && globalIdentities(ctx.cluster).length === 0)
+    return skippedForMissingSetting('global', 'no global identity is declared');
+  const skipResult = yield* attempt(whyNoStream(ctx, destinationOf(testCase), route, chat));
+  if (skipResult.kind === 'ended') return asMissingNeed(skipResult.verdict, "a node's list of providers");
+  if (declaresStreaming(ctx, testCase)) return skipResult.value;
+  if (skipResult.value !== undefined) return notApplicable('not-declared', skipResult.value.reason);
+  const tookMs = (yield* slowestNonStreamingChat(ctx, testCase, chat))?.durationMs ?? 0;
+  if (tookMs <= MAX_UNDECLARED_CHAT_MS) return undefined;
+  return notApplicable('not-declared', `${route.id} is slow, so it is streamed only with expect.streaming: true`);
+}
+
+/** Returns the slowest non-streaming chat that completed on a node. These chats cost nothing extra, because they precede every stream. */
+function* slowestNonStreamingChat(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Observation | undefined> {
+  const nodes = nodesReachedThrough(ctx, destinationOf(testCase));
+  const sent = yield* together(nodes.map((node) => attempt(tryChat(ctx, { to: toNode(node), chat }))));
+  const attempts = sent.filter((outcome) => outcome.kind === 'value').map(({ value }) => value);
+  const completed = attempts.filter(({ meaning }) => meaning?.code === 'completed').map(({ question: request }) => request);
+  return maxBy(yield* observeAll(completed), ({ durationMs }) => durationMs);
+}
+
+/** Evaluates a stream that did not complete. The test case fails only if streaming is the cause. The check `route-matrix` reports other causes. */
+function* judgeFailed(ctx: CheckContext, testCase: TestCase, chat: Chat, result: TestResult<ChatKind>): Judging<Result> {
+  if (result.status !== 'fail') return result;
+
+  const isCausedByStreaming =
+    STREAM_FAILURES.includes(result.code) || (GENERAL_ERRORS.includes(result.code) && !(yield* doOtherRequestsFail(ctx, undefined)));
+  if (isCausedByStreaming && !declaresStreaming(ctx, testCase)) {
+    if (testCase.node !== undefined) return result;
+    // The balancer fails only if the stream completed on every node. `longestSpreadByNode` lists only the nodes with a completed stream.
+    const nodesWithCompletedStream = yield* longestSpreadByNode(ctx, chat);
+    if (nodesWithCompletedStream.size === probedNodes(ctx.cluster).length) return result;
+  }
+  const { verdict: routeMatrixResult } = yield* fromExistingResponses(ctx, (readOnlyCtx) => judgeRouteChat(readOnlyCtx, testCase));
+  if (isSkippedForMissingSetting(routeMatrixResult)) return routeMatrixResult;
+  return needMissing('a stream that completes', result.reason, result.evidence, { chat: result.code });
+}
+
+/** Returns a result if the content of a stream is defective, regardless of its timing. */
+function defectOf({ question: request, http }: StreamTiming): Result | undefined {
+  if (http.truncated) return unknown('inconclusive', 'the stream is too long to store', [request.key], { because: 'body-too-large' });
+  const defects = streamDefects(http.body, request.chat?.mayEndEarly === true);
+  return defects.length === 0
+    ? undefined
+    : fail('garbage', `the stream is truncated or malformed: ${defects.join(', ')}`, [request.key], { defects });
+}
+
+/** The providers behind a route, as far as they are known. */
+type ProviderData = Pick<Partial<ChatData>, 'provider' | 'candidates'>;
+
+function* judgeChat(ctx: CheckContext, testCase: TestCase, routeAndChat: RouteAndChat, providerData: ProviderData): Judging<Result> {
+  const skipped = yield* whyNotStreamed(ctx, testCase, routeAndChat);
+  if (skipped !== undefined) return withData(skipped, providerData);
+  const chat = asStream(routeAndChat);
+  const streams = yield* attempt(
+    testCase.node === undefined ? streamThroughBalancer(ctx, chat) : streamThroughNode(ctx, { node: testCase.node, chat }),
+  );
+  if (streams.kind === 'ended') return withData(asMissingNeed(streams.verdict, 'a way to ask for a stream'), providerData);
+  const { done, failed } = streams.value;
+  // A record from an earlier version of this tool may lack the stream, unless the route declares streaming.
+  const wasNeverSent = done.length === 0 && failed?.data.because === 'not-asked';
+  if (wasNeverSent && !declaresStreaming(ctx, testCase))
+    return withData(notApplicable('not-declared', 'the run sent no such stream'), providerData);
+  if (failed !== undefined) return yield* judgeFailed(ctx, testCase, chat, withData(failed, providerData));
+  for (const stream of done) {
+    const defect = defectOf(stream);
+    if (defect !== undefined) return withData(defect, providerData);
+  }
+  return withData(yield* judgeTiming(ctx, testCase, chat, done), providerData);
+}
+
+/** Judges the streams of one route, as one identity, through one node or the balancer. */
+export function* judgeStreams(ctx: CheckContext, testCase: TestCase): Judging<Result> {
+  const routeAndChat = routeAndChatOf(ctx, testCase);
+  if (routeAndChat === undefined)
+    return needMissing('a model in a known grammar', `the model of ${testCase.route} is not a valid model name`);
+  // The diagnosis groups results by these properties, such as the provider.
+  const factors = yield* chatFactors(ctx, testCase, routeAndChat);
+  const { provider, candidates } = factors;
+  const providerData = omitUndefined({ provider, candidates });
+  return { ...(yield* judgeChat(ctx, testCase, routeAndChat, providerData)), factors };
+}

@@ -1,0 +1,73 @@
+import { isOlderVersion, lacksVersionEndpoint, OLDEST_RELEASE, releaseOf, WITHOUT_VERSION } from '../../../contracts/supported-releases.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { fetchJsonBody, type Reading, readerOf } from '../../../engine/endpoint.js';
+import { applyExpression } from '../../../engine/jmespath.js';
+import { toJson } from '../../../engine/json.js';
+import { end, type Judging } from '../../../engine/judging.js';
+import { identityOf } from '../../../engine/nodes.js';
+import { asIdentity, asNobody, getRequest, toNode } from '../../../engine/probes/http.js';
+import { answered } from '../../../engine/responses.js';
+import { fail, needMissing } from '../../../engine/results.js';
+import { memoizePerObject } from '../../../model/once.js';
+import type { Bearer, HttpRequest } from '../../../model/probe-request.js';
+import type { Json } from '../../../model/test-result.js';
+import type { AgreementItem } from './items.js';
+
+// Reads an item from a node. An item is a GET request and the part of its response that is compared between nodes. A `Reading` is a value
+// together with the keys of the requests that prove it.
+
+/** Applies the item's projection (a JMESPath expression) to a response. Ends the test case if that fails. */
+function applyProjection(json: unknown, item: AgreementItem['item'], evidence: readonly string[]): Json {
+  if (item.project === undefined) return toJson(json);
+  const projection = applyExpression(item.project, json);
+  if ('value' in projection) return projection.value;
+  const reason = `the projection of ${item.id} cannot be applied to the response: ${projection.error}`;
+  // `garbage` is the result code for a response with an unusable body.
+  return end(fail('garbage', reason, evidence, { status: 200 }));
+}
+
+/** Returns the token with which to read the item. For a `global` reader that is the first global token that the node accepts. */
+function* bearerOf(ctx: CheckContext, node: string, { reader, endpoint = 'providers' }: AgreementItem): Judging<Bearer> {
+  if (reader.kind === 'nobody') return asNobody;
+  if (reader.kind === 'global') return yield* readerOf(ctx, node, endpoint);
+  const identity = identityOf(ctx.cluster, reader.id);
+  return identity === undefined ? end(needMissing('an identity', `${reader.id} is not declared`)) : asIdentity(identity.id);
+}
+
+/** Returns an item's path, with `{username}` replaced by the name of the reading identity. It is cached for each run and item. */
+const pathOf = memoizePerObject((ctx: CheckContext) =>
+  memoizePerObject(({ item, reader }: AgreementItem): string => {
+    const username = reader.kind === 'identity' ? identityOf(ctx.cluster, reader.id)?.username : undefined;
+    return item.request.replace(/^GET\s+/, '').replaceAll('{username}', encodeURIComponent(username ?? ''));
+  }),
+);
+
+/** An item and the node from which to read it. */
+export interface ItemOnNode {
+  readonly node: string;
+  readonly subject: AgreementItem;
+}
+
+/**
+ * Returns a node's version. In 2 cases it returns the declared release instead, to avoid reporting a false difference:
+ * - The node's version is the declared release plus a suffix, such as `0.99.92.post1`.
+ * - The node has no version endpoint, and the declared release is too old to have one.
+ */
+function* readVersion(ctx: CheckContext, request: HttpRequest, { item }: AgreementItem): Judging<Reading<Json>> {
+  const { release = '' } = ctx.cluster;
+  const { view: response } = yield* answered(request);
+  if (lacksVersionEndpoint(response))
+    return { value: isOlderVersion(release, OLDEST_RELEASE) ? release : WITHOUT_VERSION, evidence: [request.key] };
+  const { value, evidence } = yield* fetchJsonBody(ctx, request, 'version');
+  const version = applyProjection(value, item, evidence);
+  return { value: typeof version === 'string' && releaseOf(version) === release ? release : version, evidence };
+}
+
+/** Reads an item from one node and returns the value to compare. Ends the test case if the node does not return it. */
+export function* itemValue(ctx: CheckContext, { node, subject: agreementItem }: ItemOnNode): Judging<Reading<Json>> {
+  const bearer = yield* bearerOf(ctx, node, agreementItem);
+  const request = getRequest(ctx, { to: toNode(node), bearer, path: pathOf(ctx)(agreementItem) });
+  if (agreementItem.endpoint === 'version') return yield* readVersion(ctx, request, agreementItem);
+  const { value, evidence } = yield* fetchJsonBody(ctx, request, agreementItem.endpoint);
+  return { value: applyProjection(value, agreementItem.item, evidence), evidence };
+}

@@ -1,0 +1,67 @@
+import type { CheckContext } from '../../../engine/check.js';
+import { type Judging, observe } from '../../../engine/judging.js';
+import { type Bounds, type Skew, seemToDifferByMoreThan, skewOf, surelyAgreeWithin } from './bounds.js';
+import { type Clock, delayedClockRequests, immediateClockRequests } from './clocks.js';
+import { type AllClockReadings, type ClockReadings, collectClockReadings } from './times.js';
+
+/** The skew of a clock relative to one other clock. */
+export interface Comparison {
+  /** The name of the other clock. */
+  readonly name: string;
+  readonly skew: Skew;
+}
+
+export interface ClockComparison {
+  /** The readings of the tested clock. */
+  readonly own: ClockReadings | undefined;
+  /** The skew of the tested clock relative to every other clock that reported a time. */
+  readonly others: readonly Comparison[];
+  /** How far the clock of this machine was adjusted during the readings. */
+  readonly ownClockSetMs: number;
+}
+
+const isSame = (clock: Clock, other: Clock): boolean => clock.kind === other.kind && clock.name === other.name;
+
+const compareWithOtherClocks = ({ all }: AllClockReadings, clock: Clock, bounds: Bounds): readonly Comparison[] =>
+  all.flatMap((other) =>
+    other.bounds === undefined || isSame(clock, other.clock) ? [] : [{ name: other.clock.name, skew: skewOf(bounds, other.bounds) }],
+  );
+
+/** True if the bounds of the skew are too wide to say whether it exceeds `max` milliseconds, so that another reading helps. */
+const isUndecided = ({ skew }: Comparison, max: number): boolean => !seemToDifferByMoreThan(skew, max) && !surelyAgreeWithin(skew, max);
+
+/** True if the clock seems to be behind, but a stale timestamp could explain that. `sureHigh` is the upper bound that allows for staleness. */
+const mayBeStale = ({ skew }: Comparison, max: number): boolean => skew.high < -max && skew.sureHigh >= -max;
+
+const countReadings = ({ all }: AllClockReadings): number => all.reduce((sum, { readings }) => sum + readings.length, 0);
+
+/**
+ * Compares a clock with all others. Reads the clock again as long as a new reading could change the outcome.
+ * The generator yields requests for the runner to send.
+ */
+export function* compareClock(ctx: CheckContext, clock: Clock): Judging<ClockComparison> {
+  const max = ctx.cluster.limits.maxClockSkewMs;
+  // Both iterators run out after a few requests. A delayed request gives the server time to refresh a stale timestamp.
+  const immediateRequests = immediateClockRequests(ctx, clock).values();
+  const delayedRequests = delayedClockRequests(ctx, clock).values();
+  const nextRequestFor = (others: readonly Comparison[]) => {
+    if (others.some((other) => mayBeStale(other, max))) return delayedRequests.next().value;
+    if (others.some((other) => isUndecided(other, max))) return immediateRequests.next().value;
+    return undefined;
+  };
+  let previousReadingCount = 0;
+  for (let turn = 1; ; turn++) {
+    const times = yield* collectClockReadings(ctx, turn);
+    const own = times.all.find((candidate) => isSame(candidate.clock, clock));
+    const others = own?.bounds === undefined ? [] : compareWithOtherClocks(times, clock, own.bounds);
+    const request = nextRequestFor(others);
+    if (request !== undefined) {
+      yield* observe(request);
+      continue;
+    }
+    // Other test cases read their clocks concurrently. So the loop ends only after a turn in which no clock got a new reading.
+    const readings = countReadings(times);
+    if (readings === previousReadingCount) return { own, others, ownClockSetMs: times.ownClockSetMs };
+    previousReadingCount = readings;
+  }
+}

@@ -1,0 +1,58 @@
+/** Gathers the times that the nodes, Redis and MySQL have reported so far. A reading is one request for a server's time, with its outcome. */
+
+import { exchangeOf, hasResponse } from '../../../contracts/exchange.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { judgeJson } from '../../../engine/judge-json.js';
+import { afterAll, type Judging } from '../../../engine/judging.js';
+import { sharedAcrossCases } from '../../../engine/shared.js';
+import type { Observation } from '../../../model/observation.js';
+import { type Bounds, boundsFrom } from './bounds.js';
+import { type Clock, clockRequest, clocksOf, delayedClockRequests, immediateClockRequests } from './clocks.js';
+
+/** The readings of one clock. */
+export interface ClockReadings {
+  readonly clock: Clock;
+  /** The readings whose requests were actually sent. */
+  readonly readings: readonly Observation[];
+  /** The clock's offset from the local one. It is undefined if no reading has a time or if the readings contradict each other. */
+  readonly bounds: Bounds | undefined;
+}
+
+export interface AllClockReadings {
+  readonly all: readonly ClockReadings[];
+  /**
+   * How far the wall clock of this machine was adjusted during the readings, in milliseconds. An adjustment also moves the clock of any
+   * server on this machine. That server then seems to differ from the servers that were read before the adjustment.
+   */
+  readonly ownClockSetMs: number;
+}
+
+/** False for an HTTP response other than the node's own JSON page. Such a response comes from a proxy, and its Date header shows the proxy's clock. */
+function isFromTargetClock(ctx: CheckContext, observation: Observation): boolean {
+  const { question: request } = observation;
+  if (request.kind !== 'http') return true;
+  const exchange = exchangeOf(request, observation);
+  return !hasResponse(exchange) || judgeJson(request, exchange, ctx.contract.endpoints.root.schema).kind === 'json';
+}
+
+function localClockAdjustmentMs(readings: readonly Observation[]): number {
+  // `at` is wall-clock time, and `atMs` monotonic time since the run began. Their difference changes only if the wall clock is adjusted.
+  const starts = readings.map(({ at, atMs }) => Date.parse(at) - atMs).filter((start) => Number.isFinite(start));
+  return starts.length === 0 ? 0 : Math.max(...starts) - Math.min(...starts);
+}
+
+/**
+ * Waits until all test cases are idle, then collects the readings of all clocks. Callers run in a loop and pass the number of the iteration
+ * (`_turn`). `sharedAcrossCases` uses `String(_turn)` as a cache key, so the result of each iteration is computed once for all test cases.
+ */
+export const collectClockReadings = sharedAcrossCases(String, function* (ctx, _turn: number): Judging<AllClockReadings> {
+  const responses = yield* afterAll();
+  const all = clocksOf(ctx).map((clock): ClockReadings => {
+    const requests = [clockRequest(ctx, clock, 0), ...immediateClockRequests(ctx, clock), ...delayedClockRequests(ctx, clock)];
+    const observations = requests.flatMap(({ key }) => responses.get(key) ?? []);
+    // A `withheld` request was skipped.
+    const readings = observations.filter(({ outcome }) => outcome.kind !== 'withheld');
+    return { clock, readings, bounds: boundsFrom(readings.filter((reading) => isFromTargetClock(ctx, reading))) };
+  });
+  return { all, ownClockSetMs: localClockAdjustmentMs(all.flatMap(({ readings }) => readings)) };
+});

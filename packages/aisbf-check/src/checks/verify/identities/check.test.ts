@@ -1,0 +1,137 @@
+import { answered } from '../../../../testing/checks/outcomes.js';
+import { http, instead, type Where } from '../../../../testing/stored/edits.js';
+import { healthy } from '../../../../testing/stored/records.js';
+import { goesRed } from '../../../../testing/stored/reds.js';
+import { returning } from '../../../../testing/stored/store-responses.js';
+import type { Cluster, Identity } from '../../../cluster-file/cluster.js';
+import { identities } from './check.js';
+
+/** Overrides properties of alice in the cluster file. */
+const declaring = (change: (declared: Identity) => Identity): Partial<Cluster> => ({
+  identities: healthy().started.cluster.identities.map((one) => (one.id === 'alice' ? change(one) : one)),
+});
+const rowOf =
+  (identity: string): Where =>
+  ({ key }) =>
+    key.includes(`whose token ${identity} has`);
+const isHealthWithoutToken: Where = (request) =>
+  request.kind === 'http' && request.factors.node === 'aisbf-3' && request.path === '/health' && request.bearer.kind === 'none';
+
+goesRed(identities, [
+  {
+    fault: "the address leads to a neighbour's node",
+    record: 'node-of-staging@aisbf-2',
+    cell: 'guwebalo/-/-/-/environment',
+    code: 'of-neighbour',
+    data: { environment: 'staging' },
+    stillGreen: ['lokiguha/-/-/-/environment'],
+  },
+  {
+    fault: 'a page with 200 for every caller',
+    cell: 'aisbf-3/-/-/-/no-token',
+    code: 'garbage',
+    edits: [instead(http({ node: 'aisbf-3' }), answered(200, '<html>Welcome</html>'))],
+  },
+  {
+    fault: 'a node uses SQLite',
+    record: 'node-on-sqlite@aisbf-2',
+    cell: 'guwebalo/lofodilo/-/-/accepted',
+    code: 'refused',
+    data: { refusal: 'unknown-token', kind: 'user', status: 403 },
+    stillGreen: ['lokiguha/lofodilo/-/-/accepted', 'guwebalo/gukifowe/-/-/accepted'],
+  },
+  {
+    fault: 'scope mcp',
+    record: 'token-scope-mcp@alice',
+    cell: 'lokiguha/lofodilo/-/-/accepted',
+    code: 'refused',
+    data: { refusal: 'scope-lacks-api' },
+  },
+  {
+    fault: 'other spelling',
+    record: 'username-differs@admin',
+    cell: 'lokiguha/xivakifo/-/-/accepted',
+    code: 'refused',
+    data: { refusal: 'another-users-path' },
+  },
+  {
+    fault: 'the API accepts an MCP token',
+    cell: 'aisbf-1/alice/-/-/accepted',
+    code: 'let-in',
+    cluster: declaring((one) => ({ ...one, scope: 'mcp' })),
+  },
+  {
+    fault: 'no username',
+    cell: 'aisbf-1/alice/-/-/accepted',
+    status: 'not-evaluated',
+    code: 'need-missing',
+    cluster: declaring(({ id, kind, token }) => ({ id, kind, token })),
+  },
+  {
+    fault: 'an administrator was made a plain user',
+    cell: '-/admin/-/-/row',
+    code: 'row-differs',
+    data: { property: 'role', declared: 'admin', found: 'user', owner: 'admin' },
+    stillGreen: ['aisbf-1/admin/-/-/accepted', '-/alice/-/-/row', '-/ops/-/-/row'],
+    edits: [instead(rowOf('admin'), returning([{ username: 'admin', scope: 'both', role: 'user', active: 1 }]))],
+  },
+  {
+    fault: "the token is another user's",
+    record: 'tokens-exchanged@bob',
+    cell: '-/hanaguso/-/-/row',
+    code: 'row-differs',
+    data: { property: 'username', declared: 'hasovape', found: 'bakinaha' },
+  },
+  {
+    fault: 'the token has a narrower scope than declared',
+    cell: '-/alice/-/-/row',
+    code: 'row-differs',
+    data: { property: 'scope', declared: 'both', found: 'api' },
+    edits: [instead(rowOf('alice'), returning([{ username: 'alice', scope: 'api', role: 'user', active: 1 }]))],
+  },
+  {
+    fault: 'the token is not in the database, which the node cases report',
+    cell: '-/alice/-/-/row',
+    status: 'not-applicable',
+    code: 'inconclusive',
+    data: { because: 'no-row' },
+    edits: [instead(rowOf('alice'), returning([]))],
+  },
+  {
+    fault: 'MySQL is down, which other checks report',
+    record: 'mysql-down',
+    cell: '-/vakirizo/-/-/row',
+    status: 'not-applicable',
+    code: 'inconclusive',
+    data: { because: 'store' },
+  },
+  {
+    fault: 'authentication is disabled',
+    record: 'node-auth-off@aisbf-3',
+    cell: 'xilokimu/-/-/-/no-token',
+    code: 'let-in',
+    data: { status: 200 },
+    stillGreen: ['lokiguha/-/-/-/no-token'],
+  },
+  { fault: 'authentication is disabled', record: 'node-auth-off@aisbf-3', cell: 'xilokimu/-/-/-/wrong-token', code: 'let-in' },
+  {
+    fault: 'a node has lost its database',
+    record: 'mysql-down',
+    cell: 'lodibadi/-/-/-/wrong-token',
+    code: 'unexpected-status',
+    data: { status: 500, expected: 403 },
+  },
+  {
+    fault: 'refused as if it had a token',
+    cell: 'aisbf-3/-/-/-/no-token',
+    code: 'unexpected-status',
+    data: { status: 403, expected: 401, refusal: 'unknown-token' },
+    edits: [instead(isHealthWithoutToken, answered(403, { error: 'Invalid authentication token' }))],
+  },
+  {
+    fault: 'a rejection that is not from AISBF',
+    cell: 'aisbf-3/-/-/-/no-token',
+    code: 'garbage',
+    edits: [instead(isHealthWithoutToken, answered(401, '<html>Login</html>'))],
+  },
+]);

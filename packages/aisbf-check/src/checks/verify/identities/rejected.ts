@@ -1,0 +1,62 @@
+import type { CheckContext } from '../../../engine/check.js';
+import type { Judging } from '../../../engine/judging.js';
+import { asNobody, tokenProbe, toNode } from '../../../engine/probes/http.js';
+import { answered } from '../../../engine/responses.js';
+import { fail, pass } from '../../../engine/results.js';
+import { omitUndefined } from '../../../model/omit-undefined.js';
+import type { Bearer } from '../../../model/probe-request.js';
+import type { Refusal } from '../../../model/refusal.js';
+import type { TestResult } from '../../../model/test-result.js';
+import type { IdentitiesKind } from './kind.js';
+
+/** A caller that every node must reject. */
+export interface UnknownCaller {
+  readonly bearer: Bearer;
+  /** Describes the caller in messages. */
+  readonly description: string;
+  readonly expectedStatus: number;
+  readonly expectedRefusal: Refusal;
+}
+
+export const withoutToken: UnknownCaller = {
+  bearer: asNobody,
+  description: 'a caller without a token',
+  expectedStatus: 401,
+  expectedRefusal: 'missing-authorization',
+};
+
+export const withWrongToken: UnknownCaller = {
+  bearer: { kind: 'wrong' },
+  description: 'a caller with a made-up token',
+  expectedStatus: 403,
+  expectedRefusal: 'unknown-token',
+};
+
+/** Tests whether a node rejects an unknown caller with AISBF's own error response. */
+export function* judgeUnknownCaller(
+  ctx: CheckContext,
+  node: string,
+  { bearer, description: caller, expectedStatus, expectedRefusal }: UnknownCaller,
+): Judging<TestResult<IdentitiesKind>> {
+  const request = tokenProbe(ctx, toNode(node), bearer);
+  const { view: response, reading: interpretation } = yield* answered(request);
+  const evidence = [request.key];
+  const { status } = response;
+  const { schema } = ctx.contract.endpoints[ctx.contract.tokenProbe];
+  const isSuccess = status >= 200 && status < 300;
+  // A proxy in front of the node may send its own page. That page does not show whom the node accepts, and counts as `garbage`.
+  if (isSuccess && !schema.safeParse(response.json).success)
+    return fail('garbage', `${node} returns ${status} to ${caller}, with a body that is not from AISBF`, evidence, { status });
+  if (isSuccess) return fail('let-in', `${node} accepts ${caller}`, evidence, { status });
+  const { refusal } = interpretation;
+  if (refusal === expectedRefusal) return pass(`${node} rejects ${caller}`, evidence, { status, refusal });
+  if (status === expectedStatus && refusal === undefined)
+    return fail('garbage', `${node} returns ${status} to ${caller}, with an unexpected body`, evidence, { status });
+  const data = { status, expected: expectedStatus, ...omitUndefined({ refusal }) };
+  return fail(
+    'unexpected-status',
+    `${node} returns ${status} to ${caller} instead of ${expectedStatus} ${expectedRefusal}`,
+    evidence,
+    data,
+  );
+}

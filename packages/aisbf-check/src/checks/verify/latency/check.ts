@@ -1,0 +1,26 @@
+import { fail, pass } from '../../../engine/results.js';
+import { routeLimitCheck } from '../route-limit.js';
+
+/** The results cite no probes of their own, because `routeLimitCheck` adds the chats as evidence. */
+const NO_EVIDENCE: readonly string[] = [];
+
+/** Compares the duration of each route's chat with the route's `expect.maxLatencyMs`. */
+export const latency = routeLimitCheck({
+  id: 'latency',
+  title: 'every route responds within its latency limit, on every node and through the balancer',
+  layer: 'route',
+  version: 2,
+  declares: 'latency',
+  limitOf: ({ maxLatencyMs }) => maxLatencyMs,
+  // One late response may be due to a machine pause, a garbage collection or a model being loaded, so the chat is repeated.
+  needsConfirmation: ({ durationMs }, max) => durationMs > max,
+  judge({ observation: firstChat, again: repeatedChat }, max) {
+    const ms = Math.round(firstChat.durationMs);
+    if (ms <= max) return pass(`the response took ${ms} ms of ${max}`, NO_EVIDENCE, { ms, max });
+    if (repeatedChat === undefined) return fail('too-slow', `the response took ${ms} ms, limit ${max}`, NO_EVIDENCE, { ms, max });
+    const againMs = Math.round(repeatedChat.durationMs);
+    const data = { ms, againMs, max };
+    if (againMs > max) return fail('too-slow', `the responses took ${ms} and ${againMs} ms, limit ${max}`, NO_EVIDENCE, data);
+    return { ...pass(`the response took ${againMs} ms of ${max}; the one before it took ${ms}`, NO_EVIDENCE, data), flaky: true };
+  },
+});

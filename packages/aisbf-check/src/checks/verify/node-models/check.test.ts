@@ -1,0 +1,27 @@
+import { answered } from '../../../../testing/checks/outcomes.js';
+import { http, instead } from '../../../../testing/stored/edits.js';
+import { goesRed } from '../../../../testing/stored/reds.js';
+import { nodeModels } from './check.js';
+
+goesRed(nodeModels, [
+  {
+    fault: 'nothing listed',
+    cell: 'aisbf-3/-/-/-/models',
+    code: 'empty',
+    edits: [instead(http({ node: 'aisbf-3', path: /\/models$/ }), answered(200, { object: 'list', data: [] }))],
+  },
+  {
+    fault: 'token refused on one node',
+    record: 'node-lacks-global-token@aisbf-1',
+    cell: 'lokilozo/-/-/-/models-global',
+    code: 'refused',
+    stillGreen: ['lokilozo/-/-/-/models'],
+  },
+  {
+    fault: 'token refused everywhere',
+    cell: 'aisbf-3/-/-/-/models-global',
+    status: 'not-evaluated',
+    code: 'need-missing',
+    edits: [instead(http({ identity: 'ops' }), answered(403, { error: 'Invalid authentication token' }))],
+  },
+]);

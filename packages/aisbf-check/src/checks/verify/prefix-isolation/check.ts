@@ -1,0 +1,84 @@
+import type { Neighbour } from '../../../cluster-file/cluster.js';
+import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
+import { missingSettingReason } from '../../../engine/declare.js';
+import { attempt, type Judging } from '../../../engine/judging.js';
+import { isEffectAllowed } from '../../../engine/nodes.js';
+import { needMissing, spendsNotAllowed } from '../../../engine/results.js';
+import type { Effect } from '../../../model/effect.js';
+import type { TestCase } from '../../../model/test-case.js';
+import type { TestResult } from '../../../model/test-result.js';
+import { hasPrefixes, judgeDeclaredPrefixes } from './declared.js';
+import { redisWithDefaultPrefix } from './default-prefix.js';
+import type { PrefixIsolationKind } from './kind.js';
+import { judgeNeighbour } from './neighbour.js';
+import { strayReaderCost } from './stray-reader.js';
+import { judgeStrayKeys } from './strays.js';
+
+const CHECK = 'prefix-isolation';
+/** Before a rotation (a group of models) is called, each of its members gets a direct chat. The cost estimate assumes at most this many. */
+const MAX_MEMBERS = 16;
+
+/** An allowance for the requests to one neighbour, apart from the chats with the members of its rotation. */
+const MAX_NEIGHBOUR_REQUESTS = 7;
+
+/** Returns the neighbours (other environments on this Redis) for which the cluster file declares a test chat (`probe`). */
+const probedNeighbours = ({ cluster }: CheckContext): readonly Neighbour[] => cluster.neighbours.filter(({ probe }) => probe !== undefined);
+
+/** Returns the neighbour that a test case is about. Its `part` is `declared`, `strays`, or else the name of a neighbour. */
+const neighbourOf = (ctx: CheckContext, { part }: TestCase): Neighbour | undefined =>
+  part === 'declared' || part === 'strays' ? undefined : probedNeighbours(ctx).find(({ name }) => name === part);
+
+const listTestCases = (ctx: CheckContext): readonly TestCase[] => [
+  ...(ctx.cluster.neighbours.some(hasPrefixes) ? [{ check: CHECK, part: 'declared' }] : []),
+  { check: CHECK, part: 'strays' },
+  ...probedNeighbours(ctx).map(({ name }) => ({ check: CHECK, part: name })),
+];
+
+function* judgeNeighbourIfPossible(ctx: CheckContext, neighbour: Neighbour | undefined): Judging<TestResult<PrefixIsolationKind>> {
+  const { redis } = ctx.cluster;
+  if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('where a neighbour writes is proven by a completion');
+  if (neighbour === undefined || redis === undefined) return needMissing('redis', 'no Redis is declared');
+  return yield* judgeNeighbour(ctx, redis, neighbour);
+}
+
+/**
+ * Tests that environments sharing one Redis (this cluster and its declared neighbours) keep their keys apart. The test cases are:
+ * - `declared`: the prefixes in the cluster file do not overlap.
+ * - `strays`: no key that a node wrote has an undeclared prefix.
+ * - one for each neighbour: the neighbour does not write under this cluster's prefix.
+ */
+export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
+  id: CHECK,
+  title: 'every environment on one Redis uses its own prefixes',
+  layer: 'cache',
+  severity: 'error',
+  version: 1,
+  notApplicable: (ctx) => (ctx.cluster.redis === undefined ? missingSettingReason('redis') : undefined),
+  // Chatting through a neighbour needs the permission to spend tokens. The other test cases need no permission.
+  needs: (ctx): readonly (readonly Effect[])[] => (probedNeighbours(ctx).length > 0 ? [['spends']] : [[]]),
+  cells: listTestCases,
+  worstCase(testCase, ctx) {
+    if (testCase.part === 'strays') {
+      const { requests, completions } = strayReaderCost(ctx);
+      // All keys are scanned before and after the chats. With the default prefix, 2 more scans look for environments that share it.
+      const redisScans = redisWithDefaultPrefix(ctx) === undefined ? 2 : 4;
+      return { requests: redisScans + requests, completions };
+    }
+    const neighbour = neighbourOf(ctx, testCase);
+    if (neighbour === undefined || !isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
+    const model = ctx.contract.parseModel(neighbour.probe?.model ?? '');
+    const isSingleProvider = model?.kind === 'provider' || model?.kind === 'user-provider';
+    const memberChats = isSingleProvider ? 0 : MAX_MEMBERS;
+    return { requests: MAX_NEIGHBOUR_REQUESTS + memberChats, completions: 1 + memberChats };
+  },
+  *judge(testCase, ctx) {
+    if (testCase.part === 'declared') return judgeDeclaredPrefixes(ctx);
+    if (testCase.part === 'strays') return yield* judgeStrayKeys(ctx);
+    const neighbour = neighbourOf(ctx, testCase);
+    // If the test case ends early, `attempt` returns the result as `verdict`.
+    const outcome = yield* attempt(judgeNeighbourIfPossible(ctx, neighbour));
+    const result: TestResult<PrefixIsolationKind> = outcome.kind === 'value' ? outcome.value : outcome.verdict;
+    // The factors tell the diagnosis which environment the result is about.
+    return neighbour === undefined ? result : { ...result, factors: { environment: neighbour.name } };
+  },
+});

@@ -1,0 +1,39 @@
+import type { Neighbour } from '../../../cluster-file/cluster.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { fail, pass } from '../../../engine/results.js';
+import type { TestResult } from '../../../model/test-result.js';
+import type { PrefixIsolationKind } from './kind.js';
+
+// Compares the Redis key prefixes that the cluster file declares for this cluster and for its neighbours (other environments on that Redis).
+
+export const prefixesOf = (environment: { readonly cachePrefix?: string; readonly responsePrefix?: string }): readonly string[] =>
+  [environment.cachePrefix, environment.responsePrefix].filter((prefix) => prefix !== undefined);
+
+export const hasPrefixes = (neighbour: Neighbour): boolean => prefixesOf(neighbour).length > 0;
+
+interface Overlap {
+  readonly ours: string;
+  readonly theirs: string;
+  readonly environment: string;
+}
+
+/** Returns each pair of our prefix and a neighbour's prefix in which one starts with the other. Overlaps within one environment are allowed. */
+function findOverlaps(ctx: CheckContext): readonly Overlap[] {
+  const ourPrefixes = ctx.cluster.redis === undefined ? [] : prefixesOf(ctx.cluster.redis);
+  return ctx.cluster.neighbours.flatMap((neighbour) =>
+    prefixesOf(neighbour).flatMap((theirs) =>
+      ourPrefixes
+        .filter((ours) => ours.startsWith(theirs) || theirs.startsWith(ours))
+        .map((ours) => ({ ours, theirs, environment: neighbour.name })),
+    ),
+  );
+}
+
+/** Tests that the declared prefixes of different environments do not overlap. It reads only the cluster file. */
+export function judgeDeclaredPrefixes(ctx: CheckContext): TestResult<PrefixIsolationKind> {
+  const prefixOverlaps = findOverlaps(ctx);
+  const [first] = prefixOverlaps;
+  if (first === undefined) return pass('no prefix of this environment overlaps with a prefix of a neighbour', []);
+  const description = prefixOverlaps.map(({ ours, theirs, environment }) => `${ours} and ${environment}'s ${theirs}`).join(', ');
+  return fail('prefixes-overlap', `prefixes of different environments overlap: ${description}`, [], { ...first });
+}

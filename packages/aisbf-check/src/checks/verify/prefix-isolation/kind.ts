@@ -1,0 +1,31 @@
+import type { ChatKind } from '../../../engine/chat/chat-result.js';
+
+/** The result codes and data of the `prefix-isolation` check, which tests that environments on one Redis keep their keys apart. */
+export interface PrefixIsolationKind {
+  readonly code: 'prefixes-overlap' | 'stray-keys' | 'writes-into-ours' | ChatKind['code'];
+  readonly data: ChatKind['data'] & {
+    /** The name of the neighbour, which is another environment on the same Redis. */
+    readonly environment: string;
+    /** Our declared prefix and the neighbour's, of which one starts with the other. */
+    readonly ours: string;
+    readonly theirs: string;
+    /** A node of this cluster that reads keys under an undeclared prefix. */
+    readonly faultyNode: string;
+    /** The prefix under which that node reads, or under which the neighbour writes its responses. */
+    readonly prefix: string;
+    /** The prefixes under which the neighbour's response was found instead of the declared one. */
+    readonly foundUnder: readonly string[];
+    /** The result code of a failed chat through the neighbour. */
+    readonly chat: string;
+    /** Number of keys by undeclared prefix. */
+    readonly prefixes: Readonly<Record<string, number>>;
+    /** True if one of the undeclared prefixes is a default prefix of the AISBF release. */
+    readonly isDefault: boolean;
+    /** That default prefix. */
+    readonly default: string;
+    /** Neighbours that may share the default response prefix with this cluster. */
+    readonly possibleSharers: readonly string[];
+    /** Cache prefixes of undeclared environments that may share the default response prefix too. */
+    readonly undeclaredSharers: readonly string[];
+  };
+}

@@ -1,0 +1,136 @@
+import type { Neighbour, RedisTarget } from '../../../cluster-file/cluster.js';
+import { sendAndJudgeChat } from '../../../engine/chat/chat-result.js';
+import type { Chat } from '../../../engine/chat/identity-chat.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { attempt, end, type Judging } from '../../../engine/judging.js';
+import { cacheKeyOf } from '../../../engine/probes/chat.js';
+import { fail, needMissing, pass, unknown, withData } from '../../../engine/results.js';
+import { withoutResponse } from '../../../engine/without-response.js';
+import type { Destination } from '../../../model/probe-request.js';
+import type { TestResult } from '../../../model/test-result.js';
+import {
+  anyPrefixScanRequest,
+  type CachedChat,
+  providerEndpoint,
+  sendChatAndReadCache,
+  TTL_KEY_MISSING,
+  ttlOf,
+  whyNoTtl,
+} from '../shared-cache/cached-chat.js';
+import { queryRedis } from '../shared-cache/redis.js';
+import type { PrefixIsolationKind } from './kind.js';
+
+// Sends a chat through a neighbour (another environment on the same Redis) and finds out under which prefix its response is cached.
+
+/** The chat, and the combined probe (`bracket`) that sent it and then looked up the expected keys in Redis. */
+interface SentChat extends CachedChat {
+  /** The cache key without its prefix. */
+  readonly unprefixedKey: string;
+  /** The neighbour's declared response prefix, if it differs from ours. It is looked up first. */
+  readonly theirPrefix: string | undefined;
+}
+
+/** Returns the provider endpoint that is part of the cache key, or '' if only the neighbour's database has it. */
+function* neighbourEndpoint(ctx: CheckContext, to: Destination, { model }: Chat): Judging<string> {
+  if (model.kind !== 'provider') return '';
+  const lookup = yield* attempt(providerEndpoint(ctx, to, model.id));
+  if (lookup.kind === 'ended') return '';
+  const { value: endpoint } = lookup.value;
+  return endpoint;
+}
+
+/** Sends a chat through the neighbour and looks for its cached response in our Redis. Ends the test case if it cannot be sent. */
+function* chatThrough(ctx: CheckContext, redis: RedisTarget, { name, probe, responsePrefix }: Neighbour): Judging<SentChat> {
+  const model = probe === undefined ? undefined : ctx.contract.parseModel(probe.model);
+  if (probe === undefined || model === undefined) return end(needMissing('a model', `the probe of ${name} does not name a valid model`));
+  const to: Destination = { kind: 'neighbour', name };
+  const chat: Chat = { identity: probe.identity, model };
+  const endpoint = yield* neighbourEndpoint(ctx, to, chat);
+  const unprefixedKey = cacheKeyOf(ctx, { to, ...chat }, endpoint);
+  const theirPrefix = responsePrefix === redis.responsePrefix ? undefined : responsePrefix;
+  const ourKey = redis.responsePrefix + unprefixedKey;
+  // A healthy neighbour writes under its own prefix, so the probe waits for that key and then reads our key once. Our key is always last.
+  const lookups =
+    theirPrefix === undefined
+      ? [{ key: ourKey, until: { kind: 'key-exists' as const } }]
+      : [
+          { key: theirPrefix + unprefixedKey, until: { kind: 'key-exists' as const } },
+          { key: ourKey, until: { kind: 'once' as const } },
+        ];
+  const sent = yield* sendChatAndReadCache(ctx, to, chat, lookups);
+  return { unprefixedKey, theirPrefix, ...sent };
+}
+
+/** Scans Redis for the response after it was found under neither of the expected keys. */
+function* judgeByScanningRedis(
+  redis: RedisTarget,
+  neighbour: Neighbour,
+  { unprefixedKey, bracket, chat }: SentChat,
+): Judging<TestResult<PrefixIsolationKind>> {
+  const scan = anyPrefixScanRequest(unprefixedKey);
+  const { keys = [] } = yield* queryRedis(scan);
+  const evidence = [bracket.key, chat.key, scan.key];
+  const { name: environment, responsePrefix: theirPrefix } = neighbour;
+  const { responsePrefix: ourPrefix } = redis;
+  // In the key of a cached response, `endpoint:` follows the prefix.
+  const isUnderOurPrefix = keys.some((key) => key.startsWith(ourPrefix) && key.startsWith('endpoint:', ourPrefix.length));
+  if (isUnderOurPrefix && theirPrefix !== ourPrefix)
+    return fail('writes-into-ours', `${environment} writes its responses under our prefix ${ourPrefix}`, evidence, {
+      environment,
+      prefix: ourPrefix,
+    });
+  const foundUnder = keys.map((key) => key.split('endpoint:')[0] ?? '');
+  if (theirPrefix !== undefined && foundUnder.includes(theirPrefix))
+    return pass(`${environment} writes its responses under its own prefix`, evidence, { environment, prefix: theirPrefix });
+  const [foundPrefix] = foundUnder;
+  if (theirPrefix === undefined && foundPrefix !== undefined)
+    return pass(`${environment} writes its responses under ${foundPrefix}, not under ours`, evidence, { environment, prefix: foundPrefix });
+  const reason =
+    foundPrefix === undefined
+      ? `the response of ${environment} is nowhere in our Redis`
+      : `${environment} writes under ${foundPrefix}, which differs from the cluster file`;
+  return unknown('inconclusive', reason, evidence, {
+    environment,
+    because: foundPrefix === undefined ? 'nowhere' : 'elsewhere',
+    foundUnder,
+  });
+}
+
+/** Turns a neighbour's failure into an inconclusive result, because it is not a failure of this cluster. */
+const asNeighbourProblem = (environment: string, result: TestResult<PrefixIsolationKind>): TestResult<PrefixIsolationKind> =>
+  result.status === 'fail'
+    ? unknown('inconclusive', `${environment} could not be probed: ${result.reason}`, result.evidence, {
+        environment,
+        because: 'neighbour',
+        chat: result.code,
+      })
+    : result;
+
+/** Tests that a neighbour (another environment on the same Redis) does not cache its responses under this cluster's prefix. */
+export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour: Neighbour): Judging<TestResult<PrefixIsolationKind>> {
+  const { name: environment } = neighbour;
+  const chatAttempt = yield* attempt(chatThrough(ctx, redis, neighbour));
+  if (chatAttempt.kind === 'ended') return asNeighbourProblem(environment, chatAttempt.verdict);
+  const sent = chatAttempt.value;
+  const noResponseResult = withoutResponse(sent.bracket, sent.outcome);
+  if (noResponseResult !== undefined) return noResponseResult;
+  // The chat was already sent above. The runner never sends a request twice, so this call only judges the response.
+  const chatOutcome = yield* sendAndJudgeChat(ctx, sent.chat);
+  if (chatOutcome.status !== 'pass') return asNeighbourProblem(environment, chatOutcome);
+  const evidence = [sent.bracket.key, sent.chat.key];
+  // `after` lists the Redis lookups that followed the chat.
+  const ourEntryIndex = sent.bracket.after.length - 1;
+  const ourTtl = ttlOf(sent, ourEntryIndex);
+  if (ourTtl === undefined) return withData(whyNoTtl(sent, ourEntryIndex), { environment });
+  const { responsePrefix: prefix } = redis;
+  if (ourTtl !== TTL_KEY_MISSING)
+    return fail('writes-into-ours', `${environment} writes its responses under our prefix ${prefix}`, evidence, { environment, prefix });
+  const theirEntryIndex = 0;
+  const theirTtl = sent.theirPrefix === undefined ? undefined : ttlOf(sent, theirEntryIndex);
+  if (theirTtl !== undefined && theirTtl !== TTL_KEY_MISSING)
+    return pass(`${environment} writes its responses under its own prefix`, evidence, {
+      environment,
+      prefix: neighbour.responsePrefix ?? '',
+    });
+  return yield* judgeByScanningRedis(redis, neighbour, sent);
+}

@@ -1,0 +1,131 @@
+import type { Expectation } from '../../cluster-file/cluster.js';
+import type { ChatMeaning } from '../../contracts/contract.js';
+import { exchangeOf } from '../../contracts/exchange.js';
+import { chatCases, chatCost, splitOffSharedReadCost } from '../../engine/chat/chat-cases.js';
+import type { ChatKind } from '../../engine/chat/chat-result.js';
+import { judgeRouteChat, type RouteChat } from '../../engine/chat/route-chat.js';
+import { type Check, type CheckContext, defineCheck } from '../../engine/check.js';
+import { type DeclarationName, missingSettingReason } from '../../engine/declare.js';
+import { type Judging, observe } from '../../engine/judging.js';
+import { isEffectAllowed, probedNodes } from '../../engine/nodes.js';
+import { confirmationRequest } from '../../engine/probes/confirmation-request.js';
+import { needMissing, spendsNotAllowed } from '../../engine/results.js';
+import type { Observation } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
+import type { Layer, TestCase } from '../../model/test-case.js';
+import type { TestResult } from '../../model/test-result.js';
+
+/** The result codes and data of the checks `latency` and `cost`. */
+export interface LimitKind {
+  readonly code: 'too-slow' | 'too-expensive' | ChatKind['code'];
+  readonly data: ChatKind['data'] & {
+    readonly max: number;
+    /** The response time of the chat. */
+    readonly ms: number;
+    /** The response time of the chat's repetition. */
+    readonly againMs: number;
+    readonly tokens: number;
+    /** The result code of the chat, if it did not pass. */
+    readonly chat: string;
+  };
+}
+
+/** A limit that a route can declare for its responses, such as the maximum latency. */
+export interface RouteLimit {
+  readonly id: string;
+  readonly title: string;
+  readonly layer: Layer;
+  /** The version of the check. Raise it when the meaning of a result changes. */
+  readonly version: number;
+  /** The key of the cluster file that declares the limit. */
+  readonly declares: DeclarationName;
+  /** Returns the limit from a route's `expect` section, or undefined if the route declares none. */
+  limitOf(expect: Expectation): number | undefined;
+  /** Compares a chat that otherwise passed with the limit. */
+  judge(response: LimitedResponse, limit: number): TestResult<LimitKind>;
+  /** Whether the response must be confirmed by a second chat. By default it never is. */
+  needsConfirmation?(observation: Observation, limit: number): boolean;
+}
+
+/** The response that is compared with a limit. `meaning` is its parsed content. */
+export interface LimitedResponse {
+  readonly observation: Observation;
+  readonly meaning: ChatMeaning;
+  /** The repetition of the chat, if it completed. */
+  readonly again?: Observation;
+}
+
+const parsedResponseOf = (observation: Observation): ChatMeaning | undefined => {
+  const { http, reading } = exchangeOf(observation.question, observation);
+  return http === undefined ? undefined : reading.meaning;
+};
+
+/** Repeats the chat if its response needs confirmation. Returns the repetition if it completed. */
+function* confirmResponse(
+  { needsConfirmation }: RouteLimit,
+  { question: request, observation }: NonNullable<RouteChat['sent']>,
+  maximum: number,
+): Judging<Observation | undefined> {
+  const repetitionRequest = needsConfirmation?.(observation, maximum) === true ? confirmationRequest(request) : undefined;
+  if (repetitionRequest === undefined) return undefined;
+  const repetition = yield* observe(repetitionRequest);
+  return parsedResponseOf(repetition)?.code === 'completed' ? repetition : undefined;
+}
+
+/** Evaluates one test case: gets the route's chat and, if that chat passed, compares its response with the limit. */
+function* judgeLimit(limit: RouteLimit, ctx: CheckContext, testCase: TestCase): Judging<TestResult<LimitKind>> {
+  const { verdict: chatResult, sent } = yield* judgeRouteChat(ctx, testCase);
+  if (chatResult.status === 'not-evaluated') return chatResult;
+  const { factors = {} } = chatResult;
+  const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
+  const maximum = limit.limitOf(route?.expect ?? { status: 200 });
+  const meaning = sent === undefined ? undefined : parsedResponseOf(sent.observation);
+  if (chatResult.status !== 'pass' || sent === undefined || meaning === undefined || maximum === undefined)
+    return {
+      ...needMissing('a chat that comes out as expected', chatResult.reason, chatResult.evidence, {
+        ...chatResult.data,
+        chat: chatResult.code,
+      }),
+      factors,
+    };
+  const { observation, question: request } = sent;
+  const again = yield* confirmResponse(limit, sent, maximum);
+  const result = limit.judge({ observation, meaning, ...omitUndefined({ again }) }, maximum);
+  const evidence = [request.key, ...(again === undefined ? [] : [again.question.key])];
+  return { ...result, evidence, data: { ...chatResult.data, ...result.data }, factors };
+}
+
+/**
+ * Builds a check that compares each route's chat with a limit. It reuses the chats of the check `route-matrix`.
+ * A chat that fails altogether is reported only by `route-matrix`, so that one cause does not fail several checks.
+ */
+export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
+  const routesWithLimit = (ctx: CheckContext) => ctx.cluster.routes.filter(({ expect }) => limit.limitOf(expect) !== undefined);
+  return defineCheck({
+    id: limit.id,
+    title: limit.title,
+    layer: limit.layer,
+    severity: 'error',
+    version: limit.version,
+    notApplicable(ctx) {
+      if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
+      return routesWithLimit(ctx).length === 0 ? missingSettingReason(limit.declares) : undefined;
+    },
+    // The permission `spends` allows requests that cost money.
+    needs: () => [['spends']],
+    // `cells` lists the test cases.
+    cells: (ctx) => chatCases(ctx, limit.id, routesWithLimit(ctx)),
+    // Each test case is one chat, so a small budget may skip some test cases.
+    isChatOfEach: true,
+    // The upper bound of a test case's cost: first in total, then split into parts that test cases may share.
+    worstCase: (testCase, ctx) => chatCost(ctx, testCase),
+    worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
+    // `route-matrix` sends the same requests, so a plan counts them once.
+    asksAs: 'route-matrix',
+    *judge(testCase, ctx) {
+      return isEffectAllowed(ctx, 'spends')
+        ? yield* judgeLimit(limit, ctx, testCase)
+        : spendsNotAllowed('testing a limit takes a completion');
+    },
+  });
+}

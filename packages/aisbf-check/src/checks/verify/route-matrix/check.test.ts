@@ -1,0 +1,128 @@
+import { expect, test } from 'vitest';
+import { answered } from '../../../../testing/checks/outcomes.js';
+import { type Edit, http, instead } from '../../../../testing/stored/edits.js';
+import { goesRed } from '../../../../testing/stored/reds.js';
+import { rerun } from '../../../../testing/stored/rerun.js';
+import type { Cluster } from '../../../cluster-file/cluster.js';
+import { routeMatrix } from './check.js';
+
+const DIRECT = 'aisbf-3/ops/direct-alpha/direct/-';
+const expecting = (expect: object): Partial<Cluster> => ({
+  routes: [{ id: 'direct-alpha', model: 'alpha/chat-model', identities: ['ops'], expect: { status: 200, ...expect } }],
+});
+const chatsGet = (status: number, body: unknown): readonly Edit[] => [
+  instead(http({ node: 'aisbf-3', chat: true }), answered(status, body)),
+];
+
+// Test cases of stored faults have random names, so the data show the kind of each route.
+goesRed(routeMatrix, [
+  {
+    fault: 'down',
+    record: 'node-down@aisbf-2',
+    cell: 'guwebalo/gukifowe/diriwetu/direct/-',
+    code: 'no-answer',
+    data: { class: 'refused', kind: 'direct', provider: 'alpha' },
+    stillGreen: ['lokiguha/gukifowe/diriwetu/direct/-'],
+  },
+  {
+    fault: 'down',
+    record: 'node-down@aisbf-2',
+    cell: 'guwebalo/gukifowe/cekixixi/direct/-',
+    code: 'no-answer',
+    data: { kind: 'rotation' },
+  },
+  {
+    fault: 'provider down',
+    record: 'node-cannot-reach-provider@aisbf-3-gamma',
+    cell: 'lodibadi/riperiso/lorifope/direct/-',
+    code: 'upstream-failed',
+    data: { provider: 'gamma', meaning: 'upstream-failed', status: 500 },
+    stillGreen: ['lodibadi/riperiso/nakisona/direct/-', 'lokilozo/riperiso/lorifope/direct/-'],
+  },
+  {
+    fault: 'no such rotation',
+    record: 'node-lacks-rotation@aisbf-3',
+    cell: 'lodibadi/kirihava/nakisona/direct/-',
+    code: 'route-unknown',
+    data: { kind: 'rotation', status: 400 },
+    stillGreen: ['lokilozo/kirihava/nakisona/direct/-'],
+  },
+  {
+    fault: 'on sqlite',
+    record: 'node-on-sqlite@aisbf-2',
+    cell: 'guwebalo/basolope/jehazozo/direct/-',
+    code: 'refused',
+    data: { refusal: 'unknown-token', kind: 'user-provider' },
+  },
+  { fault: 'node errors', record: 'node-errors@aisbf-1', cell: 'lokilozo/riperiso/lorifope/direct/-', code: 'internal-error' },
+  {
+    fault: 'cooldown',
+    cell: DIRECT,
+    status: 'unknown',
+    code: 'in-cooldown',
+    edits: chatsGet(503, { detail: 'Provider temporarily unavailable' }),
+  },
+  {
+    fault: 'client rate limit',
+    cell: DIRECT,
+    code: 'rate-limited',
+    data: { by: 'client' },
+    edits: chatsGet(429, { error: 'Too many requests', retry_after: 59 }),
+  },
+  {
+    fault: 'upstream rate limit',
+    cell: DIRECT,
+    code: 'rate-limited',
+    data: { by: 'upstream' },
+    edits: chatsGet(429, { detail: "Error code: 429 - {'error': 'x'}" }),
+  },
+  {
+    fault: 'gateway',
+    cell: DIRECT,
+    code: 'gateway-error',
+    edits: chatsGet(502, '<html>Bad Gateway</html>'),
+  },
+  {
+    fault: 'provider unknown',
+    cell: DIRECT,
+    code: 'provider-unknown',
+    edits: chatsGet(404, { detail: 'Not found' }),
+  },
+  { fault: 'malformed response', cell: DIRECT, code: 'garbage', edits: chatsGet(200, '<html>') },
+  {
+    fault: 'unexpected content',
+    cell: DIRECT,
+    code: 'unexpected-content',
+    cluster: expecting({ content: '^nothing$' }),
+  },
+  {
+    fault: 'unexpected status',
+    cell: DIRECT,
+    code: 'unexpected-status',
+    cluster: expecting({ status: 403 }),
+  },
+  {
+    fault: 'a global route that only administrators reach',
+    cell: 'aisbf-1/alice/x/direct/-',
+    code: 'role-missing',
+    cluster: { routes: [{ id: 'x', model: 'rotation/support-private-rotation', identities: ['alice'], expect: { status: 200 } }] },
+    edits: [instead(http({ chat: true }), answered(400, { detail: "Rotation 'support-private-rotation' not found. Available: []" }))],
+  },
+  {
+    fault: 'user rotation',
+    cell: 'aisbf-1/alice/x/direct/-',
+    code: 'internal-error',
+    edits: [instead(http({ chat: true }), answered(500, { detail: "'dict' object has no attribute 'providers'" }))],
+    cluster: { routes: [{ id: 'x', model: 'user-rotation/support-private-rotation', identities: ['alice'], expect: { status: 200 } }] },
+  },
+]);
+
+test('routes over one model each send their own prompt, unique on every node, and quote the response', () => {
+  const route = (id: string, more: object) => ({ id, model: 'alpha/chat-model', identities: ['ops'], expect: { status: 200, ...more } });
+  const routes = [route('price', { prompt: 'Is it $& or $1?', content: '^nothing$' }), route('hi', { prompt: 'Say hi.' })];
+  const { results, sent } = rerun({ checks: [routeMatrix], cluster: { routes } });
+  const bodies = new Set(sent.flatMap((one) => (one.kind === 'http' && one.to.kind === 'node' ? [JSON.stringify(one.body ?? null)] : [])));
+  for (const prompt of [': Is it $& or $1?"', ': Say hi."']) expect([...bodies].filter((body) => body.includes(prompt))).toHaveLength(3);
+  expect(results.get('route-matrix/aisbf-3/ops/price/direct/-')?.reason).toMatch(/the response ".+" does not match \^nothing\$/);
+  expect(results.get('route-matrix/aisbf-3/ops/hi/direct/-')?.reason).toMatch(/the response was ".+"/);
+});

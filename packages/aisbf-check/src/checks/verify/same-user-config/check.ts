@@ -1,0 +1,69 @@
+import type { Identity } from '../../../cluster-file/cluster.js';
+import type { Check, CheckContext } from '../../../engine/check.js';
+import { missingSettingReason } from '../../../engine/declare.js';
+import { testUserOf } from '../../../engine/nodes.js';
+import { TEST_ROTATION_PREFIX } from '../../audit/config-convergence/dashboard-user.js';
+import { agreementCheck } from '../agreement/check.js';
+import type { AgreementItem } from '../agreement/items.js';
+import type { AgreementKind } from '../agreement/kind.js';
+
+/**
+ * Returns a JMESPath expression that selects the sorted ids of the user's own entries. `items()` turns the object into pairs, in which `[0]` is
+ * the id and `[1]` is the entry. Global entries are excluded, because an administrator sees those too. Test rotations that the check
+ * `config-convergence` left behind are excluded as well.
+ */
+const userIdsIn = (list: string): string =>
+  `sort(items(${list})[?[1].source != 'global' && !starts_with([0], '${TEST_ROTATION_PREFIX}')][0])`;
+const USER_MODEL_IDS = `sort(data[?source != 'global' && !contains(id, '${TEST_ROTATION_PREFIX}')].id)`;
+
+interface Listing {
+  readonly id: string;
+  /** The JMESPath expression that selects what is compared. */
+  readonly project: string;
+  /** Where the database stores the listed ids. Without it, the listing is compared between the nodes. */
+  readonly storage?: { readonly table: string; readonly column: string };
+}
+
+/** The listings of a user. Only ids are compared, because AISBF lists the other provider fields incorrectly (see docs/internals/aisbf 1.4). */
+const LISTINGS: readonly Listing[] = [
+  { id: 'providers', project: userIdsIn('providers'), storage: { table: 'user_providers', column: 'provider_id' } },
+  { id: 'rotations', project: userIdsIn('rotations'), storage: { table: 'user_rotations', column: 'rotation_id' } },
+  { id: 'autoselects', project: userIdsIn('autoselects'), storage: { table: 'user_autoselects', column: 'autoselect_id' } },
+  { id: 'models', project: USER_MODEL_IDS },
+];
+
+/** Describes how to read one listing as the user, and whether it must match database rows or agree between the nodes. */
+function comparisonItemFor(ctx: CheckContext, { id: identityId, username = '' }: Identity, listing: Listing): AgreementItem {
+  const { table, column } = listing.storage ?? {};
+  const isInDatabase = table !== undefined && ctx.cluster.mysql !== undefined && ctx.contract.requiredColumns[table] !== undefined;
+  const expectation = isInDatabase
+    ? {
+        expect: 'rows' as const,
+        sql: `SELECT c.${column} AS id FROM ${table} c JOIN users u ON u.id = c.user_id WHERE u.username = ? AND c.${column} NOT LIKE '${TEST_ROTATION_PREFIX}%'`,
+      }
+    : { expect: 'agree' as const };
+  return {
+    item: { id: listing.id, request: `GET /api/u/{username}/${listing.id}`, as: identityId, project: listing.project, ...expectation },
+    reader: { kind: 'identity', id: identityId },
+    ...(isInDatabase ? { params: [username] } : {}),
+  };
+}
+
+/** Compares each node's listings for the dedicated test user with the database, or with the other nodes if no database is declared. */
+export const sameUserConfig: Check<AgreementKind> = agreementCheck({
+  id: 'same-user-config',
+  title: "every node lists a user's providers, rotations and autoselects as stored in the database",
+  items: (ctx) => {
+    // After a user's listings are read, a node ignores changes to that user's configuration until it restarts (see docs/internals/aisbf 8, 12.H).
+    // So only the dedicated test user is read.
+    const user = testUserOf(ctx.cluster);
+    return user === undefined ? [] : LISTINGS.map((listing) => comparisonItemFor(ctx, user, listing));
+  },
+  // This is the reason to report if there are no items.
+  none: missingSettingReason(
+    'testUser',
+    "needs a dedicated test user, because reading a user's listings freezes that user's configuration on a node",
+  ),
+  // Each test case names the identity that reads the listing.
+  namesReader: true,
+});

@@ -1,0 +1,36 @@
+import type { ChatKind } from '../../../engine/chat/chat-result.js';
+
+/** The result codes and data of the check `shared-cache`, which tests that all nodes use one response cache in Redis. */
+export interface SharedCacheKind {
+  readonly code:
+    | 'cached-in-redis'
+    | 'key-elsewhere'
+    | 'key-nowhere'
+    | 'ttl-missing'
+    | 'ttl-too-long'
+    | 'ttl-too-short'
+    | 'not-served-from-cache'
+    | ChatKind['code'];
+  readonly data: ChatKind['data'] & {
+    /** The TTL of the cache entry and the highest accepted TTL, in seconds. */
+    readonly ttl: number;
+    readonly max: number;
+    /** The TTL of the other nodes' entries. */
+    readonly usual: number;
+    /** False if the entry was under the declared prefix, but not under the expected key. */
+    readonly predicted: boolean;
+    /** The prefix that the entry was found under instead of the declared one. */
+    readonly foundUnder: string;
+    readonly expectedPrefix: string;
+    /** Whether `foundUnder` is the default prefix of the release. */
+    readonly isDefault: boolean;
+    /** The node that wrote the entry which this node should serve. */
+    readonly writer: string;
+    /** The node that caused a cache miss. */
+    readonly faultyNode: string;
+    /** The evidence against `faultyNode`, as a sentence: for example, "node-2 takes part in every miss". */
+    readonly otherPairs: string;
+    /** The result code of the chat, if it did not complete. */
+    readonly chat: string;
+  };
+}

@@ -1,0 +1,97 @@
+import type { CheckContext } from '../../../engine/check.js';
+import { afterAll, type Judging, type Responses } from '../../../engine/judging.js';
+import { probedNodes } from '../../../engine/nodes.js';
+import { fail, notApplicable } from '../../../engine/results.js';
+import { sharedAcrossCases } from '../../../engine/shared.js';
+import type { TestResult } from '../../../model/test-result.js';
+import type { SharedCacheKind } from './kind.js';
+
+// Compares how long the nodes' cache entries live. The "usual" TTL is the longest one among the other nodes.
+
+/** A TTL below this share of the usual TTL is too short. */
+const TOO_SHORT_RATIO = 0.7;
+/** A TTL of at least this share of the usual TTL counts as the same setting. */
+const SAME_TTL_RATIO = 0.9;
+/** A TTL is compared only if at least this many other nodes agree on theirs. */
+const MIN_AGREEING_NODES = 2;
+
+/** The TTL of a cache entry, in seconds. */
+interface Lifetime {
+  /** The TTL that Redis reported. */
+  readonly remaining: number;
+  /** The highest possible initial TTL. It adds the entry's maximum age, because a slow node responds long after it wrote the entry. */
+  readonly upperBound: number;
+}
+
+/** Returns the TTL of each node's entries, from the probes that this run has already sent. */
+function lifetimesIn(ctx: CheckContext, responses: Responses): ReadonlyMap<string, Lifetime> {
+  const prefix = ctx.cluster.redis?.responsePrefix ?? '';
+  const lifetimeByNode = new Map<string, Lifetime>();
+  for (const { question: request, outcome, atMs, durationMs } of responses.all()) {
+    const { node, entry: sentVia } = request.factors;
+    // A `bracket` probe sends chats (`stimuli`) and then reads Redis (`after`). Probes through the balancer are ignored.
+    if (request.kind !== 'bracket' || node === undefined || sentVia !== 'direct') continue;
+    if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
+    // A chat that another check has already sent is reused, so its entry is as old as that chat.
+    const writtenMs = Math.min(atMs, ...request.stimuli.map(({ key }) => responses.get(key)?.atMs ?? atMs));
+    for (const [index, { read }] of request.after.entries()) {
+      if (read.kind !== 'redis' || read.op.name !== 'ttl' || !read.op.key.startsWith(prefix)) continue;
+      const found = outcome.answer.after[index]?.outcome;
+      const remaining = found?.kind === 'answered' && found.answer.kind === 'redis' ? (found.answer.ttl ?? 0) : 0;
+      const maxAgeSeconds = (atMs + durationMs - writtenMs) / 1000;
+      if (remaining > (lifetimeByNode.get(node)?.remaining ?? 0))
+        lifetimeByNode.set(node, { remaining, upperBound: remaining + maxAgeSeconds });
+    }
+  }
+  return lifetimeByNode;
+}
+
+const lifetimes = sharedAcrossCases(
+  // The cache key is constant, so this runs once for all test cases of a run.
+  () => '',
+  function* (ctx, _: undefined) {
+    return lifetimesIn(ctx, yield* afterAll());
+  },
+);
+
+/** Withdraws the failure for a missing entry if the entry may have expired: its chat is older than the TTL of every other node's entries. */
+function* unlessExpired(
+  ctx: CheckContext,
+  node: string,
+  missingEntryResult: TestResult<SharedCacheKind>,
+): Judging<TestResult<SharedCacheKind>> {
+  const responses = yield* afterAll();
+  const [lookup, chat] = missingEntryResult.evidence.map((key) => responses.get(key));
+  const otherTtls = [...lifetimesIn(ctx, responses).values()].map(({ remaining }) => remaining);
+  if (lookup === undefined || chat === undefined || otherTtls.length === 0) return missingEntryResult;
+  const ageAtLookupMs = lookup.atMs - chat.atMs;
+  if (ageAtLookupMs < 1000 * Math.max(...otherTtls)) return missingEntryResult;
+  return notApplicable('inconclusive', `the entry of ${node} expired before it was looked for`, missingEntryResult.evidence, {
+    because: 'expired',
+  });
+}
+
+/**
+ * Compares the TTL of a node's cache entries with the TTL of the other nodes. A much shorter TTL is within the declared maximum, but causes
+ * cache misses on the other nodes. The node fails only if most of the other nodes, and at least 2, have the usual TTL.
+ *
+ * @param writeResult the result of the test that the node writes to the cache. It is returned unchanged if the TTLs show nothing new.
+ */
+export function* judgeLifetime(
+  ctx: CheckContext,
+  node: string,
+  writeResult: TestResult<SharedCacheKind>,
+): Judging<TestResult<SharedCacheKind>> {
+  if (writeResult.code === 'key-nowhere') return yield* unlessExpired(ctx, node, writeResult);
+  if (writeResult.status !== 'pass' || probedNodes(ctx.cluster).length <= MIN_AGREEING_NODES) return writeResult;
+  const lifetimeByNode = yield* lifetimes(ctx, undefined);
+  const lifetime = lifetimeByNode.get(node);
+  const otherTtls = [...lifetimeByNode].filter(([other]) => other !== node).map(([, { remaining }]) => remaining);
+  const usual = Math.max(0, ...otherTtls);
+  const agreeing = otherTtls.filter((otherTtl) => otherTtl >= SAME_TTL_RATIO * usual).length;
+  const doOthersAgree = agreeing >= MIN_AGREEING_NODES && agreeing * 2 > otherTtls.length;
+  if (lifetime === undefined || lifetime.upperBound >= TOO_SHORT_RATIO * usual || !doOthersAgree) return writeResult;
+  const ttl = lifetime.remaining;
+  const reason = `the entry of a chat through ${node} lives ${ttl} s, those of other nodes ${usual} s`;
+  return fail('ttl-too-short', reason, writeResult.evidence, { ttl, usual });
+}

@@ -1,0 +1,143 @@
+import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
+import { AUTHENTICATION_OFF, isAuthenticationOff } from '../../../engine/choices.js';
+import { costOfReads } from '../../../engine/cost-parts.js';
+import { missingSettingReason } from '../../../engine/declare.js';
+import type { Reading } from '../../../engine/endpoint.js';
+import { type Attempt, attempt, type Judging } from '../../../engine/judging.js';
+import { isEffectAllowed, probedNodes, userIdentities, writableUsers } from '../../../engine/nodes.js';
+import { fail, needMissing, notApplicable, skippedForMissingSetting, withData } from '../../../engine/results.js';
+import type { Effect } from '../../../model/effect.js';
+import { encodePermissionSets } from '../../../model/permission-sets.js';
+import type { ProbeResult, TestResult } from '../../../model/test-result.js';
+import { proveByCanaryRow } from './canary-proof.js';
+import { mayInsertCanary, settingMissingForCanary } from './canary-row.js';
+import type { SharedDatabaseKind } from './kind.js';
+import { knowsActiveToken } from './known-token.js';
+import { maxLateRowRequests, proveByLateRow } from './late-row.js';
+import { judgeSchema } from './schema.js';
+import { usageProbe } from './usage-probe.js';
+import { proveByUsageRow } from './usage-proof.js';
+import { chatThatWritesUsage } from './usage-rows.js';
+import { judgeVisibleSchemas } from './visible.js';
+
+// Checks that every node uses the MySQL database of the cluster file. The proof is a canary row (a token that this run inserts, which needs
+// the permission `mutates`) or the usage row that a chat writes (which needs the permission `spends`).
+
+const CHECK = 'shared-database';
+
+/** The statements delete leftover rows, and then insert, count and delete the canary row. */
+const SQL_STATEMENTS_PER_CANARY = 4;
+/** The usage rows are counted, the chat is sent, and the rows are counted again. */
+const REQUESTS_PER_USAGE_CHAT = 3;
+
+/** Returns the permissions that would each allow a proof with this cluster file. A read-only test cannot tell a database from its copy. */
+const provingEffects = (ctx: CheckContext): readonly Effect[] => [
+  ...(settingMissingForCanary(ctx) === undefined ? ['mutates' as const] : []),
+  ...(chatThatWritesUsage(ctx) === undefined ? [] : ['spends' as const]),
+];
+
+/** Returns the failure of the read-only test, if any. That test finds out whether the node knows an existing token. */
+function failureByReading(existingTokenTest: Attempt<Reading<boolean>>, node: string): TestResult<SharedDatabaseKind> | undefined {
+  if (existingTokenTest.kind === 'ended') return existingTokenTest.verdict;
+  const { value: knowsToken } = existingTokenTest.value;
+  if (knowsToken) return undefined;
+  const reason = `${node} does not know a token that the declared database holds as active`;
+  // `rung` records which test decided.
+  return fail('token-unknown', reason, existingTokenTest.value.evidence, { rung: 'read' });
+}
+
+/** Returns the result when no proof was possible, and names the permission or key that would allow one. */
+function unprovenResult(ctx: CheckContext, node: string): ProbeResult {
+  const effects = provingEffects(ctx);
+  const missingSetting = settingMissingForCanary(ctx);
+  if (effects.length === 0 && missingSetting !== undefined)
+    return skippedForMissingSetting(missingSetting, `reading alone cannot prove that ${node} uses the declared database`);
+  const reason = `reading alone cannot prove that ${node} uses the declared database: a copy of it would look the same`;
+  const notAllowed = effects.filter((effect) => !isEffectAllowed(ctx, effect));
+  const allow = encodePermissionSets(notAllowed.map((effect) => [effect]));
+  return needMissing(effects.join(' or '), reason, [], notAllowed.length === 0 ? {} : { allow });
+}
+
+/** Whether the database dropped the connection. */
+const isConnectionDropped = ({ code, data }: TestResult): boolean =>
+  code === 'store-unreachable' && /ECONNRESET|Connection lost/.test(String(data['message']));
+
+/**
+ * Tests a node in up to 3 steps:
+ * 1. The node must know an existing token. This test is read-only.
+ * 2. The node must know a newly inserted canary row.
+ * 3. If no canary row can be inserted, a chat through the node must write a usage row.
+ */
+function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind>> {
+  if (isAuthenticationOff(ctx.cluster))
+    return notApplicable('inconclusive', `only a user's token shows which database ${node} uses, and ${AUTHENTICATION_OFF}`);
+  const existingTokenTest = yield* attempt(knowsActiveToken(ctx, node));
+  const withTokenKnowledge = (result: TestResult<SharedDatabaseKind>): TestResult<SharedDatabaseKind> =>
+    existingTokenTest.kind === 'value' ? withData(result, { knowsDeclaredToken: existingTokenTest.value.value }) : result;
+  const immediateResult = yield* proveByCanaryRow(ctx, node);
+  // A node that misses the new row may read from a lagging replica. If it misses an existing token too, it is on another database.
+  const missesExistingToken = existingTokenTest.kind === 'value' && !existingTokenTest.value.value;
+  const mayBeLate = immediateResult?.code === 'row-not-seen' && !missesExistingToken;
+  const lateResult = mayBeLate ? yield* proveByLateRow(ctx, node) : undefined;
+  const canary = lateResult ?? immediateResult;
+  // A canary row that vanished proves nothing, and must not hide a failure of the read-only test.
+  if (canary?.code === 'row-vanished' && existingTokenTest.kind === 'value') return failureByReading(existingTokenTest, node) ?? canary;
+  if (canary !== undefined && canary.status !== 'unknown') return withTokenKnowledge(canary);
+  const readFailure = failureByReading(existingTokenTest, node);
+  if (readFailure?.status === 'fail') return readFailure;
+  const needsUsage = canary === undefined || canary.code === 'query-failed' || canary.code.startsWith('store-');
+  const usage = needsUsage ? yield* proveByUsageRow(ctx, node) : undefined;
+  // A database that has just dropped this run's write may have dropped the node's write as well.
+  if (usage?.code === 'usage-not-written' && canary !== undefined && isConnectionDropped(canary)) return canary;
+  // A usage row must not hide that the database denied the permission to insert the canary row.
+  if (canary?.code === 'store-access' && usage?.status !== 'fail') return canary;
+  const results = [usage, canary, readFailure].filter((result) => result !== undefined);
+  const best = results.find(({ status }) => status === 'pass' || status === 'fail') ?? results[0];
+  return best === undefined ? unprovenResult(ctx, node) : withTokenKnowledge(best);
+}
+
+export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
+  id: CHECK,
+  title: 'every node uses the shared database',
+  layer: 'database',
+  severity: 'error',
+  version: 2,
+  notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? missingSettingReason('mysql') : undefined),
+  needs(ctx): readonly (readonly Effect[])[] {
+    const effectSets = provingEffects(ctx).map((effect) => [effect]);
+    // If the cluster file allows no proof, no permission would help. The remaining schema test needs none.
+    return effectSets.length === 0 || isAuthenticationOff(ctx.cluster) ? [[]] : effectSets;
+  },
+  // The test cases: one for each node, one for the schema, and one for the schemas that the nodes' account can see.
+  cells: (ctx) => [
+    ...probedNodes(ctx.cluster).map((node) => ({ check: CHECK, node: node.id })),
+    { check: CHECK, part: 'schema' },
+    ...(ctx.cluster.mysql?.nodesAccount === undefined ? [] : [{ check: CHECK, part: 'visible' }]),
+  ],
+  worstCase(testCase, ctx) {
+    if (testCase.part === 'visible') return { requests: 1, completions: 0 };
+    if (testCase.node === undefined) {
+      const tables = Object.keys(ctx.contract.requiredColumns).length;
+      return { requests: 1 + tables + ctx.contract.inventoryQueries.length, completions: 0 };
+    }
+    // Each user's token is looked up in the database, and one token is sent to the node.
+    const readOnlyRequests = userIdentities(ctx.cluster).length + 1;
+    const requestsPerCanary = SQL_STATEMENTS_PER_CANARY + probedNodes(ctx.cluster).length;
+    const usageChats = usageProbe(ctx, testCase.node) === undefined ? 0 : 1;
+    const canaryRequests = mayInsertCanary(ctx) ? writableUsers(ctx).length * requestsPerCanary + maxLateRowRequests(ctx) : 0;
+    return { requests: readOnlyRequests + canaryRequests + usageChats * REQUESTS_PER_USAGE_CHAT, completions: usageChats };
+  },
+  worstCaseParts(testCase, ctx) {
+    const { requests, completions } = sharedDatabase.worstCase(testCase, ctx);
+    // All test cases share one canary row and its probes to the nodes, so these probes are counted only once.
+    const canaryProbes =
+      testCase.node !== undefined && mayInsertCanary(ctx) ? writableUsers(ctx).length * probedNodes(ctx.cluster).length : 0;
+    return canaryProbes === 0
+      ? [{ requests, completions }]
+      : [{ requests: requests - canaryProbes, completions }, costOfReads(canaryProbes, 'canary row')];
+  },
+  *judge({ node, part }, ctx) {
+    if (node !== undefined) return yield* judgeNode(ctx, node);
+    return part === 'visible' ? yield* judgeVisibleSchemas(ctx) : yield* judgeSchema(ctx);
+  },
+});

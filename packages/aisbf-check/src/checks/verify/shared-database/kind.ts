@@ -1,0 +1,33 @@
+import type { ChatKind } from '../../../engine/chat/chat-result.js';
+
+/** The result codes and data of the check `shared-database`, which tests that every node uses the declared MySQL database. */
+export interface SharedDatabaseKind {
+  readonly code:
+    | 'token-unknown'
+    | 'row-not-seen'
+    | 'row-vanished'
+    | 'usage-not-written'
+    | 'schema-incomplete'
+    | 'schema-visible-twice'
+    | ChatKind['code'];
+  readonly data: ChatKind['data'] & {
+    /** Which test decided: an existing token (`read`), a newly inserted token (`mutates`), or the usage row of a chat (`spends`). */
+    readonly rung: 'read' | 'mutates' | 'spends';
+    /** Whether the node knows an existing token. A node on a copy of the database does, and a node on an empty SQLite file does not. */
+    readonly knowsDeclaredToken: boolean;
+    /** How long the node took to know a new row. It is set if the node lagged, as it does when it reads from a replica. */
+    readonly shownMs: number;
+    /** Why the new token could not be inserted. */
+    readonly problems: readonly string[];
+    /** The number of usage rows that one chat added. */
+    readonly risen: number;
+    /** The result code of the chat, if it did not complete. */
+    readonly chat: string;
+    /** Missing columns by table. */
+    readonly missing: Readonly<Record<string, readonly string[]>>;
+    /** The SQL statement that failed. */
+    readonly query: string;
+    /** AISBF schemas that the nodes' account may see. */
+    readonly schemas: readonly string[];
+  };
+}

@@ -1,0 +1,37 @@
+import { sendAndJudgeChat } from '../../../engine/chat/chat-result.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { type Judging, observe } from '../../../engine/judging.js';
+import { fail, pass, unknown } from '../../../engine/results.js';
+import { withoutResponse } from '../../../engine/without-response.js';
+import type { TestResult } from '../../../model/test-result.js';
+import type { SharedDatabaseKind } from './kind.js';
+import { usageProbe, usageRowsAdded } from './usage-probe.js';
+
+/** Judges whether a chat through a node writes its usage row to the declared database. Returns undefined if no user's chat may be sent. */
+export function* proveByUsageRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
+  const probe = usageProbe(ctx, node);
+  if (probe === undefined) return undefined;
+  // The bracket is one compound probe: it counts the usage rows, sends the chat, and counts them again.
+  const { chat, bracket } = probe;
+  const { outcome } = yield* observe(bracket);
+  const noResponse = withoutResponse(bracket, outcome);
+  if (noResponse !== undefined) return noResponse;
+  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
+  const completion = yield* sendAndJudgeChat(ctx, chat);
+  const evidence = [chat.key, bracket.key];
+  if (completion.code === 'no-answer' || completion.status === 'not-evaluated') return completion;
+  if (completion.status !== 'pass')
+    return unknown('inconclusive', `the chat that should leave a row did not complete: ${completion.reason}`, evidence, {
+      chat: completion.code,
+    });
+  // `risen` is the number of rows that the chat added. `rung` records which database test decided, and `spends` stands for this test.
+  const risen = usageRowsAdded(outcome);
+  if (risen === undefined) return unknown('store-unreachable', 'the usage rows could not be counted', evidence, { rung: 'spends' });
+  const data = { rung: 'spends' as const, risen };
+  if (risen === 1) return pass(`a chat through ${node} left its usage row in the declared database`, evidence, data);
+  if (risen === 0) return fail('usage-not-written', `a chat through ${node} left no usage row in the declared database`, evidence, data);
+  return unknown('inconclusive', `the usage rows rose by ${risen} for one chat`, evidence, {
+    ...data,
+    because: 'others-used-the-token',
+  });
+}

@@ -1,0 +1,55 @@
+import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
+import type { Judging } from '../../../engine/judging.js';
+import { probedNodes } from '../../../engine/nodes.js';
+import { tlsRequest } from '../../../engine/probes/tls.js';
+import { destinationName } from '../../../model/key.js';
+import type { TestCase } from '../../../model/test-case.js';
+import type { TestResult } from '../../../model/test-result.js';
+import { judgeCertificate } from './certificate.js';
+import { httpsDestinations, httpsNodes, testCaseFieldsOf, tlsDestinationOf } from './destinations.js';
+import { handshake } from './handshake.js';
+import type { TlsKind } from './kind.js';
+import { judgeTlsVersion } from './offer.js';
+
+const CHECK = 'tls';
+/** The test cases that compare TLS versions have this label in their field `part`. All other test cases check a certificate. */
+const VERSION_PART = 'offer';
+
+const isVersionCase = ({ node, part }: TestCase): boolean => node !== undefined && part === VERSION_PART;
+
+/** Returns the test cases that compare TLS versions. They need at least 2 nodes, and at least 1 that is probed over https. */
+function versionCases({ cluster }: CheckContext): readonly TestCase[] {
+  const nodes = probedNodes(cluster);
+  if (nodes.length < 2 || httpsNodes(cluster).length === 0) return [];
+  return nodes.map(({ id }) => ({ check: CHECK, node: id, part: VERSION_PART }));
+}
+
+function* judgeAddress({ cluster }: CheckContext, testCase: TestCase): Judging<TestResult<TlsKind>> {
+  const to = tlsDestinationOf(testCase);
+  const request = tlsRequest(to);
+  const { answer: response, observation } = yield* handshake(request);
+  const serverLabel = to.kind === 'balancer' ? 'the balancer' : destinationName(to);
+  // The time of the handshake is used, so that a stored record gives the same result later.
+  return judgeCertificate(serverLabel, response, Date.parse(observation.at), cluster.limits.minCertificateDays, [request.key]);
+}
+
+/** Checks the certificate of every https address in the cluster file, and that all nodes offer the same TLS version. */
+export const tls: Check<TlsKind> = defineCheck({
+  id: CHECK,
+  title: 'every https address has a trusted certificate for its name that does not expire soon',
+  layer: 'network',
+  severity: 'error',
+  version: 1,
+  notApplicable: (ctx) => (httpsDestinations(ctx).length === 0 ? 'no https address is declared' : undefined),
+  // No permission is needed.
+  needs: () => [[]],
+  // Lists the test cases.
+  cells(ctx) {
+    const certificateCases = httpsDestinations(ctx).map((to) => ({ check: CHECK, ...testCaseFieldsOf(to) }));
+    return [...certificateCases, ...versionCases(ctx)];
+  },
+  // All version test cases use the same handshakes. The common label makes the cost estimate count these handshakes once.
+  sharesCost: (testCase) => (isVersionCase(testCase) ? VERSION_PART : undefined),
+  worstCase: (testCase, ctx) => ({ requests: isVersionCase(testCase) ? httpsNodes(ctx.cluster).length : 1, completions: 0 }),
+  judge: (testCase, ctx) => (isVersionCase(testCase) ? judgeTlsVersion(ctx, testCase.node ?? '') : judgeAddress(ctx, testCase)),
+});

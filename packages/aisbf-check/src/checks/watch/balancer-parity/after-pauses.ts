@@ -1,0 +1,64 @@
+/**
+ * Tests the balancer with `GET /` ("root") requests after idle periods. The `Judging` generators yield requests for the runner to send.
+ */
+
+import { type Exchange, httpExchanges } from '../../../contracts/exchange.js';
+import { balancerRootRequest } from '../../../engine/balancer/balancer-roots.js';
+import { type RootRequest, sendRootRequests } from '../../../engine/balancer/root-request.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { afterAll, type Judging, type Responses } from '../../../engine/judging.js';
+import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
+import type { HttpRequest } from '../../../model/probe-request.js';
+
+/** These pauses are used if the balancer has already returned an error. Common servers close an idle connection after 5 s, hence the 6 s. */
+const PAUSES_MS = [1_000, 1_000, 6_000] as const;
+/** The shortest useful pause. The gaps between the run's other requests already cover shorter ones. */
+const MIN_PAUSE_MS = 1_000;
+/** After a pause, one request per node is sent concurrently, up to this limit, so that each node may get one. */
+const MAX_CONCURRENT_REQUESTS = 16;
+
+/** Returns the maximum number of requests that are sent after pauses. */
+export const requestsAfterPauses = ({ cluster }: CheckContext): number =>
+  PAUSES_MS.length * Math.min(MAX_CONCURRENT_REQUESTS, probedNodes(cluster).length);
+
+/** Returns the concurrent requests of one round, each delayed by `pauseMs`. */
+const roundOf = (ctx: CheckContext, roundIndex: number, pauseMs: number): readonly HttpRequest[] =>
+  Array.from({ length: requestsAfterPauses(ctx) / PAUSES_MS.length }, (_, index) => ({
+    ...balancerRootRequest(ctx, `after-pause-${roundIndex + 1}-${index + 1}`),
+    pauseMs,
+  }));
+
+/** True for an error that the balancer generated itself, other than a gateway timeout. */
+const isBalancersError = ({ reading: { status = 0, author } }: Exchange): boolean =>
+  [500, 502, 503].includes(status) && author === 'balancer';
+
+/** Returns how long the run would wait anyway. A run that may send paid chats (the permission `spends`) lasts at least `observeMs`. */
+function remainingIdleMs(ctx: CheckContext, responses: Responses): number {
+  const lastResponseMs = Math.max(0, ...[...responses.all()].map(({ atMs, durationMs }) => atMs + durationMs));
+  return isEffectAllowed(ctx, 'spends') ? ctx.cluster.limits.observeMs - lastResponseMs : 0;
+}
+
+/**
+ * Requests `GET /` through the balancer after idle periods. This finds a balancer that reuses connections which a node has already closed.
+ * The pauses normally fit into time that the run would wait anyway. They extend the run only if the balancer has already returned an error.
+ */
+export function* sendRootsAfterPauses(ctx: CheckContext): Judging<readonly RootRequest[]> {
+  // Waits until the other checks have sent their requests.
+  const responses = yield* afterAll();
+  const hasReturnedError = httpExchanges(responses.all()).some(isBalancersError);
+  const sent: RootRequest[] = [];
+  const sendRound = function* (roundIndex: number, pauseMs: number): Judging<void> {
+    sent.push(...(yield* sendRootRequests(ctx, roundOf(ctx, roundIndex, pauseMs))));
+  };
+  if (hasReturnedError) {
+    for (const [roundIndex, pauseMs] of PAUSES_MS.entries()) yield* sendRound(roundIndex, pauseMs);
+    return sent;
+  }
+  const pauseMs = remainingIdleMs(ctx, responses);
+  if (pauseMs < MIN_PAUSE_MS) return sent;
+  yield* sendRound(0, pauseMs);
+  // A single failure may be chance, so it is confirmed after a second pause.
+  const hasFailure = sent.some(({ verdict: failure }) => failure !== undefined);
+  if (hasFailure) yield* sendRound(1, pauseMs);
+  return sent;
+}

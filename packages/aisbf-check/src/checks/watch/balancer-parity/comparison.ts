@@ -1,0 +1,49 @@
+/** Compares the `GET /` ("root") requests through the balancer (`balanced`) with the same requests sent directly to the nodes. */
+
+import { balancerRootRequests } from '../../../engine/balancer/balancer-roots.js';
+import { isEvidenceOfTarget, type RootRequest } from '../../../engine/balancer/root-request.js';
+import type { RootTraffic } from '../../../engine/balancer/root-traffic.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { chanceOfExcess, type Rate } from '../../../patterns/chance.js';
+import { periodOf } from '../../../patterns/every-nth.js';
+
+/** The balancer counts as failing more often than its nodes if the probability of a coincidence is at most this. */
+const SIGNIFICANCE_LEVEL = 0.05;
+
+/** Returns a rate such as `{ failed: 2, of: 10 }`. A request has a `verdict` (a test result) only if it failed. */
+export const failureRateOf = (requests: readonly RootRequest[]): Rate => ({
+  failed: requests.filter(({ verdict }) => verdict !== undefined).length,
+  of: requests.length,
+});
+
+/** Returns, in sending order, whether each sequential (`inTurn`) request failed. Returns undefined if a planned request is missing. */
+function failureSequence(ctx: CheckContext, { balanced }: RootTraffic): readonly boolean[] | undefined {
+  const sequential = balanced.filter(({ request }) => request.inTurn === true);
+  const planned = balancerRootRequests(ctx).filter((request) => request.inTurn === true);
+  if (sequential.length < planned.length) return undefined;
+  return sequential.toSorted((a, b) => a.fromMs - b.fromMs).map(({ verdict }) => verdict !== undefined);
+}
+
+/** Compares the balancer's failure rate with that of the nodes, and looks for a periodic pattern. Returns a description (`words`) and result data. */
+export function compareWithNodes(ctx: CheckContext, traffic: RootTraffic) {
+  const sequence = failureSequence(ctx, traffic);
+  const period = sequence === undefined ? undefined : periodOf(sequence);
+  const sequenceSuffix = sequence === undefined ? '' : ` in ${sequence.length} sequential requests`;
+  const patternText =
+    period === undefined ? `no regular pattern${sequenceSuffix}` : `1 in every ${period.every} of ${sequence?.length} sequential requests`;
+  // The first request to each node is left out. All checks share that request, and it does not use a new connection.
+  const directRequests = [...traffic.direct.values()].flatMap((nodeRequests) => nodeRequests.slice(1).filter(isEvidenceOfTarget));
+  const { failed, of: total } = failureRateOf(directRequests);
+  const directRate = { failed, of: total };
+  const data = { direct: directRate, period: period === undefined ? null : { ...period, of: sequence?.length ?? 0 } };
+  if (total === 0) return { words: patternText, data };
+  const chance = chanceOfExcess(failureRateOf(traffic.balanced), directRate);
+  const failsMoreOften = chance <= SIGNIFICANCE_LEVEL;
+  const comparisonText = failsMoreOften
+    ? 'more often than the nodes themselves'
+    : 'no more often than the nodes themselves can account for';
+  return {
+    words: `${patternText}, where ${failed} of ${total} failed directly: ${comparisonText}`,
+    data: { ...data, chance, excess: failsMoreOften },
+  };
+}

@@ -1,0 +1,99 @@
+/**
+ * Detects a balancer that delays responses. Reads (requests other than chats) through the balancer are compared with control requests,
+ * which go directly to the nodes. The `Judging` generators yield requests for the runner to send.
+ */
+
+import { partition } from 'es-toolkit';
+import { type Exchange, hasResponse, httpExchanges } from '../../../contracts/exchange.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { afterAll, type Judging } from '../../../engine/judging.js';
+import { probedNodes } from '../../../engine/nodes.js';
+import { toNode } from '../../../engine/probes/http.js';
+import { fail, withData } from '../../../engine/results.js';
+import { omitUndefined } from '../../../model/omit-undefined.js';
+import type { TestResult } from '../../../model/test-result.js';
+import { type Delay, delayPatternOf } from '../../../patterns/delay-pattern.js';
+import { lateWhileOthersFast, PAUSE_MS } from '../../../patterns/pauses.js';
+import type { Sample } from '../../../patterns/sample.js';
+import { groupRequestsBySite } from '../../../patterns/series.js';
+import { SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
+import { maxRepeatedReads, repeatFailedRead, repeatSlowRead, slowReadToRepeat } from '../repeated-reads.js';
+import { slowNodesIn } from '../slow-nodes.js';
+import type { BalancerParityKind } from './kind.js';
+
+type Result = TestResult<BalancerParityKind>;
+
+/** Each repetition of a late read also sends a control request to every node. Larger clusters are not tested, to limit the load. */
+const MAX_CONTROL_NODES = 8;
+
+const controlNodes = ({ cluster }: CheckContext) => (probedNodes(cluster).length > MAX_CONTROL_NODES ? [] : probedNodes(cluster));
+
+export const maxDelayRequests = (ctx: CheckContext): number => maxRepeatedReads(ctx, controlNodes(ctx).length);
+
+const nodeOf = ({ exchange }: Sample): string | undefined => exchange?.http?.servedBy?.node;
+
+/** Finds the pattern of the delays. If all late responses came from one of several nodes, the delay is on the link to that node. */
+function delayIn(samples: readonly Sample[], controls: readonly Exchange[]): (Delay & { readonly node?: string }) | undefined {
+  const lateNodes = new Set(lateWhileOthersFast(samples, controls, SLOW_THRESHOLDS_MS.response).map(nodeOf));
+  const [node] = lateNodes;
+  const [fromNode, fromOtherNodes] = partition(samples, (sample) => nodeOf(sample) === node);
+  const isOnlyOneNodeLate = node !== undefined && lateNodes.size === 1 && fromOtherNodes.length > 0;
+  if (!isOnlyOneNodeLate) return delayPatternOf(samples, controls);
+  const delay = delayPatternOf(fromNode, controls);
+  return delay && { ...delay, node };
+}
+
+/** Returns `slow-to-connect` if some read on an already open connection took less than half the delay. Otherwise the balancer is `slow` in general. */
+function classifySlowness(exchanges: readonly Exchange[], delayMs: number): 'slow' | 'slow-to-connect' {
+  const readsOnOpenConnections = exchanges.filter(({ request }) => request.method === 'GET' && !request.fresh);
+  return readsOnOpenConnections.some(({ tookMs }) => 2 * tookMs < delayMs) ? 'slow-to-connect' : 'slow';
+}
+
+/**
+ * Refines a result with all traffic that the run sent through the balancer. A failed or late read is repeated, to find a pattern.
+ * A pass becomes a failure if the balancer delays responses while the nodes respond in time.
+ */
+export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Result> {
+  // `afterAll` waits until the other checks are idle. Some checks send their reads only after that first wait.
+  // `classifySlowness` needs those reads, so this case waits twice.
+  if (result.code === 'too-slow') yield* afterAll();
+  const responses = yield* afterAll();
+  const observations = [...responses.all()].filter(({ question: request }) => request.kind === 'http');
+  const reads = httpExchanges(observations).filter(({ request }) => request.chat === undefined);
+  const [viaBalancer, direct] = partition(reads.filter(hasResponse), ({ request }) => request.to.kind === 'balancer');
+  if (result.code === 'too-slow') return withData(result, { delay: classifySlowness(viaBalancer, result.data.ms ?? 0) });
+  const balancerObservations = observations.filter(({ question: request }) => request.factors.entry === 'balancer');
+  // A `site` is the target of a group of requests.
+  const groups = groupRequestsBySite(balancerObservations, ctx.cluster);
+  const samples = groups.find(({ site }) => site.every(({ kind }) => kind === 'balancer'))?.samples ?? [];
+  if (result.status !== 'pass' || samples.some(({ failed }) => failed)) {
+    // The repetitions do not change this result. The diagnosis uses them later to find a pattern in the failures.
+    yield* repeatFailedRead(ctx, { kind: 'balancer' }, samples, reads);
+    return result;
+  }
+  const nodes = controlNodes(ctx).map(({ id }) => toNode(id));
+  const slowNodes = slowNodesIn(direct);
+  // A node that is also slow when called directly explains its own late responses.
+  const readsServedByFastNodes = viaBalancer.filter(({ http }) => !slowNodes.has(http.servedBy?.node ?? ''));
+  const wasRateLimited = balancerObservations.some(({ admission }) => admission?.limited);
+  if (nodes.length === 0 || wasRateLimited) return result;
+  const lateRead = slowReadToRepeat(readsServedByFastNodes, direct);
+  if (lateRead === undefined) return result;
+  const delay = yield* repeatSlowRead(ctx, lateRead, nodes, delayIn);
+  if (delay === undefined) return result;
+  const { pattern, ms, late, detail } = delay;
+  // A few pauses may hit the same node by chance. If earlier pauses involved several nodes, no node is named.
+  const nodesWithEarlierPauses = new Set(
+    lateWhileOthersFast(viaBalancer, direct, PAUSE_MS).flatMap(({ http }) => http.servedBy?.node ?? []),
+  );
+  const node = pattern === 'pauses' && nodesWithEarlierPauses.size > 1 ? undefined : delay.node;
+  const reason = `${lateRead.request.method} ${lateRead.request.path} through the balancer${node ? ` to ${node}` : ''}, compared with the nodes directly: ${detail}`;
+  const evidence = late.map(({ key }) => key);
+  // A `fresh` request opens a new connection.
+  const mayBeSlowToConnect = pattern === 'slow' && !node && lateRead.request.fresh;
+  return fail('delayed', reason, evidence, {
+    delay: mayBeSlowToConnect ? classifySlowness(viaBalancer, ms) : pattern,
+    ms,
+    ...omitUndefined({ servedNode: node }),
+  });
+}

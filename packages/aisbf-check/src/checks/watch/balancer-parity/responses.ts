@@ -1,0 +1,99 @@
+/**
+ * Evaluates the balancer's responses to `GET /`. `RootTraffic` holds the requests through the balancer (`balanced`) and to each node
+ * (`direct`). A request has a `verdict` (a test result) only if it failed. `isForeign` marks a response that no node gives.
+ */
+
+import { requestsToReachAllNodes } from '../../../engine/balancer/balancer-roots.js';
+import type { RootRequest } from '../../../engine/balancer/root-request.js';
+import type { BalancedRequest, RootTraffic } from '../../../engine/balancer/root-traffic.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { probedNodes } from '../../../engine/nodes.js';
+import { fail, pass, unknown, withData } from '../../../engine/results.js';
+import type { TestResult } from '../../../model/test-result.js';
+import { detectConstantSlowness, MIN_SLOW_RESPONSES } from '../../../patterns/slowness.js';
+import { compareWithNodes, failureRateOf } from './comparison.js';
+import type { BalancerParityKind } from './kind.js';
+import { noTrafficResult, tally } from './tally.js';
+
+/** Returns the HTTP status or, without a response, the class of the error. */
+const outcomeName = ({ http, verdict }: BalancedRequest): string =>
+  http === undefined ? (verdict?.data.class ?? 'no response') : String(http.status);
+
+function failuresByNode(balanced: readonly BalancedRequest[]): BalancerParityKind['data']['byNode'] {
+  const names = [...new Set(balanced.flatMap(({ served }) => served?.node ?? []))].toSorted();
+  return Object.fromEntries(
+    names.map((name) => {
+      const requests = balanced.filter(({ served }) => served?.node === name);
+      const { failed, of } = failureRateOf(requests);
+      // `effect` means that the node was recognized by the content of its response, not by a header.
+      const isInferred = requests.some(({ served }) => served?.by === 'effect');
+      return [name, isInferred ? { failed, of, by: 'effect' as const } : { failed, of }];
+    }),
+  );
+}
+
+/** Returns the name of the upstream for each response that did not come from a declared node. */
+function unknownUpstreams({ balanced, maybeNodes }: RootTraffic): readonly string[] {
+  const named = balanced.flatMap(({ http }) => {
+    const { raw, node } = http?.servedBy ?? {};
+    // `raw` is the name in the header. `maybeNodes` holds the names that may belong to declared nodes.
+    const isUnknown = raw !== undefined && node === undefined && !maybeNodes.has(raw);
+    return isUnknown ? [raw] : [];
+  });
+  const successful = balanced.filter(({ http, verdict }) => http !== undefined && verdict === undefined);
+  const foreign = successful.filter(({ http, isForeign }) => http?.servedBy === undefined && isForeign);
+  // If no response matches a node, a mismatch is no sign of an unknown upstream.
+  const isEveryResponseForeign = foreign.length === successful.length;
+  return isEveryResponseForeign ? named : [...named, ...foreign.map(() => 'an upstream without a name')];
+}
+
+/** Returns both latencies if even the fastest response through the balancer is many times slower than every node. */
+function slowerThanEveryNode({ balanced, direct }: RootTraffic): { readonly ms: number; readonly directMs: number } | undefined {
+  const spansOf = (sent: readonly RootRequest[]) =>
+    sent.flatMap(({ fromMs, http }) => (http ? { fromMs, toMs: fromMs + http.headersMs } : []));
+  const balancerSpans = spansOf(balanced);
+  // The list has one entry for each node that is much faster than the balancer. `fewest` lowers the minimum sample size to 1.
+  const comparisons = [...direct.values()].flatMap((sent) => detectConstantSlowness(balancerSpans, spansOf(sent), { fewest: 1 }) ?? []);
+  const [first] = comparisons;
+  if (first === undefined || comparisons.length !== direct.size) return undefined;
+  return { ms: first.ms, directMs: Math.max(...comparisons.map(({ othersMs }) => othersMs)) };
+}
+
+/** True if enough responses came from at least 2 nodes. A delay in all of these responses cannot be due to the connection to one node. */
+const coversSeveralNodes = (balanced: readonly BalancedRequest[]): boolean =>
+  balanced.length >= MIN_SLOW_RESPONSES && new Set(balanced.flatMap(({ served }) => served?.node ?? [])).size > 1;
+
+/** Tests that every request through the balancer succeeds in time and is served by a node of the cluster file. */
+export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestResult<BalancerParityKind> {
+  const { balanced } = traffic;
+  if (balanced.length === 0) return noTrafficResult(traffic);
+  const evidence = balanced.map(({ request }) => request.key);
+  const { failed, of: total } = failureRateOf(balanced);
+  const connectionFailure = balanced.find(({ http }) => http === undefined)?.verdict;
+  if (connectionFailure !== undefined && balanced.every(({ http }) => http === undefined))
+    return withData<BalancerParityKind>(connectionFailure, { failed, of: total });
+  const { words: comparisonText, data: comparison } = compareWithNodes(ctx, traffic);
+  const statuses = tally(balanced.filter(({ verdict }) => verdict !== undefined).map(outcomeName));
+  const data = { failed, of: total, ...comparison, statuses, byNode: failuresByNode(balanced) };
+  const upstreams = tally(unknownUpstreams(traffic));
+  const names = Object.keys(upstreams);
+  if (names.length > 0) {
+    const failures = failed === 0 ? '' : `; ${failed} of ${total} failed (${comparisonText})`;
+    const reason = `the balancer sends requests to ${names.join(', ')}, which is not in the cluster file${failures}`;
+    return fail('unknown-upstream', reason, evidence, { ...data, upstreams, respondAsNodes: !balanced.some(({ isForeign }) => isForeign) });
+  }
+  if (failed > 0)
+    return fail('balancer-failed', `${failed} of ${total} requests through the balancer failed (${comparisonText})`, evidence, data);
+  const hasEnoughRequests = total >= requestsToReachAllNodes(probedNodes(ctx.cluster).length);
+  const slow = hasEnoughRequests || coversSeveralNodes(balanced) ? slowerThanEveryNode(traffic) : undefined;
+  if (slow !== undefined) {
+    const reason = `the quickest of ${total} responses through the balancer took ${slow.ms} ms; directly each node responds within ${slow.directMs} ms`;
+    return fail('too-slow', reason, evidence, { ...data, ...slow, failed: total });
+  }
+  if (!hasEnoughRequests)
+    return unknown('inconclusive', 'too few requests through the balancer for a result', evidence, {
+      ...data,
+      because: 'too-few-requests',
+    });
+  return pass(`all ${total} requests through the balancer got the expected response`, evidence, data);
+}

@@ -1,0 +1,51 @@
+import { type Check, defineCheck } from '../../../engine/check.js';
+import { missingSettingReason } from '../../../engine/declare.js';
+import { judgeConnections } from './connections.js';
+import type { DatabaseStateKind } from './kind.js';
+import { judgeLocks } from './locks.js';
+import { maxUsageChats } from './lost-usage.js';
+import { judgeSpeed, MAX_LOGINS, MAX_READINGS } from './speed.js';
+import { STALL_REQUESTS } from './stalls.js';
+import { maxTableRequests } from './tables.js';
+import { judgeWritable } from './writable.js';
+
+const CHECK = 'database-state';
+/** An upper bound of the number of tables that the checks read. */
+const MAX_TABLES = 8;
+
+/** The test cases of this check, by their name (`part`), each with the maximum number of requests that it sends. */
+const MAX_REQUESTS_BY_PART = {
+  connections: 3,
+  locks: 4 + MAX_TABLES,
+  writable: 4,
+  speed: MAX_READINGS + MAX_LOGINS + STALL_REQUESTS,
+} as const;
+
+const isPart = (part: string | undefined): part is keyof typeof MAX_REQUESTS_BY_PART =>
+  part !== undefined && Object.hasOwn(MAX_REQUESTS_BY_PART, part);
+
+/** Tests the shared MySQL server itself: its connection limit, locks, whether it accepts writes, and its speed. */
+export const databaseState: Check<DatabaseStateKind> = defineCheck({
+  id: CHECK,
+  title: 'the shared database accepts connections, reads and writes without delay',
+  layer: 'database',
+  severity: 'error',
+  version: 1,
+  notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? missingSettingReason('mysql') : undefined),
+  // The check needs no permissions.
+  needs: () => [[]],
+  // Lists the test cases.
+  cells: () => Object.keys(MAX_REQUESTS_BY_PART).map((part) => ({ check: CHECK, part })),
+  worstCase({ part }, ctx) {
+    if (part !== 'writable') return { requests: isPart(part) ? MAX_REQUESTS_BY_PART[part] : 0, completions: 0 };
+    const completions = maxUsageChats(ctx);
+    // Each chat takes 3 requests: a count of the usage rows, the chat, and another count. One final count may follow the last chat.
+    const usageRequests = 3 * completions + Math.min(1, completions);
+    return { requests: MAX_REQUESTS_BY_PART[part] + maxTableRequests(ctx) + usageRequests, completions };
+  },
+  judge({ part }, ctx) {
+    if (part === 'connections') return judgeConnections();
+    if (part === 'locks') return judgeLocks();
+    return part === 'writable' ? judgeWritable(ctx) : judgeSpeed(ctx);
+  },
+});

@@ -1,0 +1,184 @@
+/**
+ * Detects intermittent stalls of MySQL in 2 steps. First, the traffic of the run is searched for signs of stalls. Then extra rounds of
+ * requests confirm the signs. The `Judging` generators yield requests for the runner to send.
+ */
+
+import { groupBy } from 'es-toolkit';
+import { type Exchange, hasResponse, httpExchanges } from '../../../contracts/exchange.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { type Judging, observe, observeAll, type Responses } from '../../../engine/judging.js';
+import { identityOf, probedNodes, userIdentities } from '../../../engine/nodes.js';
+import { asIdentity, asNobody, getRequest, toNode } from '../../../engine/probes/http.js';
+import { fail } from '../../../engine/results.js';
+import type { Observation } from '../../../model/observation.js';
+import type { HttpRequest } from '../../../model/probe-request.js';
+import type { TestResult } from '../../../model/test-result.js';
+import { countSeparateIncidents, spanLengthMs, type TimeSpan } from '../../../patterns/moments.js';
+import { lateWhileOthersFast, PAUSE_MS, pausesOf } from '../../../patterns/pauses.js';
+import { quantile } from '../../../patterns/quantile.js';
+import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
+import { overlapsLogin } from '../queued-requests.js';
+import { mayRepeatReads } from '../repeated-reads.js';
+import { slowNodesIn } from '../slow-nodes.js';
+import type { DatabaseStateKind } from './kind.js';
+import { repeatedTokenLookup } from './requests.js';
+
+/** Token lookups (requests for which a node queries MySQL) suggest stalls if they took this much longer than usual, in 2 separate periods. */
+const LATE_NODE_MS = 300;
+const MIN_LATE_PERIODS = 2;
+/** Confirmation stops after `MAX_ROUNDS` rounds, or after `MAX_QUIET_ROUNDS` (about 5 s) without a late statement. */
+const MAX_ROUNDS = 60;
+const MAX_QUIET_ROUNDS = 20;
+const ROUND_INTERVAL_MS = 200;
+/** A run observes the cluster for `observeMs`. During that time, MySQL is polled with at most this many statements. */
+const MAX_POLLS = 40;
+/** If chats may have waited for MySQL, this many polls (about 2 s) are sent even after `observeMs` has passed. */
+const MIN_POLLS = 8;
+/** A stall is confirmed only if both the statements and the token lookups were late this often. */
+const MIN_LATE_STATEMENTS = 4;
+const MIN_LATE_LOOKUPS = 2;
+
+/** The maximum number of requests for detecting stalls. A round has 3 requests. */
+export const STALL_REQUESTS = 3 * MAX_ROUNDS + MAX_POLLS;
+
+/** Returns the time span of a request. For a SQL statement, the span excludes the time to connect. */
+function spanOf({ question: { key }, outcome, atMs, durationMs }: Observation): TimeSpan & { readonly key: string } {
+  let ms = 0;
+  if (outcome.kind === 'answered') ms = outcome.answer.kind === 'sql' ? (outcome.answer.tookMs ?? 0) : durationMs;
+  return { key, fromMs: atMs, toMs: atMs + ms };
+}
+
+/** The requests of one round: a node's page that needs no database (the baseline), a SQL statement, and a token lookup through the node. */
+type Round = Readonly<Record<'page' | 'statement' | 'lookUp', Observation>>;
+
+/**
+ * Finds the pauses of the statements or of the token lookups. A pause is a period in which they were late while the page was fast.
+ * In the result, `moments` is the number of pauses, and `elsewhere` is the number of periods in which only the page was late.
+ */
+function pausesIn(rounds: readonly Round[], requestKind: 'statement' | 'lookUp') {
+  // Each page is moved to the start time of the compared request, so that the two count as simultaneous.
+  const pages = rounds.map((round) => spanOf({ ...round.page, atMs: round[requestKind].atMs }));
+  return pausesOf(
+    rounds.map((round) => spanOf(round[requestKind])),
+    pages,
+    { lateMs: SLOW_THRESHOLDS_MS.response },
+  );
+}
+
+/** True for a request for which a node needs MySQL but no provider. */
+const needsMysql = ({ cluster }: CheckContext, { request }: Exchange): boolean =>
+  request.to.kind === 'node' &&
+  request.chat === undefined &&
+  request.bearer.kind === 'identity' &&
+  identityOf(cluster, request.bearer.id)?.kind === 'user';
+
+/** Returns the usual duration of a token lookup in this run. It takes the lower quartile, because a stall can delay half of the lookups. */
+function usualDurationMs(lookups: readonly Exchange[]): number {
+  const durations = lookups.map(({ tookMs }) => tookMs);
+  return quantile(durations, 0.25);
+}
+
+/** True if the token lookups of the run suggest stalls. It is also true if the run had no lookups, because stalls are then not ruled out. */
+function suggestsStalls(ctx: CheckContext, responses: Responses): boolean {
+  const exchanges = httpExchanges(responses.all());
+  const lookups = exchanges.filter((exchange) => needsMysql(ctx, exchange));
+  if (lookups.length === 0) return true;
+  const slowNodes = slowNodesIn(exchanges);
+  const isDuringLogin = overlapsLogin(ctx, exchanges);
+  const comparable = lookups.filter(
+    (lookup) => hasResponse(lookup) && !slowNodes.has(lookup.request.factors.node ?? '') && !isDuringLogin(lookup),
+  );
+  const lateThresholdMs = usualDurationMs(comparable) + LATE_NODE_MS;
+  const late = comparable.filter(({ tookMs }) => tookMs >= lateThresholdMs);
+  const responded = [...responses.all()].filter(({ outcome }) => outcome.kind === 'answered');
+  // `lateWhileOthersFast` returns the lookups that paused while other requests went through.
+  const hasPaused = lateWhileOthersFast(late, responded.map(spanOf), PAUSE_MS).length > 1;
+  return (hasPaused && ctx.cluster.limits.observeMs > 0) || countSeparateIncidents(late) >= MIN_LATE_PERIODS;
+}
+
+/** True if the chats of at least 2 providers vary in duration by `PAUSE_MS` or more. Such chats may have waited for MySQL. */
+function haveChatsPaused(responses: Responses): boolean {
+  const chats = httpExchanges(responses.all()).filter(
+    ({ request, http }) => request.factors.provider !== undefined && http?.status === 200,
+  );
+  const durationsPerProvider = Object.values(groupBy(chats, ({ request }) => request.factors.provider ?? '')).map((providerChats) =>
+    providerChats.map(({ tookMs }) => tookMs),
+  );
+  return durationsPerProvider.filter((durations) => Math.max(...durations) - Math.min(...durations) >= PAUSE_MS).length > 1;
+}
+
+/** Polls MySQL while the run observes the cluster, and returns whether a poll stalled. The other statements of a run may all miss a stall. */
+function* pollForStall(ctx: CheckContext, responses: Responses): Judging<boolean> {
+  const { observeMs } = ctx.cluster.limits;
+  const pauseMs = Math.max(ROUND_INTERVAL_MS, observeMs / MAX_POLLS);
+  let nowMs = [...responses.all()].reduce((latest, { atMs, durationMs }) => Math.max(latest, atMs + durationMs), 0);
+  const minPolls = haveChatsPaused(responses) ? MIN_POLLS : 0;
+  for (let nth = 0; mayRepeatReads(ctx) && nth < MAX_POLLS; nth += 1) {
+    const isTimeLeft = nowMs + pauseMs < observeMs;
+    if (!isTimeLeft && nth >= minPolls) break;
+    const observation = yield* observe({ ...repeatedTokenLookup(`watch-${nth}`), pauseMs, isOptional: true });
+    const wasSkipped = observation.outcome.kind === 'withheld';
+    if (wasSkipped) break;
+    if (spanLengthMs(spanOf(observation)) >= PAUSE_MS) return true;
+    nowMs = observation.atMs + observation.durationMs;
+  }
+  return false;
+}
+
+/** Returns 2 requests to the node of this round: one that needs no database and one that does. */
+function nodeRequestsFor(ctx: CheckContext, round: number): readonly HttpRequest[] {
+  const nodes = probedNodes(ctx.cluster);
+  const [user] = userIdentities(ctx.cluster);
+  const node = nodes[round % nodes.length];
+  if (node === undefined || user?.username === undefined) return [];
+  const common = { to: toNode(node.id), nth: `beside-mysql-${round}` };
+  return [
+    // Without this pause, each round would start right after a stall ended, and every statement would be on time.
+    getRequest(ctx, { ...common, bearer: asNobody, path: ctx.contract.endpoints.root.path, pauseMs: ROUND_INTERVAL_MS }),
+    getRequest(ctx, { ...common, bearer: asIdentity(user.id), path: ctx.contract.userProbe(user.username).path }),
+  ];
+}
+
+/**
+ * Detects intermittent stalls of MySQL, including brief table locks. With such stalls, most statements are fast and a few are late.
+ * Nodes are late only for requests that need MySQL. The confirmation rounds run while no other request is in flight.
+ */
+export function* judgeStalls(ctx: CheckContext, responses: Responses): Judging<TestResult<DatabaseStateKind> | undefined> {
+  if (nodeRequestsFor(ctx, 0).length === 0) return undefined;
+  const needsConfirmation = suggestsStalls(ctx, responses) || (yield* pollForStall(ctx, responses));
+  if (!needsConfirmation) return undefined;
+  const rounds: Round[] = [];
+  let lastLateRound = 0;
+  while (rounds.length < MAX_ROUNDS && rounds.length - lastLateRound < MAX_QUIET_ROUNDS) {
+    const [pageRequest, lookupRequest] = nodeRequestsFor(ctx, rounds.length);
+    if (pageRequest === undefined || lookupRequest === undefined) break;
+    const page = yield* observe(pageRequest);
+    const [statement, lookUp] = yield* observeAll([repeatedTokenLookup(rounds.length), lookupRequest]);
+    if (statement === undefined || lookUp === undefined) break;
+    if (isSlow(spanLengthMs(spanOf(statement)), 'response')) lastLateRound = rounds.length;
+    rounds.push({ page, statement, lookUp });
+    const roundCount = rounds.length;
+    const [statementPauses, lookupPauses] = [pausesIn(rounds, 'statement'), pausesIn(rounds, 'lookUp')];
+    const hasTooFewLateStatements = statementPauses.moments < MIN_LATE_STATEMENTS;
+    // A busy machine delays pages too, so the lookups must be late at least twice as often as the pages.
+    const hasTooFewLateLookups = lookupPauses.moments < Math.max(MIN_LATE_LOOKUPS, 2 * lookupPauses.elsewhere);
+    const isAlwaysSlow = statementPauses.moments === roundCount;
+    if (hasTooFewLateStatements || hasTooFewLateLookups || isAlwaysSlow) continue;
+    const data = {
+      stalls: true,
+      delay: 'pauses',
+      ms: statementPauses.longestMs,
+      late: statementPauses.moments,
+      of: roundCount,
+      lateNodes: lookupPauses.moments,
+    } as const;
+    const reason = `${data.late} of ${roundCount} identical statements were late, by up to ${data.ms} ms; nodes were late ${data.lateNodes} times on requests that need MySQL`;
+    return fail(
+      'slow',
+      reason,
+      statementPauses.late.map(({ key }) => key),
+      data,
+    );
+  }
+  return undefined;
+}

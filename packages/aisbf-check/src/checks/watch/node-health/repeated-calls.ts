@@ -1,0 +1,79 @@
+import { groupBy, isPlainObject, uniq } from 'es-toolkit';
+import { type Exchange, httpExchanges } from '../../../contracts/exchange.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { type Judging, observeAll } from '../../../engine/judging.js';
+import { messagesOf } from '../../../engine/probes/chat.js';
+import { requestKey } from '../../../model/key.js';
+import type { Observation } from '../../../model/observation.js';
+import type { HttpRequest } from '../../../model/probe-request.js';
+import { mayRepeatReads } from '../repeated-reads.js';
+
+// If a provider fails a call through a node, this run does not call that provider through that node again. The failure may lie with the
+// provider, or with the node's connection to the provider. Further calls through the other nodes show which is the case.
+
+/** 16 calls are enough: if a provider fails 1 call in 5, at least one of them fails in 97% of runs. */
+const MAX_CALLS = 16;
+/** The pause before each repeated call. */
+const CALL_INTERVAL_MS = 200;
+
+/** Returns the maximum number of completions that {@link repeatCalls} spends. */
+export const maxRepeatedCalls = (ctx: CheckContext): number => (mayRepeatReads(ctx) ? MAX_CALLS : 0);
+
+/** Returns the node that a call passed through. `path` lists the components on the call's way. */
+const nodeOf = ({ path }: Exchange): string | undefined => path.find(({ kind }) => kind === 'node')?.id;
+const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
+const isProvidersFailure = (call: Exchange): boolean => call.reading.author === 'provider' && !isCompleted(call);
+
+/** Copies a chat with a new prompt, so that no cache responds in place of the provider. */
+function repeatedChat({ seed }: CheckContext, { to, bearer, method, path, body, factors, chat }: HttpRequest, nth: number): HttpRequest {
+  const messages = messagesOf(`aisbf-check ${seed} control ${nth}: please answer with the one word ok.`);
+  const parts = { to, bearer, method, path, body: { ...(isPlainObject(body) ? body : {}), messages } };
+  // The runner decides from this description whether the chat is safe to send.
+  const description = { kind: 'direct', providers: chat?.providers, variant: `control ${nth}` } as const;
+  return {
+    kind: 'http',
+    key: requestKey(parts),
+    effect: 'spends',
+    isOptional: true,
+    factors,
+    ...parts,
+    chat: description,
+    pauseMs: CALL_INTERVAL_MS,
+  };
+}
+
+/**
+ * Finds a provider that failed through exactly one node, and calls it repeatedly through the other nodes. The calls stop early once one of
+ * them has failed and a later one has completed. Nothing is returned, because the diagnosis reads the responses from the stored run.
+ */
+export function* repeatCalls(ctx: CheckContext, observations: readonly Observation[]): Judging<void> {
+  if (!mayRepeatReads(ctx)) return;
+  const directCalls = httpExchanges(observations).filter(
+    ({ request }) => request.chat?.kind === 'direct' && request.chat.providers?.length === 1,
+  );
+  const failingNodesIn = (calls: readonly Exchange[]) => uniq(calls.filter(isProvidersFailure).map(nodeOf));
+  const callsByProvider = Object.values(groupBy(directCalls, ({ request }) => String(request.chat?.providers)));
+  const suspectCalls = callsByProvider.find((calls) => failingNodesIn(calls).length === 1) ?? [];
+  const [failingNode] = failingNodesIn(suspectCalls);
+  const completed = suspectCalls.filter(
+    (call) => isCompleted(call) && call.request.to.kind === 'node' && call.request.chat?.stream === undefined,
+  );
+  const completedByNode = Object.values(groupBy(completed, (call) => nodeOf(call) ?? ''));
+  // One completed call of each other node serves as the template for the repetitions through that node.
+  let templates = completedByNode.flatMap((calls) => calls.slice(0, 1)).filter((call) => nodeOf(call) !== failingNode);
+  let hasRepetitionFailed = false;
+  for (let nth = 0; nth < MAX_CALLS; nth += 1) {
+    const template = templates[nth % templates.length];
+    if (template === undefined) return;
+    const [sent] = httpExchanges(yield* observeAll([repeatedChat(ctx, template.request, nth)]));
+    if (sent?.http === undefined) return;
+    if (isCompleted(sent)) {
+      if (hasRepetitionFailed) return;
+      continue;
+    }
+    if (!isProvidersFailure(sent)) return;
+    // This node has now had its one failed call, so it gets no more.
+    hasRepetitionFailed = true;
+    templates = templates.filter((call) => call !== template);
+  }
+}

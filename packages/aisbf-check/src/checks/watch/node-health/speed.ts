@@ -1,0 +1,60 @@
+import type { Exchange } from '../../../contracts/exchange.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { type Judging, observeAll } from '../../../engine/judging.js';
+import { asNobody, getRequest, toNode } from '../../../engine/probes/http.js';
+import { fail } from '../../../engine/results.js';
+import type { TestResult } from '../../../model/test-result.js';
+import { isSlow } from '../../../patterns/slow-thresholds.js';
+import { detectConstantSlowness } from '../../../patterns/slowness.js';
+import type { NodeHealthKind } from '../../verify/node-health/kind.js';
+import { nodeExchanges } from './traffic.js';
+
+type Result = TestResult<NodeHealthKind>;
+type Traffic = ReadonlyMap<string, readonly Exchange[]>;
+
+/** A node that seems slow gets this many further requests as confirmation. */
+export const SPEED_REQUESTS = 2;
+
+/** Chats are excluded, because their duration depends on the provider. */
+const hasComparableDuration = ({ request, http }: Exchange): boolean => request.chat === undefined && http !== undefined;
+
+/** Returns a failure if even the node's quickest response is slow compared with the other nodes. */
+function slowResult(node: string, exchanges: readonly Exchange[], trafficByNode: Traffic): Result | undefined {
+  const responses = exchanges.filter(hasComparableDuration);
+  const onNewConnections = responses.filter(({ request }) => request.fresh);
+  // One fast response on a new connection clears the node. Returning early avoids scanning the traffic of a large cluster for each node.
+  if (onNewConnections.some(({ tookMs }) => !isSlow(tookMs, 'response'))) return undefined;
+  const otherNodesResponses = [...trafficByNode]
+    .filter(([nodeId]) => nodeId !== node)
+    .flatMap(([, traffic]) => traffic.filter(hasComparableDuration));
+  // First all reads are compared, and then only new connections, because connecting may be the only slow step.
+  const reads = responses.filter(({ request }) => request.method === 'GET');
+  const othersOnNewConnections = otherNodesResponses.filter(({ request }) => request.fresh);
+  const generalSlowness = detectConstantSlowness(reads, otherNodesResponses);
+  const slowness = generalSlowness ?? detectConstantSlowness(onNewConnections, othersOnNewConnections);
+  if (slowness === undefined) return undefined;
+  const { quickest, of: responseCount, ms, othersMs } = slowness;
+  const isOnlySlowToConnect = generalSlowness === undefined;
+  const connectionNote = isOnlySlowToConnect ? ' on new connections' : '';
+  const reason = `the quickest of ${responseCount} responses of ${node}${connectionNote} took ${ms} ms; another node responds within ${othersMs} ms`;
+  const connectionData = isOnlySlowToConnect ? ({ onNewConnections: true, delay: 'slow-to-connect' } as const) : {};
+  const data = { ms, othersMs, failed: responseCount, of: responseCount, ...connectionData };
+  const evidence = quickest.map(({ request }) => request.key);
+  return fail('too-slow', reason, evidence, data);
+}
+
+/** Tests whether a node delays every response, or the first on each connection. A suspect is probed again after the run's main load. */
+export function* judgeSpeed(
+  ctx: CheckContext,
+  node: string,
+  exchanges: readonly Exchange[],
+  trafficByNode: Traffic,
+): Judging<Result | undefined> {
+  if (slowResult(node, exchanges, trafficByNode) === undefined) return undefined;
+  const { path } = ctx.contract.endpoints.root;
+  const confirmations = Array.from({ length: SPEED_REQUESTS }, (_, nth) =>
+    getRequest(ctx, { to: toNode(node), bearer: asNobody, path, nth: `speed-${nth + 1}`, fresh: true }),
+  );
+  const observations = yield* observeAll(confirmations);
+  return slowResult(node, [...exchanges, ...nodeExchanges(observations)], trafficByNode);
+}

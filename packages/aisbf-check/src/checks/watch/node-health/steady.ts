@@ -1,0 +1,261 @@
+import type { Exchange } from '../../../contracts/exchange.js';
+import { connectionRequests } from '../../../engine/balancer/new-connections.js';
+import type { CheckContext } from '../../../engine/check.js';
+import { fetchJsonBody } from '../../../engine/endpoint.js';
+import { afterAll, attempt, type Judging, observeAll, together } from '../../../engine/judging.js';
+import { globalIdentities, probedNodes, userIdentities } from '../../../engine/nodes.js';
+import { asIdentity, getRequest, longResponseRequest, toNode } from '../../../engine/probes/http.js';
+import { fail, notApplicable, pass } from '../../../engine/results.js';
+import { sharedAcrossCases } from '../../../engine/shared.js';
+import type { HttpRequest } from '../../../model/probe-request.js';
+import type { TestResult } from '../../../model/test-result.js';
+import { groupRequestsBySite } from '../../../patterns/series.js';
+import { severalNodesStoodStill } from '../../../patterns/standstills.js';
+import type { NodeHealthKind } from '../../verify/node-health/kind.js';
+import { DELIVERY_REQUESTS, deliveryRequests, judgeDelivery, PADDING_BYTES } from '../delivery.js';
+import { maxRepeatedReads, repeatFailedRead } from '../repeated-reads.js';
+import { judgePauses, MAX_PAUSE_CONTROLS, MAX_PAUSE_REQUESTS } from './judge-pauses.js';
+import { judgeLinks } from './links.js';
+import { outagesOf } from './outages.js';
+import { overloadRejectionsOf } from './overload.js';
+import { maxRepeatedCalls, repeatCalls } from './repeated-calls.js';
+import { detectLostLargeResponses, responseSizesOf, withMinimumSize } from './sizes.js';
+import { judgeSpeed, SPEED_REQUESTS } from './speed.js';
+import { exchangesByNodeOf, nodeExchanges } from './traffic.js';
+import { slowTransferOf } from './transfer.js';
+import { watchNode, watchRequests } from './watch.js';
+import { findWorkerDisagreement, hasErrors } from './workers.js';
+
+// The `steady` test case of the check `node-health`: a node must treat identical requests alike. Each `judge...` helper looks for one
+// failure pattern in the node's exchanges (requests with their outcomes), and returns a failed result or undefined.
+
+/** A node's worker processes are sampled with this many connections. A bad worker that gets 1 in 8 connections is missed in 20% of runs. */
+export const WORKER_CONNECTIONS = 12;
+/** The number of further long responses that confirm a suspicion. */
+const LONG_RESPONSES = 2;
+
+type Result = TestResult<NodeHealthKind>;
+
+/**
+ * Builds requests that make the node look up a user's token. They use separate connections, to reach different workers.
+ * They are sent after the chats, because a node responds to them with 400, and rate limiters count such responses.
+ */
+function tokenLookupRequests(ctx: CheckContext, node: string): readonly HttpRequest[] {
+  const [user] = userIdentities(ctx.cluster);
+  if (user?.username === undefined) return [];
+  const { path } = ctx.contract.userProbe(user.username);
+  const bearer = asIdentity(user.id);
+  return Array.from({ length: WORKER_CONNECTIONS }, (_, index) => ({
+    ...getRequest(ctx, { to: toNode(node), bearer, path, nth: `worker-${index + 1}`, fresh: true }),
+    afterChats: true,
+  }));
+}
+
+/** Returns a request with a long response, or undefined if no declared identity may chat. */
+function longRequest(ctx: CheckContext, node: string, nth?: number): HttpRequest | undefined {
+  const [identity] = [...globalIdentities(ctx.cluster), ...userIdentities(ctx.cluster)];
+  if (identity === undefined) return undefined;
+  return longResponseRequest(toNode(node), asIdentity(identity.id), ctx.contract.chatPath(identity.username), PADDING_BYTES, nth);
+}
+
+const longRequestRepeats = (ctx: CheckContext, node: string): readonly HttpRequest[] =>
+  Array.from({ length: LONG_RESPONSES }, (_, index) => longRequest(ctx, node, index + 1)).flatMap((request) => request ?? []);
+
+/** Waits for all other checks and indexes their traffic. The cache key is constant, so the test cases of all nodes share the result. */
+const trafficOfRun = sharedAcrossCases(
+  () => '',
+  function* (ctx, _: undefined) {
+    const observations = [...(yield* afterAll()).all()];
+    const byNode = exchangesByNodeOf(observations);
+    const trafficEntries = [...byNode];
+    // On these nodes, identical requests fail intermittently with a server error.
+    const failingNodes = new Set(trafficEntries.filter(([, exchanges]) => hasErrors(exchanges)).map(([node]) => node));
+    const fullyResponding = trafficEntries.filter(([, exchanges]) => exchanges.every(({ http }) => http !== undefined));
+    const healthyNodes = new Set(fullyResponding.map(([node]) => node).filter((node) => !failingNodes.has(node)));
+    const allExchanges = [...byNode.values()].flat();
+    const hasFailures = allExchanges.some(({ http }) => http === undefined || http.status >= 500);
+    const directToNodes = observations.filter(({ question: request }) => request.factors.entry === 'direct');
+    // A series is a list of requests that share a `site`. The site is a component, such as a node, and optionally one of its dependencies.
+    const series = hasFailures ? groupRequestsBySite(directToNodes, ctx.cluster) : [];
+    const seriesWithFailures = series.filter(
+      ({ site: [, dependency], samples }) => dependency?.kind !== 'provider' && samples.some(({ failed }) => failed),
+    );
+    const responseSizes = responseSizesOf(byNode.values());
+    return { observations, byNode, responseSizes, failingNodes, healthyNodes, allExchanges, seriesWithFailures };
+  },
+);
+
+const keysOf = (exchanges: readonly Exchange[]): readonly string[] => exchanges.map(({ request }) => request.key);
+
+/** Tests whether the node loses responses above a certain size. A single lost response is confirmed with more long ones. */
+function* judgeSizes(
+  ctx: CheckContext,
+  node: string,
+  measuredSizes: ReadonlyMap<string, number>,
+  exchanges: readonly Exchange[],
+): Judging<Result | undefined> {
+  const paddedRequest = longRequest(ctx, node);
+  // The response repeats the request's padding, so the minimum size of the response is known even if no node delivered it.
+  const sizes = paddedRequest === undefined ? measuredSizes : withMinimumSize(measuredSizes, paddedRequest, 2 * PADDING_BYTES);
+  const minStalledForSuspicion = 1;
+  const needsConfirmation =
+    detectLostLargeResponses(exchanges, sizes, minStalledForSuspicion) !== undefined &&
+    detectLostLargeResponses(exchanges, sizes) === undefined;
+  let confirmations: readonly Exchange[] = [];
+  if (needsConfirmation) confirmations = nodeExchanges(yield* observeAll(longRequestRepeats(ctx, node)));
+  const stalled = detectLostLargeResponses([...exchanges, ...confirmations], sizes);
+  if (stalled === undefined) return undefined;
+  const { lost, arrivedBytes, stalledBytes } = stalled;
+  const reason = `${lost.length} responses of ${node} with ${stalledBytes} bytes or more were truncated or lost; all up to ${arrivedBytes} bytes arrived`;
+  const [first] = lost;
+  return fail('no-answer', reason, keysOf(lost), {
+    class: first?.lost ?? '',
+    pattern: 'size',
+    arrivedBytes,
+    stalledBytes,
+    lost: lost.length,
+    of: exchanges.length,
+  });
+}
+
+/** Tests whether the node transfers long responses slowly. One slow transfer may be due to a pause, so it is confirmed with 2 more. */
+function* judgeTransfer(
+  ctx: CheckContext,
+  node: string,
+  exchanges: readonly Exchange[],
+  byNode: ReadonlyMap<string, readonly Exchange[]>,
+): Judging<Result | undefined> {
+  const others = [...byNode].filter(([nodeId]) => nodeId !== node).map(([, traffic]) => traffic);
+  if (slowTransferOf(exchanges, others) === undefined) return undefined;
+  const confirmations = nodeExchanges(yield* observeAll(longRequestRepeats(ctx, node)));
+  const slow = slowTransferOf([...exchanges, ...confirmations], others);
+  if (slow === undefined || confirmations.length === 0) return undefined;
+  const { bytes, ms, othersMs } = slow;
+  const reason = `a response of ${bytes} bytes takes ${ms} ms to transfer from ${node}, and ${othersMs} ms from another node`;
+  return fail('too-slow', reason, keysOf(confirmations), { ms, othersMs, arrivedBytes: bytes, onLongResponses: true, delay: 'by-size' });
+}
+
+/** Tests whether the node went down during the run. It polls the node further if the earlier requests leave that open. */
+function* judgeOutages(ctx: CheckContext, node: string, earlierExchanges: readonly Exchange[]): Judging<Result | undefined> {
+  const found = outagesOf(yield* watchNode(ctx, node, earlierExchanges));
+  if (found === undefined) return undefined;
+  const { lost, of: total, outages, isBack } = found;
+  const reason = `${node} was down ${outages === 1 ? 'once' : `${outages} times`} during the run, and served everything in between`;
+  const [first] = lost;
+  return fail('no-answer', reason, keysOf(lost), {
+    class: first?.lost ?? '',
+    pattern: 'outages',
+    lost: lost.length,
+    of: total,
+    outages,
+    isBack,
+  });
+}
+
+/** Tests whether the node rejected requests with 503 because it was too busy. */
+function judgeOverload(node: string, exchanges: readonly Exchange[]): Result | undefined {
+  const refusals = overloadRejectionsOf(exchanges);
+  if (refusals === undefined) return undefined;
+  const { lost, of: total, limit } = refusals;
+  const when = limit === 0 ? '' : ` while ${limit} or more others were in flight, and none with fewer`;
+  const data = { status: 503, pattern: 'at-once', limit, lost: lost.length, of: total } as const;
+  return fail('unexpected-status', `${node} returned 503 to ${lost.length} of ${total} requests${when}`, keysOf(lost), data);
+}
+
+/** Tests whether the worker processes behind the node's address respond differently. */
+function judgeWorkers(ctx: CheckContext, node: string, exchanges: readonly Exchange[], doOtherNodesFail: boolean): Result | undefined {
+  const disagreement = findWorkerDisagreement(ctx, exchanges, doOtherNodesFail);
+  if (disagreement === undefined) return undefined;
+  const { differsIn, lost, of: total } = disagreement;
+  const reason = `${node} responded to ${lost.length} of ${total} requests differently than to identical ones`;
+  const data = { pattern: 'workers', differsIn, lost: lost.length, of: total } as const;
+  if (differsIn === 'errors') return fail('unexpected-status', reason, keysOf(lost), { ...data, status: lost[0]?.http?.status ?? 500 });
+  return fail('refused', reason, keysOf(lost), { ...data, refusal: 'unknown-token' });
+}
+
+/** Follow-up requests for the whole cluster are assigned to the test case of the first node. */
+const isFirstNode = ({ cluster }: CheckContext, node: string): boolean => probedNodes(cluster)[0]?.id === node;
+
+/**
+ * Tests whether a node treats identical requests alike, regardless of time, response size, concurrency and worker process. It evaluates
+ * the traffic that all checks sent to the node, and reports the first pattern that it finds.
+ */
+export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judging<Result> {
+  yield* observeAll([...tokenLookupRequests(ctx, node), ...deliveryRequests(ctx, toNode(node))]);
+  const rootPageAttempts = yield* together(connectionRequests(ctx, node).map((request) => attempt(fetchJsonBody(ctx, request, 'root'))));
+  const { observations, byNode, responseSizes, failingNodes, healthyNodes, allExchanges, seriesWithFailures } = yield* trafficOfRun(
+    ctx,
+    undefined,
+  );
+  const earlierTraffic = (nodeId: string): readonly Exchange[] => byNode.get(nodeId) ?? [];
+  const exchanges = earlierTraffic(node);
+  // Timings are compared with healthy nodes only, because a node that failed some requests may be late for its own reasons.
+  const comparisonNodes = probedNodes(ctx.cluster)
+    .map(({ id }) => id)
+    .filter((id) => id !== node && healthyNodes.has(id))
+    .slice(0, MAX_PAUSE_CONTROLS);
+  const failedSeries = seriesWithFailures.find(({ site: [component] }) => component.kind === 'node' && component.id === node);
+  // If several nodes froze while they waited for a provider, every request was delayed. Timings then say nothing about this node.
+  const areTimingsMeaningful = !severalNodesStoodStill(observations);
+  const doOtherNodesFail = [...failingNodes].some((id) => id !== node);
+
+  /** Looks for failures that affect any kind of request. */
+  function* judgeWholeNode(): Judging<Result | undefined> {
+    let failure = yield* judgeOutages(ctx, node, exchanges);
+    failure ??= judgeOverload(node, exchanges);
+    failure ??= judgeWorkers(ctx, node, exchanges, doOtherNodesFail);
+    failure ??= yield* judgeDelivery(ctx, toNode(node));
+    if (healthyNodes.has(node) && areTimingsMeaningful) failure ??= yield* judgePauses(ctx, node, comparisonNodes, earlierTraffic);
+    return failure;
+  }
+  /** Looks for one kind of read request that is late. If reads failed instead, repeats them to give the later diagnosis more samples. */
+  function* judgeSingleRead(): Judging<Result | undefined> {
+    if (failedSeries !== undefined) {
+      yield* repeatFailedRead(ctx, toNode(node), failedSeries.samples, allExchanges);
+      return undefined;
+    }
+    if (!areTimingsMeaningful) return undefined;
+    return yield* judgeLinks(ctx, node, comparisonNodes, earlierTraffic);
+  }
+  /** Repeats calls for the whole cluster, to give the later diagnosis more samples. It never returns a failure. */
+  function* repeatClusterCalls(): Judging<undefined> {
+    if (isFirstNode(ctx, node)) yield* repeatCalls(ctx, observations);
+    return undefined;
+  }
+  function* findFirstFailure(): Judging<Result | undefined> {
+    let failure = yield* judgeSizes(ctx, node, responseSizes, exchanges);
+    if (failure !== undefined) return failure;
+    const concurrencyLimit = overloadRejectionsOf(exchanges)?.limit ?? 0;
+    if (concurrencyLimit > 0) failure = judgeOverload(node, exchanges);
+    failure ??= yield* judgeSpeed(ctx, node, exchanges, byNode);
+    failure ??= yield* judgeTransfer(ctx, node, exchanges, byNode);
+    if (failure !== undefined) return failure;
+    const results = yield* together([judgeWholeNode(), judgeSingleRead(), repeatClusterCalls()]);
+    return results.find((result) => result !== undefined);
+  }
+
+  const firstFailure = yield* findFirstFailure();
+  if (firstFailure !== undefined) return firstFailure;
+  const successfulRoot = rootPageAttempts.find((root) => root.kind === 'value');
+  if (successfulRoot === undefined || exchanges.some(({ lost }) => lost !== undefined)) {
+    const reason = `the failed requests to ${node} do not correlate with time, size or concurrency`;
+    return notApplicable('inconclusive', reason, [], { because: 'no-pattern' });
+  }
+  return pass(`${node} responded alike to ${exchanges.length} requests`, successfulRoot.value.evidence, { of: exchanges.length });
+}
+
+/** Returns the maximum number of chat completions for one node. */
+export const maxSteadyCompletions = (ctx: CheckContext, node: string): number =>
+  isFirstNode(ctx, node) && ctx.cluster.routes.length > 0 ? maxRepeatedCalls(ctx) : 0;
+
+/** Returns the maximum number of requests for one node. */
+export const maxSteadyRequests = (ctx: CheckContext, node: string): number =>
+  maxSteadyCompletions(ctx, node) +
+  tokenLookupRequests(ctx, node).length +
+  connectionRequests(ctx, node).length +
+  DELIVERY_REQUESTS +
+  LONG_RESPONSES +
+  watchRequests(ctx, node).length +
+  MAX_PAUSE_REQUESTS +
+  maxRepeatedReads(ctx, MAX_PAUSE_CONTROLS) +
+  SPEED_REQUESTS;

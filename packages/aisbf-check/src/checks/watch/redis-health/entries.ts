@@ -1,0 +1,30 @@
+import type { Responses } from '../../../engine/judging.js';
+import type { RedisRequest } from '../../../model/probe-request.js';
+
+/** An entry of the response cache that was found after a chat. */
+export interface CacheEntry {
+  readonly key: string;
+  /** When it was seen, and when it expires, in milliseconds since the run began. */
+  readonly seenMs: number;
+  readonly expiresMs: number;
+}
+
+const keyOf = ({ op }: RedisRequest): string | undefined => (op.name === 'ttl' ? op.key : undefined);
+
+/** Returns the cache entries that were found in Redis after this run's chats, without duplicates. */
+export function cacheEntriesIn(responses: Responses): readonly CacheEntry[] {
+  const entries = new Map<string, CacheEntry>();
+  for (const { question: request, outcome, atMs, durationMs } of responses.all()) {
+    // A bracket is a probe that sends a chat and then reads Redis. `request.after` lists the reads, and `answer.after` lists their outcomes.
+    if (request.kind !== 'bracket' || outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
+    for (const [index, { outcome: readOutcome }] of outcome.answer.after.entries()) {
+      const readRequest = request.after[index]?.read;
+      const key = readRequest?.kind === 'redis' ? keyOf(readRequest) : undefined;
+      const ttlSeconds = readOutcome.kind === 'answered' && readOutcome.answer.kind === 'redis' ? readOutcome.answer.ttl : undefined;
+      const seenMs = atMs + durationMs;
+      if (key !== undefined && ttlSeconds !== undefined && ttlSeconds > 0)
+        entries.set(key, { key, seenMs, expiresMs: seenMs + ttlSeconds * 1000 });
+    }
+  }
+  return [...entries.values()];
+}

@@ -1,0 +1,162 @@
+import type { CheckContext } from '../../../engine/check.js';
+import { afterAll, end, type Judging, observe, observeAll, type Responses } from '../../../engine/judging.js';
+import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
+import { asNobody, getRequest, toNode } from '../../../engine/probes/http.js';
+import { redisRequest } from '../../../engine/probes/redis.js';
+import { needMissing } from '../../../engine/results.js';
+import { sharedAcrossCases } from '../../../engine/shared.js';
+import { withoutResponse } from '../../../engine/without-response.js';
+import type { Observation, StoreWatch } from '../../../model/observation.js';
+import type { HttpRequest, RedisRequest } from '../../../model/probe-request.js';
+import { spanLengthMs } from '../../../patterns/moments.js';
+import { PAUSE_MS } from '../../../patterns/pauses.js';
+import { mayRepeatReads } from '../repeated-reads.js';
+import { isProvenLate, lateReplies, type SlowReply } from './late.js';
+
+// The watch is a background task of the runner that polls Redis throughout the run. The command `watch` starts it, and `watched` returns a
+// report of what it has seen so far. If Redis seemed slow, a confirmation period follows, in which the nodes also get "control" requests.
+// Those need no Redis, so they show whether this machine or its network is slow instead.
+
+/** Redis is watched for at least this long, even in a short run. */
+const MIN_WATCH_MS = 500;
+/** After slow replies, Redis and the nodes are polled side by side for this long, while nothing else is in flight. */
+const CONFIRMATION_MS = 7_000;
+/** The confirmation as earlier versions requested it. The probe's key is still derived from it, so that stored records match. */
+const ORIGINAL_CONFIRMATION = { name: 'watched', afterMs: 4_000 } as const;
+const CONTROL_INTERVAL_MS = 200;
+/** A single slow reply may be chance. */
+const MIN_SLOW_REPLIES_TO_CONFIRM = 2;
+
+/** The number of control requests to the nodes in one confirmation period. */
+const CONTROLS = CONFIRMATION_MS / CONTROL_INTERVAL_MS;
+/** There are at most 2 confirmation periods. */
+export const MAX_CONTROLS = 2 * CONTROLS;
+
+export const watchRequest = (): RedisRequest => redisRequest({ name: 'watch' });
+
+/** Makes the watch also write canary keys. They use the nodes' prefixes, so whatever deletes the nodes' keys deletes them too. */
+export const canaryRequest = ({ cluster: { redis } }: CheckContext): RedisRequest =>
+  redisRequest({
+    name: 'watch',
+    canariesUnder: [...new Set([redis?.responsePrefix, redis?.cachePrefix].filter((prefix) => prefix !== undefined))],
+  });
+
+/** Everything that the watch has seen by the end of a run. */
+export interface WatchSummary {
+  readonly watch: StoreWatch;
+  /** All slow replies. */
+  readonly late: readonly SlowReply[];
+  /** The slow replies of the confirmation period. Undefined if no confirmation was needed. */
+  readonly again: readonly SlowReply[] | undefined;
+  /** The responses to all probes of the run. */
+  readonly responses: Responses;
+  readonly evidence: readonly string[];
+}
+
+/** Builds the control requests of a confirmation period. They get the root page, which needs neither Redis nor MySQL. */
+function controlRequests(ctx: CheckContext, firstNumber = 0): readonly HttpRequest[] {
+  const nodes = probedNodes(ctx.cluster);
+  const { path } = ctx.contract.endpoints.root;
+  return Array.from({ length: CONTROLS }, (_, nth) => {
+    const to = toNode(nodes[nth % nodes.length]?.id ?? '');
+    return {
+      ...getRequest(ctx, { to, bearer: asNobody, path, nth: `beside-redis-${firstNumber + nth}`, pauseMs: nth * CONTROL_INTERVAL_MS }),
+      isOptional: true,
+    };
+  });
+}
+
+/** Extracts the report from the response to a `watched` command. Ends the test case if there is none. */
+function reportIn({ outcome, question: request }: Observation): StoreWatch {
+  const noResponse = withoutResponse(request, outcome);
+  if (noResponse !== undefined) end(noResponse);
+  const watch = outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch : undefined;
+  return watch ?? end(needMissing('a watch', 'Redis was not watched in this run'));
+}
+
+/** Whether a long pause or intermittent failures call for a confirmation period. A quick run, which may not repeat reads, never has one for these. */
+function needsConfirmation(ctx: CheckContext, { looks: polls = [], writes }: StoreWatch, slowReplies: readonly SlowReply[]): boolean {
+  if (!mayRepeatReads(ctx) || polls.length === 0) return false;
+  const refusesAllWrites = writes.refused > 0 && writes.refused === writes.tried;
+  const hasLongPause = slowReplies.some((reply) => spanLengthMs(reply) >= PAUSE_MS);
+  const failedKinds = polls.filter(([_sentMs, _tookMs, _kind, failed]) => failed).map(([_sentMs, _tookMs, kind]) => kind);
+  // Failed writes are not intermittent if Redis refuses all of them.
+  const hasIntermittentFailure = failedKinds.some((kind) => kind !== 'writes' || !refusesAllWrites);
+  return hasLongPause || hasIntermittentFailure;
+}
+
+/** Runs a second confirmation period if the first had a long pause but no proof. Pauses that are seconds apart are too few in one period. */
+function* confirmAgain(
+  ctx: CheckContext,
+  slowReplies: readonly SlowReply[],
+  slowDuringConfirmation: readonly SlowReply[],
+): Judging<Observation | undefined> {
+  const hasLongPause = slowDuringConfirmation.some((reply) => spanLengthMs(reply) >= PAUSE_MS);
+  if (!mayRepeatReads(ctx) || !hasLongPause) return undefined;
+  const responses = yield* afterAll();
+  if (isProvenLate(slowReplies, slowDuringConfirmation, responses)) return undefined;
+  const request: RedisRequest = { ...redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'a third time'), isOptional: true };
+  const [observation] = yield* observeAll([request, ...controlRequests(ctx, CONTROLS)]);
+  return observation?.outcome.kind === 'answered' ? observation : undefined;
+}
+
+/** Starts the watch. Ends the test case if Redis does not respond. */
+function* beginWatch(ctx: CheckContext): Judging<Observation> {
+  const startRequest = watchRequest();
+  const start = yield* observe(startRequest);
+  const noResponse = withoutResponse(startRequest, start.outcome);
+  if (noResponse !== undefined) end(noResponse);
+  if (isEffectAllowed(ctx, 'mutates')) yield* observe(canaryRequest(ctx));
+  return start;
+}
+
+/** Returns what the watch has seen before the run's chats. Returns undefined unless the run may write canary keys and repeat reads. */
+export function* watchedSoFar(ctx: CheckContext): Judging<Pick<WatchSummary, 'watch' | 'evidence'> | undefined> {
+  if (!mayRepeatReads(ctx) || !isEffectAllowed(ctx, 'mutates')) return undefined;
+  yield* beginWatch(ctx);
+  const request: RedisRequest = { ...redisRequest({ name: 'watched', afterMs: 0 }, 'so far'), isOptional: true };
+  const observation = yield* observe(request);
+  return observation.outcome.kind === 'answered' ? { watch: reportIn(observation), evidence: [request.key] } : undefined;
+}
+
+/**
+ * Watches Redis until all other probes of the run are done. Ends the test case if Redis does not respond.
+ *
+ * @returns `began`: the response to the start command; `look`: the request for the first report; `first`: that report
+ */
+export function* watchUntilRunEnds(
+  ctx: CheckContext,
+): Judging<{ began: Observation; look: RedisRequest; first: StoreWatch; responses: Responses }> {
+  const began = yield* beginWatch(ctx);
+  const responses = yield* afterAll();
+  const reportRequest = redisRequest({ name: 'watched', afterMs: MIN_WATCH_MS });
+  return { began, look: reportRequest, responses, first: reportIn(yield* observe(reportRequest)) };
+}
+
+/** Watches Redis until the run ends, and for up to 2 confirmation periods if it seemed slow. All test cases share the result. */
+export const watchRedis = sharedAcrossCases(
+  () => '', // The cache key is constant, so this runs once.
+  function* (ctx, _: undefined): Judging<WatchSummary> {
+    const { began: start, look: reportRequest, first: firstReport } = yield* watchUntilRunEnds(ctx);
+    const firstSlowReplies = lateReplies(firstReport, start.atMs);
+    if (firstSlowReplies.length < MIN_SLOW_REPLIES_TO_CONFIRM && !needsConfirmation(ctx, firstReport, firstSlowReplies))
+      return { watch: firstReport, late: firstSlowReplies, again: undefined, responses: yield* afterAll(), evidence: [reportRequest.key] };
+    const confirmation = redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'again', ORIGINAL_CONFIRMATION);
+    const [observation] = yield* observeAll([confirmation, ...controlRequests(ctx)]);
+    const watch = observation === undefined ? firstReport : reportIn(observation);
+    // After a failed poll, a command without a key shows whether Redis has stopped or only fails reads or writes.
+    const [_sentMs, _tookMs, _kind, lastPollFailed] = watch.looks?.at(-1) ?? [];
+    if (lastPollFailed) yield* observe({ ...redisRequest({ name: 'time' }, 'at the end'), isOptional: true });
+    const confirmationStartMs = observation?.atMs ?? 0;
+    const summarize = (report: StoreWatch) => {
+      const slowReplies = lateReplies(report, start.atMs);
+      return { watch: report, late: slowReplies, again: slowReplies.filter(({ fromMs }) => fromMs >= confirmationStartMs) };
+    };
+    const summary = summarize(watch);
+    const secondConfirmation = yield* confirmAgain(ctx, summary.late, summary.again);
+    const evidence = [confirmation.key, reportRequest.key];
+    if (secondConfirmation === undefined) return { ...summary, responses: yield* afterAll(), evidence };
+    const finalSummary = summarize(reportIn(secondConfirmation));
+    return { ...finalSummary, responses: yield* afterAll(), evidence: [secondConfirmation.question.key, ...evidence] };
+  },
+);

@@ -1,0 +1,111 @@
+import { compact } from 'es-toolkit';
+import type { ChatMeaning } from '../../contracts/contract.js';
+import type { Destination, HttpRequest, ReadRequest } from '../../model/probe-request.js';
+import type { CheckContext } from '../check.js';
+import { type Judging, observeAll, type Responses } from '../judging.js';
+import { identityOf } from '../nodes.js';
+import { redisRequest } from '../probes/redis.js';
+import { sqlRequest } from '../probes/sql.js';
+import { sendAndClassifyChat } from './chat-targets.js';
+import { controlChatsFor } from './controls.js';
+import type { RouteProviders } from './members.js';
+
+// Finds out why AISBF has disabled a provider. Each `yield*` sends requests to the cluster and waits for their responses.
+
+/** Why nodes reject a chat without calling its provider. Before 0.99.92 their 503 gives no reason (see docs/internals/aisbf D4). */
+export interface DisabledProvider {
+  /** The cause: a manual switch (`hand`), a usage limit, or a cooldown after failed calls. Undefined if it is unknown. */
+  readonly by: 'hand' | 'usage-limit' | 'cooldown' | undefined;
+  /** The evidence from MySQL and Redis, as sentences for the report. */
+  readonly facts: readonly string[];
+}
+
+/** The Redis key of a cooldown expires this much later than the cooldown itself. */
+const KEY_OUTLIVES_SECONDS = 60;
+
+/** Builds the reads for the 3 causes: a manual switch and a usage limit in MySQL, and a cooldown in Redis. */
+function readsFor({ cluster: { mysql, redis }, contract }: CheckContext, provider: string) {
+  const inventory = mysql === undefined ? undefined : contract.inventoryQueries.find(({ id }) => id === 'disabled-providers');
+  const sql = 'SELECT user_id, provider_id, disabled_until FROM provider_disabled_state WHERE disabled_until > UNIX_TIMESTAMP() LIMIT 500';
+  return {
+    switches: inventory && sqlRequest({ title: `inventory ${inventory.id}`, sql: inventory.sql }),
+    limits: inventory && sqlRequest({ title: 'providers disabled by a usage limit', sql }),
+    cooldown: redis && redisRequest({ name: 'ttl', key: `${redis.cachePrefix}aisbf:provider_disabled:${provider}` }),
+  };
+}
+
+/** Determines the cause from the node's rejection of a direct chat and from the reads of {@link lookUpDisabled}. */
+export function whyDisabled(
+  ctx: CheckContext,
+  chat: HttpRequest,
+  { code, detail }: ChatMeaning,
+  responses: Pick<Responses, 'get'>,
+): DisabledProvider {
+  const { provider = '' } = chat.factors;
+  // A global provider is listed by its plain id. A user's provider is listed as `user/<name>/<id>`.
+  const calledProviders = chat.chat?.providers ?? [];
+  const isGlobal = calledProviders.includes(provider);
+  const responseToRead = (read: ReadRequest | undefined) => {
+    const outcome = read && responses.get(read.key)?.outcome;
+    return outcome?.kind === 'answered' ? outcome.answer : undefined;
+  };
+  const providerRowIn = (read: ReadRequest | undefined) => {
+    const response = responseToRead(read);
+    const rows = response?.kind === 'sql' ? response.rows : [];
+    // The row of a global provider has no user.
+    return rows.find((row) => row['provider_id'] === provider && (row['user_id'] === null) === isGlobal);
+  };
+  const { switches, limits, cooldown } = readsFor(ctx, provider);
+  if (providerRowIn(switches) !== undefined)
+    return {
+      by: 'hand',
+      facts: [`MySQL: provider_manual_disabled has a row for ${provider}, ${isGlobal ? 'for all users' : 'for its owner'}`],
+    };
+  if (code === 'manually-disabled') return { by: 'hand', facts: [] };
+  // The date is invalid if no row of a usage limit exists.
+  const until = new Date(1000 * Number(providerRowIn(limits)?.['disabled_until']));
+  if (!Number.isNaN(until.getTime()))
+    return { by: 'usage-limit', facts: [`MySQL: provider_disabled_state disables ${provider} until ${until.toISOString()}`] };
+  if (detail.includes('usage limit')) return { by: 'usage-limit', facts: [] };
+  const cooldownResponse = responseToRead(cooldown);
+  const ttl = cooldownResponse?.kind === 'redis' ? (cooldownResponse.ttl ?? 0) : 0;
+  if (ttl > 0) return { by: 'cooldown', facts: [`Redis: the cooldown ends in ${Math.max(0, ttl - KEY_OUTLIVES_SECONDS)} s`] };
+  return { by: detail.includes('cooldown') ? 'cooldown' : undefined, facts: [] };
+}
+
+/** Whether a node's response to a chat reports that the provider is disabled. */
+export const saysDisabled = ({ code }: ChatMeaning): boolean => code === 'in-cooldown' || code === 'manually-disabled';
+
+/** Reads from MySQL and Redis why a provider is disabled. Returns undefined if the chat was not rejected for a disabled provider. */
+export function* lookUpDisabled(ctx: CheckContext, chat: HttpRequest): Judging<DisabledProvider | undefined> {
+  const { provider } = chat.factors;
+  // `sendAndClassifyChat` waits for the response to the chat and classifies it, for example as `in-cooldown`.
+  const meaning = yield* sendAndClassifyChat(chat);
+  if (provider === undefined || meaning === undefined || !saysDisabled(meaning)) return undefined;
+  const observations = yield* observeAll(compact(Object.values(readsFor(ctx, provider))));
+  const observationsByKey = new Map(observations.map((observation) => [observation.question.key, observation]));
+  return whyDisabled(ctx, chat, meaning, observationsByKey);
+}
+
+/**
+ * Returns the providers that a route can reach. To find out, it sends a direct chat (a "control") to each provider of the route.
+ * A node skips providers that are disabled manually or do not exist, so these providers are left out.
+ * A provider in cooldown is included, because its cooldown may end at any moment.
+ */
+export function* reachableProviders(
+  ctx: CheckContext,
+  to: Destination,
+  { members, providers }: RouteProviders,
+): Judging<readonly string[]> {
+  const controls = yield* controlChatsFor(ctx, to, members);
+  yield* observeAll(controls);
+  if (to.kind !== 'node') return providers;
+  const skipped = new Set<string | undefined>();
+  for (const control of controls) {
+    // A user may get "not found" for a provider that only administrators can call directly.
+    const seesAllProviders = identityOf(ctx.cluster, control.factors.identity ?? '')?.kind === 'global';
+    const isMissing = seesAllProviders && (yield* sendAndClassifyChat(control))?.code === 'provider-unknown';
+    if (isMissing || (yield* lookUpDisabled(ctx, control))?.by === 'hand') skipped.add(control.factors.provider);
+  }
+  return providers.filter((provider) => !skipped.has(provider));
+}

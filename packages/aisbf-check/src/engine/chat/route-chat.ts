@@ -1,0 +1,141 @@
+import { omit, uniq } from 'es-toolkit';
+import type { Expectation, Route } from '../../cluster-file/cluster.js';
+import type { ModelRef } from '../../contracts/contract.js';
+import type { Observation } from '../../model/observation.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
+import type { Destination, Factors, HttpRequest } from '../../model/probe-request.js';
+import type { TestCase } from '../../model/test-case.js';
+import type { TestResult } from '../../model/test-result.js';
+import type { CheckContext } from '../check.js';
+import { nodeEndpoint } from '../endpoint.js';
+import { attempt, type Judging, observe, together } from '../judging.js';
+import { identityOf, nodesReachedThrough, probedNodes } from '../nodes.js';
+import { toNode } from '../probes/http.js';
+import { isSkippedForMissingSetting, needMissing, withData } from '../results.js';
+import { sharedAcrossCases } from '../shared.js';
+import { type ChatData, type ChatKind, sendAndJudgeChat } from './chat-result.js';
+import { chatWithinTimeout } from './chat-within-timeout.js';
+import { lookUpDisabled } from './disabled-providers.js';
+import type { Chat } from './identity-chat.js';
+import { fetchRouteProviders, type RouteProviders } from './members.js';
+import { explainByMissingRole } from './role.js';
+import { sendChat, sendThroughBalancer } from './send-chat.js';
+import { whyNoStream } from './streamable.js';
+
+// Sends a chat over a route of the cluster file and evaluates the response. Each `yield*` sends requests and waits for their responses.
+
+/** A route, and the chat with which one identity calls it. */
+export interface RouteAndChat {
+  readonly route: Route;
+  readonly chat: Chat;
+}
+
+const kindOf = (model: ModelRef): string => (model.kind === 'provider' ? 'direct' : model.kind);
+
+/** Returns the route and chat of a test case, or undefined if its route, identity or model is unknown. */
+export function routeAndChatOf(ctx: CheckContext, testCase: TestCase): RouteAndChat | undefined {
+  const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
+  const identity = identityOf(ctx.cluster, testCase.identity ?? '');
+  const model = route === undefined ? undefined : ctx.contract.parseModel(route.model);
+  if (route === undefined || identity === undefined || model === undefined) return undefined;
+  const promptOption = route.expect.prompt === undefined ? {} : { routePrompt: route.expect.prompt };
+  const streamOption = route.expect.streaming === true ? { stream: true as const } : {};
+  // `lookTwice` repeats the chat once if its response is too slow.
+  return { route, chat: { identity, model, lookTwice: true, ...promptOption, ...streamOption } };
+}
+
+export const destinationOf = (testCase: TestCase): Destination =>
+  testCase.node === undefined ? { kind: 'balancer' } : toNode(testCase.node);
+
+/** Returns the providers of the chat's model according to each node that the test case may reach. Unreadable listings are left out. */
+function* providerListingsOf(ctx: CheckContext, testCase: TestCase, { identity, model }: Chat): Judging<readonly RouteProviders[]> {
+  const nodes = nodesReachedThrough(ctx, destinationOf(testCase));
+  const listings = yield* together(nodes.map((node) => attempt(fetchRouteProviders(ctx, toNode(node), model, identity))));
+  return listings.filter((listing) => listing.kind === 'value').map(({ value }) => value);
+}
+
+/** Returns the providers that may write an autoselect's response. A provider that it calls only to choose a model is not among them. */
+function* respondersOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Pick<Partial<ChatData>, 'responders'>> {
+  if (chat.model.kind !== 'autoselect') return {};
+  const listings = yield* providerListingsOf(ctx, testCase, chat);
+  return { responders: uniq(listings.flatMap(({ responders = [] }) => responders)).toSorted() };
+}
+
+/** Returns the provider, or the candidate providers, of a test case as `Factors`: the properties by which the diagnosis groups results. */
+export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: RouteAndChat): Judging<Factors> {
+  const { model } = chat;
+  if (model.kind === 'provider' || model.kind === 'user-provider') return { provider: model.id };
+  const listings = yield* providerListingsOf(ctx, testCase, chat);
+  return listings.length === 0 ? {} : { candidates: uniq(listings.flatMap(({ providers }) => providers)).toSorted() };
+}
+
+/**
+ * Sends the chat of a route. If a stream could put a provider into cooldown, the chat is sent without streaming.
+ * The check `streaming` reports the skipped stream.
+ */
+function* send(ctx: CheckContext, testCase: TestCase, { route, chat: declared }: RouteAndChat): Judging<HttpRequest> {
+  const to = destinationOf(testCase);
+  const isUnsafeStream = declared.stream === true && (yield* whyNoStream(ctx, to, route, declared)) !== undefined;
+  const chat = isUnsafeStream ? omit(declared, ['stream']) : declared;
+  const first = to.kind === 'balancer' ? yield* sendThroughBalancer(ctx, chat) : yield* sendChat(ctx, to, chat);
+  return yield* chatWithinTimeout(ctx, route, chat, first);
+}
+
+/** Returns the nodes' result for the balancer's test case too, if every node skipped the chat because the cluster file lacks a key. */
+function* missingSettingResultOfNodes(
+  ctx: CheckContext,
+  testCase: TestCase,
+  result: TestResult,
+): Judging<TestResult<ChatKind> | undefined> {
+  if (testCase.node !== undefined || result.status !== 'not-evaluated') return undefined;
+  const direct = yield* together(probedNodes(ctx.cluster).map(({ id }) => judgeRouteChat(ctx, { ...testCase, node: id, entry: 'direct' })));
+  return direct.every(({ verdict }) => isSkippedForMissingSetting(verdict)) ? direct[0]?.verdict : undefined;
+}
+
+const DEFAULT_EXPECTATION: Expectation = { status: 200 };
+
+/** The judged chat of a route. The checks `route-matrix`, `latency` and `cost` all use it. */
+export interface RouteChat {
+  /** The test result of the chat. */
+  readonly verdict: TestResult<ChatKind>;
+  /** The request (`question`) and its outcome. Undefined if nothing was sent. */
+  readonly sent?: { readonly question: HttpRequest; readonly observation: Observation };
+}
+
+function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
+  const routeAndChat = routeAndChatOf(ctx, testCase);
+  if (routeAndChat === undefined)
+    return { verdict: needMissing('a model in a known grammar', `the model of ${testCase.route} is not a valid model name`) };
+  const { chat, route } = routeAndChat;
+  const factors = yield* chatFactors(ctx, testCase, routeAndChat);
+  const { provider, candidates } = factors;
+  const data = {
+    kind: kindOf(chat.model),
+    ...omitUndefined({ provider, candidates }),
+    ...(yield* respondersOf(ctx, testCase, chat)),
+  };
+  const sending = yield* attempt(send(ctx, testCase, routeAndChat));
+  if (sending.kind === 'ended') return { verdict: { ...withData<ChatKind>(sending.verdict, data), factors } };
+  const request = sending.value;
+  const sent = { question: request, observation: yield* observe(request) };
+  const destination = destinationOf(testCase);
+  const isStream = request.chat?.stream === true;
+  const result = yield* sendAndJudgeChat(ctx, request, data, { ...DEFAULT_EXPECTATION, ...route.expect, streaming: isStream });
+  // This reads MySQL and Redis, so that the diagnosis can later report why the provider is disabled and until when.
+  if (result.code === 'in-cooldown') yield* lookUpDisabled(ctx, request);
+  // This reads the types of the providers, so that the diagnosis can later recognise a known defect of the AISBF release.
+  const mayBeDefect = result.code === 'internal-error' || result.data.because === 'would-trip-cooldown';
+  if (mayBeDefect && destination.kind === 'node') yield* attempt(nodeEndpoint(ctx, destination.id, 'providers'));
+  const roleResult = yield* explainByMissingRole(ctx, destination, route, isStream ? chat : omit(chat, ['stream']), result);
+  if (roleResult !== undefined) return { verdict: { ...withData<ChatKind>(roleResult, data), factors }, sent };
+  const missingSettingResult = yield* missingSettingResultOfNodes(ctx, testCase, result);
+  if (missingSettingResult !== undefined) return { verdict: { ...missingSettingResult, factors }, sent };
+  const destinationLabel = destination.kind === 'node' ? destination.id : 'the balancer';
+  const reason = `${route.id} as ${chat.identity.id} through ${destinationLabel}: ${result.reason}`;
+  return { verdict: { ...result, reason, factors }, sent };
+}
+
+const cacheKeyOf = ({ node, identity, route }: TestCase): string => JSON.stringify([node, identity, route]);
+
+/** Sends and judges the chat of one route, by one identity, through one node or the balancer. All checks share the result. */
+export const judgeRouteChat: (ctx: CheckContext, testCase: TestCase) => Judging<RouteChat> = sharedAcrossCases(cacheKeyOf, judgeChat);

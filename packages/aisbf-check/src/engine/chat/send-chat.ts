@@ -1,0 +1,206 @@
+import type { ChatTarget } from '../../contracts/contract.js';
+import { destinationName } from '../../model/key.js';
+import { memoizePerObject } from '../../model/once.js';
+import type { Destination, HttpRequest } from '../../model/probe-request.js';
+import type { ProbeResult } from '../../model/test-result.js';
+import type { CheckContext } from '../check.js';
+import { attempt, end, type Judging, observe, observeAll, together } from '../judging.js';
+import { identityOf, probedNodes } from '../nodes.js';
+import { chatRequest, modelName, routesByModel } from '../probes/chat.js';
+import { toNode } from '../probes/http.js';
+import { needMissing, skippedForMissingSetting } from '../results.js';
+import { sharedAcrossCases } from '../shared.js';
+import { soleCallerKey } from '../sole-callers.js';
+import { type ChatAttempt, type ChatRequestBuilder, tryChatTargets } from './chat-targets.js';
+import { controlChatsFor } from './controls.js';
+import { reachableProviders } from './disabled-providers.js';
+import type { Chat } from './identity-chat.js';
+import { isIdentityRejected } from './identity-rejected.js';
+import { fetchRouteProviders, type RouteProviders } from './members.js';
+import { waitForSentinel } from './sentinel.js';
+import { withStreamEnding } from './streamable.js';
+
+// Sends chats without putting a failing provider into cooldown, which would affect real users.
+// A chat's "targets" are the pairs of path and model name that may serve it. Some imported names call a target a `way`.
+
+/** With a small budget, only one assigned identity calls a route on a node. Returns the chat with that identity, if one is assigned. */
+function withAssignedCaller(ctx: CheckContext, node: string, chat: Chat): Chat {
+  const { cluster, soleCallers } = ctx;
+  if (soleCallers === undefined) return chat;
+  const isStream = (streaming?: boolean): boolean => streaming === true;
+  const route = routesByModel(ctx)[modelName(chat.model)]?.find(
+    ({ identities, expect }) =>
+      identities.includes(chat.identity.id) && isStream(expect.streaming) === isStream(chat.stream) && expect.prompt === chat.routePrompt,
+  );
+  const assignedId = soleCallers.get(soleCallerKey(node, route?.id ?? ''));
+  const caller = identityOf(cluster, assignedId ?? '');
+  return caller === undefined ? chat : { ...chat, identity: caller };
+}
+
+interface AddressedChat {
+  readonly to: Destination;
+  readonly chat: Chat;
+}
+
+/** Returns a cache key that is equal for equal chats. */
+const chatCacheKey = ({ identity, model, stream, lookTwice, routePrompt }: Chat): string =>
+  JSON.stringify([identity.id, model, stream, lookTwice, routePrompt]);
+const addressedChatCacheKey = ({ to, chat }: AddressedChat): string => JSON.stringify([destinationName(to), chatCacheKey(chat)]);
+
+/** Returns a name that is equal for chats with the same providers. All identities share a global route, but each user's routes are separate. */
+export function providerGroupNameOf({ identity, model }: Pick<Chat, 'identity' | 'model'>): string {
+  const ownerPrefix = model.kind.startsWith('user-') ? `${identity.username ?? identity.id}'s ` : '';
+  return `${ownerPrefix}${modelName(model)}`;
+}
+
+/** Returns a "skipped" result if the AISBF release has no endpoint for this chat, otherwise undefined. */
+export function whyChatIsImpossible(ctx: CheckContext, { identity, model }: Chat): ProbeResult | undefined {
+  if (ctx.contract.chatWays(model, identity).length > 0) return undefined;
+  return skippedForMissingSetting(
+    'user',
+    `${identity.id} cannot use ${model.kind} ${model.id}, which belongs to a user that the route has to name`,
+  );
+}
+
+/**
+ * Returns a function that builds the request for a destination and a target. If the providers are unknown, the request gets a group name
+ * in the field `sentinel`. The runner sends the chats of such a group one at a time.
+ */
+const requestBuilder =
+  (ctx: CheckContext, chat: Chat, providers: readonly string[] | undefined): ChatRequestBuilder =>
+  (to, way) =>
+    chatRequest(ctx, { to, ...chat, providers, way, ...(providers === undefined ? { sentinel: providerGroupNameOf(chat) } : {}) });
+
+export const NO_CHAT_ENDPOINT = needMissing('a way', 'the contract has no endpoint for it');
+
+const isDirect = ({ model }: Chat): boolean => model.kind === 'provider' || model.kind === 'user-provider';
+
+const targetCache = memoizePerObject((_ctx: CheckContext) => new Map<string, readonly ChatTarget[]>());
+
+/** Returns the targets of a chat. They are cached, because callers compare them with `===`. */
+function targetsOf(ctx: CheckContext, chat: Chat): readonly ChatTarget[] {
+  const cache = targetCache(ctx);
+  const cacheKey = chatCacheKey(chat);
+  const targets = cache.get(cacheKey) ?? ctx.contract.chatWays(chat.model, chat.identity);
+  cache.set(cacheKey, targets);
+  return targets;
+}
+
+/** Waits until a chat with unknown providers may be sent. Returns the target with which it completed on another node, if any. */
+function* waitForTurn(ctx: CheckContext, { to, chat }: AddressedChat): Judging<ChatTarget | undefined> {
+  const buildRequest = requestBuilder(ctx, chat, undefined);
+  const { model } = chat;
+  const send = (node: string) => tryChatTargets(toNode(node), targetsOf(ctx, chat), buildRequest);
+  const previous = yield* waitForSentinel(ctx, { model, group: providerGroupNameOf(chat), send }, to.kind === 'node' ? to.id : undefined);
+  return previous?.meaning?.code === 'completed' ? previous.target : undefined;
+}
+
+/** Sends control chats (direct chats that show whether each provider works), and returns the providers that the chat can reach. */
+function* sendControls(ctx: CheckContext, { to, chat }: AddressedChat, routeProviders: RouteProviders): Judging<readonly string[]> {
+  if (!isDirect(chat)) return yield* reachableProviders(ctx, to, routeProviders);
+  if (chat.stream === true) yield* observeAll(yield* controlChatsFor(ctx, to, routeProviders.members));
+  return routeProviders.providers;
+}
+
+/** Returns the providers that a chat may reach, or undefined if they are unknown. Ends the test case if the destination does not respond. */
+function* providersReached(ctx: CheckContext, { to, chat }: AddressedChat): Judging<readonly string[] | undefined> {
+  const listing = yield* attempt(fetchRouteProviders(ctx, to, chat.model, chat.identity));
+  if (listing.kind === 'ended' && listing.verdict.code === 'no-answer') end(listing.verdict);
+  const providers = listing.kind === 'value' ? yield* sendControls(ctx, { to, chat }, listing.value) : undefined;
+  // A caller that the node rejects reaches no provider, whatever the listings say.
+  if (yield* isIdentityRejected(ctx, to, chat.identity)) return [];
+  return providers;
+}
+
+/** A chat that is safe to send. */
+export interface PreparedChat {
+  readonly buildRequest: ChatRequestBuilder;
+  /** The targets to try, most likely first. */
+  readonly ways: readonly ChatTarget[];
+}
+
+/**
+ * Prepares a chat so that it cannot put a failing provider into cooldown. Ends the test case if the chat cannot or must not be sent.
+ * - Before a rotation, an autoselect or a stream, each of its providers is tested with a control chat on the same node.
+ * - If the providers are unknown, a single node gets the chat before all other nodes.
+ */
+export const prepareChat = sharedAcrossCases(addressedChatCacheKey, function* (ctx, sending: AddressedChat): Judging<PreparedChat> {
+  const { to, chat } = sending;
+  const impossibleResult = whyChatIsImpossible(ctx, chat);
+  if (impossibleResult !== undefined) end(impossibleResult);
+  const providers = yield* providersReached(ctx, sending);
+  const mustWait = providers === undefined && to.kind === 'node';
+  const workingTarget = mustWait ? yield* waitForTurn(ctx, sending) : undefined;
+  const targets = targetsOf(ctx, chat);
+  const buildRequest = requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers);
+  if (workingTarget === undefined) return { buildRequest, ways: targets };
+  return { buildRequest, ways: [workingTarget, ...targets.filter((target) => target !== workingTarget)] };
+});
+
+/** Tries the targets of a chat in order until the destination knows the route. It ignores how other nodes respond. */
+export const tryChat = sharedAcrossCases(addressedChatCacheKey, function* (ctx, sending: AddressedChat): Judging<ChatAttempt> {
+  const { buildRequest, ways } = yield* prepareChat(ctx, sending);
+  return (yield* tryChatTargets(sending.to, ways, buildRequest)) ?? end(NO_CHAT_ENDPOINT);
+});
+
+const sendToEveryNode = (ctx: CheckContext, chat: Chat) =>
+  together(probedNodes(ctx.cluster).map(({ id }) => attempt(tryChat(ctx, { to: toNode(id), chat: withAssignedCaller(ctx, id, chat) }))));
+
+/** Returns the first target with which the chat completed on any node. Undefined if there is only one target, or none completed. */
+const provenTarget = sharedAcrossCases(chatCacheKey, function* (ctx, chat: Chat): Judging<ChatTarget | undefined> {
+  const targets = targetsOf(ctx, chat);
+  if (targets.length < 2) return undefined;
+  const attempts = yield* sendToEveryNode(ctx, chat);
+  const sentChats = attempts.flatMap((outcome) => (outcome.kind === 'value' ? [outcome.value] : []));
+  return targets.find((target) => sentChats.some((sent) => sent.target === target && sent.meaning?.code === 'completed'));
+});
+
+/**
+ * Sends a chat through a node, which may belong to another environment. Returns the request that was sent. Among several targets, it
+ * prefers a target that is known to work. Ends the test case if the chat cannot or must not be sent (see {@link prepareChat}).
+ */
+export function* sendChat(ctx: CheckContext, to: Destination, chat: Chat): Judging<HttpRequest> {
+  const sent = yield* tryChat(ctx, { to, chat });
+  // If the most likely target works here, no other node needs to confirm it.
+  const isProven = sent.target === targetsOf(ctx, chat)[0] && sent.meaning?.code === 'completed';
+  if (to.kind !== 'node' || isProven) return sent.question;
+  const workingTarget = yield* provenTarget(ctx, chat);
+  if (workingTarget === undefined || workingTarget === sent.target) return sent.question;
+  // Another target worked on some node, so send the chat again with that target.
+  const { buildRequest } = yield* prepareChat(ctx, { to, chat });
+  const request = buildRequest(to, workingTarget);
+  if (request === undefined) return sent.question;
+  yield* observe(request);
+  return request;
+}
+
+/**
+ * Returns the providers that a chat may reach through any node. Nodes that reject the caller are ignored. Returns undefined if none of the
+ * remaining nodes lists the providers.
+ */
+function* providersReachedThroughAnyNode(ctx: CheckContext, chat: Chat): Judging<readonly string[] | undefined> {
+  const providersByNode = yield* together(
+    probedNodes(ctx.cluster).map(function* ({ id }): Judging<readonly string[] | 'refused' | 'unknown'> {
+      if (yield* isIdentityRejected(ctx, toNode(id), chat.identity)) return 'refused';
+      const listing = yield* attempt(fetchRouteProviders(ctx, toNode(id), chat.model, chat.identity));
+      return listing.kind === 'value' ? yield* sendControls(ctx, { to: toNode(id), chat }, listing.value) : 'unknown';
+    }),
+  );
+  const accepting = providersByNode.filter((node) => node !== 'refused');
+  const reached = accepting.filter((node) => node !== 'unknown');
+  return accepting.length > 0 && reached.length === 0 ? undefined : [...new Set(reached.flat())];
+}
+
+/** Sends a chat to every node and then through the balancer. This order makes the results comparable, and spares a provider that has just failed. */
+export function* sendThroughBalancer(ctx: CheckContext, chat: Chat): Judging<HttpRequest> {
+  const impossibleResult = whyChatIsImpossible(ctx, chat);
+  if (impossibleResult !== undefined) end(impossibleResult);
+  yield* sendToEveryNode(ctx, chat);
+  const to: Destination = { kind: 'balancer' };
+  const providers = yield* providersReachedThroughAnyNode(ctx, chat);
+  if (providers === undefined) yield* waitForTurn(ctx, { to, chat });
+  const proven = yield* provenTarget(ctx, chat);
+  const targets = proven === undefined ? targetsOf(ctx, chat) : [proven];
+  const sent = yield* tryChatTargets(to, targets, requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers));
+  return sent?.question ?? end(NO_CHAT_ENDPOINT);
+}

@@ -1,0 +1,27 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import type { Contract } from '../../contracts/contract.js';
+import { globalIdentities } from '../nodes.js';
+
+const DIRECT_MODEL_KINDS: readonly string[] = ['provider', 'user-provider'];
+
+/**
+ * Returns the routes whose providers no declared identity can list. To protect the providers, such a route is first tried on a single node,
+ * the sentinel.
+ *
+ * `failoverShows` says whether the run can notice a provider that failed while another one took over the chat. That needs Redis, where the
+ * failed provider gets a cooldown key.
+ */
+export function routesNeedingSentinel(
+  cluster: Cluster,
+  contract: Contract,
+): { readonly routes: readonly string[]; readonly failoverShows: boolean } {
+  const hasUnknownProviders = (kind: string): boolean => {
+    if (DIRECT_MODEL_KINDS.includes(kind)) return false;
+    // No listing has the providers of a user's own route, and only a global identity may list those of the other routes.
+    return kind.startsWith('user-') || globalIdentities(cluster).length === 0;
+  };
+  const routes = cluster.routes
+    .filter(({ model }) => hasUnknownProviders(contract.parseModel(model)?.kind ?? 'provider'))
+    .map(({ id }) => id);
+  return { routes, failoverShows: cluster.redis !== undefined };
+}

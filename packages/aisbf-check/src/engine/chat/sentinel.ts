@@ -1,0 +1,87 @@
+import type { ModelRef } from '../../contracts/contract.js';
+import type { RedisRequest } from '../../model/probe-request.js';
+import type { CheckContext } from '../check.js';
+import { end, type Judging, observe } from '../judging.js';
+import { probedNodes } from '../nodes.js';
+import { modelName } from '../probes/chat.js';
+import { globLiteral, redisRequest } from '../probes/redis.js';
+import { notEvaluated } from '../results.js';
+import type { ChatAttempt } from './chat-targets.js';
+
+// Protects providers from a chat whose providers are unknown: a single node, the "sentinel", gets the chat before all other nodes.
+
+/** Returns the order in which nodes get a chat. Each route starts at a different node, so that first failures do not all land on one node. */
+function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {
+  const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
+  const routeModelNames = ctx.cluster.routes.map((route) => {
+    const routeModel = ctx.contract.parseModel(route.model);
+    return routeModel === undefined ? '' : modelName(routeModel);
+  });
+  const routeIndex = Math.max(0, routeModelNames.indexOf(modelName(model)));
+  const start = routeIndex % Math.max(1, nodes.length);
+  return [...nodes.slice(start), ...nodes.slice(0, start)];
+}
+
+/** Whether the next node must act as the sentinel, because the failure may lie with this node and not with a provider. */
+function* needsNextSentinel({ question: request, meaning: parsedResponse }: ChatAttempt): Judging<boolean> {
+  if (parsedResponse === undefined) return (yield* observe(request)).outcome.kind === 'unanswered';
+  const { code, reachedProvider } = parsedResponse;
+  const isUnrecognizedResponse = code === 'garbage';
+  return !reachedProvider || code === 'internal-error' || code === 'gateway-error' || isUnrecognizedResponse;
+}
+
+/** Builds the Redis scan for providers in cooldown. Returns undefined if no Redis is declared. */
+const cooldownKeysRequest = ({ cluster }: CheckContext, group: string, when: 'before' | 'after'): RedisRequest | undefined =>
+  cluster.redis === undefined
+    ? undefined
+    : redisRequest({ name: 'scan', pattern: `${globLiteral(cluster.redis.cachePrefix)}*provider_disabled:*` }, `${when} ${group}`);
+
+/** Sends a scan and returns the keys that it found, or undefined if there is no scan or no response. */
+function* keysOf(request: RedisRequest | undefined): Judging<readonly string[] | undefined> {
+  if (request === undefined) return undefined;
+  const { outcome } = yield* observe(request);
+  return outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? (outcome.answer.keys ?? []) : undefined;
+}
+
+/** A chat whose providers are unknown. */
+export interface UnknownProvidersChat {
+  readonly model: ModelRef;
+  /** The name shared by all chats that reach the same providers. */
+  readonly group: string;
+  /** Sends the chat to a node. Returns undefined if there is no endpoint for it. */
+  send(node: string): Judging<ChatAttempt | undefined>;
+}
+
+/** Ends the test case if a provider went into cooldown since the first chat. A cooldown reveals a failed provider even after a status 200. */
+function* requireNoCooldown(ctx: CheckContext, group: string): Judging<void> {
+  const before = yield* keysOf(cooldownKeysRequest(ctx, group, 'before'));
+  const afterRequest = cooldownKeysRequest(ctx, group, 'after');
+  const after = yield* keysOf(afterRequest);
+  if (before === undefined || afterRequest === undefined) return;
+  const disabled = after?.find((key) => !before.includes(key));
+  if (disabled === undefined) return;
+  const reason = `the first request put a provider into cooldown (${disabled}), so ${group} was called on no other node`;
+  end(notEvaluated('withheld', reason, [afterRequest.key], { because: 'would-trip-cooldown' }));
+}
+
+/**
+ * Waits until a chat with unknown providers may be sent to a node. One node, the sentinel, gets the chat first, so that a failing provider is
+ * not called through every node. If the sentinel itself fails, the next node takes over. If Redis is declared, the cooldown keys are
+ * compared before and after. The runner stops the remaining chats if a provider fails.
+ *
+ * @param node undefined for the balancer, which comes after all nodes
+ * @returns the last chat that was sent to a sentinel, if any
+ */
+export function* waitForSentinel(ctx: CheckContext, chat: UnknownProvidersChat, node?: string): Judging<ChatAttempt | undefined> {
+  // This scan records the state before the first chat. An equal request is sent only once, so `requireNoCooldown` later gets this response.
+  yield* keysOf(cooldownKeysRequest(ctx, chat.group, 'before'));
+  let last: ChatAttempt | undefined;
+  for (const sentinel of nodesInTurn(ctx, chat.model)) {
+    if (sentinel === node) return last;
+    const sent = yield* chat.send(sentinel);
+    last = sent ?? last;
+    if (sent !== undefined && !(yield* needsNextSentinel(sent))) break;
+  }
+  yield* requireNoCooldown(ctx, chat.group);
+  return last;
+}

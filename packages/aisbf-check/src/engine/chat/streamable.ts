@@ -1,0 +1,85 @@
+import type { Route } from '../../cluster-file/cluster.js';
+import { mayEndStreamsEarly } from '../../contracts/provider-types.js';
+import type { Destination } from '../../model/probe-request.js';
+import type { ProbeResult } from '../../model/test-result.js';
+import type { CheckContext } from '../check.js';
+import { fetchEndpoint } from '../endpoint.js';
+import { attempt, end, type Judging, together } from '../judging.js';
+import { nodesReachedThrough } from '../nodes.js';
+import { toNode } from '../probes/http.js';
+import { needMissing } from '../results.js';
+import type { Chat } from './identity-chat.js';
+import { fetchRouteProviders } from './members.js';
+
+// Decides whether a chat may be streamed. Some AISBF releases fail on a stream to an Ollama provider, and then disable that provider.
+
+/** The type of a provider that the node does not list. */
+const UNKNOWN_TYPE = '';
+
+/** A provider that may write a stream, with its type as a node lists it. */
+interface Responder {
+  readonly provider: string;
+  readonly type: string;
+}
+
+/** Returns the providers that may write the response to a chat on one node. */
+function* respondersOn(ctx: CheckContext, node: string, { identity, model }: Chat): Judging<readonly Responder[]> {
+  const { providers, responders = providers } = yield* fetchRouteProviders(ctx, toNode(node), model, identity);
+  const listed = ctx.contract.providersOf((yield* fetchEndpoint(ctx, toNode(node), 'providers')).value);
+  // A node never lists a user's own providers. Any other unlisted provider does not exist, so it gets no stream.
+  const existing = responders.filter((provider) => model.kind === 'user-provider' || listed.has(provider));
+  return existing.map((provider) => ({ provider, type: listed.get(provider)?.type ?? UNKNOWN_TYPE }));
+}
+
+/** The responders according to the nodes behind a destination. If no node lists them, `unreadable` is the test result that says why. */
+type Listing = { readonly responders: readonly Responder[] } | { readonly unreadable: ProbeResult };
+
+function* listingBehind(ctx: CheckContext, to: Destination, chat: Chat): Judging<Listing> {
+  const nodes = nodesReachedThrough(ctx, to);
+  const listings = yield* together(nodes.map((node) => attempt(respondersOn(ctx, node, chat))));
+  const [first] = listings;
+  if (first?.kind === 'ended' && listings.every(({ kind }) => kind === 'ended')) return { unreadable: first.verdict };
+  return { responders: listings.flatMap((listing) => (listing.kind === 'value' ? listing.value : [])) };
+}
+
+/** Sets `mayEndEarly` on a streamed chat if the AISBF release may drop the end of the stream, so that a missing end is not a failure. */
+export function* withStreamEnding(ctx: CheckContext, to: Destination, chat: Chat): Judging<Chat> {
+  if (chat.stream !== true) return chat;
+  const listing = yield* listingBehind(ctx, to, chat);
+  const types = 'responders' in listing ? listing.responders.map(({ type }) => type) : [UNKNOWN_TYPE];
+  return types.some((type) => mayEndStreamsEarly(ctx.contract, type)) ? { ...chat, mayEndEarly: true } : chat;
+}
+
+function skippedStreamResult(ctx: CheckContext, route: Pick<Route, 'id'>, risk: string): ProbeResult {
+  const defect = `on AISBF ${ctx.contract.release} a stream to an Ollama provider fails and puts it into cooldown on all nodes`;
+  return needMissing('a provider that may be streamed to', `${route.id} was not streamed: ${defect}, and ${risk}`, [], {
+    because: 'stream-may-harm',
+  });
+}
+
+/**
+ * Returns a "skipped" test result if the chat must not be streamed, otherwise undefined. Ends the test case if the nodes fail to list
+ * their providers.
+ */
+export function* whyNoStream(
+  ctx: CheckContext,
+  to: Destination,
+  route: Pick<Route, 'id' | 'forceStream'>,
+  chat: Chat,
+): Judging<ProbeResult | undefined> {
+  // A release that can stream to a provider of unknown type can stream to all providers.
+  if (route.forceStream === true || ctx.contract.streamable(UNKNOWN_TYPE)) return undefined;
+  const listing = yield* listingBehind(ctx, to, chat);
+  if ('unreadable' in listing) {
+    const lacksPrerequisite = listing.unreadable.code === 'need-missing';
+    if (!lacksPrerequisite) end(listing.unreadable);
+    return skippedStreamResult(ctx, route, 'no declared identity can list the providers of this route');
+  }
+  const unsafeResponder = listing.responders.find(({ type }) => !ctx.contract.streamable(type));
+  if (unsafeResponder === undefined) return undefined;
+  return skippedStreamResult(
+    ctx,
+    route,
+    unsafeResponder.type === UNKNOWN_TYPE ? `the type of ${unsafeResponder.provider} is unknown` : `${unsafeResponder.provider} is one`,
+  );
+}

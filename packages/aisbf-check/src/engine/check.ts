@@ -1,0 +1,87 @@
+/** Defines what a check is. */
+
+import type { Cluster } from '../cluster-file/cluster.js';
+import type { Contract } from '../contracts/contract.js';
+import type { Effect } from '../model/effect.js';
+import type { Layer, Severity, TestCase } from '../model/test-case.js';
+import type { ResultKind, TestResult } from '../model/test-result.js';
+import type { SkipReason } from './declare.js';
+import type { Judging } from './judging.js';
+import type { SoleCallers } from './sole-callers.js';
+
+/** The inputs of a check other than probe responses. It is plain data and does no I/O. */
+export interface CheckContext {
+  readonly cluster: Cluster;
+  /** Describes the endpoints and known quirks of the AISBF release under test. */
+  readonly contract: Contract;
+  /** The seed of this run. Unique prompts and row names are derived from it. */
+  readonly seed: string;
+  /** Set if the request budget is too small for every identity to call its routes. Then only one identity, named here, calls a route on a node. */
+  readonly soleCallers?: SoleCallers;
+  /**
+   * Set only while re-evaluating a run that an older version of this tool recorded. The checks then expect the requests of that version.
+   * That version wrote rows for any declared user, and protected an environment only if its name was exactly `production`.
+   */
+  readonly legacyWrites?: true;
+}
+
+/** How many requests a test case sends, and how many of them are chat completions. */
+export interface Cost {
+  readonly requests: number;
+  readonly completions: number;
+}
+
+/** The cost of some of a test case's requests. Parts with the same `sharedAs` name stand for the same requests, and are counted once. */
+export interface CostPart extends Cost {
+  readonly sharedAs?: string | undefined;
+}
+
+/**
+ * A check lists its test cases (`cells`) and evaluates each one (`judge`). It does no I/O: it yields probes (requests), which the runner sends.
+ * `K` declares the codes and data of its results.
+ */
+export interface Check<K extends ResultKind = ResultKind> {
+  readonly id: string;
+  /** Never set at run time. It only carries the type `K` for the compiler. */
+  readonly kind?: K;
+  /** States what holds if the check passes, such as 'every node uses the shared database'. */
+  readonly title: string;
+  readonly layer: Layer;
+  readonly severity: Severity;
+  /** Increase it when the meaning of a result changes. It is stored in the run record. */
+  readonly version: number;
+  /** Returns why the check does not apply to this cluster (no Redis declared, only one node), or undefined if it applies. */
+  notApplicable(ctx: CheckContext): string | undefined;
+  /** Returns the name of the setting that `notApplicable` asks for, if any. Only the built-in checks have this method. */
+  missingSetting?(ctx: CheckContext): string | undefined;
+  /** Returns alternative sets of permissions, any one of which is enough to reach a pass. A read-only check returns `[[]]`. */
+  needs(ctx: CheckContext): readonly (readonly Effect[])[];
+  /** Returns the test cases, for example one for each node. */
+  cells(ctx: CheckContext): readonly TestCase[];
+  /** Evaluates a test case, as a generator: `const observation = yield* observe(probe)`. Equal probes are sent once for all test cases. */
+  judge(testCase: TestCase, ctx: CheckContext): Judging<TestResult<K>>;
+  /** Returns an upper bound of what the test case sends. The run uses it to plan its request budget. */
+  worstCase(testCase: TestCase, ctx: CheckContext): Cost;
+  /** Returns the upper bound in parts, for a check whose test cases share some requests. If present, it is used instead of `worstCase`. */
+  worstCaseParts?(testCase: TestCase, ctx: CheckContext): readonly CostPart[];
+  /** Returns a group name for test cases that send the same requests, so that the budget counts the group once. Undefined means no group. */
+  sharesCost?(testCase: TestCase): string | undefined;
+  /** The id of another check whose test cases send the same requests. If both run, this check costs nothing extra. */
+  readonly asksAs?: string;
+  /** Set if each test case sends one chat: for one route, as one identity, to one node or the balancer. A small budget skips some of these cases. */
+  readonly isChatOfEach?: true;
+}
+
+/** A built-in check as it is written. Its `notApplicable` may return a missing setting together with the reason. */
+interface CheckDefinition<K extends ResultKind> extends Omit<Check<K>, 'notApplicable' | 'missingSetting'> {
+  notApplicable(ctx: CheckContext): SkipReason | string | undefined;
+}
+
+/** Builds a built-in check. `K` declares the codes and data of its results. */
+export function defineCheck<K extends ResultKind = ResultKind>(definition: CheckDefinition<K>): Check<K> {
+  const skipReasonOf = (ctx: CheckContext): SkipReason | undefined => {
+    const reason = definition.notApplicable(ctx);
+    return typeof reason === 'string' ? { why: reason } : reason;
+  };
+  return { ...definition, notApplicable: (ctx) => skipReasonOf(ctx)?.why, missingSetting: (ctx) => skipReasonOf(ctx)?.missingSetting };
+}

@@ -1,0 +1,51 @@
+/** Selects the nodes, identities (API tokens) and routes of a cluster file that the checks work with. */
+
+import type { Cluster, ClusterNode, Identity, Route } from '../cluster-file/cluster.js';
+import type { Effect } from '../model/effect.js';
+import { memoizePerObject } from '../model/once.js';
+import type { Destination } from '../model/probe-request.js';
+import type { CheckContext } from './check.js';
+
+/** Returns the nodes to test. Drained nodes (taken out of service) are left out. */
+export const probedNodes = memoizePerObject((cluster: Cluster): readonly ClusterNode[] =>
+  cluster.nodes.filter((node) => node.drain === undefined),
+);
+
+export const globalIdentities = memoizePerObject((cluster: Cluster): readonly Identity[] =>
+  cluster.identities.filter((identity) => identity.kind === 'global'),
+);
+
+/** Returns the user identities that have a username: the dedicated test user (`harness`) first, then plain users, then administrators. */
+export function userIdentities(cluster: Cluster): readonly Identity[] {
+  const rank = (identity: Identity): number => {
+    if (identity.harness) return 0;
+    return identity.role === 'admin' ? 2 : 1;
+  };
+  return cluster.identities
+    .filter((identity) => identity.kind === 'user' && identity.username !== undefined)
+    .toSorted((a, b) => rank(a) - rank(b));
+}
+
+/** Returns the routes whose chats should succeed, leaving out those that are declared to be rejected. */
+export const routesExpectedToSucceed = ({ routes }: Cluster): readonly Route[] => routes.filter(({ expect }) => expect.status === 200);
+
+/** The dedicated test user, if the cluster file declares one. */
+export const testUserOf = (cluster: Cluster): Identity | undefined => userIdentities(cluster).find(({ harness }) => harness === true);
+
+/**
+ * Returns the users whose database rows a check may write. Normally that is only the dedicated test user.
+ * `legacyWrites` is set when an old run record is re-evaluated, and permits every user.
+ */
+export const writableUsers = ({ cluster, legacyWrites }: CheckContext): readonly Identity[] =>
+  userIdentities(cluster).filter(({ harness }) => harness === true || legacyWrites === true);
+
+export const identityOf = (cluster: Cluster, id: string): Identity | undefined => cluster.identities.find((identity) => identity.id === id);
+
+/** True if the user has permitted this side effect. Reading is always permitted. */
+export const isEffectAllowed = (ctx: CheckContext, effect: Effect): boolean => effect === 'read' || ctx.cluster.allow.includes(effect);
+
+/** Returns the nodes of this cluster that a request to this destination may reach. */
+export function nodesReachedThrough({ cluster }: CheckContext, to: Destination): readonly string[] {
+  if (to.kind === 'node') return [to.id];
+  return to.kind === 'balancer' ? probedNodes(cluster).map(({ id }) => id) : [];
+}

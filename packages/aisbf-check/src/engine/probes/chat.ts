@@ -1,0 +1,149 @@
+import { groupBy } from 'es-toolkit';
+import type { Identity, Route } from '../../cluster-file/cluster.js';
+import type { CacheKeyParts, ChatTarget, ModelRef } from '../../contracts/contract.js';
+import { MAX_TOKENS } from '../../contracts/useful-completion.js';
+import { destinationName, digest, requestKey } from '../../model/key.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
+import { memoizePerObject } from '../../model/once.js';
+import type { Bearer, ChatHarm, Destination, HttpRequest } from '../../model/probe-request.js';
+import type { CheckContext } from '../check.js';
+import { factorsOf } from './http.js';
+
+export { MAX_TOKENS };
+
+// Builds chat requests. A model names either one provider, or a group of models from which the node chooses (a rotation or an autoselect).
+
+const NONCE_LENGTH = 20;
+
+export interface ChatOptions {
+  readonly to: Destination;
+  readonly identity: Identity;
+  readonly model: ModelRef;
+  /** Every provider that the chat may reach, or undefined if they are unknown. */
+  readonly providers: readonly string[] | undefined;
+  /** The endpoint and model name to send. Defaults to those that fit the identity's declared role. */
+  readonly way?: ChatTarget;
+  /** Names a group of chats with unknown providers. The runner sends them one at a time and stops after the first provider failure. */
+  readonly sentinel?: string;
+  /** Distinguishes chats that must not share a completion. */
+  readonly nth?: number | string;
+  /** Uses the prompt that was generated for this other destination. By default each destination gets a different prompt. */
+  readonly promptOf?: Destination;
+  /** Repeats the exact prompt of another chat. By default a unique prompt is generated. */
+  readonly prompt?: string;
+  /** A route's `expect.prompt`: it replaces the usual words after the unique prefix. */
+  readonly routePrompt?: string;
+  readonly stream?: true;
+  /** Set if the AISBF release is known to drop the end of this provider's streams. */
+  readonly mayEndEarly?: true | undefined;
+  /** Repeats the chat once if its response exceeds the latency limit of its routes. */
+  readonly lookTwice?: true;
+}
+
+/** Returns a cluster-wide name for a user's provider, by which the runner tracks its failures. Two users may use the same provider id. */
+export const userProviderName = (identity: Identity, id: string): string => `user/${identity.username ?? identity.id}/${id}`;
+
+export const modelName = (model: ModelRef): string =>
+  model.kind === 'provider' ? `${model.id}/${model.model}` : `${model.kind}/${model.id}`;
+
+/** Returns a prompt that is unique to this run. The same destination, identity, model and `nth` always give the same prompt. */
+export function promptFor(ctx: CheckContext, options: Pick<ChatOptions, 'to' | 'identity' | 'model' | 'nth'>): string {
+  const nonce = digest(
+    [ctx.seed, destinationName(options.to), options.identity.id, modelName(options.model), options.nth ?? 0],
+    NONCE_LENGTH,
+  );
+  return `aisbf-check ${nonce}: please answer with the one word ok.`;
+}
+
+/** Streams need a longer response: a single word arrives in one chunk whether or not a proxy buffers it. */
+const STREAM_PROMPT = 'please count from one to twenty in words.';
+
+/** Applies the route's prompt or the stream prompt. The unique prefix stays, so that no cache responds in place of the provider. */
+function withCustomPrompt(prompt: string, { routePrompt, stream }: ChatOptions): string {
+  const instruction = routePrompt ?? (stream ? STREAM_PROMPT : undefined);
+  // Everything after the colon that ends the unique prefix is replaced.
+  return instruction === undefined ? prompt : prompt.replace(/: .*$/, () => `: ${instruction}`);
+}
+
+export const messagesOf = (prompt: string): CacheKeyParts['messages'] => [{ role: 'user', content: prompt }];
+
+/** Classifies a model by how it reaches providers. The runner uses this to avoid harm: failed chats can put a provider into cooldown. */
+export function providerRoutingKind(model: ModelRef): ChatHarm['kind'] {
+  if (model.kind === 'provider' || model.kind === 'user-provider') return 'direct';
+  return model.kind === 'rotation' || model.kind === 'user-rotation' ? 'rotation' : 'autoselect';
+}
+
+/** Returns the provider that a direct model names, or undefined for rotations and autoselects. */
+export function directProvidersOf(model: ModelRef, identity: Identity): readonly string[] | undefined {
+  if (model.kind === 'provider') return [model.id];
+  return model.kind === 'user-provider' ? [userProviderName(identity, model.id)] : undefined;
+}
+
+/** Indexes the declared routes by model name. There are routes x nodes chats, so a search of all routes for each chat would be too slow. */
+export const routesByModel = memoizePerObject(
+  ({ cluster, contract }: CheckContext): Readonly<Partial<Record<string, readonly Route[]>>> =>
+    groupBy(cluster.routes, (route) => {
+      const model = contract.parseModel(route.model);
+      return model === undefined ? '' : modelName(model);
+    }),
+);
+
+/** Returns the highest latency limit of the routes that send this chat. Undefined if no route sends it, or one of them has no limit. */
+function latencyLimitMs(ctx: CheckContext, { identity, model }: Pick<ChatOptions, 'identity' | 'model'>): number | undefined {
+  const routes = (routesByModel(ctx)[modelName(model)] ?? []).filter((route) => route.identities.includes(identity.id));
+  const limits = routes.flatMap((route) => route.expect.maxLatencyMs ?? []);
+  return limits.length > 0 && limits.length === routes.length ? Math.max(...limits) : undefined;
+}
+
+/**
+ * Builds the chat request for a destination, identity and model. Every check uses this function, so that they all share one completion.
+ * Returns undefined if the AISBF release has no endpoint where that identity can request that model. The temperature keeps its default.
+ */
+export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpRequest | undefined {
+  const { to, identity, model, nth, stream, lookTwice: repeatIfSlow, ...otherOptions } = options;
+  const target = options.way ?? ctx.contract.chatTarget(model, identity);
+  if (target === undefined) return undefined;
+  const bearer: Bearer = to.kind === 'neighbour' ? { kind: 'neighbour', name: to.name } : { kind: 'identity', id: identity.id };
+  const promptOptions = { to: options.promptOf ?? to, identity, model, ...omitUndefined({ nth }) };
+  const prompt = options.prompt ?? withCustomPrompt(promptFor(ctx, promptOptions), options);
+  const body = { model: target.model, messages: messagesOf(prompt), max_tokens: MAX_TOKENS, ...(stream ? { stream: true } : {}) };
+  const httpFields = { to, bearer, method: 'POST' as const, path: target.path, body };
+  const promptSource = options.promptOf === undefined ? undefined : destinationName(options.promptOf);
+  // The variant tells apart chats that differ only in their prompts.
+  const variant = [promptSource, nth].filter((label) => label !== undefined).join(' ');
+  const lateAfterMs = latencyLimitMs(ctx, options);
+  // The runner sends the repetition only after a slow response. It is built without `lookTwice`, so the recursion stops there.
+  const repetition =
+    repeatIfSlow && lateAfterMs !== undefined
+      ? chatRequest(ctx, { to, identity, model, nth: 'again', ...(stream ? { stream } : {}), ...otherOptions })
+      : undefined;
+  const providerFactor = model.kind === 'provider' || model.kind === 'user-provider' ? { provider: model.id } : {};
+  const sentinel = options.providers === undefined ? options.sentinel : undefined;
+  const again = repetition === undefined ? undefined : { key: repetition.key, body: repetition.body };
+  return {
+    kind: 'http',
+    key: requestKey({ ...httpFields, ...omitUndefined({ nth }) }),
+    effect: 'spends',
+    // The diagnosis groups results by these attributes.
+    factors: { ...factorsOf(to, bearer), ...providerFactor, ...omitUndefined({ candidates: options.providers }) },
+    ...httpFields,
+    chat: {
+      kind: providerRoutingKind(model),
+      providers: options.providers,
+      ...omitUndefined({ sentinel, lateAfterMs, again }),
+      ...(stream ? { stream } : {}),
+      ...(options.mayEndEarly ? { mayEndEarly: true } : {}),
+      ...(variant === '' ? {} : { variant }),
+    },
+  };
+}
+
+/** Returns the key of this chat in the response cache, without the Redis prefix. */
+export function cacheKeyOf(ctx: CheckContext, options: Pick<ChatOptions, 'to' | 'identity' | 'model' | 'nth'>, endpoint: string): string {
+  return ctx.contract.cacheKey({
+    endpoint,
+    model: options.model.kind === 'provider' ? options.model.model : options.model.id,
+    messages: messagesOf(promptFor(ctx, options)),
+    maxTokens: MAX_TOKENS,
+  });
+}

@@ -1,0 +1,28 @@
+import { isPlainObject, memoize } from 'es-toolkit';
+import { chatTimeouts, nonChatTimeouts, specTimeouts, type Timeouts } from '../../cluster-file/timeouts.js';
+import { memoizePerObject } from '../../model/once.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import type { CheckContext } from '../check.js';
+import { modelName, routesByModel } from './chat.js';
+
+/** Returns a cached lookup from the model name in a chat's body to the time-outs of the routes that use this model. */
+const timeoutsByModel = memoizePerObject((ctx: CheckContext) => {
+  const { cluster, contract } = ctx;
+  // A model that no route names is being tested as a member of a rotation (a group of models), and any route may depend on it.
+  const timeoutsOfAllRoutes = chatTimeouts(cluster.limits, cluster.routes);
+  return memoize((requestedModel: string): Timeouts => {
+    const model = contract.parseModel(requestedModel);
+    const routes = model === undefined ? undefined : routesByModel(ctx)[modelName(model)];
+    return routes === undefined ? timeoutsOfAllRoutes : chatTimeouts(cluster.limits, routes);
+  });
+});
+
+/** Returns the time-outs of a request. The runner applies them, and reports quote them. */
+export function timeoutsOf(ctx: CheckContext, { chat, body, step: specStep }: HttpRequest): Timeouts {
+  // A spec is a test that the user wrote. Its steps may set their own time-out, and belong to no declared route.
+  if (specStep?.timeoutMs !== undefined) return specTimeouts(specStep.timeoutMs);
+  if (specStep !== undefined && chat !== undefined) return chatTimeouts(ctx.cluster.limits, []);
+  if (chat === undefined) return nonChatTimeouts(ctx.cluster.limits);
+  const requestedModel = isPlainObject(body) ? String(body['model']) : '';
+  return timeoutsByModel(ctx)(requestedModel);
+}

@@ -1,0 +1,37 @@
+import type { ResponseView } from '../contracts/contract.js';
+import { responseView } from '../contracts/http-response.js';
+import { interpretResponse } from '../contracts/reading.js';
+import type { Outcome } from '../model/observation.js';
+import type { ResponseCondition, Step } from '../model/probe-request.js';
+
+const isObject = (value: unknown): value is { readonly [key: string]: unknown } =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+const listIn = (json: unknown, key: string): readonly unknown[] | undefined => {
+  const list = isObject(json) ? json[key] : undefined;
+  return Array.isArray(list) ? list : undefined;
+};
+
+/** True if the response has the JSON list `condition.list`, and the item is present in it or absent from it, as the condition demands. */
+function matchesListing(view: ResponseView, condition: ResponseCondition): boolean {
+  if (condition.kind !== 'item' || view.status !== 200) return false;
+  const list = listIn(view.json, condition.list);
+  if (list === undefined) return false;
+  const isPresent = list.some((item) => isObject(item) && item[condition.key] === condition.value);
+  return isPresent === condition.present;
+}
+
+/**
+ * Returns true if a polled response meets the condition that the poll waits for: a rejection, SQL rows, or an item in a JSON list.
+ * An unrelated response, such as an error page, shows neither the presence nor the absence of an item.
+ */
+export function meetsResponseCondition(request: Step, outcome: Outcome, condition: ResponseCondition): boolean {
+  if (outcome.kind !== 'answered') return false;
+  if (condition.kind === 'refusal') return interpretResponse(request, outcome).refusal === condition.refusal;
+  const response = outcome.answer;
+  if (response.kind === 'sql') {
+    const hasRows = response.rows.length > 0;
+    return condition.kind === 'rows' && hasRows === condition.present;
+  }
+  return response.kind === 'http' && matchesListing(responseView(response), condition);
+}

@@ -1,0 +1,11 @@
+import type { ProbeRequest } from '../model/probe-request.js';
+import { end, type Judging, observe } from './judging.js';
+import { type Answered, responseOf } from './responses.js';
+import { rateLimitResult } from './without-response.js';
+
+/** Sends a probe and returns its HTTP response. Ends the test case if there is no response, or if the node rate-limited this client. */
+export function* sendUnlessRateLimited(request: ProbeRequest): Judging<Answered> {
+  const response = responseOf(request, yield* observe(request));
+  const limited = rateLimitResult(request, response.view);
+  return limited === undefined ? response : end(limited);
+}

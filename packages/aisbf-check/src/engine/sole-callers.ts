@@ -1,0 +1,30 @@
+import type { TestCase } from '../model/test-case.js';
+
+/**
+ * Normally every identity calls each of its routes on each node. If the budget is too small for that, only one identity calls a route on
+ * a node: the sole caller. This map leads from a node and route ({@link soleCallerKey}) to the id of that identity.
+ */
+export type SoleCallers = ReadonlyMap<string, string>;
+
+export const soleCallerKey = (node: string, route: string): string => `${node} ${route}`;
+
+interface PlannedCases {
+  /** The test cases of the plan. */
+  readonly cells: readonly TestCase[];
+  /** The number of chat completions that the full plan would need. It is set only if the plan was reduced. */
+  readonly completionsForAll?: number;
+}
+
+/** Returns the sole callers of a plan that was reduced to fit the budget, or undefined if every identity calls its routes. */
+export function soleCallersIn({ cells: testCases, completionsForAll }: PlannedCases): SoleCallers | undefined {
+  if (completionsForAll === undefined) return undefined;
+  const callers = new Map<string, string>();
+  // The list is reversed so that the first test case for a node and route wins.
+  // That test case belongs to the `route-matrix` check. Later checks may use other identities.
+  for (const { node, identity, route, entry } of testCases.toReversed()) {
+    const bypassesBalancer = entry === 'direct';
+    if (!bypassesBalancer || node === undefined || identity === undefined || route === undefined) continue;
+    callers.set(soleCallerKey(node, route), identity);
+  }
+  return callers;
+}

@@ -1,0 +1,94 @@
+/**
+ * Turns a request without a usable response into a test result. The outcome of a request is `answered`, `unanswered` (it was sent and
+ * failed) or `withheld` (it was never sent). A store is MySQL or Redis.
+ */
+
+import type { ResponseView } from '../contracts/contract.js';
+import { clientRateLimitSchema } from '../contracts/schemas.js';
+import { destinationName } from '../model/key.js';
+import type { ErrorClass, Outcome } from '../model/observation.js';
+import { omitUndefined } from '../model/omit-undefined.js';
+import type { ProbeRequest } from '../model/probe-request.js';
+import type { ProbeResult } from '../model/test-result.js';
+
+import { fail, needMissing, notEvaluated, unknown } from './results.js';
+
+const targetName = (request: ProbeRequest): string => {
+  if (request.kind === 'http' || request.kind === 'tls')
+    return request.to.kind === 'balancer' ? 'the balancer' : destinationName(request.to);
+  if (request.kind === 'sql') return 'MySQL';
+  return request.kind === 'redis' ? 'Redis' : 'a store';
+};
+
+/** These errors are caused by the connection settings in the cluster file, not by the store. */
+const ACCESS_PROBLEMS: Partial<Record<ErrorClass, string>> = {
+  'store-rejected': 'rejects the credentials',
+  'store-denied': 'denies permission to the account',
+  'store-tls': 'cannot be reached with these TLS settings',
+  'store-unknown-database': 'has no such database',
+};
+const OUTAGE_DESCRIPTIONS: Partial<Record<ErrorClass, string>> = {
+  'store-refused': 'is unreachable',
+  'store-timeout': 'timed out',
+  'store-unready': 'rejects commands',
+  'store-connection-limit': 'accepts no more connections',
+};
+/** With these errors the store is reachable and rejects only this statement. */
+const QUERY_FAILED: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['store-error', 'store-locked', 'store-read-only']);
+
+/** Returns the store that a key of the cluster file, such as `mysql.url`, belongs to. */
+function storeOfSetting(setting: string | undefined): string | undefined {
+  if (setting?.startsWith('mysql')) return 'MySQL';
+  return setting?.startsWith('redis') ? 'Redis' : undefined;
+}
+
+/** Returns the result for a failed request to a store. It names the error and the cluster file key of the connection. */
+function storeResult(outcome: Extract<Outcome, { kind: 'unanswered' }>, defaultName: string, evidence: readonly string[]): ProbeResult {
+  const { class: errorClass, message, setting } = outcome;
+  const store = storeOfSetting(setting) ?? defaultName;
+  const data = { class: errorClass, message, ...omitUndefined({ setting }) };
+  const accessProblem = ACCESS_PROBLEMS[errorClass];
+  if (accessProblem !== undefined)
+    return unknown('store-access', `${store} ${accessProblem}${setting === undefined ? '' : ` in ${setting}`}: ${message}`, evidence, data);
+  if (QUERY_FAILED.has(errorClass)) return unknown('query-failed', `${store} failed the query: ${message}`, evidence, data);
+  return unknown(
+    'store-unreachable',
+    `${store} ${OUTAGE_DESCRIPTIONS[errorClass] ?? `did not respond (${errorClass})`}: ${message}`,
+    evidence,
+    data,
+  );
+}
+
+/** Returns the test result for a request that was skipped or got no response, or undefined if it got a response. */
+export function withoutResponse(request: ProbeRequest, outcome: Outcome | undefined): ProbeResult | undefined {
+  const evidence = [request.key];
+  if (outcome === undefined || (outcome.kind === 'withheld' && outcome.because === 'not-asked'))
+    return notEvaluated('withheld', outcome?.detail ?? `${request.key} was not sent`, evidence, { because: 'not-asked' });
+  if (outcome.kind === 'withheld') {
+    // `need-missing` means that a prerequisite is missing. `detail` names the prerequisite.
+    if (outcome.because === 'need-missing') return needMissing(outcome.detail, `skipped: ${outcome.detail}`, evidence);
+    return notEvaluated('withheld', `skipped (${outcome.because}): ${outcome.detail}`, evidence, { because: outcome.because });
+  }
+  if (outcome.kind === 'answered') return undefined;
+  // The observer is the machine that runs this tool.
+  if (outcome.class === 'observer')
+    return unknown('observer-failed', `this machine could not send to ${targetName(request)}: ${outcome.message}`, evidence, {
+      class: outcome.class,
+    });
+  if (outcome.class === 'proxy') {
+    const { url = '', trouble = 'failed' } = outcome.proxy ?? {};
+    return unknown('proxy-failed', outcome.message, evidence, { class: outcome.class, proxy: url, trouble });
+  }
+  if (request.kind !== 'http' && request.kind !== 'tls') return storeResult(outcome, targetName(request), evidence);
+  if (outcome.class === 'too-large' && request.kind === 'http') {
+    const message = `${request.method} ${request.path} of ${targetName(request)}: ${outcome.message}`;
+    return fail('too-long', `a response is too long or never ends: ${message}`, evidence, { class: outcome.class, message });
+  }
+  return fail('no-answer', `${targetName(request)} did not respond (${outcome.class})`, evidence, { class: outcome.class });
+}
+
+/** Returns a failure if the node applied its client rate limit to the request (HTTP 429), otherwise undefined. */
+export function rateLimitResult(request: ProbeRequest, view: ResponseView): ProbeResult | undefined {
+  if (view.status !== 429 || !clientRateLimitSchema.safeParse(view.json).success) return undefined;
+  return fail('rate-limited', `${targetName(request)} rate-limits its clients`, [request.key], { by: 'client', status: view.status });
+}
