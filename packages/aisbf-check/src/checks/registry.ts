@@ -3,7 +3,6 @@ import { authMatrix } from './audit/auth-matrix/check.js';
 import { configConvergence } from './audit/config-convergence/check.js';
 import { crossOrigin } from './audit/cross-origin/check.js';
 import { dashboardSession } from './audit/dashboard-session/check.js';
-import { duplicateChats } from './audit/duplicate-chats/check.js';
 import { isolation } from './audit/isolation/check.js';
 import { privateResponses } from './audit/private-responses/check.js';
 import { requestSize } from './audit/request-size/check.js';
@@ -14,6 +13,8 @@ import { streaming } from './audit/streaming/check.js';
 import { clockSkew } from './verify/clock-skew/check.js';
 import { consistency } from './verify/consistency/check.js';
 import { cost } from './verify/cost/check.js';
+import { databaseState } from './verify/database-state/check.js';
+import { duplicateChats } from './verify/duplicate-chats/check.js';
 import { identities } from './verify/identities/check.js';
 import { latency } from './verify/latency/check.js';
 import { migrationLevel } from './verify/migration-level/check.js';
@@ -29,7 +30,6 @@ import { sharedDatabase } from './verify/shared-database/check.js';
 import { specs } from './verify/specs/check.js';
 import { tls } from './verify/tls/check.js';
 import { balancerParity } from './watch/balancer-parity/check.js';
-import { databaseState } from './watch/database-state/check.js';
 import { redisHealth } from './watch/redis-health/check.js';
 
 /** The checks are ordered from a single node's own responses to what a client sees. Add a new check here. */

@@ -1,4 +1,4 @@
-import { casesWithOneUsageRow } from '../checks/audit/duplicate-chats/subjects.js';
+import { casesWithOneUsageRow } from '../checks/verify/duplicate-chats/subjects.js';
 import type { CheckContext } from '../engine/check.js';
 import { memoizePerObject } from '../model/once.js';
 import type { TestCase } from '../model/test-case.js';

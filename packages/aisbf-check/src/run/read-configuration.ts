@@ -1,8 +1,8 @@
 import { configurationSnapshotOf } from '../changes/against/snapshot.js';
+import { connectionsRequest, settingsRequest } from '../checks/verify/database-state/requests.js';
 import { tokenOwnerRequest } from '../checks/verify/identities/token-owner.js';
 import { migrationLevel } from '../checks/verify/migration-level/check.js';
 import { inventoryRequests } from '../checks/verify/shared-database/schema.js';
-import { connectionsRequest, settingsRequest } from '../checks/watch/database-state/requests.js';
 import { watchRequest } from '../checks/watch/redis-health/watch.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import { type CheckContext, defineCheck } from '../engine/check.js';

@@ -2,9 +2,9 @@
 
 import { groupBy, orderBy, uniq } from 'es-toolkit';
 import stringify from 'fast-json-stable-stringify';
+import { settingsRequest } from '../../checks/verify/database-state/requests.js';
 import { columnsRequest } from '../../checks/verify/migration-level/columns.js';
 import { prefixesOf } from '../../checks/verify/prefix-isolation/declared.js';
-import { settingsRequest } from '../../checks/watch/database-state/requests.js';
 import { globalIdentities, probedNodes } from '../../engine/nodes.js';
 import type { RunView } from '../../judge/run-view.js';
 import {

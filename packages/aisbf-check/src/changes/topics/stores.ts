@@ -4,7 +4,7 @@
  */
 
 import { pick } from 'es-toolkit';
-import { connectionsRequest, settingsRequest } from '../../checks/watch/database-state/requests.js';
+import { connectionsRequest, settingsRequest } from '../../checks/verify/database-state/requests.js';
 import { casesOfCheck, dataStrings } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { SqlRequest } from '../../model/probe-request.js';

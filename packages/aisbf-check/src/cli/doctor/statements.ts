@@ -1,6 +1,7 @@
 import { dashboardTestUser, leftoversRequest } from '../../checks/audit/config-convergence/dashboard-user.js';
 import { globalRoutesOf, tenantsRequest } from '../../checks/audit/isolation/same-id.js';
 import { clockRequest } from '../../checks/verify/clock-skew/clocks.js';
+import { connectionsRequest, settingsRequest, tokenLookupRequest } from '../../checks/verify/database-state/requests.js';
 import { tokenOwnerRequest } from '../../checks/verify/identities/token-owner.js';
 import { columnsRequest } from '../../checks/verify/migration-level/columns.js';
 import { userEndpointRequest } from '../../checks/verify/shared-cache/cache-endpoint.js';
@@ -9,7 +10,6 @@ import { activeTokenRequest } from '../../checks/verify/shared-database/known-to
 import { inventoryRequests } from '../../checks/verify/shared-database/schema.js';
 import { chatThatWritesUsage, usageCountRequest } from '../../checks/verify/shared-database/usage-rows.js';
 import { visibleSchemasRequest } from '../../checks/verify/shared-database/visible.js';
-import { connectionsRequest, settingsRequest, tokenLookupRequest } from '../../checks/watch/database-state/requests.js';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { CheckContext } from '../../engine/check.js';
 import { userIdentities } from '../../engine/nodes.js';

@@ -13,8 +13,8 @@ import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
-import type { DatabaseStateKind } from './kind.js';
-import { loginRequest, speedRequest } from './requests.js';
+import type { DatabaseStateKind } from '../../verify/database-state/kind.js';
+import { loginRequest, speedRequest } from '../../verify/database-state/requests.js';
 import { judgeStalls } from './stalls.js';
 
 /** The maximum number of timed statements. With several samples, one slow moment of MySQL or this machine cannot decide the result. */

@@ -17,11 +17,11 @@ import { countSeparateIncidents, spanLengthMs, type TimeSpan } from '../../../pa
 import { lateWhileOthersFast, PAUSE_MS, pausesOf } from '../../../patterns/pauses.js';
 import { quantile } from '../../../patterns/quantile.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
+import type { DatabaseStateKind } from '../../verify/database-state/kind.js';
+import { repeatedTokenLookup } from '../../verify/database-state/requests.js';
 import { overlapsLogin } from '../queued-requests.js';
 import { mayRepeatReads } from '../repeated-reads.js';
 import { slowNodesIn } from '../slow-nodes.js';
-import type { DatabaseStateKind } from './kind.js';
-import { repeatedTokenLookup } from './requests.js';
 
 /** Token lookups (requests for which a node queries MySQL) suggest stalls if they took this much longer than usual, in 2 separate periods. */
 const LATE_NODE_MS = 300;

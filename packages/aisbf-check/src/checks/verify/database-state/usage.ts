@@ -13,9 +13,9 @@ import { probedNodes } from '../../../engine/nodes.js';
 import { bracketRequest } from '../../../engine/probes/bracket.js';
 import { fail } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
-import { sqlCountOf } from '../../verify/shared-database/canary-row.js';
-import { usageRowsAdded } from '../../verify/shared-database/usage-probe.js';
-import { type CountedChat, chatForUsageCounting, isUsageCount, usageCountRequest } from '../../verify/shared-database/usage-rows.js';
+import { sqlCountOf } from '../shared-database/canary-row.js';
+import { usageRowsAdded } from '../shared-database/usage-probe.js';
+import { type CountedChat, chatForUsageCounting, isUsageCount, usageCountRequest } from '../shared-database/usage-rows.js';
 import type { DatabaseStateKind } from './kind.js';
 import { judgeLostUsage } from './lost-usage.js';
 

@@ -1,11 +1,11 @@
 import { type Check, defineCheck } from '../../../engine/check.js';
 import { missingSettingReason } from '../../../engine/declare.js';
+import { judgeSpeed, MAX_LOGINS, MAX_READINGS } from '../../watch/database-state/speed.js';
+import { STALL_REQUESTS } from '../../watch/database-state/stalls.js';
 import { judgeConnections } from './connections.js';
 import type { DatabaseStateKind } from './kind.js';
 import { judgeLocks } from './locks.js';
 import { maxUsageChats } from './lost-usage.js';
-import { judgeSpeed, MAX_LOGINS, MAX_READINGS } from './speed.js';
-import { STALL_REQUESTS } from './stalls.js';
 import { maxTableRequests } from './tables.js';
 import { judgeWritable } from './writable.js';
 

@@ -1,8 +1,8 @@
 import type { CheckContext } from '../../../engine/check.js';
 import { attempt, type Judging } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
-import { cacheKeyEndpoint, responseKey } from '../../verify/shared-cache/cache-endpoint.js';
-import type { CountedChat } from '../../verify/shared-database/usage-rows.js';
+import { cacheKeyEndpoint, responseKey } from '../shared-cache/cache-endpoint.js';
+import type { CountedChat } from '../shared-database/usage-rows.js';
 
 /** Returns the key of a chat's response in the response cache, if it is known. `nth` distinguishes chats of the same identity and model. */
 export type ResponseKeyOf = (nth?: string) => string | undefined;

@@ -9,8 +9,8 @@ import { bracketRequest } from '../../../engine/probes/bracket.js';
 import { redisRequest } from '../../../engine/probes/redis.js';
 import type { Observation } from '../../../model/observation.js';
 import type { BracketRequest, HttpRequest, ProbeRequest } from '../../../model/probe-request.js';
-import { sqlCountOf } from '../../verify/shared-database/canary-row.js';
-import { type CountedChat, usageCountRequest } from '../../verify/shared-database/usage-rows.js';
+import { sqlCountOf } from '../shared-database/canary-row.js';
+import { type CountedChat, usageCountRequest } from '../shared-database/usage-rows.js';
 
 /** The limits of {@link extraRowWaitMs}. */
 const MIN_WAIT_MS = 300;

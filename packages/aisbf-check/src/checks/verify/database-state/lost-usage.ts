@@ -9,10 +9,10 @@ import { type Judging, observe } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { fail } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
-import { sqlCountOf } from '../../verify/shared-database/canary-row.js';
-import { rowsBefore, usageProbe, usageRowsAdded } from '../../verify/shared-database/usage-probe.js';
-import { chatForUsageCounting, chatThatWritesUsage, usageCountRequest } from '../../verify/shared-database/usage-rows.js';
-import { mayRepeatReads } from '../repeated-reads.js';
+import { mayRepeatReads } from '../../watch/repeated-reads.js';
+import { sqlCountOf } from '../shared-database/canary-row.js';
+import { rowsBefore, usageProbe, usageRowsAdded } from '../shared-database/usage-probe.js';
+import { chatForUsageCounting, chatThatWritesUsage, usageCountRequest } from '../shared-database/usage-rows.js';
 import type { DatabaseStateKind } from './kind.js';
 
 /** Each round sends one chat to every node. With 3 rounds, random row loss looks like a single node's fault in only about 1% of runs. */

@@ -8,7 +8,7 @@ import { rerun } from '../../../../testing/stored/rerun.js';
 import { returning, rewritten } from '../../../../testing/stored/store-responses.js';
 import type { Check } from '../../../engine/check.js';
 import type { Outcome } from '../../../model/observation.js';
-import { routeMatrix } from '../../verify/route-matrix/check.js';
+import { routeMatrix } from '../route-matrix/check.js';
 import { duplicateChats } from './check.js';
 
 const own = '-/alice/alice-own/balancer/-';

@@ -6,10 +6,10 @@ import { goesRed } from '../../../../testing/stored/reds.js';
 import { type RerunOptions, rerun } from '../../../../testing/stored/rerun.js';
 import type { ErrorClass, Outcome, Row } from '../../../model/observation.js';
 import { revocation } from '../../audit/revocation/check.js';
-import { identities } from '../../verify/identities/check.js';
-import { nodeHealth } from '../../verify/node-health/check.js';
-import { routeMatrix } from '../../verify/route-matrix/check.js';
-import { sharedDatabase } from '../../verify/shared-database/check.js';
+import { identities } from '../identities/check.js';
+import { nodeHealth } from '../node-health/check.js';
+import { routeMatrix } from '../route-matrix/check.js';
+import { sharedDatabase } from '../shared-database/check.js';
 import { databaseState } from './check.js';
 
 const rows = (given: readonly Row[], times: { tookMs?: number; connectMs?: number } = {}): Outcome => ({

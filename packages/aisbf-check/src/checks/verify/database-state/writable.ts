@@ -9,7 +9,7 @@ import { isEffectAllowed } from '../../../engine/nodes.js';
 import { fail, mutatesNotAllowed, pass, skippedForMissingSetting, withData } from '../../../engine/results.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import type { TestResult } from '../../../model/test-result.js';
-import { settingMissingForCanary } from '../../verify/shared-database/canary-row.js';
+import { settingMissingForCanary } from '../shared-database/canary-row.js';
 import type { DatabaseStateKind } from './kind.js';
 import { mysqlRequestsFailedWith } from './refusals.js';
 import { nodesWriteRequest, settingsRequest } from './requests.js';

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { instead } from '../../../../testing/stored/edits.js';
 import { stored } from '../../../../testing/stored/records.js';
 import { rerun } from '../../../../testing/stored/rerun.js';
-import { sqlCountOf } from '../../verify/shared-database/canary-row.js';
-import { rowsBefore } from '../../verify/shared-database/usage-probe.js';
+import { sqlCountOf } from '../shared-database/canary-row.js';
+import { rowsBefore } from '../shared-database/usage-probe.js';
 
 const record = stored('node-writes-fail');
 const counted = record.observations.filter(({ question }) => question.key.includes('around a chat') && question.isOptional);
