@@ -4,7 +4,7 @@ import { allChecks, type Check, type Cluster, loadCluster, loadOwnChecks } from 
 import { loadClusterWithoutSecrets, loadSpecsNamedIn } from 'aisbf-check/runs';
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
-import { type UserClusterFile, writeLabClusterFile } from '../user-files/lab-cluster-file.js';
+import { ALL_PERMISSIONS, type UserClusterFile, writeLabClusterFile } from '../user-files/lab-cluster-file.js';
 import { planLabFor } from '../user-files/user-lab.js';
 import type { Scenario } from './scenario-file.js';
 
@@ -51,7 +51,7 @@ export async function loadClusterAndChecks(
   const file = await writeClusterFile(lab, userFile);
   const cluster = await withScenarioSpecs(await loadCluster(file, lab.env), scenario);
   return {
-    cluster: { ...cluster, limits: { ...cluster.limits, observeMs: scenario.observeMs } },
+    cluster: { ...cluster, allow: ALL_PERMISSIONS, limits: { ...cluster.limits, observeMs: scenario.observeMs } },
     checks: [...allChecks, ...(await loadOwnChecks(file))],
   };
 }

@@ -51,14 +51,8 @@ const specResultsOfRun = ({ view }: RunChecksResult) => specResultsOf(view.cells
 async function differencesWithFault(scenario: Scenario, runChecksOnLab: RunChecksOnLab): Promise<readonly string[]> {
   const run = await runChecksOnLab();
   const { document } = run;
-  const results = specResultsOfRun(run);
-  // After a chat fails, a run sends no more chats to that target. A spec may be skipped for that reason, so it is rerun alone.
-  const skippedSpecs = scenario.fails
-    .map(({ spec }) => spec)
-    .filter((name) => results.some(({ spec, status }) => spec === name && status === 'not-evaluated'));
-  const repeated = skippedSpecs.length === 0 ? [] : specResultsOfRun(await runChecksOnLab({ specs: skippedSpecs }));
   return [
-    ...failureDifferences(scenario, [...results, ...repeated]),
+    ...failureDifferences(scenario, specResultsOfRun(run)),
     ...findingDifferences(scenario.finding, document.findings),
     ...(document.exitCode === scenario.exitCode ? [] : [`expected the exit code ${scenario.exitCode}, but got ${document.exitCode}`]),
   ];

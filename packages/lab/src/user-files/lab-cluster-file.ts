@@ -18,6 +18,8 @@ export interface UserClusterFile extends ClusterWithoutSecrets {
 
 /** These keys contain no address or secret, so they are copied to the lab's file unchanged. */
 const KEPT_KEYS = ['authentication', 'consistency', 'limits', 'require', 'budget', 'waivers'];
+/** A lab has no real provider to protect, so it sends a spec even after a provider has failed. */
+export const ALL_PERMISSIONS: Cluster['allow'] = ['spends', 'mutates', 'harm'];
 const FILE_NAME = 'aisbf-check.yaml';
 const CUSTOM_CHECKS_FOLDER = 'checks';
 
@@ -49,7 +51,7 @@ function absoluteEntry(entry: unknown, folder: string): unknown {
 /** Renders the user's file with the lab's addresses and secrets. Only chosen keys are copied, so no real address can get into the result. */
 function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): string {
   const { specs, ...userSettings } = userFileSchema.parse(written);
-  const { identities, allow, convergence } = lab.internals.cluster.current();
+  const { identities, convergence } = lab.internals.cluster.current();
   return stringify({
     ...pick(userSettings, KEPT_KEYS),
     ...parse(lab.clusterFile),
@@ -60,7 +62,7 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): 
       .map(({ listsIdentities, identities: callers, ...route }) => (listsIdentities ? { ...route, identities: callers } : route)),
     // The convergence check changes the cluster, so production needs `inProduction`. In a lab, the changes are harmless.
     convergence: { ...convergence, ...cluster.convergence, inProduction: true },
-    allow: [...new Set([...allow, ...cluster.allow])],
+    allow: ALL_PERMISSIONS,
     specs: specs?.map((entry) => absoluteEntry(entry, resolve(dirname(path)))),
   });
 }
