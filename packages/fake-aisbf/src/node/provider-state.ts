@@ -83,6 +83,11 @@ export class ProviderState {
     if (this.isManuallyDisabled) return { kind: 'manual' };
     const { disabledUntil } = this.parts.tracking;
     if (disabledUntil !== null && disabledUntil > now) return { kind: 'cooldown', secondsLeft: Math.floor(disabledUntil - now) };
+    if (disabledUntil !== null) {
+      // The count starts anew after a cooldown. Otherwise the next failure would disable the provider in the middle of a rotation.
+      this.parts.tracking.disabledUntil = null;
+      this.parts.tracking.failures = 0;
+    }
     if (this.usageLimitUntil !== undefined && this.usageLimitUntil > now)
       return { kind: 'usage-limit', secondsLeft: Math.floor(this.usageLimitUntil - now) };
     return undefined;

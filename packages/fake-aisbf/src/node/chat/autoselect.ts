@@ -4,6 +4,8 @@ import { isList, jsonProperty, stringOrEmpty } from '../json.js';
 import type { FakeNode } from '../node.js';
 import { readCached, writeCached } from './cached.js';
 import type { Caller, ChatRequest, ChatResult } from './chat-types.js';
+import { enterRoute, isRouteFailure } from './delegation.js';
+import { directStream } from './direct.js';
 import { rotationChat } from './rotation.js';
 import { type AutoselectOwner, selectRotation } from './selection.js';
 import { recordResponseUsage } from './usage.js';
@@ -32,18 +34,27 @@ function contentOf(result: ChatResult): string {
 }
 
 /** Returns whether the chosen rotation succeeded, so that no other needs to be tried. */
-function hasSucceeded(result: ChatResult): boolean {
-  if (result.kind === 'stream') return result.error !== true;
-  if (result.kind === 'failed' || result.body['aisbf_error'] === true) return false;
-  return contentOf(result) !== '';
+const hasSucceeded = (result: ChatResult): boolean => !isRouteFailure(result) && (result.kind === 'stream' || contentOf(result) !== '');
+
+/** The status is sent before the provider is called, so no other choice is tried if the provider fails. */
+function streamFromProvider({ node, request, caller }: AutoselectChat, choice: string): Promise<ChatResult> {
+  const [providerId = '', ...modelParts] = choice.split('/');
+  const config = node.config.providers.get(providerId);
+  if (config === undefined) throw new HttpError(400, `${modelParts.length > 0 ? 'Provider' : 'Model'} ${providerId} not found`);
+  const model = modelParts.length > 0 ? modelParts.join('/') : config.models?.[0]?.name;
+  if (model === undefined) throw new HttpError(400, `Provider ${providerId} has no models configured`);
+  // The release looks for the key in an HTTP request that it has not passed on.
+  if (config.api_key_required) throw new Error("'NoneType' object has no attribute 'headers'");
+  return directStream({ node, providerId, ownerId: null, cachedConfig: config, request: { ...request, model }, caller });
 }
 
-/** Sends the chat to the chosen rotation. Like real AISBF for unstreamed chats, it throws if the choice is not a rotation. */
+/** As on real AISBF, only a stream can use a choice that is not a rotation. */
 function chatWithChoice(chat: AutoselectChat, choice: string): Promise<ChatResult> {
   const { node, owner, request, caller } = chat;
   const rotation = owner.rotations.get(choice);
-  if (rotation === undefined) throw new HttpError(400, `Rotation ${choice} not found`);
-  return rotationChat({ node, rotationId: choice, rotation, owner, request, caller });
+  if (rotation !== undefined) return rotationChat({ node, rotationId: choice, rotation, owner, request, caller });
+  if (request.stream) return streamFromProvider(chat, choice);
+  throw new HttpError(400, `Rotation ${choice} not found`);
 }
 
 interface Outcome {
@@ -86,7 +97,7 @@ export async function autoselectChat(chat: AutoselectChat): Promise<ChatResult> 
   const startedAt = performance.now();
   const cached = await readCached(node, request, NO_ENDPOINT);
   if (cached) return { kind: 'dict', body: cached };
-  const { result, choice } = await tryChoices(chat);
+  const { result, choice } = await tryChoices({ ...chat, request: enterRoute(request, { kind: 'autoselect', id: chat.autoselectId }) });
   if (result.kind !== 'dict' && result.kind !== 'object') return result;
   await writeCached(node, request, NO_ENDPOINT, result.body);
   if (result.kind === 'dict') {

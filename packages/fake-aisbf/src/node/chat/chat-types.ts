@@ -10,6 +10,8 @@ export interface ChatRequest {
   readonly stream: boolean;
   readonly tools?: Json | undefined;
   readonly toolChoice?: Json | undefined;
+  /** The routes that the request has passed through, as `KIND:ID`. Providers do not get them. */
+  readonly visitedRoutes?: readonly string[];
 }
 
 /** The sender of a request. Both ids are null for a global token, and when authentication is disabled. */

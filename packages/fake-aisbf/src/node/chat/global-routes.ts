@@ -5,6 +5,7 @@ import { autoselectChat } from './autoselect.js';
 import type { Caller, ChatRequest, ChatResult } from './chat-types.js';
 import { directChat, directStream } from './direct.js';
 import { rotationChat } from './rotation.js';
+import type { AutoselectOwner } from './selection.js';
 
 // These handlers serve chats for the routes in the node's configuration files. Global tokens and users with the admin role may use them.
 // A route is a provider, a rotation (a list of providers with failover) or an autoselect (a model chooses the rotation).
@@ -15,7 +16,21 @@ export interface RouteCall {
   readonly caller: Caller;
 }
 
-const globalOwner = (node: FakeNode) => ({ ownerId: null, providers: node.config.providers, rotations: node.config.rotations });
+function globalOwner(node: FakeNode, caller: Caller): AutoselectOwner {
+  const { providers, rotations, autoselects } = node.config;
+  const owner: AutoselectOwner = {
+    ownerId: null,
+    providers,
+    rotations,
+    async chatWithRoute({ kind, id }, request) {
+      const [rotation, autoselect] = [rotations.get(id), autoselects.get(id)];
+      if (kind === 'rotation' && rotation) return rotationChat({ node, rotationId: id, rotation, owner, request, caller });
+      if (kind === 'autoselect' && autoselect) return autoselectChat({ node, autoselectId: id, autoselect, owner, request, caller });
+      throw new HttpError(400, `${kind === 'rotation' ? 'Rotation' : 'Autoselect'} ${id} not found`);
+    },
+  };
+  return owner;
+}
 
 /** Formats the keys as a Python list, as the error messages of real AISBF do. */
 export const keysAsPythonList = (map: ReadonlyMap<string, unknown>): string => pythonRepr([...map.keys()]);
@@ -24,14 +39,21 @@ export const keysAsPythonList = (map: ReadonlyMap<string, unknown>): string => p
 export function globalRotationChat({ node, request, caller }: RouteCall, id: string): Promise<ChatResult> {
   const rotation = node.config.rotations.get(id);
   if (rotation === undefined) throw new HttpError(400, `Rotation '${id}' not found. Available: ${keysAsPythonList(node.config.rotations)}`);
-  return rotationChat({ node, rotationId: id, rotation, owner: globalOwner(node), request: { ...request, model: id }, caller });
+  return rotationChat({ node, rotationId: id, rotation, owner: globalOwner(node, caller), request: { ...request, model: id }, caller });
 }
 
 export function globalAutoselectChat({ node, request, caller }: RouteCall, id: string): Promise<ChatResult> {
   const autoselect = node.config.autoselects.get(id);
   if (autoselect === undefined)
     throw new HttpError(400, `Autoselect '${id}' not found. Available: ${keysAsPythonList(node.config.autoselects)}`);
-  return autoselectChat({ node, autoselectId: id, autoselect, owner: globalOwner(node), request: { ...request, model: id }, caller });
+  return autoselectChat({
+    node,
+    autoselectId: id,
+    autoselect,
+    owner: globalOwner(node, caller),
+    request: { ...request, model: id },
+    caller,
+  });
 }
 
 export function globalProviderChat({ node, request, caller }: RouteCall, providerId: string, model: string): Promise<ChatResult> {

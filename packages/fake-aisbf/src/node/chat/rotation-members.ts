@@ -2,18 +2,23 @@ import type { ProviderConfig, RotationConfig } from '../config.js';
 import type { FakeNode } from '../node.js';
 import { buildProvider } from '../provider-handler.js';
 import { isDisabledInSharedCache } from '../provider-state.js';
+import type { ChatRequest, ChatResult } from './chat-types.js';
+import { canEnter, type NestedRoute, nestedRouteKind } from './delegation.js';
 
 /** A model that a rotation (a list of providers with failover) can send a chat to. */
 export interface Candidate {
   readonly provider: string;
   readonly model: string;
   readonly weight: number;
+  readonly route?: NestedRoute;
 }
 
 /** The owner of a rotation, and the providers that it can use. `ownerId` is null for the global configuration. */
 export interface RotationOwner {
   readonly ownerId: number | null;
   readonly providers: ReadonlyMap<string, ProviderConfig>;
+  /** Only global rotations can contain other routes. */
+  readonly chatWithRoute?: (route: NestedRoute, request: ChatRequest) => Promise<ChatResult>;
 }
 
 /** Returns the usable models of a rotation in file order, and the providers that are skipped because they are disabled or unknown. */
@@ -21,11 +26,20 @@ export async function availableMembers(
   node: FakeNode,
   rotation: RotationConfig,
   owner: RotationOwner,
+  request: ChatRequest,
 ): Promise<{ readonly candidates: readonly Candidate[]; readonly skipped: readonly string[] }> {
   const candidates: Candidate[] = [];
   const skipped: string[] = [];
   for (const member of rotation.providers) {
     const id = member.provider_id;
+    const kind = nestedRouteKind(id);
+    if (kind !== undefined) {
+      for (const { name, weight = member.weight ?? 1 } of member.models ?? []) {
+        const route = { kind, id: name.trim() };
+        if (canEnter(request, route)) candidates.push({ provider: id, model: route.id, weight, route });
+      }
+      continue;
+    }
     const config = owner.providers.get(id);
     if (config === undefined || (await isDisabledInSharedCache(node.cache, node.database, owner.ownerId, id))) {
       skipped.push(id);

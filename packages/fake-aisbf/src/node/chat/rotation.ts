@@ -6,6 +6,7 @@ import { pythonJsonDumps } from '../python.js';
 import { isNonRetryable } from '../upstream-error.js';
 import { readCached, writeCached } from './cached.js';
 import type { Caller, ChatRequest, ChatResult } from './chat-types.js';
+import { enterRoute, isRouteFailure } from './delegation.js';
 import { withPromptSize } from './direct.js';
 import { type FailoverNotice, failoverHeaders, failoverNotice, noticeChunk, withFailoverNotice } from './failover.js';
 import { allAttemptsFailedResponse, maxAttempts, noProviderAvailableResponse } from './rotation-errors.js';
@@ -92,7 +93,7 @@ async function attemptStream(attempt: Attempt): Promise<ChatResult> {
 async function tryCandidates(chat: RotationChat, startedAt: number): Promise<ChatResult> {
   const { node, rotation, owner, request } = chat;
   const failedChat = { node, rotationId: chat.rotationId, rotation, stream: request.stream };
-  const { candidates, skipped } = await availableMembers(node, rotation, owner);
+  const { candidates, skipped } = await availableMembers(node, rotation, owner, request);
   const roundRobinKey = `${chat.rotationId}:${owner.ownerId ?? ''}`;
   const ordered = orderByPriority(node, roundRobinKey, candidates);
   const preferred = ordered[0];
@@ -103,6 +104,13 @@ async function tryCandidates(chat: RotationChat, startedAt: number): Promise<Cha
   for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
     const candidate = ordered.find((entry) => !exhaustedCandidates.includes(entry));
     if (candidate === undefined) break;
+    if (candidate.route !== undefined) {
+      const result = await owner.chatWithRoute?.(candidate.route, request).catch(messageOf);
+      if (typeof result === 'object' && !isRouteFailure(result)) return result;
+      lastError = typeof result === 'string' ? result : `delegated ${candidate.route.kind}:${candidate.route.id} returned a failure result`;
+      exhaustedCandidates.push(candidate);
+      continue;
+    }
     const provider = await buildProvider(node, candidate.provider, owner.ownerId);
     // The release wastes the attempt here and does not move on to the next candidate.
     if (provider.state.disabledReason()) continue;
@@ -136,5 +144,6 @@ async function tryCandidates(chat: RotationChat, startedAt: number): Promise<Cha
 export async function rotationChat(chat: RotationChat): Promise<ChatResult> {
   const startedAt = performance.now();
   const cached = await readCached(chat.node, chat.request, NO_ENDPOINT);
-  return cached ? { kind: 'dict', body: cached } : tryCandidates(chat, startedAt);
+  if (cached) return { kind: 'dict', body: cached };
+  return tryCandidates({ ...chat, request: enterRoute(chat.request, { kind: 'rotation', id: chat.rotationId }) }, startedAt);
 }
