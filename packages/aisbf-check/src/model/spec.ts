@@ -41,6 +41,9 @@ export type StatusPattern = number | '1xx' | '2xx' | '3xx' | '4xx' | '5xx';
 /** A JSON Schema. The loader has already read it, if the spec names a file. */
 export type JsonSchema = boolean | { readonly [keyword: string]: Json };
 
+/** Makes one member of a union for each kind, so that a `switch` can narrow it. */
+type OfEachKind<Kind, Fields> = Kind extends string ? { readonly kind: Kind } & Fields : never;
+
 /** One entry of `expect`. Each header and each JMESPath expression is an entry of its own. */
 export type Expected =
   | { readonly kind: 'status'; readonly accepted: readonly StatusPattern[] }
@@ -50,15 +53,17 @@ export type Expected =
   | { readonly kind: 'json'; readonly expression: string; readonly matcher: Matcher }
   /** The body must match a built-in schema of this tool. */
   | { readonly kind: 'shippedSchema'; readonly name: string }
-  | { readonly kind: 'schema' | 'contentSchema'; readonly schema: JsonSchema }
+  | OfEachKind<'schema' | 'contentSchema', { readonly schema: JsonSchema }>
   | { readonly kind: 'sameOnAllNodes'; readonly expression: string }
   /** `rows` and `keys` match the result list of an SQL step or a Redis scan. A plain number in the spec file matches the list's length. */
-  | { readonly kind: 'body' | 'content' | 'finishReason' | 'rows' | 'keys' | 'ttl'; readonly matcher: Matcher }
+  | OfEachKind<'body' | 'content' | 'finishReason' | 'rows' | 'keys' | 'ttl', { readonly matcher: Matcher }>
   /** `arguments` maps JMESPath expressions over the parsed arguments to matchers. */
   | { readonly kind: 'toolCall'; readonly name: string; readonly arguments?: Readonly<Record<string, Matcher>> }
   | { readonly kind: 'servedBy'; readonly providers: readonly string[] }
-  | { readonly kind: 'maxLatencyMs' | 'maxFirstTokenMs' | 'maxTokens'; readonly limit: number }
+  | OfEachKind<'maxLatencyMs' | 'maxFirstTokenMs' | 'maxTokens', { readonly limit: number }>
   | { readonly kind: 'refused' };
+
+export type ExpectedOf<Kind extends Expected['kind']> = Extract<Expected, { readonly kind: Kind }>;
 
 export type Assertion = Expected & { readonly at: SourceLocation };
 

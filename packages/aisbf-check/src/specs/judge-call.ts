@@ -11,9 +11,8 @@ import type { Observation, Response } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
 import { type CallResult, locatedAt, type SpecResult, withEvaluation } from './call-result.js';
-import { evaluateCompletion } from './expect/chat-assertions.js';
-import { type Evaluation, mismatch } from './expect/mismatch.js';
-import { evaluateResponse } from './expect/response-assertions.js';
+import { evaluate } from './expect/evaluate.js';
+import { mismatch } from './expect/mismatch.js';
 import { evaluateStatus } from './expect/status.js';
 import { dashboardAccountOf, logInAndReturnFailure } from './send/login.js';
 import { sendStep } from './send/send-step.js';
@@ -113,11 +112,11 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   if (wrongStatus !== undefined) {
     return locatedAt(withEvaluation(base, wrongStatus.mismatch, chatCode ?? wrongStatus.code), spec, wrongStatus.at);
   }
-  const completion = exchange && { http: exchange.http, meaning: exchange.reading.meaning, durationMs, members, variables };
+  const observed = { request, response, durationMs, variables, members, schemas: ctx.contract.schemas };
   const problems = step.expect.flatMap((assertion) => {
-    const evaluation: Evaluation =
-      evaluateResponse({ ctx, response, durationMs, variables }, assertion) ?? (completion && evaluateCompletion(completion, assertion));
-    return evaluation === undefined ? [] : [locatedAt(withEvaluation(base, evaluation), spec, assertion.at)];
+    if (assertion.kind === 'sameOnAllNodes') return [];
+    const evaluation = evaluate(assertion, observed);
+    return evaluation.kind === 'met' ? [] : [locatedAt(withEvaluation(base, evaluation), spec, assertion.at)];
   });
   // A wrong response is reported before a late response. Both come before an expectation that could not be evaluated.
   const failure = problems.find(({ code }) => code === 'unmet-expectation') ?? problems.find(({ status }) => status === 'fail');

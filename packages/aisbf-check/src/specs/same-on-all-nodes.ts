@@ -10,7 +10,7 @@ import type { Destination } from '../model/probe-request.js';
 import type { Json } from '../model/test-result.js';
 import { type CallResult, locatedAt, type SpecResult, withEvaluation } from './call-result.js';
 import { quote } from './expect/matchers.js';
-import { type Evaluation, mismatch, undecided } from './expect/mismatch.js';
+import { type Evaluation, MET, mismatch, undecided } from './expect/mismatch.js';
 import { judgeCall } from './judge-call.js';
 import type { StepCall } from './step-call.js';
 import { comparedNodes } from './targets.js';
@@ -57,7 +57,7 @@ const comparisonOf = sharedAcrossCases(
   },
 );
 
-/** Compares one target's value with the value of most nodes. Returns undefined if they are equal. */
+/** Compares one target's value with the value of most nodes. */
 function evaluateAgreement(value: Json, expression: string, comparison: Comparison): Evaluation {
   const { asked: nodeCount, answered: valueCount, groups } = comparison;
   // Each group holds the nodes that returned one value. The largest group comes first.
@@ -72,7 +72,7 @@ function evaluateAgreement(value: Json, expression: string, comparison: Comparis
     const values = groups.slice(0, MAX_LISTED).map((group) => `${quote(group.value)} on ${listNodes(group.nodes)}`);
     return mismatch(`${expression} to be the same on all nodes`, values.join('; '));
   }
-  if (isEqual(value, largestGroup.value)) return undefined;
+  if (isEqual(value, largestGroup.value)) return MET;
   const differences = mismatch(
     `${expression} to be the same as on ${listNodes(largestGroup.nodes)}`,
     structuralDiff(largestGroup.value, value).join('; '),
@@ -86,7 +86,7 @@ function* judgeAgreement(callResult: CallResult, call: StepCall, callFor: CallFo
     const expression = fillExpression(assertion.expression, call.variables);
     const comparison = yield* comparisonOf(call.ctx, { call, callFor, expression });
     const evaluation = evaluateAgreement(valueIn(callResult, expression), expression, comparison);
-    if (evaluation !== undefined) return locatedAt(withEvaluation(callResult.result, evaluation, 'differs'), call.spec, assertion.at);
+    if (evaluation.kind !== 'met') return locatedAt(withEvaluation(callResult.result, evaluation, 'differs'), call.spec, assertion.at);
   }
   return callResult.result;
 }

@@ -5,16 +5,11 @@ import { applyExpression } from '../../engine/jmespath.js';
 import { toJson } from '../../engine/json.js';
 import { parseJson } from '../../model/json-text.js';
 import type { HttpResponse } from '../../model/observation.js';
-import type { Expected } from '../../model/spec.js';
+import type { ExpectedOf } from '../../model/spec.js';
 import { fillExpression, fillMatcher, fillText, type Variables } from '../variables.js';
 import { quote } from './matchers.js';
-import { type Evaluation, evaluateMatcher, evaluateTime, mismatch, undecided } from './mismatch.js';
+import { type Evaluation, evaluateMatcher, evaluateTime, MET, mismatch, undecided } from './mismatch.js';
 import { evaluateSchema } from './response-assertions.js';
-
-/*
- * Evaluates the expectations that a spec (a test that the user wrote in YAML) has of a chat. Each `evaluate` function returns undefined if the
- * expectation is met, a mismatch if it is not, and `undecided` if the response does not show it.
- */
 
 /** A chat that completed. */
 export interface Completion {
@@ -23,7 +18,7 @@ export interface Completion {
   readonly meaning: ChatMeaning;
   readonly durationMs: number;
   /** The providers that the route may send the prompt to, as the node lists them. It is undefined if the node does not list them. */
-  readonly members: readonly string[] | undefined;
+  readonly members?: readonly string[] | undefined;
   /** The values of the spec's `{{variables}}`, which the `fill` functions insert. */
   readonly variables: Variables;
 }
@@ -43,7 +38,7 @@ function describeAnswer({ http, meaning }: Completion): string {
   return `text: ${quote(meaning.text ?? '')}${finishReason === 'length' ? ', cut off at max_tokens' : ''}`;
 }
 
-type ExpectedCall = Extract<Expected, { kind: 'toolCall' }>;
+type ExpectedCall = ExpectedOf<'toolCall'>;
 
 /** Tests the arguments of a tool call. The spec maps JMESPath expressions to matchers. */
 function evaluateArguments(call: ToolCall, { arguments: matchers = {} }: ExpectedCall, variables: Variables): Evaluation {
@@ -54,19 +49,16 @@ function evaluateArguments(call: ToolCall, { arguments: matchers = {} }: Expecte
     const projection = applyExpression(expression, parsed.json);
     const value = 'value' in projection ? projection.value : null;
     const evaluation = evaluateMatcher(`argument ${expression} of ${call.name}`, value, fillMatcher(matcher, variables));
-    if (evaluation !== undefined) return { ...evaluation, received: quote(toJson(parsed.json)) };
+    if (evaluation.kind === 'mismatch') return { ...evaluation, received: quote(toJson(parsed.json)) };
   }
-  return undefined;
+  return MET;
 }
 
 function evaluateToolCall(completion: Completion, expected: ExpectedCall): Evaluation {
   const name = fillText(expected.name, completion.variables);
   const calls = completionDetails(completion.http).toolCalls.filter((call) => call.name === name);
-  if (calls.length === 0) return mismatch(`a call of ${name}`, describeAnswer(completion));
   const evaluations = calls.map((call) => evaluateArguments(call, expected, completion.variables));
-  // A call that meets all conditions evaluates to undefined.
-  const hasMatchingCall = evaluations.includes(undefined);
-  return hasMatchingCall ? undefined : evaluations[0];
+  return evaluations.find(({ kind }) => kind === 'met') ?? evaluations[0] ?? mismatch(`a call of ${name}`, describeAnswer(completion));
 }
 
 /** Requires that only allowed providers served the chat, and that the route cannot reach any other provider. */
@@ -75,17 +67,18 @@ function evaluateServedBy({ meaning: { servedBy }, members }: Completion, allowe
   if (servedBy !== undefined && !allowed.includes(servedBy)) return mismatch(expected, `a response from ${servedBy}`);
   const forbidden = (members ?? []).filter((provider) => !allowed.includes(provider));
   if (forbidden.length > 0) return mismatch(expected, `a route that may also reach ${forbidden.join(', ')}`);
-  if (servedBy !== undefined || members !== undefined) return undefined;
+  if (servedBy !== undefined || members !== undefined) return MET;
   return undecided('the response does not name its provider, and no declared identity can list the members of this route');
 }
 
-/** Evaluates one of a spec's expectations that apply only to chats, such as `content` or `toolCall`. Returns undefined if it is met. */
-export function evaluateCompletion(completion: Completion, expected: Expected): Evaluation {
+type ExpectedOfChat = ExpectedOf<'content' | 'contentSchema' | 'toolCall' | 'finishReason' | 'servedBy' | 'maxFirstTokenMs' | 'maxTokens'>;
+
+export function evaluateCompletion(completion: Completion, expected: ExpectedOfChat): Evaluation {
   const { http, meaning, durationMs, variables } = completion;
   switch (expected.kind) {
     case 'content': {
       const evaluation = evaluateMatcher('the content', meaning.text ?? '', fillMatcher(expected.matcher, variables));
-      return evaluation && { ...evaluation, received: describeAnswer(completion) };
+      return evaluation.kind === 'mismatch' ? { ...evaluation, received: describeAnswer(completion) } : evaluation;
     }
     case 'contentSchema': {
       const answer = tryParseJson(meaning.text ?? '');
@@ -107,9 +100,7 @@ export function evaluateCompletion(completion: Completion, expected: Expected): 
     case 'maxTokens': {
       const { totalTokens } = meaning;
       if (totalTokens === undefined) return undecided('the response reports no usage');
-      return totalTokens <= expected.limit ? undefined : mismatch(`at most ${expected.limit} tokens`, String(totalTokens));
+      return totalTokens <= expected.limit ? MET : mismatch(`at most ${expected.limit} tokens`, String(totalTokens));
     }
-    default:
-      return undefined;
   }
 }

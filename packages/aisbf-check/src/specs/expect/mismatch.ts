@@ -2,7 +2,11 @@ import type { Matcher } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 import { describeMatcher, lengthOf, meetsMatcher, quote } from './matchers.js';
 
-// The results of testing a response against one expectation of a spec, which is a test that the user wrote in YAML.
+export interface Met {
+  readonly kind: 'met';
+  /** Says why the expectation may not test what its author meant, and what to write. */
+  readonly warning?: string;
+}
 
 /** A response does not meet an expectation. It is printed as `expected ..., got ...`. */
 export interface Mismatch {
@@ -26,8 +30,10 @@ export interface Undecided {
   readonly why: string;
 }
 
-/** The value is undefined if the expectation is met. */
-export type Evaluation = Mismatch | Undecided | undefined;
+/** An expectation is met, is not met, or cannot be evaluated. */
+export type Evaluation = Met | Mismatch | Undecided;
+
+export const MET: Met = { kind: 'met' };
 
 export const mismatch = (expected: string, received: string): Mismatch => ({ kind: 'mismatch', expected, received });
 
@@ -38,11 +44,11 @@ export const undecided = (why: string, because: Undecided['because'] = 'not-in-r
 });
 
 /**
- * Tests a value against the conditions of a matcher. Returns undefined if they are met.
+ * Tests a value against the conditions of a matcher.
  * @param label names the value in the message, such as `header etag`
  */
-export function evaluateMatcher(label: string, value: Json, matcher: Matcher): Mismatch | undefined {
-  if (meetsMatcher(value, matcher) === true) return undefined;
+export function evaluateMatcher(label: string, value: Json, matcher: Matcher): Evaluation {
+  if (meetsMatcher(value, matcher) === true) return MET;
   const length = matcher.length === undefined ? undefined : lengthOf(value);
   const received = length === undefined ? quote(value) : `a length of ${length}: ${quote(value)}`;
   const { equals } = matcher;
@@ -52,6 +58,6 @@ export function evaluateMatcher(label: string, value: Json, matcher: Matcher): M
 }
 
 /** Tests a duration against a limit. A mismatch reads `expected a response within 100 ms, got it after 250 ms`. */
-export function evaluateTime(label: string, ms: number, max: number): Mismatch | undefined {
-  return ms <= max ? undefined : { ...mismatch(`${label} within ${max} ms`, `it after ${Math.round(ms)} ms`), late: { ms, max } };
+export function evaluateTime(label: string, ms: number, max: number): Evaluation {
+  return ms <= max ? MET : { ...mismatch(`${label} within ${max} ms`, `it after ${Math.round(ms)} ms`), late: { ms, max } };
 }

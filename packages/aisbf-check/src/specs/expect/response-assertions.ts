@@ -1,29 +1,23 @@
 import { jsonIn } from '../../contracts/captured-value.js';
+import type { Contract } from '../../contracts/contract.js';
 import { describeResponseBody } from '../../contracts/http-response.js';
-import type { CheckContext } from '../../engine/check.js';
 import { applyExpression } from '../../engine/jmespath.js';
 import { toJson } from '../../engine/json.js';
 import type { HttpResponse, Response } from '../../model/observation.js';
-import type { Expected, JsonSchema, Matcher } from '../../model/spec.js';
+import type { ExpectedOf, JsonSchema, Matcher } from '../../model/spec.js';
 import { DROPPED_HEADERS } from '../../record/redact.js';
 import { compileJsonSchema } from '../json-schema.js';
 import { fillExpression, fillMatcher, type Variables } from '../variables.js';
 import { describeMatcher, isNumeric, meetsMatcher, quote } from './matchers.js';
-import { type Evaluation, evaluateMatcher, evaluateTime, mismatch, undecided } from './mismatch.js';
+import { type Evaluation, evaluateMatcher, MET, mismatch, undecided } from './mismatch.js';
 
-/*
- * Evaluates the expectations that a spec (a test that the user wrote in YAML) has of a response from HTTP, MySQL or Redis. Each `evaluate` function
- * returns undefined if the expectation is met, a mismatch if it is not, and `undecided` if the response does not show it.
- */
-
-/** A response with what is needed to evaluate it. */
-export interface ResponseToEvaluate {
-  readonly ctx: CheckContext;
+interface ResponseToEvaluate {
   readonly response: Response;
-  readonly durationMs: number;
-  /** The values of the spec's `{{variables}}`, which the `fill` functions insert. */
   readonly variables: Variables;
+  readonly schemas: Contract['schemas'];
 }
+
+type ExpectedOfBody = ExpectedOf<'json' | 'body' | 'rows' | 'keys' | 'ttl' | 'schema' | 'shippedSchema'>;
 
 const TRUNCATED = undecided('the response is too long to be recorded in full', 'body-truncated');
 
@@ -32,7 +26,7 @@ const isTruncated = (response: Response): boolean => 'truncated' in response && 
 const describeNonJson = (response: Response): string =>
   response.kind === 'http' ? `a body that is not JSON (${describeResponseBody(response)})` : 'no value';
 
-function evaluateHeader({ headers }: HttpResponse, name: string, matcher: Matcher): Evaluation {
+export function evaluateHeader({ headers }: HttpResponse, name: string, matcher: Matcher): Evaluation {
   if (DROPPED_HEADERS.has(name)) return undecided(`the header ${name} carries credentials, so it is never recorded`);
   const text = Object.hasOwn(headers, name) ? headers[name] : undefined;
   if (text !== undefined) {
@@ -42,7 +36,7 @@ function evaluateHeader({ headers }: HttpResponse, name: string, matcher: Matche
   // A missing header is tested as null. Some conditions, such as `contains`, do not apply to null. Then only a lone `not` passes.
   const onlyForbids = matcher.not !== undefined && Object.keys(matcher).length === 1;
   const isMet = meetsMatcher(null, matcher) ?? onlyForbids;
-  return isMet ? undefined : mismatch(`header ${name} ${describeMatcher(matcher)}`, 'no such header');
+  return isMet ? MET : mismatch(`header ${name} ${describeMatcher(matcher)}`, 'no such header');
 }
 
 /** Applies a JMESPath expression to the response, and tests the selected value. */
@@ -59,20 +53,20 @@ function evaluateExpression({ response, variables }: ResponseToEvaluate, templat
 /** @param label names the value in the message, such as `a body` */
 export function evaluateSchema(label: string, value: unknown, schema: JsonSchema): Evaluation {
   const [violation] = compileJsonSchema(schema)(value);
-  if (violation === undefined) return undefined;
+  if (violation === undefined) return MET;
   return mismatch(`${label} that fits the schema`, `${quote(toJson(value))} (${violation.path || 'it'} ${violation.message})`);
 }
 
 /** Validates the body against a schema that aisbf-check ships for the tested AISBF release. */
-function evaluateShippedSchema({ ctx, response }: ResponseToEvaluate, name: string): Evaluation {
-  const schema = ctx.contract.schemas[name];
+function evaluateShippedSchema({ schemas, response }: ResponseToEvaluate, name: string): Evaluation {
+  const schema = schemas[name];
   if (schema === undefined) return undecided(`this release has no schema ${name}`);
   const [issue] = schema.safeParse(jsonIn(response)).error?.issues ?? [];
-  if (issue === undefined) return undefined;
+  if (issue === undefined) return MET;
   return mismatch(`a body that fits the schema ${name}`, `${issue.path.join('.') || 'the body'}: ${issue.message}`);
 }
 
-function evaluateBody(input: ResponseToEvaluate, expected: Expected): Evaluation {
+function evaluateReceivedPart(input: ResponseToEvaluate, expected: ExpectedOfBody): Evaluation {
   const { response, variables } = input;
   const json = jsonIn(response);
   switch (expected.kind) {
@@ -88,31 +82,19 @@ function evaluateBody(input: ResponseToEvaluate, expected: Expected): Evaluation
       return json === undefined ? mismatch('a JSON body', describeNonJson(response)) : evaluateSchema('a body', json, expected.schema);
     case 'shippedSchema':
       return json === undefined ? mismatch('a JSON body', describeNonJson(response)) : evaluateShippedSchema(input, expected.name);
-    default:
-      return undefined;
   }
 }
-
-const BODY_EXPECTATIONS: readonly Expected['kind'][] = ['json', 'body', 'rows', 'keys', 'ttl', 'schema', 'shippedSchema'];
 
 /** Returns true if finding more Redis keys cannot break a match. That is so only for the conditions `contains` and `length: { min }`. */
 function holdsForMoreKeys({ contains, length = {}, ...otherConditions }: Matcher): boolean {
   return Object.keys(otherConditions).length === 0 && Object.keys(length).every((condition) => condition === 'min');
 }
 
-/**
- * Evaluates one of a spec's expectations that apply to any response. Returns undefined if it is met.
- * Chat expectations, `status` and `sameOnAllNodes` are evaluated elsewhere.
- */
-export function evaluateResponse(input: ResponseToEvaluate, expected: Expected): Evaluation {
-  const { response, durationMs, variables } = input;
-  if (expected.kind === 'maxLatencyMs') return evaluateTime('a response', durationMs, expected.limit);
-  if (expected.kind === 'header' && response.kind === 'http')
-    return evaluateHeader(response, expected.name, fillMatcher(expected.matcher, variables));
-  if (!BODY_EXPECTATIONS.includes(expected.kind)) return undefined;
-  const evaluation = evaluateBody(input, expected);
+export function evaluateBody(input: ResponseToEvaluate, expected: ExpectedOfBody): Evaluation {
+  const { response } = input;
+  const evaluation = evaluateReceivedPart(input, expected);
   if (!isTruncated(response)) return evaluation;
-  const isProvenByPartialScan = expected.kind === 'keys' && evaluation === undefined && holdsForMoreKeys(expected.matcher);
-  if (isProvenByPartialScan) return undefined;
+  const isProvenByPartialScan = expected.kind === 'keys' && evaluation.kind === 'met' && holdsForMoreKeys(expected.matcher);
+  if (isProvenByPartialScan) return MET;
   return response.kind === 'redis' ? undecided('the scan stopped at limits.maxScannedKeys', 'sweep-truncated') : TRUNCATED;
 }

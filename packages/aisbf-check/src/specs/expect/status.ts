@@ -1,15 +1,12 @@
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { describeResponseBody } from '../../contracts/http-response.js';
 import { REJECTIONS } from '../../engine/chat/chat-result.js';
-import type { Assertion, SourceLocation, SpecStep } from '../../model/spec.js';
+import type { ExpectedOf, SourceLocation, SpecStep } from '../../model/spec.js';
 import { matchesStatus } from '../../model/status-pattern.js';
 import type { SpecResult } from '../call-result.js';
-import { type Mismatch, mismatch } from './mismatch.js';
+import { MET, type Met, type Mismatch, mismatch } from './mismatch.js';
 
-/*
- * Evaluates the HTTP status that a step of a spec (a test that the user wrote in YAML) expects.
- * An exchange holds a request, its HTTP response (`http`), and what was parsed from that response (`reading`).
- */
+type HttpExchange = Pick<ExchangeWithResponse, 'request' | 'http' | 'reading'>;
 
 export interface StatusMismatch {
   readonly mismatch: Mismatch;
@@ -17,34 +14,34 @@ export interface StatusMismatch {
   readonly at: SourceLocation;
 }
 
-const describeResponse = ({ http, reading: { words: errorText } }: ExchangeWithResponse): string =>
+const describeResponse = ({ http, reading: { words: errorText } }: HttpExchange): string =>
   errorText === '' ? String(http.status) : `${http.status}: ${errorText}`;
 
 /** Returns the result code for a response whose status was not expected. */
-function resultCodeOf({ http: { status }, reading }: ExchangeWithResponse): SpecResult['code'] {
+function resultCodeOf({ http: { status }, reading }: HttpExchange): SpecResult['code'] {
   if (reading.refusal !== undefined) return 'refused';
   if (status === 429) return 'rate-limited';
   return status >= 500 || reading.isFromGateway ? 'unexpected-status' : 'unmet-expectation';
 }
 
 /** Whether the request was refused. That means status 401 or 403, or a rejection by AISBF itself and not by a gateway. */
-function isRefusal({ http: { status }, reading }: ExchangeWithResponse): boolean {
+function isRefusal({ http: { status }, reading }: HttpExchange): boolean {
   if (status === 401 || status === 403) return true;
   const isErrorFromNode = status >= 400 && !reading.isFromGateway;
   return isErrorFromNode && REJECTIONS.includes(reading.meaning.code);
 }
 
-function statusMismatchOf(assertion: Assertion, exchange: ExchangeWithResponse): Mismatch | undefined {
+export function evaluateStatusOf(assertion: ExpectedOf<'status' | 'refused'>, exchange: HttpExchange): Met | Mismatch {
   const { http, request, reading } = exchange;
   const isCompletion = request.chat !== undefined && reading.meaning.code === 'completed';
   const received = isCompletion ? `${http.status} with a completion` : describeResponse(exchange);
-  if (assertion.kind === 'refused') return isRefusal(exchange) ? undefined : mismatch('a refusal', received);
-  if (assertion.kind !== 'status' || matchesStatus(http.status, assertion.accepted)) return undefined;
+  if (assertion.kind === 'refused') return isRefusal(exchange) ? MET : mismatch('a refusal', received);
+  if (matchesStatus(http.status, assertion.accepted)) return MET;
   return mismatch(`status ${assertion.accepted.join(' or ')}`, received);
 }
 
 /** Detects a failure behind an accepted status. A node can send 200 although all providers failed, a stream broke off, or the completion is empty. */
-function incompleteResponse({ http, request, reading: { meaning } }: ExchangeWithResponse): Mismatch | undefined {
+function incompleteResponse({ http, request, reading: { meaning } }: HttpExchange): Mismatch | undefined {
   if (http.incomplete === true || http.undecodable === true) return mismatch('a whole response', describeResponseBody(http));
   if (request.chat === undefined || !matchesStatus(http.status, ['2xx'])) return undefined;
   if (meaning.code !== 'completed') return mismatch('a completion', `${http.status}: ${meaning.detail}`);
@@ -53,12 +50,12 @@ function incompleteResponse({ http, request, reading: { meaning } }: ExchangeWit
 }
 
 /** Evaluates the `status` and `refused` expectations of a spec's step. A step with neither must return 2xx. Returns undefined if they are met. */
-export function evaluateStatus(step: SpecStep, exchange: ExchangeWithResponse): StatusMismatch | undefined {
-  const declared = step.expect.filter(({ kind }) => kind === 'status' || kind === 'refused');
-  const assertions: readonly Assertion[] = declared.length > 0 ? declared : [{ kind: 'status', accepted: ['2xx'], at: step.at }];
+export function evaluateStatus(step: SpecStep, exchange: HttpExchange): StatusMismatch | undefined {
+  const declared = step.expect.filter((expected) => expected.kind === 'status' || expected.kind === 'refused');
+  const assertions: typeof declared = declared.length > 0 ? declared : [{ kind: 'status', accepted: ['2xx'], at: step.at }];
   for (const assertion of assertions) {
-    const found = statusMismatchOf(assertion, exchange);
-    if (found !== undefined) return { mismatch: found, code: resultCodeOf(exchange), at: assertion.at };
+    const found = evaluateStatusOf(assertion, exchange);
+    if (found.kind === 'mismatch') return { mismatch: found, code: resultCodeOf(exchange), at: assertion.at };
   }
   const incomplete = incompleteResponse(exchange);
   // `garbage` is the result code for a truncated or malformed response.

@@ -1,0 +1,59 @@
+import type { Contract } from '../../contracts/contract.js';
+import { interpretResponse } from '../../contracts/reading.js';
+import type { Response } from '../../model/observation.js';
+import type { ProbeRequest } from '../../model/probe-request.js';
+import type { Expected } from '../../model/spec.js';
+import { fillMatcher, type Variables } from '../variables.js';
+import { evaluateCompletion } from './chat-assertions.js';
+import { type Evaluation, evaluateTime, undecided } from './mismatch.js';
+import { evaluateBody, evaluateHeader } from './response-assertions.js';
+import { evaluateStatusOf } from './status.js';
+
+/** Everything that an expectation may read. */
+export interface Observed {
+  readonly request: ProbeRequest;
+  readonly response: Response;
+  readonly durationMs: number;
+  readonly variables: Variables;
+  /** The shipped schemas of the cluster's release. */
+  readonly schemas: Contract['schemas'];
+  /** The providers that the route of a chat may send the prompt to, if a node lists them. */
+  readonly members?: readonly string[] | undefined;
+}
+
+/** An expectation that one response decides. */
+export type ExpectedOfResponse = Exclude<Expected, { kind: 'sameOnAllNodes' }>;
+
+const NOT_HTTP = undecided('the step has no HTTP response');
+
+/** A pure function whose result is plain JSON. A kind of expectation without a case here does not compile. */
+export function evaluate(expected: ExpectedOfResponse, observed: Observed): Evaluation {
+  const { request, response, durationMs, variables } = observed;
+  const reading = interpretResponse(request, { kind: 'answered', answer: response });
+  const exchange = request.kind === 'http' && response.kind === 'http' ? { request, http: response, reading } : undefined;
+  switch (expected.kind) {
+    case 'maxLatencyMs':
+      return evaluateTime('a response', durationMs, expected.limit);
+    case 'status':
+    case 'refused':
+      return exchange ? evaluateStatusOf(expected, exchange) : NOT_HTTP;
+    case 'header':
+      return exchange ? evaluateHeader(exchange.http, expected.name, fillMatcher(expected.matcher, variables)) : NOT_HTTP;
+    case 'json':
+    case 'body':
+    case 'rows':
+    case 'keys':
+    case 'ttl':
+    case 'schema':
+    case 'shippedSchema':
+      return evaluateBody(observed, expected);
+    case 'content':
+    case 'contentSchema':
+    case 'toolCall':
+    case 'finishReason':
+    case 'servedBy':
+    case 'maxFirstTokenMs':
+    case 'maxTokens':
+      return exchange ? evaluateCompletion({ ...observed, ...exchange, meaning: reading.meaning }, expected) : NOT_HTTP;
+  }
+}
