@@ -34,6 +34,7 @@ import { claimsForSkippedRoutes } from './rules/skipped-routes.js';
 import { attachSpecsToClaims } from './specs/known-causes.js';
 import { withoutSpecs } from './specs/spec-cases.js';
 import { claimsForSpecs, isSpecClaim } from './specs/spec-claims.js';
+import { findingsOfUnclearSpecs } from './specs/unclear-specs.js';
 
 // The entry point of the diagnosis. A claim is a proposed finding together with the ids of the test cases that it `explains`.
 // Built-in checks are diagnosed first. Specs, which are the user's own test files, are then matched with the causes that were found.
@@ -154,7 +155,7 @@ export function diagnoseFully(
     const detailed = isSpecClaim(claim) ? claim : withFailurePattern(builtInView, withQuotedError(builtInView, claim));
     return findingOf(view, withTimeouts(view, detailed));
   };
-  const beforeWaivers = [...claims.map(describeClaim), ...coverageFindingsOf(view)];
+  const beforeWaivers = [...claims.map(describeClaim), ...coverageFindingsOf(view), ...findingsOfUnclearSpecs(view)];
   const isPartialRun = isFilteredOrShard(view.record.started) || missingShardsIn(view.record).length > 0;
   const findings = applyWaivers(view.ctx.cluster, beforeWaivers, now, isPartialRun);
   // applyWaivers keeps the order and only appends findings, so each claim has the index of its finding.

@@ -1,3 +1,5 @@
+import type { SpecWarning } from './spec.js';
+
 /** The result codes and result data of specs. A spec is a test that the user wrote in a spec file, as steps with expectations. */
 export interface SpecKind {
   readonly code: /* A well-formed response did not meet an expectation. */
@@ -23,6 +25,7 @@ export interface SpecKind {
     readonly failedOn: readonly string[];
     /** The nodes, or `balancer`, on which that step did not fail. */
     readonly passedOn: readonly string[];
+    readonly warnings: readonly SpecWarning[];
     /** The time that the steps took, without waiting in the queue of the runner. */
     readonly latencyMs: number;
     /** For a step with the time limit `within`: how many milliseconds each node took to meet the step's expectations. */

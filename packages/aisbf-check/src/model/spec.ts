@@ -18,6 +18,9 @@ export interface SourceLocation {
   readonly text: string;
 }
 
+/** Says why a line of a spec may not test what its author meant, and what to write. */
+export type SpecWarning = { readonly line: number; readonly column: number; readonly message: string };
+
 export type JsonType = 'string' | 'number' | 'boolean' | 'array' | 'object' | 'null';
 
 /** Conditions on a value; all of them must hold. A plain value in a spec file becomes `equals`. */
@@ -173,6 +176,7 @@ export interface Spec {
    * This is risky: after such a request, an AISBF node ignores changes to that user's configuration.
    */
   readonly mayFreezeConfig?: true;
+  readonly warnings?: readonly SpecWarning[];
 }
 
 /** An entry of `routes` or `consistency` in the cluster file. Such an entry is shorthand for a spec. Reports call it `route ID` or `consistency ID`. */

@@ -124,6 +124,10 @@ const spec = z.looseObject({
   severity: z.enum(['error', 'warning']),
   status: status.describe('The worst status of its tests.'),
   tests: z.array(specTest).describe('One for each target and identity.'),
+  warnings: z
+    .array(z.looseObject({ line: count, column: count, message: z.string() }))
+    .exactOptional()
+    .describe('The lines that may not test what they mean to.'),
 });
 
 /** An optional non-negative number. */

@@ -66,7 +66,7 @@ const waiverText = (waived: Waived): string =>
  */
 export function reproduceCommand({ id }: Finding, recordPath: string | null | undefined): string | undefined {
   if (typeof recordPath !== 'string') return undefined;
-  if (id === 'spec-fails' || COMPARISON_FINDINGS.includes(id)) return undefined;
+  if (id === 'spec-fails' || id === 'spec-unclear' || COMPARISON_FINDINGS.includes(id)) return undefined;
   return `aisbf-check reproduce ${shellQuote(recordPath)}`;
 }
 

@@ -24,12 +24,19 @@ const escapeMessage = (text: string): string => text.replaceAll('%', '%25').repl
 const escapeProperty = (text: string): string => escapeMessage(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
 /** Formats an annotation. The message repeats the title, because the log of a workflow step shows only the message. */
-function annotation(level: 'error' | 'warning', title: string, details: readonly string[]): string {
+function annotation(level: 'error' | 'warning', title: string, details: readonly string[], position = ''): string {
   const message = [title, ...details].map((line) => oneLine(line, MAX_LINE_LENGTH)).join('\n');
-  return `::${level} title=${escapeProperty(oneLine(title))}::${escapeMessage(message)}\n`;
+  return `::${level} ${position}title=${escapeProperty(oneLine(title))}::${escapeMessage(message)}\n`;
 }
 
-function findingAnnotation(finding: Finding, { cluster, record }: Document): string {
+function findingAnnotation(finding: Finding, { cluster, record, specs = [] }: Document, folder: string): string {
+  const unclear = finding.id === 'spec-unclear' ? specs.find(({ name }) => name === finding.specs?.[0]) : undefined;
+  if (unclear?.warnings !== undefined) {
+    const file = escapeProperty(posix.join(folder, unclear.file));
+    return unclear.warnings
+      .map(({ line, column, message }) => annotation('warning', finding.title, [message], `file=${file},line=${line},col=${column},`))
+      .join('');
+  }
   const reproduce = reproduceCommand(finding, record);
   return annotation(finding.severity === 'warning' ? 'warning' : 'error', finding.title, [
     ...evidenceLines(finding),
@@ -84,7 +91,8 @@ export const githubReporter = {
     const { document } = assessment;
     // The finding `spec-fails` is skipped, because the annotation on the spec's line has the same information.
     const findings = document.findings.filter(({ id, waived }) => waived === null && id !== 'spec-fails');
-    const specs = specAnnotations(assessment, context?.folderInRepository ?? '');
-    return `${inconclusiveAnnotation(document)}${findings.map((finding) => findingAnnotation(finding, document)).join('')}${specs}`;
+    const folder = context?.folderInRepository ?? '';
+    const specs = specAnnotations(assessment, folder);
+    return `${inconclusiveAnnotation(document)}${findings.map((finding) => findingAnnotation(finding, document, folder)).join('')}${specs}`;
   },
 } satisfies Reporter;

@@ -1,10 +1,11 @@
 import type { ChatKind } from '../engine/chat/chat-result.js';
+import { uniqBy } from 'es-toolkit';
 import type { Response } from '../model/observation.js';
 import type { Destination } from '../model/probe-request.js';
-import type { SourceLocation, Spec } from '../model/spec.js';
+import type { SourceLocation, Spec, SpecWarning } from '../model/spec.js';
 import type { SpecKind } from '../model/spec-result.js';
 import type { TestResult } from '../model/test-result.js';
-import type { Mismatch, Undecided } from './expect/mismatch.js';
+import type { Evaluation, Mismatch, Undecided } from './expect/mismatch.js';
 
 /**
  * The result codes and data that a spec (a test that the user wrote in YAML) can produce. They include those of the built-in chat checks, because a
@@ -31,6 +32,15 @@ export const locatedAt = (result: SpecResult, { file }: Spec, { line, column, te
   ...result,
   data: { ...result.data, file, line, column, sourceLine: text },
 });
+
+export const warningsAt = (evaluation: Evaluation, { line, column }: SourceLocation): readonly SpecWarning[] =>
+  evaluation.kind === 'met' && evaluation.warning !== undefined ? [{ line, column, message: evaluation.warning }] : [];
+
+export function withWarnings(result: SpecResult, added: readonly SpecWarning[]): SpecResult {
+  if (added.length === 0) return result;
+  const warnings = uniqBy([...(result.data.warnings ?? []), ...added], ({ line, column }) => `${line}:${column}`);
+  return { ...result, data: { ...result.data, warnings } };
+}
 
 const MAX_DIFF_CHARS = 20_000;
 

@@ -10,7 +10,7 @@ import { isTimeout } from '../model/lost-connection.js';
 import type { Observation, Response } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
-import { type CallResult, locatedAt, type SpecResult, withEvaluation } from './call-result.js';
+import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
 import { evaluate } from './expect/evaluate.js';
 import { mismatch } from './expect/mismatch.js';
 import { evaluateStatus } from './expect/status.js';
@@ -113,14 +113,16 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
     return locatedAt(withEvaluation(base, wrongStatus.mismatch, chatCode ?? wrongStatus.code), spec, wrongStatus.at);
   }
   const observed = { request, response, durationMs, variables, members, schemas: ctx.contract.schemas };
-  const problems = step.expect.flatMap((assertion) => {
-    if (assertion.kind === 'sameOnAllNodes') return [];
-    const evaluation = evaluate(assertion, observed);
-    return evaluation.kind === 'met' ? [] : [locatedAt(withEvaluation(base, evaluation), spec, assertion.at)];
-  });
+  const evaluations = step.expect
+    .filter((assertion) => assertion.kind !== 'sameOnAllNodes')
+    .map((assertion) => ({ at: assertion.at, evaluation: evaluate(assertion, observed) }));
+  const warnings = evaluations.flatMap(({ evaluation, at }) => warningsAt(evaluation, at));
+  const problems = evaluations.flatMap(({ evaluation, at }) =>
+    evaluation.kind === 'met' ? [] : [locatedAt(withEvaluation(base, evaluation), spec, at)],
+  );
   // A wrong response is reported before a late response. Both come before an expectation that could not be evaluated.
   const failure = problems.find(({ code }) => code === 'unmet-expectation') ?? problems.find(({ status }) => status === 'fail');
-  return failure ?? missingCapture(call, response, base) ?? problems[0] ?? base;
+  return withWarnings(failure ?? missingCapture(call, response, base) ?? problems[0] ?? base, warnings);
 }
 
 /** Sends one step of a spec to one target, and evaluates all of its expectations except `sameOnAllNodes`, which needs several targets. */

@@ -3,7 +3,7 @@ import type { Judging } from '../engine/judging.js';
 import { notApplicable, worst } from '../engine/results.js';
 import { destinationName } from '../model/key.js';
 import type { SpecStep } from '../model/spec.js';
-import type { CallResult, SpecResult } from './call-result.js';
+import { type CallResult, type SpecResult, withWarnings } from './call-result.js';
 import { isStoreAction } from './send/store-request.js';
 import type { SpecTest } from './step-call.js';
 import { TestRun } from './test-run.js';
@@ -102,7 +102,8 @@ function* runAttempt(test: SpecTest, attempt: number): Judging<SpecResult> {
   }
   // Nodes may still cache configuration that the cleanup has deleted.
   yield* testRun.reloadTestUser();
-  return summarize(test, steps);
+  const warnings = steps.flatMap(({ calls }) => calls.flatMap(({ result }) => result.data.warnings ?? []));
+  return withWarnings(summarize(test, steps), warnings);
 }
 
 /** Runs a test. A spec with `passes: 2 of 3` is attempted up to 3 times, until it is certain whether 2 attempts pass. */

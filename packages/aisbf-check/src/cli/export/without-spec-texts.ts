@@ -1,9 +1,10 @@
 import { mapValues, omit, pick } from 'es-toolkit';
 import { contractOf } from '../../contracts/registry.js';
 import type { Check } from '../../engine/check.js';
+import { warningsIn } from '../../diagnose/specs/unclear-specs.js';
 import { judgeRecord } from '../../judge/judge.js';
 import { caseId } from '../../model/case-id.js';
-import { type SourceLocation, SPECS_CHECK, type Spec, type SpecStep } from '../../model/spec.js';
+import { type SourceLocation, SPECS_CHECK, type Spec, type SpecStep, type SpecWarning } from '../../model/spec.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Judged, RunRecord } from '../../record/events.js';
@@ -37,6 +38,8 @@ type Aliases = ReturnType<typeof newAliases>;
 /** Keeps the position in a spec file, and drops the source text. */
 const withoutText = ({ line, column }: SourceLocation): SourceLocation => ({ line, column, text: '' });
 
+const withoutMessage = (warning: SpecWarning): SpecWarning => ({ ...warning, message: REMOVED });
+
 /** Anonymises one step of a spec. A chat keeps only its model, and any other action becomes `GET /`. */
 const anonymousStep = ({ action, at: location, ...step }: SpecStep): SpecStep => ({
   // `as` is the identity that runs the step, and `on` is its target.
@@ -56,6 +59,7 @@ const anonymousSpec = (spec: Spec, alias: Aliases): Spec => ({
   cleanup: spec.cleanup.map(anonymousStep),
   tags: [],
   ...(spec.skip === undefined ? {} : { skip: REMOVED }),
+  ...(spec.warnings && { warnings: spec.warnings.map(withoutMessage) }),
 });
 
 /** Anonymises the result of a spec. Its `evidence` is a list of request ids. */
@@ -71,6 +75,7 @@ function anonymousResult(result: TestResult, alias: Aliases, aliasIfSpecRequest:
     evidence: result.evidence.map(aliasIfSpecRequest),
     data: {
       ...omit(result.data, ['sourceLine', 'expectedJson', 'receivedJson', 'message', 'need']),
+      ...('warnings' in result.data && { warnings: warningsIn(result).map(withoutMessage) }),
       ...(typeof file === 'string' && { file: alias.file(file) }),
       ...comparedValues,
     },
@@ -100,9 +105,9 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
     // A waiver tolerates a finding for the components in `culprits`.
     waivers: started.cluster.waivers.map((waiver) => ({
       ...waiver,
-      // Every culprit of `spec-fails` is a spec, so it gets an alias even if that spec no longer exists.
+      // Every culprit of these findings is a spec, so it gets an alias even if that spec no longer exists.
       culprits: waiver.culprits.map((culprit) =>
-        waiver.finding === 'spec-fails' ? alias.spec(culprit.replace(/^spec:/, '')) : aliasIfSpecName(culprit),
+        ['spec-fails', 'spec-unclear'].includes(waiver.finding) ? alias.spec(culprit.replace(/^spec:/, '')) : aliasIfSpecName(culprit),
       ),
     })),
   };

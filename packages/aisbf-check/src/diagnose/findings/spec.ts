@@ -14,6 +14,16 @@ export const specFails = {
   firstCheck: 'Compare the received response with that line of the spec. Either may be wrong.',
 } as const satisfies FindingDefinition;
 
+export const specUnclear = {
+  id: 'spec-unclear',
+  title: '{place} may not test what it means to',
+  severity: 'warning',
+  layer: null,
+  symptom: null,
+  fix: null,
+  firstCheck: 'Correct that line of the spec, or say there what is meant.',
+} as const satisfies FindingDefinition;
+
 /** The failures can be traced to components, the {suspects}. The placeholder {specsFail} begins the title and says which specs fail. */
 export const specFailsOnComponent = {
   id: 'spec-fails-on-component',

@@ -1,8 +1,9 @@
+import { warningsOfSpec } from '../../diagnose/specs/unclear-specs.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { decodePermissionSets } from '../../model/permission-sets.js';
-import type { ShortForm, Spec } from '../../model/spec.js';
+import type { ShortForm, Spec, SpecWarning } from '../../model/spec.js';
 import type { ResultStatus, TestResult } from '../../model/test-result.js';
 import { mergeStatuses } from '../check-summary.js';
 import { casesBySpec, failureLocationOf, specDataOf } from './spec-cases.js';
@@ -47,6 +48,8 @@ export interface SpecSummary {
   /** The worst status of its tests. */
   readonly status: ResultStatus;
   readonly tests: readonly SpecTestSummary[];
+  /** The lines that may not test what they mean to. */
+  readonly warnings?: readonly SpecWarning[];
 }
 
 /** Returns the duration of the probe that decided a result. That probe's key comes first in the evidence. */
@@ -79,6 +82,8 @@ function testSummary(spec: Spec | ShortForm, judged: JudgedCase, view: RunView):
   };
 }
 
+const listedIfAny = (warnings: readonly SpecWarning[]): Pick<SpecSummary, 'warnings'> => (warnings.length > 0 ? { warnings } : {});
+
 /** Builds the `specs` list of the JSON report. */
 export const summarizeSpecs = (view: RunView): readonly SpecSummary[] =>
   casesBySpec(view).map(({ spec, cases }) => ({
@@ -89,4 +94,5 @@ export const summarizeSpecs = (view: RunView): readonly SpecSummary[] =>
     severity: spec.severity,
     status: mergeStatuses(cases.map(({ verdict: result }) => result.status)) ?? 'not-applicable',
     tests: cases.map((testCase) => testSummary(spec, testCase, view)),
+    ...listedIfAny(warningsOfSpec(spec, cases)),
   }));

@@ -21,7 +21,8 @@ function outcomeOf(finding: Finding, recordPath: string | null, failOn: OutcomeO
     const text = renderFinding(finding, { style: styleOf(USE_COLOR), width: TEXT_WIDTH, record: recordPath });
     return { state: 'failed', message: terminalText(runnable(text)) };
   }
-  const reason = finding.waived === null ? `warning: ${runnable(finding.firstCheck)}` : `waived ${waivedText(finding.waived)}`;
+  const advice = finding.id === 'spec-unclear' ? finding.evidence.facts.join('; ') : runnable(finding.firstCheck);
+  const reason = finding.waived === null ? `warning: ${advice}` : `waived ${waivedText(finding.waived)}`;
   return { state: 'skipped', message: terminalText(reason) };
 }
 

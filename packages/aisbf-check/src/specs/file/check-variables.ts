@@ -46,7 +46,7 @@ export function checkVariables(field: Field, scope: VariableScope): void {
       field.fail(`a variable has no fields: give each value of {{${variableWithField}}} a variable of its own`);
     }
     const hasEnvironmentVariable = /\$\{[A-Z_][A-Z0-9_]*\}/.test(field.value);
-    if (hasEnvironmentVariable) field.warn('environment variables are not expanded in specs, so this text is used as it is');
+    if (hasEnvironmentVariable) field.warnAsUnclear('environment variables are not expanded in specs, so this text is used as it is');
   } else if (Array.isArray(field.value)) {
     for (const item of field.items) checkVariables(item, scope);
   }

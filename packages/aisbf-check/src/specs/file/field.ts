@@ -97,6 +97,13 @@ export class Field {
     this.source.warnings.push({ path: this.path, at: 'key', message });
   }
 
+  /** Warns that the spec may not test what its author meant. Every report shows this, and `--fail-on warning` fails. */
+  warnAsUnclear(message: string): void {
+    const { line, column } = this.location;
+    this.warn(message);
+    this.source.unclear.push({ line, column, message: `${this.path.findLast((key) => typeof key === 'string')}: ${message}` });
+  }
+
   /** Returns the value if it fits the schema. Otherwise it reports why not. */
   read<T>(schema: z.ZodType<T>): T | undefined {
     const parsed = schema.safeParse(this.value);

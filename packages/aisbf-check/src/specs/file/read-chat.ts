@@ -16,7 +16,7 @@ function reportUnknownField(field: Field, key: string): void {
   if (suggestion !== '') field.failKey(`unknown key${suggestion}`);
   else if (Object.hasOwn(stepSchema.shape, key)) field.failKey('belongs beside chat, not inside it');
   else
-    field.warn(
+    field.warnAsUnclear(
       `released nodes drop this field, so no provider sees it; they pass on ${KNOWN_FIELDS.filter((name) => name !== 'prompt').join(', ')}`,
     );
 }

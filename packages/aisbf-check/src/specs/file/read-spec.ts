@@ -1,3 +1,4 @@
+import { isEqual, uniqWith } from 'es-toolkit';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { NOBODY, type Spec, type SpecStep } from '../../model/spec.js';
@@ -128,6 +129,7 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
 
   const passes = options.passes === undefined ? undefined : readPasses(spec.get('passes').or(defaults.field.get('passes')));
   const skip = options.skip === true ? 'the spec says skip: true' : options.skip;
+  const warnings = uniqWith(spec.source.unclear.splice(0), isEqual);
   if (name === undefined) return undefined;
   return {
     name,
@@ -142,5 +144,6 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
     ...(skip ? { skip } : {}),
     ...omitUndefined({ passes }),
     ...(options.mayFreezeConfig ? { mayFreezeConfig: true } : {}),
+    ...(warnings.length > 0 && { warnings }),
   };
 }

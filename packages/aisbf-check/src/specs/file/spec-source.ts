@@ -2,7 +2,7 @@ import type { Problem } from '../../cluster-file/problem.js';
 import { locateProblems } from '../../cluster-file/problems-in.js';
 import type { Path, YamlSource } from '../../cluster-file/yaml-source.js';
 import type { ValidationError } from '../../cluster-file/zod-problems.js';
-import type { JsonSchema, SourceLocation } from '../../model/spec.js';
+import type { JsonSchema, SourceLocation, SpecWarning } from '../../model/spec.js';
 
 /** The run record stores the source line of every expectation. It is truncated, because a minified file is one long line. */
 const MAX_LINE_LENGTH = 500;
@@ -11,6 +11,8 @@ const MAX_LINE_LENGTH = 500;
 export class SpecSource {
   readonly errors: ValidationError[] = [];
   readonly warnings: ValidationError[] = [];
+  /** The warnings that the spec being read takes into the reports. */
+  readonly unclear: SpecWarning[] = [];
   /** Caches the JSON Schema files that the specs refer to, by path. Many specs may refer to the same file. */
   readonly schemaFiles = new Map<string, JsonSchema>();
 

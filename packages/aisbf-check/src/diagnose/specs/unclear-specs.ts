@@ -1,0 +1,60 @@
+import { uniq, uniqBy } from 'es-toolkit';
+import { z } from 'zod';
+import { groupedBy } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Finding, Suspect } from '../../model/finding.js';
+import type { Spec, SpecWarning } from '../../model/spec.js';
+import { describeFinding } from '../describe/describe-finding.js';
+import { rerunDiagnoseCommand } from '../describe/follow-up.js';
+import { casesBySpec } from './spec-cases.js';
+
+const storedWarnings = z.array(z.object({ line: z.number(), column: z.number(), message: z.string() })).catch([]);
+
+export const warningsIn = ({ data }: JudgedCase['verdict']): readonly SpecWarning[] =>
+  'warnings' in data ? storedWarnings.parse(data['warnings']) : [];
+
+/** Returns the warnings of the loader, and one warning for each position that a response called into question. */
+export function warningsOfSpec({ warnings = [] }: Pick<Spec, 'name' | 'warnings'>, cases: readonly JudgedCase[]): readonly SpecWarning[] {
+  const ofResponses = cases.flatMap(({ verdict }) => warningsIn(verdict));
+  return [...warnings, ...uniqBy(ofResponses, ({ line, column }) => `${line}:${column}`)].toSorted((a, b) => a.line - b.line);
+}
+
+interface UnclearLine {
+  readonly place: string;
+  readonly specs: readonly string[];
+  readonly messages: readonly string[];
+}
+
+function unclearLines(view: RunView): readonly UnclearLine[] {
+  const warnings = (view.ctx.cluster.specs ?? []).flatMap((spec) => {
+    const cases = casesBySpec(view).get(spec.name);
+    if (cases === undefined || spec.skip !== undefined) return [];
+    return warningsOfSpec(spec, cases).map(({ line, message }) => ({ name: spec.name, place: `${spec.file}:${line}`, message }));
+  });
+  return [...groupedBy(warnings, ({ place }) => place)].map(([place, group]) => ({
+    place,
+    specs: uniq(group.map(({ name }) => name)),
+    messages: uniq(group.map(({ message }) => message)),
+  }));
+}
+
+function findingOf(view: RunView, lines: readonly UnclearLine[]): Finding {
+  const { place = '', specs = [] } = lines[0] ?? {};
+  const culprits = specs.map((level): Suspect => ({ factor: 'spec', level }));
+  const facts = lines.flatMap((line) => line.messages.map((message) => `${line.place}: ${message}`));
+  return {
+    ...describeFinding({ id: 'spec-unclear', values: { place } }, culprits),
+    culprits,
+    specs,
+    evidence: { inside: { failed: 0, of: 0 }, outside: { failed: 0, of: 0 }, facts },
+    next: rerunDiagnoseCommand(view, { spec: specs[0] ?? '' }),
+    checks: uniq(specs.flatMap((name) => casesBySpec(view).get(name)?.[0]?.cell.check ?? [])),
+    attribution: 'attributed',
+    rivals: [],
+    waived: null,
+  };
+}
+
+/** Specs that share a line, through `defaults` or `each`, share one finding. */
+export const findingsOfUnclearSpecs = (view: RunView): readonly Finding[] =>
+  [...groupedBy(unclearLines(view), ({ specs }) => JSON.stringify(specs)).values()].map((lines) => findingOf(view, lines));
