@@ -102,7 +102,7 @@ test('--suite writes a Vitest configuration for that cluster file, and does not 
   expect(await place.runWith(ONE_NODE, 'init', 'shop.yaml', '--from-env', '--suite')).toMatchObject({ exitCode: 0 });
   expect(await place.runWith(ONE_NODE, 'init', '--from-env', '--suite')).toMatchObject({ exitCode: 64 });
   expect(readFileSync(join(place.folder, 'vitest.config.ts'), 'utf8')).toContain('aisbfCheck({ cluster: "shop.yaml", ');
-  expect(readFileSync(join(place.folder, 'shop.yaml'), 'utf8')).toContain('\nspecs: [specs/]\n');
+  expect(readFileSync(join(place.folder, 'shop.yaml'), 'utf8')).toMatch(/\nspecs: \[specs\/]\n.*\nrequire: \[specs]\n/s);
 });
 
 test("a project's Vitest configuration and its other use of specs/ are left alone, even with --force", async () => {
@@ -113,7 +113,7 @@ test("a project's Vitest configuration and its other use of specs/ are left alon
   const env = { ...ONE_NODE, AISBF_CHECK_TOKEN: 'a-global-token' };
   expect(await place.runWith(env, 'init', '--from-env', '--suite', '--force')).toMatchObject({ exitCode: 0 });
   expect(readFileSync(join(place.folder, 'vitest.config.ts'), 'utf8')).toBe('export default {};\n');
-  expect(readFileSync(join(place.folder, 'cluster.test.ts'), 'utf8')).toContain("clusterTests({ names: 'sentence' })");
+  expect(readFileSync(join(place.folder, 'cluster.test.ts'), 'utf8')).toContain("clusterTests({ allow: ['spends'], names: 'sentence' })");
 
   const specFile = join(place.folder, 'aisbf-specs', 'cluster.yaml');
   writeFileSync(specFile, readFileSync(specFile, 'utf8').replaceAll(/^# (?=- | {2})/gm, ''));

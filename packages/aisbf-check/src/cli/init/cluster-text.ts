@@ -73,7 +73,7 @@ function redisLines({ redis }: InitAnswers): readonly string[] {
  * @param schema path of the JSON schema, for editors
  * @param specsFolder the folder with the cluster's specs (user-written tests), if there is one
  */
-export function clusterText(answers: InitAnswers, schema: string, specsFolder?: string): string {
+export function clusterText(answers: InitAnswers, schema: string, specsFolder?: string, requiresSpecs = false): string {
   const { entry: balancer } = answers;
   const headerKey = balancer?.upstreamHeader === undefined ? '' : `, upstreamHeader: ${quoted(balancer.upstreamHeader)}`;
   const sections = [
@@ -122,6 +122,9 @@ export function clusterText(answers: InitAnswers, schema: string, specsFolder?: 
       specsFolder === undefined ? [] : [`specs: [${specsFolder}]`],
       ['specs: [specs/]'],
     ),
+    section('A spec that lacks a permission fails the run, instead of being skipped.', requiresSpecs ? ['require: [specs]'] : [], [
+      'require: [specs]',
+    ]),
     section('The routes that your apps call, and the identities that call them.', routeLines(answers), [
       'routes:',
       '  - { id: chat-default, model: "autoselect:chat-default", identities: [ops], expect: { maxLatencyMs: 5000 } }',

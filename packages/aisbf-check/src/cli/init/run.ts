@@ -166,7 +166,7 @@ export async function runInit(file: string, options: InitOptions, io: Io): Promi
   await assertCanCreate(path, force, io);
   if (options.suite) await assertCanCreate(suitePath(path, io.cwd), force, io);
   const writeFiles = async (answers: InitAnswers): Promise<void> => {
-    await writeClusterFile(path, answers, force, io);
+    await writeClusterFile(path, answers, options, io);
     if (options.suite) await writeSuite(path, io);
   };
   if (!options.fromEnv && options.from === undefined) {

@@ -36,11 +36,16 @@ export async function assertCanCreate(path: string, force: boolean, { cwd }: Io)
  * @throws {ClusterFileError} if the file would be invalid; nothing is written then
  * @throws {UsageError} if it cannot be written
  */
-export async function writeClusterFile(path: string, answers: InitAnswers, force: boolean, io: Io): Promise<void> {
+export async function writeClusterFile(
+  path: string,
+  answers: InitAnswers,
+  { force, suite }: { readonly force?: true; readonly suite?: true },
+  io: Io,
+): Promise<void> {
   const specsFolder = await specsFolderFor(path);
   const schemaPath = relativeSchemaPath(dirname(path), 'cluster');
   // `runnable` adds `npx` to the commands in the file's comments if the user needs it.
-  const text = runnable(clusterText(answers, schemaPath, specsFolder));
+  const text = runnable(clusterText(answers, schemaPath, specsFolder, suite));
   // Parsing throws if the text is invalid.
   parseDraft(text, answers, io.env, path);
   if (specsFolder !== undefined) await writeFirstSpec(join(dirname(path), specsFolder), answers, io);

@@ -12,7 +12,7 @@ const CONFIG_NAMES = ['vitest', 'vite'].flatMap((tool) =>
 );
 /** A configuration that begins with this line was written by `init`. */
 const GENERATED_CONFIG_FIRST_LINE = "import { aisbfCheck } from 'aisbf-check/vitest';";
-const ENABLE_CHATS_HINT = "// Add allow: ['spends'] to run the chats, which sends completions.";
+const SPENDS_COMMENT = '// The permission spends sends chats, which your providers may bill.';
 
 /** Returns true if the project has its own Vitest or Vite configuration. `init` must not overwrite or override that configuration. */
 function hasOtherConfig(cwd: string): boolean {
@@ -27,21 +27,20 @@ export const suitePath = (clusterFile: string, cwd: string): string =>
   hasOtherConfig(cwd) ? join(dirname(clusterFile), 'cluster.test.ts') : join(cwd, VITEST_CONFIG_NAME);
 
 const configText = (clusterOption: string): string => `${GENERATED_CONFIG_FIRST_LINE}
-import { defineConfig } from 'vitest/config';
 
 // Each spec file is a test file. The built-in checks run beside the specs, so that a finding can name the cause of a failure.
-${ENABLE_CHATS_HINT}
-export default defineConfig({ plugins: [aisbfCheck({ ${clusterOption}checks: 'all' })] });
+${SPENDS_COMMENT}
+export default { plugins: [aisbfCheck({ ${clusterOption}allow: ['spends'], checks: 'all' })] };
 `;
 
 const testText = (clusterOption: string): string => `import { clusterTests } from 'aisbf-check/vitest';
 
-${ENABLE_CHATS_HINT}
-await clusterTests({ ${clusterOption}names: 'sentence' });
+${SPENDS_COMMENT}
+await clusterTests({ ${clusterOption}allow: ['spends'], names: 'sentence' });
 `;
 
 /**
- * Writes the file for `init --suite`, which runs the cluster's specs (tests written in YAML) with Vitest. By default they only read.
+ * Writes the file for `init --suite`, which runs the cluster's specs with Vitest.
  * @throws {UsageError} if the file cannot be written
  */
 export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
@@ -57,5 +56,5 @@ export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
     throw new UsageError(`Failed to write ${name}: ${messageOf(cause)}. Please make its folder writable.`, { cause });
   }
   const note = isConfig ? '' : ', and left your Vitest configuration as it is';
-  io.stderr.write(`Wrote ${name}${note}. Run it with: npx vitest run\n`);
+  io.stderr.write(`Wrote ${name}${note}. It sends chats, which your providers may bill. Run it with: npx vitest run\n`);
 }

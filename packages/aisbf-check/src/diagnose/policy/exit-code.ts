@@ -49,10 +49,11 @@ export function requiredChecks(view: RunView, checks: readonly Check[]): readonl
   const selectedIds = selection?.['check'];
   const isSelected = (id: string): boolean => selectedIds === undefined || selectedIds.length === 0 || selectedIds.includes(id);
   const { require } = view.ctx.cluster;
-  const required =
-    require === undefined
-      ? possibleChecks(view, checks)
-      : [...new Set([...require, ...checksOfDeclaredRoutes(view), ...checkOfSpecs(view)])];
+  // `require: [specs]` is written to make a run stricter, so it must not release the other checks.
+  const keepsDefault = require === undefined || (require.length === 1 && require[0] === SPECS_CHECK);
+  const implied = keepsDefault ? possibleChecks(view, checks) : [];
+  const listed = require === undefined ? [] : [...require, ...checksOfDeclaredRoutes(view), ...checkOfSpecs(view)];
+  const required = [...new Set([...listed, ...implied])];
   return required.filter((id) => isSelected(id) || unknownChecks.includes(id));
 }
 
@@ -84,7 +85,7 @@ export interface UnmetCheck {
 export function unmetChecks(view: RunView, checks: readonly Check[]): readonly UnmetCheck[] {
   const { planned, started } = view.record;
   if (planned === undefined) return [];
-  const hasRequireList = view.ctx.cluster.require !== undefined;
+  const { require = [] } = view.ctx.cluster;
   const notApplicableReasons = new Map(planned.notApplicable.map(({ check, why }) => [check, why]));
   return requiredChecks(view, checks).flatMap((id): readonly UnmetCheck[] => {
     const testCases = casesOfCheck(view, id);
@@ -92,7 +93,7 @@ export function unmetChecks(view: RunView, checks: readonly Check[]): readonly U
     if (notApplicableReason !== undefined) return [{ check: id, why: notApplicableReason }];
     if (testCases.length > 0) {
       const noneApplies = testCases.every(({ verdict }) => verdict.status === 'not-applicable');
-      return hasRequireList && noneApplies ? [{ check: id, why: testCases[0]?.verdict.reason }] : [];
+      return require.includes(id) && noneApplies ? [{ check: id, why: testCases[0]?.verdict.reason }] : [];
     }
     const isKnownCheck = started.checks.some((check) => check.id === id);
     if (!isKnownCheck) return [{ check: id, why: undefined }];
