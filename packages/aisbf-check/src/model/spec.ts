@@ -10,6 +10,9 @@ export const NOBODY = 'nobody';
 /** The id of the check that runs all specs. */
 export const SPECS_CHECK = 'specs';
 
+/** The usual names of a folder with specs, beside the cluster file. */
+export const SPEC_FOLDERS = ['specs', 'spec', 'aisbf-specs'];
+
 /** A position in a spec file. Lines and columns count from 1. */
 export interface SourceLocation {
   readonly line: number;

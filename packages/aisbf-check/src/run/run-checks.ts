@@ -28,6 +28,7 @@ import type { RunEvent, RunRecord } from '../record/events.js';
 import type { Assessment } from '../report/assessment.js';
 import { checksOfSpecs, selectedSpecs } from '../specs/select-specs.js';
 import { reusableResults } from './reusable-results.js';
+import { warnOfUnnamedSpecs } from './unnamed-specs.js';
 
 /** The options of `runChecks`. A run writes its probes and responses to a run record, from which the results are computed. */
 export interface RunChecksOptions {
@@ -132,6 +133,7 @@ export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
   const availableChecks = checks === undefined ? await loadBuiltInAndOwnChecks(file) : undefined;
   const knownCheckIds = availableChecks?.map(({ id }) => id);
   const loaded = await loadCluster(file, { ...env }, knownCheckIds, (problem) => onWarning?.(formatProblem(problem, file)));
+  if (onWarning !== undefined) await warnOfUnnamedSpecs(file, onWarning);
   const hasCustomSpecsCheck = availableChecks?.some((check) => check.id === SPECS_CHECK && !allChecks.includes(check)) === true;
   if (loaded.specs !== undefined && hasCustomSpecsCheck)
     throw new OwnCheckError(

@@ -1,15 +1,18 @@
-import { dirname, resolve } from 'node:path';
+import { dirname, relative, resolve, sep } from 'node:path';
 import { glob } from 'tinyglobby';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
+import { SPEC_FOLDERS } from '../../model/spec.js';
 import { displayPath, filesOfEntry } from './find-spec-files.js';
 import { isMap } from './variables.js';
 
 // Finds spec files (YAML files with the user's own tests) that the user may have forgotten to list in the cluster file.
 
+const IN_SPEC_FOLDERS = `{${SPEC_FOLDERS.join()}}/**/*.{yaml,yml,YAML,YML,json}`;
 /** The cluster file may lie in a large repository, so the search is shallow and reads a bounded number of files. */
-const NEARBY_FILES = ['specs/**/*.{yaml,yml}', '*.{yaml,yml}', '*/*.{yaml,yml}'];
+const NEARBY_FILES = [IN_SPEC_FOLDERS, '*.{yaml,yml}', '*/*.{yaml,yml}'];
 const MAX_FILES_READ = 200;
+const MAX_FILES_SHOWN = 5;
 
 /** Returns the items under the key `specs` of a parsed file, or the file's own items if it is a list. */
 const specItemsOf = (file: unknown): readonly unknown[] => [isMap(file) ? file['specs'] : file].flat();
@@ -39,12 +42,12 @@ export async function looksLikeSpecFile(path: string): Promise<boolean> {
 }
 
 /** Lists the files near a cluster file that look like spec files, and that its `specs` key neither names nor excludes. */
-export async function unnamedSpecFiles(clusterFile: string): Promise<readonly string[]> {
+export async function unnamedSpecFiles(clusterFile: string, patterns = NEARBY_FILES): Promise<readonly string[]> {
   const folder = resolve(dirname(clusterFile));
   const entries = specItemsOf(await yamlOf(clusterFile)).filter((entry) => typeof entry === 'string');
   // An entry that begins with `!` excludes files. Those files were not forgotten, so they count as named.
   const named = new Set([resolve(clusterFile), ...entries.flatMap((entry) => filesOfEntry(entry.replace(/^!/, ''), folder))]);
-  const found = await Promise.all(NEARBY_FILES.map((pattern) => glob(pattern, { cwd: folder, ignore: ['**/node_modules/**'] })));
+  const found = await Promise.all(patterns.map((pattern) => glob(pattern, { cwd: folder, ignore: ['**/node_modules/**'] })));
   const candidates = new Set(found.flatMap((files) => files.sort()).map((file) => resolve(folder, file)));
 
   const unnamed: string[] = [];
@@ -52,4 +55,16 @@ export async function unnamedSpecFiles(clusterFile: string): Promise<readonly st
     if (await looksLikeSpecFile(file)) unnamed.push(displayPath(file));
   }
   return unnamed.sort();
+}
+
+/** Returns a warning if a folder for specs beside the cluster file holds specs that no run reads. */
+export async function unnamedSpecsWarning(clusterFile: string): Promise<string | undefined> {
+  const files = await unnamedSpecFiles(clusterFile, [IN_SPEC_FOLDERS]);
+  const [first] = files;
+  if (first === undefined) return undefined;
+  const more = files.length > MAX_FILES_SHOWN ? ` and ${files.length - MAX_FILES_SHOWN} more` : '';
+  const path = relative(dirname(clusterFile), first).split(sep);
+  // A folder stands only for its YAML files.
+  const entry = first.endsWith('.json') ? path.join('/') : `${path[0]}/`;
+  return `the specs in ${files.slice(0, MAX_FILES_SHOWN).join(', ')}${more} are not run, because ${displayPath(clusterFile)} does not name them. Please add "specs: [${entry}]", or exclude a file there with "!${path.join('/')}".`;
 }
