@@ -17,6 +17,7 @@ const ENTRIES = {
   commands: 'cli/public/commands',
   runs: 'cli/public/runs',
   'vitest/index': 'run/vitest/index',
+  'vitest/global-setup-entry': 'run/vitest/plugin/global-setup-entry',
   'vitest/runner-entry': 'run/vitest/plugin/runner-entry',
   'vitest/spec-file-entry': 'run/vitest/plugin/spec-file-entry',
 };

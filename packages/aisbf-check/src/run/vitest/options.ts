@@ -1,5 +1,6 @@
 import type { RunChecksOptions } from '../run-checks.js';
 import type { BuiltInCheckName } from './check-names.js';
+import { ANY, LIST, type OptionRule, oneOf, RUN_OPTION_RULES } from './validate-options.js';
 
 /** What a re-run in watch mode does: reuse the responses of the first run, or probe the cluster again. */
 export type OnRerun = 'reuse' | 'probe';
@@ -42,18 +43,40 @@ export function onRerunOf({ onRerun }: Pick<ClusterTestsOptions, 'onRerun'>, env
   throw new Error(`Failed to run the checks: ${WATCH_VARIABLE} is '${value}'. Please set it to reuse or probe, or unset it.`);
 }
 
-/** Rejects unknown values of `names` and `run`. A JavaScript suite is not type-checked, and a typo in `run` would change what is sent. */
-export function validateChoices(options: SuiteOptions<string>): void {
-  const settings = [
-    { key: 'names', choices: ['id', 'sentence'] },
-    { key: 'run', choices: ['shared', 'own'] },
-  ] as const;
-  for (const { key, choices } of settings) {
-    const value = options[key];
-    if (value !== undefined && !choices.some((choice) => choice === value))
-      throw new Error(`Failed to define the tests: ${key} is '${value}'. Please set it to ${choices.join(' or ')}.`);
-  }
-}
+export const SUITE_OPTION_RULES: Readonly<Record<keyof SuiteOptions, OptionRule>> = {
+  ...RUN_OPTION_RULES,
+  names: oneOf('id', 'sentence'),
+  run: oneOf('shared', 'own'),
+  checks: LIST,
+  nodes: LIST,
+  routes: LIST,
+  identities: LIST,
+  specs: LIST,
+  tags: LIST,
+  skipped: LIST,
+  failedProviders: LIST,
+  cluster: ANY,
+  env: ANY,
+  seed: ANY,
+  shard: ANY,
+  vantage: ANY,
+  replayOf: ANY,
+  disambiguate: ANY,
+  baseline: ANY,
+  compared: ANY,
+  signal: ANY,
+  first: ANY,
+  now: ANY,
+  onRerun: ANY,
+  onRecordLost: ANY,
+  onWarning: ANY,
+  onEvent: ANY,
+  onJudged: ANY,
+  onFinding: ANY,
+  onWaiting: ANY,
+  onPending: ANY,
+  onTestData: ANY,
+};
 
 /** Whether this call of `clusterTests` uses the suite's shared run instead of its own. */
 export function sharesRun(options: SuiteOptions<string>): boolean {

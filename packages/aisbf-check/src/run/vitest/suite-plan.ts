@@ -1,8 +1,10 @@
 import { omit, uniqBy } from 'es-toolkit';
 import { closest } from 'fastest-levenshtein';
 import type { Selection } from '../../probe/plan.js';
+import { terminalText } from '../../report/terminal-text.js';
 import { type RunChecksOptions, type Subject, selectionOf, subjectOf } from '../run-checks.js';
-import { type CheckObject, type SuiteOptions, sharesRun, validateChoices } from './options.js';
+import { type CheckObject, SUITE_OPTION_RULES, type SuiteOptions, sharesRun } from './options.js';
+import { validateOptions } from './validate-options.js';
 
 /** What one call of `clusterTests` runs, and which of its test cases become tests. */
 export interface SuitePlan {
@@ -24,11 +26,13 @@ export function findByIdOrThrow<T extends { readonly id: string }>(kind: string,
   throw new Error(`Failed to select the ${kind} '${id}': there is no such ${kind}. Please ${advice}.`);
 }
 
+const printWarning = (text: string): void => void process.stderr.write(terminalText(`Warning: ${text}\n`));
+
 /** Resolves the options of `clusterTests` into a plan. It sends nothing, and throws if a filter names something that does not exist. */
 export async function planSuite(options: SuiteOptions<string>): Promise<SuitePlan> {
-  validateChoices(options);
+  validateOptions('define the tests', options, SUITE_OPTION_RULES);
   const isShared = sharesRun(options);
-  const baseOptions = omit(options, ['checks', 'names', 'run', 'onRerun']);
+  const baseOptions = { onWarning: printWarning, ...omit(options, ['checks', 'names', 'run', 'onRerun']) };
   const checkObjects = options.checks?.filter((check) => typeof check !== 'string');
   const hasCheckNames = checkObjects?.length !== options.checks?.length;
   // Checks that are given by name must be looked up among all checks, including the custom ones on disk.

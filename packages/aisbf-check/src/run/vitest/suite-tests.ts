@@ -1,5 +1,6 @@
 import { sortBy } from 'es-toolkit';
 import { test } from 'vitest';
+import { SPECS_CHECK } from '../../model/spec.js';
 import { isCaseSelected } from '../../probe/plan.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { onlyCases } from '../only-cases.js';
@@ -9,6 +10,7 @@ import { expectNoFindings } from './expect-no-findings.js';
 import { findingTests } from './finding-tests.js';
 import type { SuiteOptions } from './options.js';
 import { createRetry } from './retries.js';
+import { nothingSentTests, skippedSpecNotices } from './skipped-specs.js';
 import type { SuitePlan } from './suite-plan.js';
 import { runFollowUp, type SuiteRun } from './suite-run.js';
 import { readableCaseName } from './test-names.js';
@@ -21,8 +23,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   const { view, document } = run.result;
   const { failOn } = plan.runOptions;
   const { shown: filters } = plan;
-  const testCases = view.cells.map(({ id, cell, verdict }) => ({ id, testCase: cell, status: verdict.status }));
-  const selected = testCases.filter(({ testCase, status }) => status !== 'not-applicable' && isCaseSelected(filters, testCase));
+  const selected = view.cells.filter(({ cell, verdict }) => verdict.status !== 'not-applicable' && isCaseSelected(filters, cell));
   const isFilteredSharedRun = plan.isShared && Object.keys(filters).length > 0;
   if (isFilteredSharedRun && selected.length === 0) {
     // A check that did not run has a reason, which may explain why nothing is selected.
@@ -38,10 +39,13 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   for (const finding of findingTests(run.result, failOn)) defineFindingTest(finding, retry);
   // An inconclusive run may have only passed and skipped tests. This extra test makes the suite fail in that case.
   if (document.verdict === 'unknown') test('every required check was evaluated', () => expectNoFindings(document));
+  for (const notice of skippedSpecNotices(selected, view, 'clusterTests')) process.stderr.write(`${notice}\n`);
+  if (selected.some(({ cell }) => cell.check === SPECS_CHECK))
+    for (const failing of nothingSentTests(selected, view, 'clusterTests')) defineFindingTest(failing, retry);
   // The tests follow the order in which the user listed the checks.
-  const ordered = sortBy(selected, [({ testCase }) => filters['check']?.indexOf(testCase.check) ?? 0]);
-  for (const { id, testCase } of ordered) {
-    const name = namingStyle === 'sentence' ? terminalText(readableCaseName(testCase, plan.subject.cluster)) : id;
+  const ordered = sortBy(selected, [({ cell }) => filters['check']?.indexOf(cell.check) ?? 0]);
+  for (const { id, cell } of ordered) {
+    const name = namingStyle === 'sentence' ? terminalText(readableCaseName(cell, plan.subject.cluster)) : id;
     defineCaseTest({ id, name, outcome: outcomes.outcomeOf(id) }, retry);
   }
 }

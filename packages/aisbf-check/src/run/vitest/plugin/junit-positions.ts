@@ -3,7 +3,7 @@ import type { Vitest } from 'vitest/node';
 
 /** The methods of Vitest's `JUnitReporter` that write a test case. */
 interface JUnitWriter {
-  writeTasks(tasks: RunnerTask[], filename: string): Promise<void>;
+  writeTasks(tasks: RunnerTask[], filename: string, ...rest: unknown[]): Promise<void>;
   writeElement(name: string, attributes: Record<string, unknown>, children: () => Promise<void>): Promise<void>;
 }
 
@@ -17,14 +17,14 @@ function addPositions(writer: JUnitWriter): void {
   let position = {};
   writer.writeElement = (name, attributes, children) =>
     writeElement(name, name === 'testcase' ? { ...attributes, ...position } : attributes, children);
-  writer.writeTasks = async (tasks, filename) => {
+  writer.writeTasks = async (tasks, filename, ...rest) => {
     for (const task of tasks) {
       // Only the tests of specs have a `specLine`. A failed test points at the line of its error, and any other test at its `specLine`.
       const { specLine } = task.meta;
       const [error] = task.result?.errors ?? [];
       const line = error?.stacks?.[0]?.line ?? specLine;
       position = specLine === undefined ? {} : { file: filename, line };
-      await writeTasks([task], filename);
+      await writeTasks([task], filename, ...rest);
     }
   };
 }

@@ -1,5 +1,6 @@
 import type { RunChecksOptions } from '../../run-checks.js';
 import type { BuiltInCheckName } from '../check-names.js';
+import { type OptionRule, RUN_OPTION_RULES, TEXT } from '../validate-options.js';
 
 /**
  * The options of `aisbfCheck`, the Vitest plugin that runs specs (tests written in YAML). Paths are relative to the root of the Vitest project.
@@ -11,9 +12,16 @@ export interface AisbfCheckOptions<Own extends string = never>
   readonly cluster?: string | undefined;
   /**
    * Checks that run in addition to the specs, so that the diagnosis can name the cause of more failures. Their findings become tests. The checks do
-   * not run if a file argument or Vitest's `-t` selects only some specs. The default is none.
+   * not run if a file argument or Vitest's `-t` selects only some specs. With `--shard`, one shard runs them. The default is none.
    */
   readonly checks?: 'all' | readonly (BuiltInCheckName | NoInfer<Own>)[] | undefined;
   /** The path of an earlier run record, or `last-green` for the latest run that passed. Findings that the earlier run also had fail no test. */
   readonly baseline?: string | undefined;
 }
+
+export const PLUGIN_OPTION_RULES: Readonly<Record<keyof AisbfCheckOptions, OptionRule>> = {
+  ...RUN_OPTION_RULES,
+  cluster: TEXT,
+  checks: { accepts: (value) => value === 'all' || Array.isArray(value), expected: "'all' or a list of names" },
+  baseline: TEXT,
+};

@@ -9,9 +9,11 @@ const toForwardSlashes = (path: string): string => path.replaceAll('\\', '/');
 /** Stands in for the content of a spec file until `transform` replaces it. It is valid as YAML and as JavaScript, so a YAML plugin accepts it too. */
 const PLACEHOLDER_SOURCE = '0';
 
+const builtFile = (name: string): string => toForwardSlashes(join(packageFolder(), 'dist', 'vitest', name));
+
 /** Returns the JavaScript that Vitest runs in place of a spec file. */
 function testModule(file: string): string {
-  const entry = toForwardSlashes(join(packageFolder(), 'dist', 'vitest', 'spec-file-entry.js'));
+  const entry = builtFile('spec-file-entry.js');
   return `import { defineSpecFile } from ${JSON.stringify(entry)};\nawait defineSpecFile(${JSON.stringify(file)});\n`;
 }
 
@@ -22,23 +24,26 @@ function testModule(file: string): string {
  *     export default defineConfig({ plugins: [aisbfCheck({ allow: ['spends'] })] });
  */
 export function aisbfCheck<Own extends string = never>(options: AisbfCheckOptions<Own> = {}): Plugin[] {
-  let specFiles: ReadonlySet<string> = new Set();
+  // In Vitest 5, several projects may share one instance of a plugin.
+  const specFilesOfProjects: ReadonlySet<string>[] = [];
+  const isSpecFile = (id: string): boolean => specFilesOfProjects.some((files) => files.has(id));
   return [
     {
       name: 'aisbf-check',
       enforce: 'pre',
+      config: () => ({ test: { globalSetup: [builtFile('global-setup-entry.js')] } }),
       async configureVitest(context) {
         // The import is lazy, because Vite also loads this configuration for a build or a dev server.
         const { setUpProject } = await import('./project.js');
-        specFiles = await setUpProject(context, options);
+        specFilesOfProjects.push(await setUpProject(context, options));
       },
-      load: (id) => (specFiles.has(id) ? PLACEHOLDER_SOURCE : undefined),
+      load: (id) => (isSpecFile(id) ? PLACEHOLDER_SOURCE : undefined),
     },
     {
       name: 'aisbf-check:spec-files',
       enforce: 'post',
       // An empty source map keeps Vitest from moving the positions of failures, which are already those of the spec file.
-      transform: (_code, id) => (specFiles.has(id) ? { code: testModule(id), map: { mappings: '' } } : undefined),
+      transform: (_code, id) => (isSpecFile(id) ? { code: testModule(id), map: { mappings: '' } } : undefined),
     },
   ];
 }

@@ -1,34 +1,15 @@
 import { resolve } from 'node:path';
-import type { Reporter, TestSpecification, VitestPluginContext } from 'vitest/node';
+import type { Reporter, VitestPluginContext } from 'vitest/node';
 import { findClusterFile } from '../../../cluster-file/find-cluster-file.js';
 import { sessionFolder } from '../session-folder.js';
+import { validateOptions } from '../validate-options.js';
 import { addJUnitPositions } from './junit-positions.js';
-import type { AisbfCheckOptions } from './options.js';
-import type { Reply, SelectedFile, WorkerRequest } from './protocol.js';
+import { type AisbfCheckOptions, PLUGIN_OPTION_RULES } from './options.js';
+import type { Reply, WorkerRequest } from './protocol.js';
 import { RunnerProcess } from './runner-process.js';
+import { SelectedFiles } from './selected-files.js';
 import { SpecFiles } from './spec-files.js';
 import { listenForWorkers } from './worker-socket.js';
-
-// Spec files hold tests that the user wrote in YAML. They are unrelated to Vitest's `TestSpecification`, which describes a test file to run.
-
-/** Returns the spec files of this project that Vitest is about to run on this machine. */
-async function selectedFiles(
-  { vitest, project }: VitestPluginContext,
-  specifications: readonly TestSpecification[],
-  specFiles: ReadonlySet<string>,
-): Promise<readonly SelectedFile[]> {
-  const { shard, sequence } = vitest.config;
-  const { sequencer: Sequencer } = sequence;
-  const inShard = new Set(shard === undefined ? specifications : await new Sequencer(vitest).shard([...specifications]));
-  return specifications
-    .filter((specification) => inShard.has(specification))
-    .filter((specification) => specification.project === project && specFiles.has(specification.moduleId))
-    .map(({ moduleId, testNamePattern, testLines }) => ({
-      file: moduleId,
-      namePattern: testNamePattern ?? project.serializedConfig.testNamePattern,
-      lines: testLines,
-    }));
-}
 
 /**
  * Connects the plugin to a Vitest project. It adds the spec files to the project's test files, and serves their results to the workers from a
@@ -36,6 +17,7 @@ async function selectedFiles(
  * @returns the paths of the spec files; in watch mode the set grows
  */
 export async function setUpProject(context: VitestPluginContext, options: AisbfCheckOptions<string>): Promise<ReadonlySet<string>> {
+  validateOptions('set up aisbfCheck', options, PLUGIN_OPTION_RULES);
   const { vitest, project } = context;
   const { root } = project.config;
   const currentEnv = () => ({ ...process.env, ...project.serializedConfig.env });
@@ -45,14 +27,20 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   const printMessage = (text: string): void => vitest.logger.error(text.trimEnd());
   const folder = sessionFolder({ pid: process.pid, env: currentEnv(), say: printMessage, onEnd: (remove) => vitest.onClose(remove) });
 
-  let files: readonly SelectedFile[] = [];
+  const selectedFiles = new SelectedFiles(context, specFiles.all);
   let runner: RunnerProcess | undefined;
 
   // The runner starts at the first request of a worker, so the user's `globalSetup` has already run.
-  // For `vitest list`, `files` is empty and nothing is probed.
+  // For `vitest list`, no file is announced and nothing is probed.
   function startRunner(): RunnerProcess {
     const withAllure = project.config.setupFiles.some((file) => file.includes('allure-vitest'));
-    const job = { options: { ...options, cluster }, sessionFolder: folder, withAllure, isWatching: vitest.config.watch, files };
+    const job = {
+      options: { ...options, cluster },
+      sessionFolder: folder,
+      withAllure,
+      isWatching: vitest.config.watch,
+      ...selectedFiles.current(),
+    };
     const newRunner = new RunnerProcess(job, { cwd: root, env: currentEnv() });
     vitest.onCancel(() => newRunner.cancel());
     void newRunner.started.then((reply) => {
@@ -70,7 +58,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   function endRun(): void {
     runner?.close();
     runner = undefined;
-    files = [];
+    selectedFiles.announced = [];
   }
 
   const socket = await listenForWorkers(handleRequest);
@@ -82,9 +70,9 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   // This reporter prints nothing. It only hooks into the phases of a Vitest run.
   const reporter: Reporter = {
     onInit: () => addJUnitPositions(vitest),
-    async onTestRunStart(specifications) {
+    onTestRunStart(specifications) {
       endRun();
-      files = await selectedFiles(context, specifications, specFiles.all);
+      selectedFiles.announced = specifications;
     },
     onTestCaseReady({ id, module }) {
       // A spec file also has a test for each finding (a diagnosed cause of failures). Our workers run those tests even if a name filter

@@ -1,5 +1,5 @@
-import { groupBy, sumBy } from 'es-toolkit';
-import { idsOf, narrowedBy, type Selected } from '../../../cli/cluster-run/select.js';
+import { groupBy } from 'es-toolkit';
+import { idsOf, narrowedBy } from '../../../cli/cluster-run/select.js';
 import { readBaseline } from '../../../cli/inputs/baseline.js';
 import type { CaseId } from '../../../model/case-id.js';
 import { SPECS_CHECK } from '../../../model/spec.js';
@@ -8,15 +8,16 @@ import { findingHeadline } from '../../../report/finding-text.js';
 import { styleOf } from '../../../report/style.js';
 import { terminalText } from '../../../report/terminal-text.js';
 import { onlyCases } from '../../only-cases.js';
-import { type Subject, subjectOf } from '../../run-checks.js';
+import { subjectOf } from '../../run-checks.js';
 import { CaseOutcomes, NOT_IN_RUN } from '../case-outcomes.js';
 import { findingTests } from '../finding-tests.js';
 import { createRetry } from '../retries.js';
 import { addSpent, followUpOptions, NOTHING_SPENT, runInSession } from '../session-run.js';
-import { findByIdOrThrow } from '../suite-plan.js';
+import { nothingSentTests, skippedSpecNotices } from '../skipped-specs.js';
 import type { FindingTest, Retry, TestOutcome } from '../test-outcome.js';
 import type { FileTests, RunJob } from './protocol.js';
-import { type ListedSpec, listSpecs, selectTests } from './selected-tests.js';
+import { runScopeOf } from './run-scope.js';
+import { type ListedSpec, listSpecs } from './selected-tests.js';
 
 /*
  * Runs the specs (tests that the user wrote in YAML) for our Vitest plugin, and converts the results to Vitest tests. A short form is a `routes` or
@@ -31,34 +32,10 @@ export interface SpecRun {
   readonly retry: Retry;
 }
 
-const countTests = (specs: readonly ListedSpec[]): number => sumBy(specs, ({ tests }) => tests.length);
-
-/** Returns the checks and specs to run for the selected tests. The plugin's `checks` option adds its checks only if every test is selected. */
-function narrowToSelectedTests(
-  { checks }: Subject,
-  allSpecs: readonly ListedSpec[],
-  selected: readonly ListedSpec[],
-  { options }: RunJob,
-): Selected {
-  const extraChecks = options.checks === 'all' ? checks : (options.checks ?? []).map((id) => findByIdOrThrow('check', id, checks));
-  const isFullRun = countTests(selected) === countTests(allSpecs);
-  const cases = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
-  const runsInFull = (check: Subject['checks'][number]): boolean => isFullRun && (check.id === SPECS_CHECK || extraChecks.includes(check));
-  const included = checks.flatMap((check) => (runsInFull(check) ? [check] : onlyCases([check], cases)));
-  const specNames = selected.map(({ spec }) => spec?.name).filter((name) => name !== undefined);
-  // A short form has no `spec`. If a short form is selected, a list of spec names cannot describe the selection.
-  const hasOnlySpecs = specNames.length === selected.length;
-  return {
-    checks: included,
-    skipped: idsOf(checks).filter((id) => !idsOf(included).includes(id)),
-    specs: !isFullRun && hasOnlySpecs ? specNames : undefined,
-  };
-}
-
 /** Returns a failing test for each required check without a result. Such a check has no tests or only skipped tests, so it would go unnoticed. */
 const inconclusiveTests = ({ inconclusive = [] }: Document): readonly FindingTest[] =>
   inconclusive
-    .filter(({ check }) => check !== SPECS_CHECK)
+    .filter(({ check, testCases }) => check !== SPECS_CHECK || testCases === 0)
     .map(({ check, reason, hint }) => ({
       name: `the check ${check} has a result`,
       outcome: { state: 'broken', message: terminalText(`no result: ${reason}\n${hint}`) },
@@ -107,10 +84,13 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const allSpecs = listSpecs(clusterAndChecks, job.options.cluster);
   if (allSpecs.length === 0)
     throw new Error(`Failed to find a spec: ${options.cluster} names none. Please add the line "specs: [specs/]", and a spec file there.`);
-  const selected = selectTests(allSpecs, job.files);
-  const narrowed = narrowToSelectedTests(clusterAndChecks, allSpecs, selected, job);
+  const { selected, narrowed, notices } = runScopeOf(clusterAndChecks, allSpecs, job);
   if (selected.length === 0)
-    return { notices: warnings, testsOf: (file) => ({ findings: [], specs: suitesOf(allSpecs, file) }), retry: async () => [] };
+    return {
+      notices: [...warnings, ...notices],
+      testsOf: (file) => ({ findings: [], specs: suitesOf(allSpecs, file) }),
+      retry: async () => [],
+    };
 
   // The baseline is an earlier run, whose findings fail no test. `readBaseline` needs to know what this run covers, to compare the two runs.
   const noProbeLocation = undefined;
@@ -121,9 +101,14 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const result = await runInSession(sessionFolder, runOptions);
   // With `excusesChecks`, a failed test of a check is shown as skipped if its findings are only warnings or are waived.
   const outcomes = new CaseOutcomes(result, { failOn, withAllure, excusesChecks: true });
-  const findingsByFile = groupBy([...findingTests(result, failOn), ...inconclusiveTests(result.document)], (finding) =>
-    fileFor(finding, selected, job),
-  );
+  const selectedIds = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
+  const selectedCases = result.view.cells.filter(({ id }) => selectedIds.has(id));
+  const runTests = [
+    ...findingTests(result, failOn),
+    ...inconclusiveTests(result.document),
+    ...nothingSentTests(selectedCases, result.view, 'aisbfCheck'),
+  ];
+  const findingsByFile = groupBy(runTests, (finding) => fileFor(finding, selected, job));
   const useColor = false;
   const unlimitedWidth = Number.POSITIVE_INFINITY;
   const headlines = result.document.findings.map((finding) => terminalText(findingHeadline(finding, styleOf(useColor), unlimitedWidth)));
@@ -139,7 +124,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
     return retryResult;
   });
   return {
-    notices: [...warnings, ...headlines],
+    notices: [...warnings, ...headlines, ...notices, ...skippedSpecNotices(selectedCases, result.view, 'aisbfCheck')],
     testsOf: (file) => ({ findings: findingsByFile[file] ?? [], specs: suitesOf(allSpecs, file, outcomes) }),
     retry,
   };

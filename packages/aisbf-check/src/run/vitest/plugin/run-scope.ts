@@ -1,0 +1,57 @@
+import { sumBy } from 'es-toolkit';
+import { idsOf, type Selected } from '../../../cli/cluster-run/select.js';
+import { SPECS_CHECK } from '../../../model/spec.js';
+import { plural } from '../../../report/words.js';
+import { onlyCases } from '../../only-cases.js';
+import type { Subject } from '../../run-checks.js';
+import { findByIdOrThrow } from '../suite-plan.js';
+import type { FileSelection, RunJob } from './protocol.js';
+import { type ListedSpec, selectTests } from './selected-tests.js';
+
+/** What one run of Vitest probes, after its filters and `--shard`. */
+export interface RunScope {
+  readonly selected: readonly ListedSpec[];
+  readonly narrowed: Selected;
+  /** These lines say what the run leaves out. */
+  readonly notices: readonly string[];
+}
+
+const countTests = (specs: readonly ListedSpec[]): number => sumBy(specs, ({ tests }) => tests.length);
+
+/** @throws if `-t` names a test in the way of another version of Vitest, because the run would pass without that test */
+function unmatchedNameNotices(allSpecs: readonly ListedSpec[], { files, nameSeparator = ' ' }: FileSelection): readonly string[] {
+  if (files.every(({ namePattern }) => namePattern === undefined)) return [];
+  const [meant] = selectTests(allSpecs, files, nameSeparator === ' ' ? ' > ' : ' ');
+  if (meant === undefined) return [`${plural(allSpecs.length, 'spec')} skipped: -t selects none.`];
+  const name = [meant.name, meant.tests[0]?.name].join(nameSeparator);
+  throw new Error(`Failed to select a test: -t matches none. Please write the name as this version of Vitest does: "${name}".`);
+}
+
+/** The option `checks` applies only if no filter drops a test. Of several shards, the one with the first spec runs those checks. */
+export function runScopeOf({ checks }: Subject, allSpecs: readonly ListedSpec[], job: RunJob): RunScope {
+  const { options, files, filesOfOtherShards = [], nameSeparator = ' ' } = job;
+  const extraChecks = options.checks === 'all' ? checks : (options.checks ?? []).map((id) => findByIdOrThrow('check', id, checks));
+  const selected = selectTests(allSpecs, files, nameSeparator);
+  const testsOfAllShards = countTests(selected) + countTests(selectTests(allSpecs, filesOfOtherShards, nameSeparator));
+  const isFiltered = testsOfAllShards < countTests(allSpecs);
+  const hasAllTests = countTests(selected) === countTests(allSpecs);
+  const runsChecks = extraChecks.length > 0 && !isFiltered && selected.some(({ file }) => file === allSpecs[0]?.file);
+
+  const cases = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
+  const included = checks.flatMap((check) => {
+    const runsInFull = check.id === SPECS_CHECK ? hasAllTests : runsChecks && extraChecks.includes(check);
+    return runsInFull ? [check] : onlyCases([check], cases);
+  });
+  const specNames = selected.flatMap(({ spec }) => spec?.name ?? []);
+  // A list of spec names cannot describe a run that also has checks or short forms.
+  const hasOnlySpecs = !runsChecks && specNames.length === selected.length;
+  const narrowed = {
+    checks: included,
+    skipped: idsOf(checks).filter((id) => !idsOf(included).includes(id)),
+    specs: !hasAllTests && hasOnlySpecs ? specNames : undefined,
+  };
+
+  if (testsOfAllShards === 0) return { selected, narrowed, notices: unmatchedNameNotices(allSpecs, job) };
+  const whyNoChecks = isFiltered ? 'they run only if every spec is selected' : 'another shard runs them';
+  return { selected, narrowed, notices: runsChecks || extraChecks.length === 0 ? [] : [`The checks are skipped: ${whyNoChecks}.`] };
+}

@@ -1,0 +1,43 @@
+import { uniq } from 'es-toolkit';
+import { dataString, groupedBy, hasCode } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { decodePermissionSets } from '../../model/permission-sets.js';
+import { plural } from '../../report/words.js';
+import { declaredSpecNameOf, specNameOf } from '../../specs/short-forms.js';
+import type { FindingTest } from './test-outcome.js';
+
+/** The function whose options give the permissions. */
+type Caller = 'aisbfCheck' | 'clusterTests';
+
+const lacksPermission = (testCase: JudgedCase): boolean =>
+  testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'effect-not-allowed';
+
+/** Returns the call that would run these tests. It keeps the present permissions, so that it can be copied. */
+function callThatAllows(testCases: readonly JudgedCase[], { ctx }: RunView, caller: Caller): string {
+  // The results of routes do not name their permission.
+  const missing = testCases.flatMap((testCase) => decodePermissionSets(dataString(testCase, 'allow') ?? 'spends')[0] ?? []);
+  const permissions = uniq([...ctx.cluster.allow, ...missing]).map((permission) => `'${permission}'`);
+  return `${caller}({ allow: [${permissions.join(', ')}] })`;
+}
+
+/** Counts the skipped specs by what would run them, because Vitest's default reporter prints no reason for a skipped test. */
+export function skippedSpecNotices(selected: readonly JudgedCase[], view: RunView, caller: Caller): readonly string[] {
+  const skipped = selected
+    .filter((testCase) => lacksPermission(testCase) || hasCode(testCase, 'skipped-by-spec'))
+    .filter(({ cell }) => declaredSpecNameOf(view.ctx.cluster, cell) !== undefined);
+  const remedyOf = (testCase: JudgedCase): string =>
+    lacksPermission(testCase) ? `use ${callThatAllows([testCase], view, caller)}` : 'remove the key skip';
+  return [...groupedBy(skipped, remedyOf)].map(([remedy, testCases]) => {
+    const count = new Set(testCases.map(({ cell }) => specNameOf(cell))).size;
+    return `${plural(count, 'spec')} skipped. To run ${count === 1 ? 'it' : 'them'}, ${remedy}.`;
+  });
+}
+
+/** Returns a failing test if no selected test ran for lack of a permission. Vitest itself passes a run of only skipped tests. */
+export function nothingSentTests(selected: readonly JudgedCase[], view: RunView, caller: Caller): readonly FindingTest[] {
+  const forbidden = selected.filter(lacksPermission);
+  const hasRun = ({ verdict: { status } }: JudgedCase): boolean => status !== 'not-evaluated' && status !== 'not-applicable';
+  if (forbidden.length === 0 || selected.some(hasRun)) return [];
+  const message = `Failed to run a spec: every selected test was skipped. Please use ${callThatAllows(forbidden, view, caller)}.`;
+  return [{ name: 'at least one spec was sent', outcome: { state: 'broken', message }, cases: [] }];
+}

@@ -1,0 +1,67 @@
+import { beforeEach, describe, expect, test } from 'vitest';
+import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
+import { aProject, pluginConfig } from './project.js';
+import { isInstalled, VITEST_VERSIONS } from './versions.js';
+
+const PAGES = { pages: { '/a': {}, '/b': {} } };
+const count = ({ requests }: TinyNode, ending: string): number => requests.filter((request) => request.endsWith(ending)).length;
+
+describe.for(VITEST_VERSIONS)('Vitest $major', (version) => {
+  beforeEach(({ skip }) => skip(!isInstalled(version), 'this Vitest or its Node.js is missing: npm run setup installs them'));
+
+  const projectWith = (nodes: readonly TinyNode[], files: Readonly<Record<string, string>>) =>
+    aProject(
+      { 'aisbf-check.yaml': `${tinyClusterFile(nodes)}specs: [specs/]\n`, 'vitest.config.mjs': pluginConfig(), ...files },
+      { TINY_TOKEN },
+      version,
+    );
+
+  test('-t sends the selected tests, and shows their failures and findings', async () => {
+    await using good = await startTinyNode(PAGES);
+    await using bad = await startTinyNode();
+    const project = await projectWith([good, bad], { 'specs/a.yaml': '- { name: a, request: GET /a }\n- { name: b, request: GET /b }' });
+    const pattern = version.major >= 5 ? '^a > on n' : '^a on n';
+    const { stdout, exitCode } = await project.vitest(
+      'run',
+      '-t',
+      pattern,
+      '--reporter=verbose',
+      '--reporter=junit',
+      '--outputFile.junit=junit.xml',
+    );
+    expect(stdout).toContain(` v${version.major}.`);
+    expect(stdout).toContain('✓ specs/a.yaml > a > on n1');
+    expect(stdout).toContain('× specs/a.yaml > a > on n2');
+    expect(stdout).toContain('× specs/a.yaml > finding: ');
+    expect(await project.read('junit.xml')).toMatch(/name="a &gt; on n2"[^>]* line="1"/);
+    expect([exitCode, count(good, '/b')]).toEqual([1, 0]);
+  });
+
+  test('shards send each spec once, and one of them runs the checks', async () => {
+    await using node = await startTinyNode(PAGES);
+    const project = await projectWith([node], {
+      'vitest.config.mjs': pluginConfig("{ checks: 'all' }"),
+      'specs/a.yaml': '- { name: a, request: GET /a }',
+      'specs/b.yaml': '- { name: b, request: GET /b }\n- { name: chat, as: ops, chat: { model: p/m, prompt: hi } }',
+    });
+    const first = await project.vitest('run', '--shard=1/2');
+    const listingsOfFirst = count(node, '/models');
+    const second = await project.vitest('run', '--shard=2/2');
+    const output = `${first.all}\n${second.all}`;
+    expect([first.exitCode, second.exitCode], output).toEqual([0, 0]);
+    expect([count(node, '/a'), count(node, '/b')]).toEqual([1, 1]);
+    expect([listingsOfFirst > 0, count(node, '/models') > listingsOfFirst].sort()).toEqual([false, true]);
+    expect(output).toContain("1 spec skipped. To run it, use aisbfCheck({ allow: ['spends'] }).");
+  });
+
+  test('the plugin beside projects that do not inherit it is an error', async () => {
+    const key = version.major === 3 ? 'workspace' : 'projects';
+    const project = await projectWith([], {
+      'vitest.config.mjs': pluginConfig().replace('test: {', `test: { ${key}: ['./unit'],`),
+      'unit/own.test.mjs': "import { test } from 'vitest'; test.todo('own');",
+    });
+    const { all, exitCode } = await project.vitest('run');
+    expect(all).toContain('aisbfCheck is beside test.projects');
+    expect(exitCode).toBe(1);
+  });
+});
