@@ -10,6 +10,10 @@ const BENCHMARKS: Tasks = {
   },
   diagnosis: { description: 'accuracy on simulated clusters with hidden causes', steps: [['scripts/bench-diagnosis.mjs']] },
   'first-finding': { description: 'time until the first certain finding', steps: [BUILD_STEP, ['tools/first-finding/run.mjs']] },
+  steadiness: {
+    description: 'verdicts of repeated gates on a healthy, slow and busy cluster',
+    steps: [BUILD_STEP, ['tools/steadiness/run.mjs']],
+  },
   job: { description: 'duration of a usual run on healthy labs', steps: [BUILD_STEP, ['scripts/bench-job.mjs']] },
   loop: { description: 'diagnose compared with a bare loop of the same requests', steps: [BUILD_STEP, ['scripts/bench.mjs']] },
   peers: { description: 'diagnose compared with Vitest, k6, hurl and pytest', steps: [BUILD_STEP, ['scripts/bench-peers.mjs']] },
