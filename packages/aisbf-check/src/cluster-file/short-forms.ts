@@ -9,7 +9,7 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
 const asList = (value: unknown): readonly unknown[] | undefined => (Array.isArray(value) ? value : undefined);
 
 /** The name of a cluster whose file sets none. */
-const DEFAULT_NAME = 'aisbf';
+export const DEFAULT_NAME = 'aisbf';
 
 /** Returns the wanted id, with a number appended if it is taken. */
 function uniqueId(wanted: string, taken: ReadonlySet<string>): string {

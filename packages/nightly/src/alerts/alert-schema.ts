@@ -7,8 +7,8 @@ import { z } from 'zod';
 export const alertSchema = z.object({
   version: z.literal(1),
   kind: z
-    .enum(['new', 'worse', 'spreading', 'reminder', 'resolved'])
-    .describe('Why the message is sent. spreading: at least twice as many clusters of a fleet have it.'),
+    .enum(['new', 'worse', 'spreading', 'reminder', 'resolved', 'untested'])
+    .describe('Why the message is sent. spreading: at least twice as many clusters of a fleet have it. untested: its spec no longer runs.'),
   cluster: z.string().describe('Name of the cluster, or of the fleet.'),
   clusters: z.array(z.string()).exactOptional().describe('The clusters of a fleet that have it.'),
   fingerprint: z.string().describe('Equal for the same finding in every run.'),

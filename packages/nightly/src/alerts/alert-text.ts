@@ -7,6 +7,7 @@ const TITLE_PREFIXES: Readonly<Record<AlertKind, string>> = {
   spreading: 'Spreading',
   reminder: 'Still there',
   resolved: 'Resolved',
+  untested: 'No longer tested',
 };
 
 /** Formats an ISO 8601 time as `2026-12-22 02:00`. */

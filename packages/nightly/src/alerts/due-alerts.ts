@@ -25,7 +25,7 @@ function isSpreading(starts: readonly string[], lastAlertAt: string): boolean {
 
 /** Returns the kind of alert that an episode needs now, given the last alert about it, or undefined if it needs none. */
 function dueAlertKind(
-  { until, severity, isWaived, starts = [] }: AlertEpisode,
+  { until, untestedSince, severity, isWaived, starts = [] }: AlertEpisode,
   lastAlert: SentAlert | undefined,
   now: Date,
   remindAfterHours: number,
@@ -33,15 +33,17 @@ function dueAlertKind(
   const isOpen = lastAlert !== undefined && lastAlert.kind !== 'resolved';
   const hasEnded = until !== null;
   if (hasEnded) return isOpen ? 'resolved' : undefined;
+  const wasUntested = lastAlert?.kind === 'untested';
+  if (untestedSince !== undefined) return isOpen && !wasUntested ? 'untested' : undefined;
   if (isWaived) return undefined;
-  if (!isOpen) return 'new';
+  if (!isOpen || wasUntested) return 'new';
   if (severityRank(severity) > severityRank(lastAlert.severity)) return 'worse';
   if (isSpreading(starts, lastAlert.at)) return 'spreading';
   return now.getTime() - Date.parse(lastAlert.at) >= remindAfterHours * HOUR_MS ? 'reminder' : undefined;
 }
 
 /**
- * Returns the alerts to send now: one for each finding that is new, worse, spreading, resolved or due for a reminder. Waived findings send none.
+ * Returns the alerts to send now: one for each finding that is new, worse, spreading, resolved, no longer tested or due for a reminder. Waived findings send none.
  *
  * @param episodes sorted so that the latest episode of each finding comes first
  * @param sent the alerts that the notification channel has accepted. An alert that failed is not among them, so it becomes due again.
@@ -58,7 +60,7 @@ export function dueAlerts(
   }: {
     readonly now: Date;
     readonly remindAfterHours: number;
-    readonly findings: ReadonlyMap<string, Pick<Finding, 'firstCheck' | 'next' | 'changes'>>;
+    readonly findings: ReadonlyMap<string, Partial<Pick<Finding, 'firstCheck' | 'next' | 'changes'>>>;
   },
 ): readonly Alert[] {
   const latestEpisodes = uniqBy(episodes, ({ fingerprint }) => fingerprint);

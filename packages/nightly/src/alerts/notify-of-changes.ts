@@ -1,6 +1,6 @@
 import { type Cluster, type Finding, fingerprintOf } from 'aisbf-check';
 import type { Io } from 'aisbf-check/commands';
-import { Redactor, secretsOf } from 'aisbf-check/runs';
+import { Redactor, secretsOf, type TimeLimit } from 'aisbf-check/runs';
 import { trackFindingEpisodes } from '../history/episodes.js';
 import type { ClusterAndFilter } from '../history/series.js';
 import { ALL_TIME, type HistoryStore } from '../history/store.js';
@@ -25,7 +25,7 @@ export interface LatestRun {
 const findingIdOfExpiredWaiver = (fingerprint: string): string | undefined => /^waiver-expired: (\S+)/.exec(fingerprint)?.[1];
 
 /** Sends alerts about new, changed and resolved findings through each channel under `notify:`. */
-export async function notifyOfChanges(run: LatestRun, store: HistoryStore, io: Io): Promise<void> {
+export async function notifyOfChanges(run: LatestRun, store: HistoryStore, io: Io, limit?: TimeLimit): Promise<void> {
   const { cluster, subject: clusterAndFilter, found: currentFindings, failOn } = run;
   const { notify } = cluster;
   if (notify === undefined) return;
@@ -45,5 +45,5 @@ export async function notifyOfChanges(run: LatestRun, store: HistoryStore, io: I
   const { remindAfterHours } = notify;
   const findDueAlerts: FindDueAlerts = (sent) =>
     dueAlerts(seriesId, episodes, sent, { now: io.now(), remindAfterHours, findings: findingsByFingerprint });
-  await sendAlertsToAllChannels({ name: seriesId, notify, redactor: new Redactor(secretsOf(cluster)) }, findDueAlerts, store, io);
+  await sendAlertsToAllChannels({ name: seriesId, notify, redactor: new Redactor(secretsOf(cluster)) }, findDueAlerts, store, io, limit);
 }

@@ -21,8 +21,8 @@ export interface Outbox {
   failed(alert: Alert): void;
 }
 
-/** A resolution is the alert that reports that a finding is gone. */
-const isResolution = ({ kind }: Pick<Alert, 'kind'>): boolean => kind === 'resolved';
+/** A resolution is the alert that reports that a finding is gone, or no longer tested. */
+const isResolution = ({ kind }: Pick<Alert, 'kind'>): boolean => kind === 'resolved' || kind === 'untested';
 /** Resolutions and reminders are sent after the other alerts. */
 const urgencyRank = ({ kind }: Alert): number => (kind === 'resolved' || kind === 'reminder' ? 1 : 0);
 

@@ -5,6 +5,23 @@ import { notifySecrets } from 'aisbf-check/runs';
 const UNEXPANDED_VARIABLE = /(?<=\$\{)\w+/g;
 const VARIABLE_NAME = /^\w+$/;
 
+type Notify = NonNullable<Cluster['notify']>;
+
+function missingValues(notify: Notify): readonly string[] {
+  // A secret's `name` is its environment variable or file. Its value is empty if that variable or file is missing.
+  const missingSecrets = notifySecrets(notify)
+    .filter((secret) => secret.reveal() === '')
+    .map(({ name }) => name);
+  const missingInUrls = [notify.pagerduty?.url, notify.github?.api].flatMap((url) => url?.match(UNEXPANDED_VARIABLE) ?? []);
+  return [...new Set([...missingSecrets, ...missingInUrls])];
+}
+
+/** Drops the channels that lack a variable or a file, so that the others can report that mistake. */
+export function withUsableChannels({ remindAfterHours, ...channels }: Notify): Notify {
+  const usable = Object.entries(channels).filter(([name, settings]) => missingValues({ remindAfterHours, [name]: settings }).length === 0);
+  return { remindAfterHours, ...Object.fromEntries(usable) };
+}
+
 /**
  * Verifies that the environment variables and files named under `notify:` exist. Commands that send alerts call this before they start a run.
  * @param file the configuration file to name in the error
@@ -12,12 +29,7 @@ const VARIABLE_NAME = /^\w+$/;
  */
 export function requireNotifyValues(notify: Cluster['notify'], file = ''): void {
   if (notify === undefined) return;
-  // A secret's `name` is its environment variable or file. Its value is empty if that variable or file is missing.
-  const missingSecrets = notifySecrets(notify)
-    .filter((secret) => secret.reveal() === '')
-    .map(({ name }) => name);
-  const missingInUrls = [notify.pagerduty?.url, notify.github?.api].flatMap((url) => url?.match(UNEXPANDED_VARIABLE) ?? []);
-  const reasons = [...new Set([...missingSecrets, ...missingInUrls])].map((name) =>
+  const reasons = missingValues(notify).map((name) =>
     VARIABLE_NAME.test(name) ? `the environment variable ${name} is not set` : `the file ${name} cannot be read`,
   );
   if (reasons.length === 0) return;

@@ -1,8 +1,20 @@
+import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type Check, type Finding, type RunChecksResult, subjectOf } from 'aisbf-check';
+import { type Check, type Document, type RunChecksResult, subjectOf } from 'aisbf-check';
 import { type Io, type RunCommandOptions, recordPath, shortPath } from 'aisbf-check/commands';
-import { addressesOf, checksHere, diagnose, narrowedBy, scopeOf, select } from 'aisbf-check/runs';
+import {
+  addressesOf,
+  checksHere,
+  diagnose,
+  isConfigurationError,
+  narrowedBy,
+  notifyHere,
+  scopeOf,
+  select,
+  startTimeLimit,
+} from 'aisbf-check/runs';
 import { notifyOfChanges } from '../alerts/notify-of-changes.js';
+import { notifyOfGap, obstacleOfError, obstacleOfRun } from '../alerts/notify-of-gap.js';
 import { requireNotifyValues } from '../alerts/require-notify-values.js';
 import { addRecords } from '../history/add-records.js';
 import { daysBefore } from '../history/days.js';
@@ -57,8 +69,7 @@ async function addToHistory({ recordFile, checks, result }: FinishedRun, options
   return [await historySection(store.runs(seriesId, since), flaky, HISTORY_DAYS)];
 }
 
-/** Diagnoses a cluster, adds the run to the history, sends alerts and uploads the record. Exits with the code of `diagnose`. */
-export async function nightly({ upload, ...options }: NightlyOptions, io: Io): Promise<void> {
+async function runAndNotify({ upload, ...options }: NightlyOptions, io: Io): Promise<void> {
   // The bucket is opened first, so that a missing AWS SDK is reported before the run starts.
   using bucket = upload === undefined ? undefined : await openBucket(upload, 'nightly --upload', io.env);
   // `subjectOf` loads the cluster file and its checks.
@@ -77,22 +88,26 @@ export async function nightly({ upload, ...options }: NightlyOptions, io: Io): P
       ? defaultReportPath
       : await bestEffort(io, () => htmlReportPathFor(clusterAndFilter, historyFile(recordFile)), defaultReportPath);
   const runOptions = withHtmlReport(options, htmlReportPath);
-  let findings: readonly Finding[] | undefined;
+  let document: Document | undefined;
   // The callback receives the finished run, and returns extra sections for the HTML report.
   await diagnose({ ...runOptions, ...(recordFile === undefined ? {} : { record: recordFile }) }, io, async (result) => {
-    findings = result.document.findings;
+    document = result.document;
     return recordFile === undefined ? [] : bestEffort(io, () => addToHistory({ recordFile, checks, result }, options, io), []);
   });
-  if (findings === undefined) return;
+  if (document === undefined) return;
   for (const { format, target } of runOptions.report ?? []) {
     const isWrittenToFile = target !== undefined && target !== STDOUT_TARGET;
     if (format === HTML_REPORT.format && isWrittenToFile) io.stderr.write(`page ${shortPath(resolve(io.cwd, target), io.cwd)}\n`);
   }
   if (recordFile === undefined) return;
-  const latestRun = { cluster, subject: clusterAndFilter, found: findings, failOn: options.failOn };
+  const latestRun = { cluster, subject: clusterAndFilter, found: document.findings, failOn: options.failOn };
+  const obstacle = obstacleOfRun(document);
   const notify = async () => {
     using store = new HistoryStore(historyFile(recordFile));
-    await notifyOfChanges(latestRun, store, io);
+    const limit = startTimeLimit();
+    await notifyOfChanges(latestRun, store, io, limit);
+    const settings = await notifyHere(io, options.cluster);
+    if (settings !== undefined) await notifyOfGap({ settings, options, obstacle }, store, io, limit);
   };
   await bestEffort(io, notify, undefined);
   if (upload === undefined || bucket === undefined) return;
@@ -101,4 +116,23 @@ export async function nightly({ upload, ...options }: NightlyOptions, io: Io): P
     await uploadRecords({ folder: dirname(recordFile), files: [basename(recordFile)], location: upload }, bucket, store, io);
   };
   await bestEffort(io, uploadRecord, undefined);
+}
+
+async function notifyOfMistake(error: unknown, options: NightlyOptions, io: Io): Promise<void> {
+  const settings = await notifyHere(io, options.cluster);
+  const recordFile = settings && recordPath(options.record, settings, io);
+  if (settings === undefined || recordFile === undefined) return;
+  await mkdir(dirname(recordFile), { recursive: true });
+  using store = new HistoryStore(historyFile(recordFile));
+  await notifyOfGap({ settings, options, obstacle: obstacleOfError(error) }, store, io);
+}
+
+/** Diagnoses a cluster, adds the run to the history, sends alerts and uploads the record. Exits with the code of `diagnose`. */
+export async function nightly(options: NightlyOptions, io: Io): Promise<void> {
+  try {
+    await runAndNotify(options, io);
+  } catch (error) {
+    if (isConfigurationError(error) && !options.plan) await bestEffort(io, () => notifyOfMistake(error, options, io), undefined);
+    throw error;
+  }
 }

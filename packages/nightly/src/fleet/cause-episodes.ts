@@ -29,7 +29,8 @@ const latest = (isoTimes: readonly string[]): string | undefined => isoTimes.toS
 /** Merges the episodes that one cause has in different clusters. The list must not be empty. */
 function mergeEpisodes(key: string, clusterEpisodes: readonly ClusterEpisode[]): CauseEpisode {
   const open = clusterEpisodes.filter(({ until }) => until === null);
-  const unwaived = open.filter(({ isWaived }) => !isWaived);
+  const tested = open.filter(({ untestedSince }) => untestedSince === undefined);
+  const unwaived = tested.filter(({ isWaived }) => !isWaived);
   // The result describes the open episodes that the user has not waived (accepted). Without any, it describes the open episodes, or else all.
   const relevant = [unwaived, open].find((episodes) => episodes.length > 0) ?? clusterEpisodes;
   const endTimes = clusterEpisodes.map(({ until }) => until).filter((until) => until !== null);
@@ -43,6 +44,7 @@ function mergeEpisodes(key: string, clusterEpisodes: readonly ClusterEpisode[]):
     // `seen` is the time of the last run with the finding.
     seen: latest(relevant.map(({ seen }) => seen)) ?? '',
     until: open.length > 0 ? null : (latest(endTimes) ?? null),
+    untestedSince: tested.length > 0 ? undefined : latest(open.flatMap(({ untestedSince }) => untestedSince ?? [])),
     runs: Math.max(...relevant.map(({ runs }) => runs)),
     // `before` is the number of earlier episodes, which is not tracked for a fleet.
     before: 0,

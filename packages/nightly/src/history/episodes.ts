@@ -1,3 +1,4 @@
+import { areTestedAgain, type SpecsOnNodes } from 'aisbf-check/runs';
 import { orderBy, pick } from 'es-toolkit';
 import type { RunFinding } from './run-summary.js';
 import type { PastRun } from './store.js';
@@ -14,6 +15,8 @@ export interface FindingEpisode extends Pick<RunFinding, 'failedChecks'> {
   readonly seen: string;
   /** The start of the first complete run without the finding, or null if it is ongoing. */
   readonly until: string | null;
+  /** The start of the first run that no longer tested the specs of the finding. The episode stays open, as nothing shows a repair. */
+  readonly untestedSince?: string | undefined;
   /** The number of runs with the finding. */
   readonly runs: number;
   /** The number of earlier episodes of the same finding. */
@@ -23,14 +26,20 @@ export interface FindingEpisode extends Pick<RunFinding, 'failedChecks'> {
 }
 
 /** The fields of a run that are needed to track its findings. */
-export type DatedRun = Pick<PastRun, 'at' | 'isWhole' | 'allowed' | 'findings' | 'changes'>;
+export type DatedRun = Pick<PastRun, 'at' | 'isWhole' | 'allowed' | 'findings' | 'changes' | 'testedSpecs'>;
 
 /** The side effects that a run was allowed, such as spending money. Undefined if an older version of this tool stored the run. */
 type Permissions = DatedRun['allowed'];
 
 /** Returns whether a run had all the permissions of an earlier run, and so could detect the same findings. Unknown permissions count as enough. */
-function coversPermissions(current: Permissions, earlier: Permissions = []): boolean {
+export function coversPermissions(current: Permissions, earlier: Permissions = []): boolean {
   return current === undefined || earlier.every((effect) => current.includes(effect));
+}
+
+/** Earlier versions stored the name of a failed spec only in the fingerprint. */
+function failedSpecsOf({ failedSpecs, fingerprint }: RunFinding): SpecsOnNodes {
+  const spec = /^spec-fails: spec (.+)/s.exec(fingerprint)?.[1];
+  return failedSpecs ?? (spec === undefined ? [] : [{ spec, nodes: [] }]);
 }
 
 const startEpisode = (finding: RunFinding, at: string, before: number): FindingEpisode => ({
@@ -44,7 +53,8 @@ const startEpisode = (finding: RunFinding, at: string, before: number): FindingE
 
 /**
  * Tracks each finding through a cluster's runs. A finding is resolved by the first complete run that no longer reports it.
- * That run must have all the permissions of the last run that reported the finding. An interrupted or inconclusive run is not complete.
+ * That run must have all the permissions of the last run that reported the finding, and test its specs.
+ * An interrupted or inconclusive run is not complete.
  *
  * @param runs in chronological order
  * @returns the episodes, latest first
@@ -54,7 +64,8 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
   const closed: FindingEpisode[] = [];
   const resolvedCounts = new Map<string, number>();
   const permissionsAtLastSeen = new Map<string, Permissions>();
-  for (const { at, isWhole: isComplete, allowed, findings } of runs) {
+  const specsAtLastSeen = new Map<string, SpecsOnNodes>();
+  for (const { at, isWhole, allowed, findings, testedSpecs } of runs) {
     const reportedFingerprints = new Set(findings.map(({ fingerprint }) => fingerprint));
     for (const finding of findings) {
       const { fingerprint } = finding;
@@ -64,13 +75,19 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
       // An ongoing episode keeps its start, and describes the finding as the latest run reported it.
       open.set(fingerprint, ongoing === undefined ? episode : { ...episode, from: ongoing.from, runs: ongoing.runs + 1 });
       permissionsAtLastSeen.set(fingerprint, allowed);
+      specsAtLastSeen.set(fingerprint, failedSpecsOf(finding));
     }
-    if (!isComplete) continue;
+    if (!isWhole) continue;
     for (const [fingerprint, episode] of open) {
       if (reportedFingerprints.has(fingerprint) || !coversPermissions(allowed, permissionsAtLastSeen.get(fingerprint))) continue;
+      const { untestedSince = at, ...lastSeen } = episode;
+      if (testedSpecs !== undefined && !areTestedAgain(specsAtLastSeen.get(fingerprint) ?? [], testedSpecs)) {
+        open.set(fingerprint, { ...lastSeen, untestedSince });
+        continue;
+      }
       open.delete(fingerprint);
       resolvedCounts.set(fingerprint, episode.before + 1);
-      closed.push({ ...episode, until: at });
+      closed.push({ ...lastSeen, until: at });
     }
   }
   return orderBy([...open.values(), ...closed], ['seen', 'title'], ['desc', 'asc']);

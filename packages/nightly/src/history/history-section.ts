@@ -33,27 +33,28 @@ const timeBetween = (fromIso: string, toIso: string): string => durationText(Dat
 /** The legend text for each CSS class of a bar. A finding is "waived" if the user has accepted it. */
 const LEGEND = { fail: 'found', waived: 'found and waived', unknown: 'not found in an incomplete run', pass: 'not found' } as const;
 
-function colourOf({ findings, isWhole: isComplete }: DatedRun, fingerprint: string): keyof typeof LEGEND {
+function colourOf({ at, findings, isWhole }: DatedRun, { fingerprint, untestedSince }: FindingEpisode): keyof typeof LEGEND {
   const found = findings.find((finding) => finding.fingerprint === fingerprint);
-  if (found === undefined) return isComplete ? 'pass' : 'unknown';
+  const wasTested = isWhole && (untestedSince === undefined || at < untestedSince);
+  if (found === undefined) return wasTested ? 'pass' : 'unknown';
   return found.isWaived ? 'waived' : 'fail';
 }
 
 const isFound = (colour: keyof typeof LEGEND): boolean => colour === 'fail' || colour === 'waived';
 
 /** Draws a bar for each run, the latest on the right. Bars are spaced evenly, not by time, because runs of the same day would overlap. */
-function barsOf({ fingerprint, title }: FindingEpisode, runs: readonly DatedRun[]): Markup {
+function barsOf(episode: FindingEpisode, runs: readonly DatedRun[]): Markup {
   const slotWidth = CHART_WIDTH / Math.max(MIN_SLOTS, runs.length);
   const bars = runs.map((run, index) => {
-    const colour = colourOf(run, fingerprint);
+    const colour = colourOf(run, episode);
     const height = isFound(colour) ? TALL_BAR_HEIGHT : SHORT_BAR_HEIGHT;
     const width = Math.max(1, BAR_FILL * slotWidth);
     const x = CHART_WIDTH - (runs.length - index) * slotWidth;
     const y = CHART_HEIGHT - CHART_MARGIN - height;
     return html`<rect class="${colour}" x="${x.toFixed(2)}" y="${y}" width="${width.toFixed(2)}" height="${height}"><title>${dateAndTime(run.at)} UTC: ${LEGEND[colour]}</title></rect>`;
   });
-  const count = runs.filter((run) => isFound(colourOf(run, fingerprint))).length;
-  return html`<svg class="bars" viewBox="0 0 ${CHART_WIDTH} ${CHART_HEIGHT}" role="img" aria-label="${title}: found in ${count} of ${runs.length} runs">${bars}</svg>`;
+  const count = runs.filter((run) => isFound(colourOf(run, episode))).length;
+  return html`<svg class="bars" viewBox="0 0 ${CHART_WIDTH} ${CHART_HEIGHT}" role="img" aria-label="${episode.title}: found in ${count} of ${runs.length} runs">${bars}</svg>`;
 }
 
 /** Describes how quickly a finding was detected. The problem began at some time between the previous run and the episode's first run. */

@@ -24,18 +24,20 @@ const overflowLines = (count: number, limit: number): readonly string[] =>
   count > limit ? [`  … and ${count - limit} more (--json has all)`] : [];
 
 /** Returns the state of a finding in one word. */
-export function findingStateWord({ until, from, before: earlierEpisodes, isWaived }: FindingEpisode, latestRunAt: string): string {
+export function findingStateWord({ until, from, before, isWaived, untestedSince }: FindingEpisode, latestRunAt: string): string {
   if (until !== null) return 'RESOLVED';
+  if (untestedSince !== undefined) return 'UNTESTED';
   if (isWaived) return 'WAIVED';
-  if (earlierEpisodes > 0) return 'REOPENED';
+  if (before > 0) return 'REOPENED';
   return from === latestRunAt ? 'NEW' : 'ONGOING';
 }
 
 function episodeLine(episode: FindingEpisode, latestRunAt: string): string {
-  const { title, severity, from, until, runs, before } = episode;
+  const { title, severity, from, until, runs, before, untestedSince } = episode;
+  const untestedNote = untestedSince === undefined ? '' : `, no longer tested since ${day(untestedSince)}`;
   const when = until === null ? `since ${day(from)}` : `${day(from)} to ${day(until)}`;
   const recurrenceNote = before === 0 ? '' : `, ${plural(before, 'time')} before`;
-  return `${findingStateWord(episode, latestRunAt).padEnd(STATE_WIDTH)} ${severity.padEnd(SEVERITY_WIDTH)} ${title}  (${when}, ${plural(runs, 'run')}${recurrenceNote})`;
+  return `${findingStateWord(episode, latestRunAt).padEnd(STATE_WIDTH)} ${severity.padEnd(SEVERITY_WIDTH)} ${title}  (${when}, ${plural(runs, 'run')}${recurrenceNote}${untestedNote})`;
 }
 
 function caseLine({ testCase, runs, failures, lastPassed }: CaseFailureCounts): string {

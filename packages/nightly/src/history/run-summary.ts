@@ -1,4 +1,5 @@
 import { type Assessment, type CaseId, type Check, type ClusterChange, type Finding, fingerprintOf } from 'aisbf-check';
+import { type SpecsOnNodes, specsThatShow, testedSpecs } from 'aisbf-check/runs';
 import { pick } from 'es-toolkit';
 import { type ClusterAndFilter, clusterAndFilterOf } from './series.js';
 
@@ -8,6 +9,8 @@ export interface RunFinding extends Pick<Finding, 'id' | 'title' | 'severity' | 
   readonly fingerprint: string;
   /** True if the user has accepted the finding. */
   readonly isWaived: boolean;
+  /** The specs that a later run must test to resolve the finding. */
+  readonly failedSpecs?: SpecsOnNodes | undefined;
 }
 
 /** A change in the cluster, stored with the first run that detected it. It happened between the times `since` and `seen`. */
@@ -27,6 +30,8 @@ export interface RunSummary {
   readonly isWhole: boolean;
   /** The side effects that the run was permitted. With fewer permissions, a run checks less. */
   readonly allowed: readonly string[];
+  /** It is undefined for runs that an earlier version stored. */
+  readonly testedSpecs?: SpecsOnNodes | undefined;
   readonly findings: readonly RunFinding[];
   /** The test cases that passed, and those that failed without a known cause. Failures with a known cause appear in `findings` instead. */
   readonly results: readonly { readonly testCase: string; readonly hasPassed: boolean }[];
@@ -37,7 +42,8 @@ export interface RunSummary {
  *
  * @param checks all checks of the cluster, regardless of the run's filter
  */
-export function summariseRun({ view, document, causes }: Assessment, checks: readonly Check[]): RunSummary {
+export function summariseRun(run: Assessment, checks: readonly Check[]): RunSummary {
+  const { view, document, causes } = run;
   // `causes` holds the findings of each failed test case. The finding `unattributed` means that no cause is known.
   const isExplained = (id: CaseId): boolean => (causes.get(id) ?? []).some((finding) => finding.id !== 'unattributed');
   const { started, ended } = view.record;
@@ -52,10 +58,12 @@ export function summariseRun({ view, document, causes }: Assessment, checks: rea
     exitCode: document.exitCode,
     isWhole: !isIncomplete && document.verdict !== 'unknown',
     allowed: started.cluster.allow,
+    testedSpecs: testedSpecs(run),
     findings: document.findings.map((finding) => ({
       ...pick(finding, ['id', 'title', 'severity', 'failedChecks']),
       fingerprint: fingerprintOf(finding),
       isWaived: finding.waived !== null,
+      failedSpecs: specsThatShow(finding, run),
     })),
     results,
   };

@@ -5,8 +5,10 @@ import { countBy, groupBy, maxBy } from 'es-toolkit';
 import type sqlite from 'node-sqlite3-wasm';
 import type { SentAlert } from '../alerts/sent-alert.js';
 import type { CaseFailureCounts } from './flakiness.js';
+import { GAP_TABLE, GapTable } from './gap-table.js';
 import type { RunChange, RunFinding, RunSummary } from './run-summary.js';
 import type { ClusterAndFilter, Series } from './series.js';
+import { addSpecs, forgetSpecs, readSpecLists, SPEC_TABLES } from './spec-tables.js';
 
 // With `import`, Node would first scan the whole driver for its exports, which costs 10% of the command's run time.
 const wasm: typeof sqlite = createRequire(import.meta.url)('node-sqlite3-wasm');
@@ -21,7 +23,7 @@ export const ALL_TIME = '';
 const monthOf = (isoTime: string): string => isoTime.slice(0, 7);
 
 /** The schema version, stored in the file. New versions only add tables, so an older program can still use a newer file. */
-const TABLES_VERSION = 5;
+const TABLES_VERSION = 6;
 
 /** Despite its name, the column `cluster` holds the id of a series. Only in the tables `series` and `addresses` does it identify a cluster. */
 const TABLES = `
@@ -46,6 +48,8 @@ CREATE TABLE IF NOT EXISTS permissions (run INTEGER PRIMARY KEY REFERENCES runs 
 CREATE TABLE IF NOT EXISTS uploads (target TEXT NOT NULL, file TEXT NOT NULL, PRIMARY KEY (target, file)) WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS states (cluster TEXT PRIMARY KEY, state TEXT NOT NULL);
 CREATE TABLE IF NOT EXISTS changes (cluster TEXT NOT NULL, since TEXT NOT NULL, seen TEXT NOT NULL, text TEXT NOT NULL, findings TEXT NOT NULL);
+${SPEC_TABLES}
+${GAP_TABLE}
 PRAGMA user_version = ${TABLES_VERSION};
 `;
 
@@ -67,7 +71,7 @@ function oneOf<T extends string>(row: Row, column: string, values: readonly [T, 
 }
 
 const SEVERITIES = ['critical', 'error', 'warning'] as const;
-const ALERT_KINDS = ['new', 'worse', 'spreading', 'reminder', 'resolved'] as const;
+const ALERT_KINDS = ['new', 'worse', 'spreading', 'reminder', 'resolved', 'untested'] as const;
 
 /** The permissions are unknown for runs that an earlier version added. */
 const allowedIn = (row: Row): Pick<PastRun, 'allowed'> =>
@@ -112,6 +116,7 @@ export interface PastSeries extends Series {
  */
 export class HistoryStore implements Disposable {
   readonly #database: InstanceType<typeof wasm.Database>;
+  readonly gaps: GapTable;
 
   /** @param file is created if it does not exist; `:memory:` stores nothing on disk */
   constructor(file: string) {
@@ -120,6 +125,7 @@ export class HistoryStore implements Disposable {
         `Failed to open the history ${file}: another command uses it. Please wait for that one; if there is none, delete ${file}.lock.`,
       );
     this.#database = new wasm.Database(file);
+    this.gaps = new GapTable(this.#database);
     // Running the CREATE statements on an up-to-date file would cost 10% of the command's run time.
     if (this.#database.get('PRAGMA user_version')?.['user_version'] !== TABLES_VERSION) this.#database.exec(TABLES);
   }
@@ -203,7 +209,8 @@ export class HistoryStore implements Disposable {
     for (const address of addresses) this.#database.run('INSERT OR IGNORE INTO addresses VALUES (?, ?, ?)', [name, cluster, address]);
   }
 
-  #addOne(file: string, { subject, at, exitCode, isWhole, allowed, findings, results }: RunSummary): void {
+  #addOne(file: string, summary: RunSummary): void {
+    const { subject, at, exitCode, isWhole, allowed, findings, results } = summary;
     const database = this.#database;
     const { id: series, name, cluster, scope } = this.seriesOf(subject);
     this.addAddresses(name, cluster, subject.addresses);
@@ -219,6 +226,7 @@ export class HistoryStore implements Disposable {
       if (failedChecks !== undefined)
         database.run('INSERT OR REPLACE INTO failed_checks VALUES (?, ?, ?)', [run, fingerprint, failedChecks.join()]);
     }
+    addSpecs(database, run, summary);
     this.#addResults(series, at, results);
   }
 
@@ -281,17 +289,19 @@ export class HistoryStore implements Disposable {
   runs(seriesId: string, since: string): readonly PastRun[] {
     const database = this.#database;
     const rows = database.all(
-      `SELECT id, at, exit_code, is_whole, allowed FROM runs LEFT JOIN permissions ON run = id
+      `SELECT id, at, exit_code, is_whole, allowed, list FROM runs LEFT JOIN permissions p ON p.run = id LEFT JOIN tested_specs t ON t.run = id
        WHERE cluster = ? AND at >= ? AND is_forgotten = 0 ORDER BY at`,
       [seriesId, since],
     );
     const findingRows = database.all(
-      `SELECT f.*, c.checks FROM findings f JOIN runs r ON r.id = f.run
+      `SELECT f.*, c.checks, s.list FROM findings f JOIN runs r ON r.id = f.run
+       LEFT JOIN failed_specs s ON s.run = f.run AND s.fingerprint = f.fingerprint
        LEFT JOIN failed_checks c ON c.run = f.run AND c.fingerprint = f.fingerprint WHERE r.cluster = ? AND r.at >= ?`,
       [seriesId, since],
     );
     const changes = database.all('SELECT * FROM changes WHERE cluster = ? AND seen >= ? ORDER BY rowid', [seriesId, since]).map(changeOf);
     const changesAt = groupBy(changes, ({ seen }) => seen);
+    const specLists = readSpecLists(database);
     const byRun = groupBy(findingRows, (row) => number(row, 'run'));
     return rows.map((row) => ({
       at: text(row, 'at'),
@@ -299,7 +309,8 @@ export class HistoryStore implements Disposable {
       isWhole: flag(row, 'is_whole'),
       ...allowedIn(row),
       ...withChanges(changesAt[text(row, 'at')]),
-      findings: (byRun[number(row, 'id')] ?? []).map(findingOf),
+      testedSpecs: specLists.get(row['list']),
+      findings: (byRun[number(row, 'id')] ?? []).map((found) => ({ ...findingOf(found), failedSpecs: specLists.get(found['list']) })),
     }));
   }
 
@@ -359,6 +370,7 @@ export class HistoryStore implements Disposable {
     database.run('DELETE FROM findings WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
     database.run('DELETE FROM failed_checks WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
     database.run('DELETE FROM permissions WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
+    forgetSpecs(database, before);
     database.run('DELETE FROM changes WHERE seen < ?', [before]);
     database.run('DELETE FROM results WHERE month < ?', [monthOf(before)]);
     // The rows of `runs` are only marked, not deleted. The record files may still exist, and must not be added again.

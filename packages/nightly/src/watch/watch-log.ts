@@ -1,6 +1,6 @@
 import { type Assessment, type ClusterChange, type Finding, fingerprintOf } from 'aisbf-check';
 import { plural } from 'aisbf-check/commands';
-import { compareRuns } from 'aisbf-check/runs';
+import { areTestedAgain, compareRuns, type SpecsOnNodes, specsThatShow, testedSpecs } from 'aisbf-check/runs';
 
 /** Formats a time as `14:03:20`. It uses the local time zone, to match other logs of the same incident. */
 export const clockTime = (at: Date): string => at.toLocaleTimeString('en-GB');
@@ -11,6 +11,7 @@ export class WatchLog {
   lines = 0;
   /** The titles of the logged findings that are not resolved, by fingerprint (the key that identifies a finding across runs). */
   readonly #openFindings = new Map<string, string>();
+  readonly #failedSpecs = new Map<string, SpecsOnNodes>();
   #previousRun: Assessment | undefined;
 
   constructor(
@@ -31,9 +32,10 @@ export class WatchLog {
     for (const { text } of clusterChanges) this.#write('CHANGED', text);
     const unwaivedFindings = findings.filter(({ waived }) => waived === null);
     for (const finding of unwaivedFindings) this.found(finding);
+    for (const finding of findings) this.#failedSpecs.set(fingerprintOf(finding), specsThatShow(finding, run));
     // With `--first`, a run stops at its first finding and sets `certain`. Such a run skips checks, so it cannot resolve any finding.
     const stoppedEarly = run.view.record.ended?.certain !== undefined;
-    if (!stoppedEarly) this.#resolveAllBut(findings);
+    if (!stoppedEarly) this.#resolveAllBut(findings, testedSpecs(run));
     const changedTestCases = this.#previousRun === undefined ? [] : compareRuns(this.#previousRun, run).changed;
     const newlyFailingCount = changedTestCases.filter((one) => one.after === 'fail').length;
     const passingAgainCount = changedTestCases.filter((one) => one.before === 'fail' && one.after === 'pass').length;
@@ -42,11 +44,11 @@ export class WatchLog {
     this.#previousRun = run;
   }
 
-  /** Logs every open finding as resolved, except for the given findings. */
-  #resolveAllBut(findings: readonly Finding[]): void {
+  /** Logs every open finding as resolved, except for the given findings and those whose specs were not tested. */
+  #resolveAllBut(findings: readonly Finding[], tested: SpecsOnNodes): void {
     const found = new Set(findings.map(fingerprintOf));
     for (const [fingerprint, title] of this.#openFindings) {
-      if (found.has(fingerprint)) continue;
+      if (found.has(fingerprint) || !areTestedAgain(this.#failedSpecs.get(fingerprint) ?? [], tested)) continue;
       this.#openFindings.delete(fingerprint);
       this.#write('RESOLVED', title);
     }

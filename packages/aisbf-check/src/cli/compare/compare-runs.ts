@@ -1,8 +1,10 @@
+import { partition } from 'es-toolkit';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { ResultStatus } from '../../model/test-result.js';
 import type { Assessment } from '../../run/assess.js';
+import { areTestedAgain, specsThatShow, testedSpecs } from './tested-specs.js';
 
 /** A test case whose result differs between two runs. */
 export interface ChangedCase {
@@ -16,6 +18,8 @@ export interface Comparison {
   readonly added: readonly Finding[];
   readonly ongoing: readonly Finding[];
   readonly resolved: readonly Finding[];
+  /** Findings that are gone because their specs were not tested again. It is left out if there are none. */
+  readonly untested?: readonly Finding[];
   readonly changed: readonly ChangedCase[];
   /** The number of test cases that only one of the runs has. */
   readonly unmatched: number;
@@ -36,10 +40,14 @@ export function compareRuns(before: Assessment, after: Assessment): Comparison {
   const common = laterCases.filter(({ id }) => earlierStatuses.has(id));
   const onlyEarlierCount = earlierCases.length - common.length;
   const onlyLaterCount = laterCases.length - common.length;
+  const tested = testedSpecs(after);
+  const gone = findingsNotIn(earlierFindings, laterFindings);
+  const [resolved, untested] = partition(gone, (finding) => areTestedAgain(specsThatShow(finding, before), tested));
   return {
     added,
     ongoing: laterFindings.filter((finding) => !added.includes(finding)),
-    resolved: findingsNotIn(earlierFindings, laterFindings),
+    resolved,
+    ...(untested.length > 0 && { untested }),
     changed: common.flatMap(({ id, verdict: { status } }) => {
       const earlierStatus = earlierStatuses.get(id);
       return earlierStatus === undefined || earlierStatus === status ? [] : [{ id, before: earlierStatus, after: status }];

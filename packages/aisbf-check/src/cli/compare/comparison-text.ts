@@ -12,16 +12,17 @@ const findingLines = (label: string, findings: readonly Finding[]): readonly str
 const caseLine = ({ id, before, after }: ChangedCase): string => `  ${readableCaseId(id)}  ${before} -> ${after}`;
 
 /** Renders the comparison of two runs as text, with the new findings first and a newline at the end. */
-export function comparisonText({ added, ongoing, resolved, changed, unmatched }: Comparison): string {
+export function comparisonText({ added, ongoing, resolved, untested = [], changed, unmatched }: Comparison): string {
   const newlyFailing = changed.filter(({ after }) => after === 'fail');
   const passingAgain = changed.filter(({ before, after }) => before === 'fail' && after === 'pass');
   const shown = [...newlyFailing, ...passingAgain].slice(0, MAX_LISTED_CASES);
   const hiddenCount = newlyFailing.length + passingAgain.length - shown.length;
-  const hasFindings = [added, ongoing, resolved].some((findings) => findings.length > 0);
+  const hasFindings = [added, ongoing, resolved, untested].some((findings) => findings.length > 0);
   return [
     ...findingLines('NEW', added),
     ...findingLines('ONGOING', ongoing),
     ...findingLines('RESOLVED', resolved),
+    ...findingLines('UNTESTED', untested),
     ...(hasFindings ? [] : ['no finding in either run']),
     `newly failing: ${plural(newlyFailing.length, 'test case')}; passing again: ${passingAgain.length}`,
     ...shown.map(caseLine),

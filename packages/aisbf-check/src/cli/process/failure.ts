@@ -20,6 +20,9 @@ function exitCodeOf(error: unknown): number {
   return typeof declaredCode === 'number' && KNOWN_CODES.includes(declaredCode) ? declaredCode : EXIT.crash;
 }
 
+/** Whether the command exits 78 for this error. */
+export const isConfigurationError = (error: unknown): boolean => exitCodeOf(error) === EXIT.configuration;
+
 /** Returns the name of the package if the error is a failed import. Users install optional packages, such as Allure's, themselves. */
 function missingPackage(error: unknown): string | undefined {
   if (!(error instanceof Error) || !('code' in error) || error.code !== 'ERR_MODULE_NOT_FOUND') return undefined;

@@ -43,9 +43,12 @@ export { plannedTimeout } from '../cluster-run/run-command.js';
 // `narrowedBy` returns the selection of a partial run, in the form that a run record stores.
 export { narrowedBy, select } from '../cluster-run/select.js';
 export { compareRuns } from '../compare/compare-runs.js';
+export { areTestedAgain, type SpecsOnNodes, specsThatShow, testedSpecs } from '../compare/tested-specs.js';
 export { diagnose } from '../diagnose/command.js';
 export { mapTexts } from '../export/map-texts.js';
 // `checksHere` and `clusterHere` load the checks and the cluster's addresses from the local cluster file, if there is one.
 export { checksHere } from '../inputs/local-checks.js';
 export { clusterHere } from '../inputs/local-cluster.js';
+export { type LocalNotify, notifyHere } from '../inputs/local-notify.js';
 export { readNamedRecord } from '../inputs/named-record.js';
+export { isConfigurationError } from '../process/failure.js';

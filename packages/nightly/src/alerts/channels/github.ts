@@ -33,7 +33,8 @@ async function createOrUpdateIssue(issues: Issues, alert: Alert): Promise<void> 
     return;
   }
   await issues.comment(issue.number, textOf(alert));
-  if (issue.state !== state) await issues.setState(issue.number, state);
+  // Whoever removed the spec may have closed the issue.
+  if (issue.state !== state && alert.kind !== 'untested') await issues.setState(issue.number, state);
 }
 
 /** Adds advice on the token's permissions to an error that missing permissions may have caused. */
