@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { judgedSchemaNames } from '../contracts/schemas.js';
 import { acceptedDifferencesSchema } from './accepted-differences-schema.js';
 import { notifySchema } from './notify-schema.js';
+import { survivesSchema } from './survives-schema.js';
 import { DEFAULT_TIMEOUTS_MS } from './timeouts.js';
 import {
   externalValueSchemas,
@@ -108,6 +109,7 @@ const route = z.strictObject({
     .describe('Ids of the identities whose apps call it.'),
   expect: expectation.prefault({}).describe('The conditions that the response must meet.'),
   timeoutMs: optional(positiveInteger).describe('How long to wait for one chat of this route. Default: 60000.'),
+  survives: optional(survivesSchema).describe('The outages in which aisbf-check drill requires the route to work.'),
   forceStream: optional(z.boolean()).describe(
     'true: send the stream of expect.streaming even if it may put an Ollama provider into cooldown on all nodes.',
   ),
@@ -172,6 +174,9 @@ export function clusterSchema(sources: ValueSources) {
     ),
     authentication: optional(z.boolean()).describe(
       'false: auth.enabled is false on every node, on purpose. A node that requires a token is then a finding. Default: true.',
+    ),
+    madeUpRoutes: optional(z.boolean()).describe(
+      'Set by a lab that runs without --config. The verdict then says that it made up the routes.',
     ),
     entry: optional(
       z.strictObject({

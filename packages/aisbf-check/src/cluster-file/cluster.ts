@@ -2,7 +2,7 @@ import type { AcceptedDifference } from '../model/configuration-snapshot.js';
 import type { Allowance } from '../model/effect.js';
 import type { Reprieve } from '../model/reprieve.js';
 import type { Secret } from '../model/secret.js';
-import type { ShortForm, Spec } from '../model/spec.js';
+import type { OutageKind, ShortForm, Spec } from '../model/spec.js';
 
 // The types of a loaded cluster file, the YAML file in which a user describes a cluster. `Cluster`, at the end, is the whole file.
 // A `Reprieve` is a temporary exemption with a reason and an expiry date.
@@ -137,6 +137,8 @@ export interface Route {
   readonly timeoutMs?: number;
   /** If true, the streamed chat is sent even if it may make the nodes suspend an Ollama provider for a while (a cooldown). */
   readonly forceStream?: boolean;
+  /** The outages in which a drill requires the route to work. */
+  readonly survives?: readonly OutageKind[];
 }
 
 /** A request that is sent to every node. A part of each response is compared across the nodes, with `value`, or with the rows of `sql`. */
@@ -272,6 +274,8 @@ export interface Cluster {
   readonly release?: string;
   /** False if authentication is disabled on every node, on purpose. */
   readonly authentication?: boolean;
+  /** True in a lab that made up the members of the routes. */
+  readonly madeUpRoutes?: boolean;
   readonly entry?: Entry;
   readonly nodes: readonly ClusterNode[];
   readonly identities: readonly Identity[];

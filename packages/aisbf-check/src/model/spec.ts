@@ -13,6 +13,10 @@ export const SPECS_CHECK = 'specs';
 /** The usual names of a folder with specs, beside the cluster file. */
 export const SPEC_FOLDERS = ['specs', 'spec', 'aisbf-specs'];
 
+/** What `survives` can name. The first 3 are a provider that refuses connections, returns 429, or never responds. */
+export const OUTAGE_KINDS = ['provider', 'provider-429', 'provider-hang', 'node', 'redis', 'mysql'] as const;
+export type OutageKind = (typeof OUTAGE_KINDS)[number];
+
 /** A position in a spec file. Lines and columns count from 1. */
 export interface SourceLocation {
   readonly line: number;
@@ -180,6 +184,10 @@ export interface Spec {
    */
   readonly mayFreezeConfig?: true;
   readonly warnings?: readonly SpecWarning[];
+  /** The outages in which a drill requires the spec to pass. */
+  readonly survives?: readonly OutageKind[];
+  /** Set by a drill: chats are sent as an application sends them, without the listings and control chats that protect providers. */
+  readonly isUnguarded?: true;
 }
 
 /** An entry of `routes` or `consistency` in the cluster file. Such an entry is shorthand for a spec. Reports call it `route ID` or `consistency ID`. */

@@ -95,6 +95,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
     ...(started.shard === undefined ? {} : { shard: pick(started.shard, ['index', 'of']) }),
     ...(missingShards.length === 0 ? {} : { missingShards }),
     ...(ended === undefined ? { truncated: true } : {}),
+    ...(started.cluster.madeUpRoutes === true ? { madeUpRoutes: true } : {}),
     record: recordPath,
   };
 }

@@ -234,6 +234,7 @@ export const documentSchema = z
       .array(z.looseObject({ vantage: z.string().exactOptional(), missing: z.array(count), of: count, testCases: count }))
       .exactOptional()
       .describe('Shards that the merged record lacks, and how many test cases they have.'),
+    madeUpRoutes: z.literal(true).exactOptional().describe('The run was in a lab that made up the routes. Absent otherwise.'),
     truncated: z.literal(true).exactOptional().describe('The record is truncated: the run was killed. Absent otherwise.'),
   })
   .describe('The outcome of one aisbf-check run.') satisfies z.ZodType<Document>;

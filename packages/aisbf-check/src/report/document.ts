@@ -66,4 +66,6 @@ export interface Document {
   readonly missingShards?: readonly Gap[];
   /** Present if the record is incomplete because the run was killed. */
   readonly truncated?: true;
+  /** Present if the run was in a lab that made up the routes. */
+  readonly madeUpRoutes?: true;
 }

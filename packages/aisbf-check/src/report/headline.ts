@@ -38,7 +38,8 @@ function coveredText(document: Document, brief = false): string {
   const { coverage, checks } = document;
   const passed = checks.reduce((sum, { cells: counts }) => sum + counts.pass, 0);
   const skippedSpecsText = lackingPermissionText(document.specs);
-  const counts = `${plural(passed, 'test')} passed in ${coverage.evaluated} of ${plural(coverage.of, 'check')}.`;
+  const madeUp = document.madeUpRoutes ? ', on routes that the lab made up (add --config DIR to test yours)' : '';
+  const counts = `${plural(passed, 'test')} passed in ${coverage.evaluated} of ${plural(coverage.of, 'check')}${madeUp}.`;
   return `${counts}${skippedSpecsText === '' ? '' : ` ${skippedSpecsText}`}${notTestedText(document, brief)}`;
 }
 

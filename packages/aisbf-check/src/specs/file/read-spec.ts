@@ -142,7 +142,7 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
     tags: [...new Set([defaults.values.tags ?? [], written.tags ?? []].flat())],
     severity: options.severity ?? 'error',
     ...(skip ? { skip } : {}),
-    ...omitUndefined({ passes }),
+    ...omitUndefined({ passes, survives: options.survives }),
     ...(options.mayFreezeConfig ? { mayFreezeConfig: true } : {}),
     ...(warnings.length > 0 && { warnings }),
   };

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { survivesSchema } from '../../cluster-file/survives-schema.js';
 import { idSchema, nonEmptyString, positiveInteger, sqlSelectSchema } from '../../cluster-file/value-schemas.js';
 import { judgedSchemaNames } from '../../contracts/schemas.js';
 
@@ -138,6 +139,7 @@ const specOptions = {
   severity: optional(z.enum(['error', 'warning'])).describe('warning: a failure is reported, and does not fail the run. Default: error.'),
   skip: optional(z.union([nonEmptyString, z.boolean()])).describe('The reason why the spec is not run.'),
   passes: optional(z.string()).describe('How many attempts must pass, such as 2 of 3.'),
+  survives: optional(survivesSchema).describe('The outages in which aisbf-check drill requires the spec to pass.'),
   mayFreezeConfig: optional(z.boolean()).describe(
     "true: the spec may list the models of a user other than the test user. That freezes the user's configuration on a released node.",
   ),

@@ -70,6 +70,11 @@ function* streamFlags(call: StepCall, model: ModelRef, { forceStream }: Inferenc
 /** Returns the possible harm of a request, and the providers (`members`) that the nodes list for its model. */
 function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm: ChatHarm; readonly members: SentStep['members'] }> {
   const { model, isStream } = inference;
+  if (call.spec.isUnguarded)
+    return {
+      harm: { kind: model === undefined ? 'direct' : providerRoutingKind(model), providers: [], ...(isStream && { stream: true }) },
+      members: undefined,
+    };
   // Requests with unknown providers get a group name in `sentinel`. The runner sends a group's requests singly, until one fails.
   if (model === undefined)
     return { harm: { kind: 'direct', providers: undefined, sentinel: `spec ${call.spec.name}` }, members: undefined };
