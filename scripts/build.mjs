@@ -171,7 +171,7 @@ const LAB_ENTRIES = [
 /** Packages that stay ones: what is loaded now and then, and what has files beside its code. */
 const LEFT = {
   'fake-aisbf': ['execa', 'node-sqlite3-wasm'],
-  lab: ['aisbf-check', 'execa', 'fake-aisbf', 'vitest'],
+  lab: ['aisbf-check', 'execa', 'fake-aisbf', 'jsonc-parser', 'vitest'],
   nightly: ['@aws-sdk/client-s3', 'aisbf-check', 'node-sqlite3-wasm'],
 };
 

@@ -17,6 +17,7 @@ import type { LabWatchdog } from './process/warden.js';
 import type { Mariadb } from './stores/mariadb.js';
 import type { RedisServer } from './stores/redis.js';
 import type { StartedUpstreams } from './upstreams/start-upstreams.js';
+import { withSharedEndpoints } from './upstreams/upstream-hosts.js';
 
 /** The components that an engine (local processes or Docker) has started for one lab. */
 export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
@@ -114,7 +115,7 @@ export function assembleLab(parts: LabParts): RunningLab {
     balancer: parts.balancer,
     mysql: parts.mysql,
     redis: parts.redis,
-    upstreams: parts.upstreams,
+    upstreams: withSharedEndpoints(parts.upstreams, plan.spec),
     get clusterFile() {
       // `undeclared` lists the components to omit from the file.
       return clusterText(cluster.current(), plan.undeclared);

@@ -11,3 +11,10 @@ export class LabNotStarted extends Error {
   /** `EX_SOFTWARE` of sysexits.h. */
   readonly exitCode = 70;
 }
+
+/** AISBF would reject one of the files that the lab was given. */
+export class LabConfigError extends Error {
+  override readonly name = 'LabConfigError';
+  /** `EX_CONFIG` of sysexits.h. */
+  readonly exitCode = 78;
+}

@@ -42,8 +42,13 @@ export interface LabShape {
   readonly undeclared?: readonly Undeclared[];
 }
 
+/** A folder with AISBF's files for all nodes, or a list that also has `NODE=FOLDER` for nodes with other files. */
+export type LabConfig = string | readonly string[];
+
 /** The options of `startLab`. */
 export interface LabOptions {
+  /** Runs your `providers.json`, `rotations.json`, `autoselect.json` and `aisbf.json`, with the lab's stores, keys and endpoints. */
+  readonly config?: LabConfig;
   /** A custom cluster. By default the lab runs the cluster of `docs/faults.md`, with the given `nodes`, `contract` and `release`. */
   readonly shape?: LabShape;
   /** The number of nodes, named `aisbf-1` to `aisbf-N`. The default is 3. */

@@ -52,7 +52,7 @@ async function findTokenProblem(node: LabNode, lab: Lab): Promise<string | undef
   // `harness` marks the dedicated test user, who exists only in production.
   const testUser = lab.spec.identities.find(({ harness }) => harness === true);
   if (testUser === undefined) return undefined;
-  if (node === lab.staging || lab.spec.authentication === false) return undefined;
+  if (node === lab.staging || !node.setup.current().aisbf.auth.enabled) return undefined;
   const userResponse = await send(checkUrl, { token: lab.token(testUser.id) });
   // Users may not access this path. A 403 with this text shows that the node found the token in MySQL.
   if (userResponse.status === 403 && userResponse.text.includes('User tokens cannot access')) return undefined;

@@ -3,6 +3,7 @@ import { limitAsync } from 'es-toolkit';
 import { RELEASES, releaseLike } from 'fake-aisbf/releases';
 import { parseScript, type ScriptRule } from 'fake-aisbf/upstreams';
 import { UPSTREAM_HEADER } from './balancer-upstreams.js';
+import { withConfig, withRoutesOfConfig } from './config/with-config.js';
 import type { RunningLab } from './engine.js';
 import { chooseEngine } from './engines.js';
 import { LabNotStarted, LabUsageError } from './errors.js';
@@ -28,9 +29,14 @@ import type { PlannedVariation } from './variations/plan-variation.js';
 /** The latency limit for released nodes. Their first call to a provider loads a library, which blocks other requests too. */
 const RELEASED_NODE_MAX_LATENCY_MS = 5000;
 
+function configuredSpec({ shape, config }: Pick<LabOptions, 'shape' | 'config'>, defaultSpec: LabSpec): LabSpec {
+  if (config === undefined) return shape?.spec ?? defaultSpec;
+  return shape === undefined ? withRoutesOfConfig(withConfig(defaultSpec, config)) : withConfig(shape.spec, config);
+}
+
 /** Returns the description of the cluster that these options would start. */
 export function labSpecForOptions(
-  options: Pick<LabOptions, 'shape' | 'nodes' | 'nodeKind' | 'contract' | 'release' | 'identities' | 'routes' | 'disguise'>,
+  options: Pick<LabOptions, 'shape' | 'config' | 'nodes' | 'nodeKind' | 'contract' | 'release' | 'identities' | 'routes' | 'disguise'>,
 ): LabSpec {
   const nodes = options.nodes ?? 3;
   if (!Number.isInteger(nodes) || nodes < 1 || nodes > MAX_NODES) {
@@ -41,8 +47,7 @@ export function labSpecForOptions(
   const { contract = 'aisbf-0.99', release } = options;
   const latencyLimit = options.nodeKind === 'real' ? { maxLatencyMs: RELEASED_NODE_MAX_LATENCY_MS } : {};
   const specOptions = { nodes, contract, ...omitUndefined({ release }) };
-  // `options.shape` is a custom cluster, which replaces the default cluster.
-  const fullSpec = { ...(options.shape?.spec ?? labSpec(specOptions)), ...latencyLimit };
+  const fullSpec = { ...configuredSpec(options, labSpec(specOptions)), ...latencyLimit };
   const { identities, routes } = options;
   const spec = narrowLabSpec(fullSpec, omitUndefined({ identities, routes }));
   const { disguise: randomNames } = options;
@@ -160,6 +165,7 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
   const engineName = engineFor(options, nodeKind.name, faultDefinitions);
   const engine = await chooseEngine(engineName, containerChoices);
   const log = options.log ?? (() => undefined);
+  for (const note of spec.config?.notes ?? []) log(note);
   const size = spec.nodes.length === 1 ? '1 node' : `${spec.nodes.length} nodes`;
   log(`Starting ${size} (${nodeKind.name}, ${spec.contract}) with the engine ${await engine.describe(containerChoices)}.`);
   const startedAt = performance.now();

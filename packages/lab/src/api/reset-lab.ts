@@ -1,5 +1,5 @@
 import { clearResponseCaches } from '../faults/delete-redis-keys.js';
-import { clearProviderCooldown } from '../faults/provider-fault.js';
+import { clearProviderCooldown, hasCooldown } from '../faults/provider-fault.js';
 import type { Lab } from '../lab.js';
 import type { LabNode } from '../lab-parts.js';
 import { ensureStartedNodeReady } from '../ready.js';
@@ -18,8 +18,10 @@ export async function resetLab(lab: Lab, injector: FaultInjector): Promise<void>
   await injector.revertAll();
   // `restore` reports whether a provider had been set to misbehave. Nodes count such failures in memory, and only a restart clears them.
   const providersMisbehaved = await lab.internals.providerSettings.restore();
+  // The cooldowns of a team's files last for minutes, unlike the lab's own.
+  const mustRestart = providersMisbehaved || (lab.spec.config !== undefined && (await hasCooldown(lab)));
   for (const provider of upstreamNames(lab.spec)) await clearProviderCooldown(lab, provider);
-  await Promise.all([...lab.nodes, lab.staging].map((node) => restoreNode(lab, node, providersMisbehaved)));
+  await Promise.all([...lab.nodes, lab.staging].map((node) => restoreNode(lab, node, mustRestart)));
   await clearResponseCaches(lab);
   for (const fault of lab.internals.startFaults) await injector.injectTargeted(fault);
 }

@@ -13,6 +13,7 @@ export interface UserLab {
 }
 
 interface RelatedOptions {
+  readonly config?: readonly string[];
   readonly release?: string;
   readonly writeCluster?: string;
 }
@@ -31,7 +32,7 @@ function usesRealClusterFile(command: readonly string[], path: string): boolean 
  */
 export async function planLabFromClusterFile(
   path: string,
-  { release, writeCluster }: RelatedOptions,
+  { config, release, writeCluster }: RelatedOptions,
   command: readonly string[],
   log: (line: string) => void,
 ): Promise<UserLab> {
@@ -44,9 +45,10 @@ export async function planLabFromClusterFile(
     throw new LabUsageError(`Failed to write the lab's cluster file: it would replace ${path}. Please give --write-cluster another path.`);
   }
   const file = { ...(await loadClusterWithoutSecrets(path)), path };
-  const { options, madeUp } = planLabFor(release === undefined ? file.cluster : { ...file.cluster, release });
+  const { options, madeUp } = planLabFor(release === undefined ? file.cluster : { ...file.cluster, release }, config);
   log(`The command gets a copy of ${path} with the lab's addresses and tokens, and ${plural(file.cluster.specs?.length ?? 0, 'spec')}.`);
-  log(`Made up: ${['the providers', ...madeUp].join('; ')}.`);
+  if (config === undefined) log(`Made up: ${['the providers', ...madeUp].join('; ')}. To run your own routes, add --config DIR.`);
+  else if (madeUp.length > 0) log(`Unlike your cluster: ${madeUp.join('; ')}.`);
   const scriptedResponseCount = options.script?.length ?? 0;
   if (scriptedResponseCount > 0) {
     log(

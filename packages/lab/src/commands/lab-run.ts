@@ -36,6 +36,7 @@ export interface LabCommandOptions {
   readonly from?: string;
   /** The user's cluster file. */
   readonly cluster?: string;
+  readonly config?: readonly string[];
   /** A file with rules for the fake providers. */
   readonly script?: string;
 }
@@ -105,7 +106,8 @@ export async function runLab(options: LabCommandOptions, command: readonly strin
     return 0;
   }
   const userLab = options.cluster === undefined ? undefined : await planLabFromClusterFile(options.cluster, options, command, log);
-  const loadFromOption = async (): Promise<LabOptions> => (options.from === undefined ? {} : labFrom(options.from));
+  const loadFromOption = async (): Promise<LabOptions> =>
+    options.from === undefined ? omitUndefined({ config: options.config }) : labFrom(options.from);
   const baseOptions = userLab?.options ?? (await loadFromOption());
   const script = options.script === undefined ? [] : await readDataFile(options.script, 'script', scriptSchema);
   const labOptions: LabOptions = {

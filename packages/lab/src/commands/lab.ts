@@ -6,7 +6,13 @@ import { knownFaults } from '../faults/registry.js';
 import { MAX_NODES } from '../spec/lab-spec.js';
 import type { LabCommandOptions } from './lab-run.js';
 
-const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
+const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
+
+const configOption = ({ Option }: Pick<CommandKit, 'Option'>) =>
+  new Option(
+    '--config <[node=]dir>',
+    'folder with your providers.json, rotations.json, autoselect.json and aisbf.json (repeatable)',
+  ).argParser(collect);
 
 /** Formats the list of faults for the help text, each as `ID` or `ID:TARGET` with its title. */
 function faultList(): string {
@@ -56,6 +62,7 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
         'a lab with the nodes, identities and routes of your cluster file, in which your specs and own checks run; it needs none of your secrets',
       ).conflicts(['nodes', 'contract', 'from']),
     )
+    .addOption(configOption({ Option }).conflicts('from'))
     .option('--script <file>', 'rules for what the fake providers return: texts, JSON, tool calls, embeddings')
     .option('--write-cluster <file>', "also write the lab's cluster file there")
     .argument(

@@ -74,6 +74,12 @@ export function defineProviderFault({ id, title, behaviour, replyShowsFault, pro
   });
 }
 
+/** Whether a node has put any provider into cooldown. */
+export async function hasCooldown({ redis }: Pick<Lab, 'redis'>): Promise<boolean> {
+  const keys = await redis.command('KEYS', '*aisbf:provider_disabled:*');
+  return Array.isArray(keys) && keys.length > 0;
+}
+
 /** Deletes the provider's cooldown (the time for which nodes avoid it after a failure) from Redis, where it would outlast the fault. */
 export async function clearProviderCooldown({ redis, spec }: Pick<Lab, 'redis' | 'spec'>, provider: string): Promise<void> {
   await redis.command('DEL', `${spec.environments.production.cachePrefix}aisbf:provider_disabled:${provider}`);

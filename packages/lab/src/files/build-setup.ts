@@ -2,10 +2,12 @@
 import { createHash } from 'node:crypto';
 import type { Endpoint } from '../net/endpoint.js';
 import type { LabSpec, SpecAutoselect, SpecNode, SpecProvider, SpecRotation } from '../spec/spec.js';
-import type { AisbfJson, AutoselectJson, NodeSetup, ProviderJson, RotationJson } from './node-files.js';
+import type { AisbfJson, AutoselectJson, NodeSetup, ProviderJson, RotationJson, TeamFiles } from './node-files.js';
 
 /** The default username of the dashboard account in the nodes' configuration files. */
 export const DASHBOARD_ACCOUNT = 'dashboard';
+
+export const LAB_PROVIDER_KEY = 'sk-lab-upstream';
 
 /** The paths, addresses and secrets that go into one node's configuration. */
 export interface NodeSurroundings {
@@ -32,7 +34,7 @@ export function providerJson(provider: SpecProvider): ProviderJson {
     endpoint: provider.endpoint,
     type: provider.type,
     api_key_required: false,
-    api_key: 'sk-lab-upstream',
+    api_key: LAB_PROVIDER_KEY,
     rate_limit: 0,
     default_error_cooldown: 2,
     models: [provider.model, ...(provider.otherModels ?? [])].map((name) => ({ name })),
@@ -117,8 +119,24 @@ function byId<T extends { readonly id: string }, J>(items: readonly T[], toJson:
   return Object.fromEntries(items.map((item) => [item.id, toJson(item)]));
 }
 
+function withTeamSettings(aisbf: AisbfJson, settings: TeamFiles['settings']): AisbfJson {
+  if (settings === undefined) return aisbf;
+  const { tokens } = aisbf.auth;
+  return {
+    ...aisbf,
+    ...settings.sections,
+    auth: { enabled: settings.requiresToken, tokens },
+    mcp: { enabled: settings.servesMcp, autoselect_tokens: [], fullconfig_tokens: tokens },
+    response_cache: { ...aisbf.response_cache, ...settings.responseCache },
+  };
+}
+
 /** Builds the configuration files of a healthy AISBF node. */
 export function buildSetup(spec: LabSpec, node: SpecNode, surroundings: NodeSurroundings): NodeSetup {
+  if (spec.config !== undefined) {
+    const { settings, ...files } = spec.config.byNode[node.id] ?? spec.config.shared;
+    return { ...files, aisbf: withTeamSettings(aisbfJson(spec, node, surroundings), settings), quirks: [] };
+  }
   return {
     aisbf: aisbfJson(spec, node, surroundings),
     providers: byId(spec.providers, providerJson),

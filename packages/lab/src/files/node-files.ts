@@ -54,6 +54,8 @@ export interface RotationJson {
   readonly notify_on_failover?: boolean;
   readonly providers: readonly {
     readonly provider_id: string;
+    /** The weight of the provider's models, if `models` is empty. */
+    readonly weight?: number;
     readonly models: readonly { readonly name: string; readonly weight: number }[];
   }[];
 }
@@ -83,4 +85,15 @@ export interface NodeSetup {
   readonly workers?: number;
   /** The node's AISBF release. The default is the lab's. */
   readonly release?: string;
+}
+
+/** A team's own files, with the lab's keys and addresses. */
+export interface TeamFiles extends Pick<NodeSetup, 'providers' | 'rotations' | 'autoselects'> {
+  /** What the lab takes from `aisbf.json`, if there is one. */
+  readonly settings?: {
+    readonly requiresToken: boolean;
+    readonly servesMcp: boolean;
+    readonly responseCache: Partial<Pick<AisbfJson['response_cache'], 'enabled' | 'ttl' | 'max_memory_cache'>>;
+    readonly sections: Readonly<Record<string, unknown>>;
+  };
 }

@@ -20,6 +20,8 @@ export interface RecordedShape {
   readonly upstreamHeader: boolean;
   /** Notes for the user on what the lab had to invent or omit. */
   readonly madeUp: readonly string[];
+  /** Those of the notes that still apply if the lab runs the team's own files. */
+  readonly departures?: readonly string[];
 }
 
 const DEFAULT_MODEL = 'chat-model';
@@ -201,6 +203,11 @@ export function labShapeFromListings(cluster: Cluster, listings: RecordedListing
     const { id } = nodes[index] ?? defaultNode;
     return { ...defaultNode, id, name: id };
   });
+  const departures = [
+    ...(declaredRelease === release ? [] : [`release ${release} in place of ${declaredRelease ?? 'an unknown one'}`]),
+    ...noteOn('without the draining nodes', drainingNodes),
+    ...noteOn('without the routes', unsupportedRoutes, ' (rows of users that a lab does not write)'),
+  ];
   return {
     spec: {
       ...defaults,
@@ -217,13 +224,12 @@ export function labShapeFromListings(cluster: Cluster, listings: RecordedListing
     },
     undeclared: undeclaredIn(cluster),
     upstreamHeader: cluster.entry === undefined || cluster.entry.upstreamHeader !== undefined,
+    departures,
     madeUp: [
       ...(listings.providers.size === 0 ? ['the types of the providers'] : []),
       ...noteOn('the members of the rotations', rotations.inventedIds),
       ...noteOn('the choices of the autoselects', autoselects.inventedIds),
-      ...(declaredRelease === release ? [] : [`release ${release} in place of ${declaredRelease ?? 'an unknown one'}`]),
-      ...noteOn('without the draining nodes', drainingNodes),
-      ...noteOn('without the routes', unsupportedRoutes, ' (rows of users that a lab does not write)'),
+      ...departures,
     ],
   };
 }

@@ -25,6 +25,8 @@ const scenarioSchema = z.strictObject({
   name: z.string(),
   /** The size of the default lab, or the path of a cluster file. */
   cluster: z.union([z.string(), z.strictObject({ nodes: z.int().min(1).max(MAX_NODES) })]).default({ nodes: 3 }),
+  /** Folders with AISBF's files, as for `lab --config`. */
+  config: oneOrMore.optional(),
   /** Rules for what the fake providers return. */
   script: scriptSchema.default([]),
   /** aisbf-check itself parses and validates the specs. */

@@ -2,8 +2,10 @@ import { writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { allChecks, type Check, type Cluster, loadCluster, loadOwnChecks } from 'aisbf-check';
 import { loadClusterWithoutSecrets, loadSpecsNamedIn } from 'aisbf-check/runs';
+import { resolveConfig } from '../config/with-config.js';
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
+import { omitUndefined } from '../omit-undefined.js';
 import { ALL_PERMISSIONS, type UserClusterFile, writeLabClusterFile } from '../user-files/lab-cluster-file.js';
 import { planLabFor } from '../user-files/user-lab.js';
 import type { Scenario } from './scenario-file.js';
@@ -25,12 +27,13 @@ async function withScenarioSpecs(cluster: Cluster, { path, specs }: Scenario): P
  * @throws if the scenario's cluster file or its specs are invalid
  */
 export async function planScenarioLab(scenario: Scenario): Promise<ScenarioLab> {
+  const config = scenario.config && resolveConfig(scenario.config, dirname(scenario.path));
   // `scenario.cluster` is either the size of the default lab or the path of a cluster file.
-  if (typeof scenario.cluster !== 'string') return { options: scenario.cluster };
+  if (typeof scenario.cluster !== 'string') return { options: { ...scenario.cluster, ...omitUndefined({ config }) } };
   const path = resolve(dirname(scenario.path), scenario.cluster);
   const userFile = { ...(await loadClusterWithoutSecrets(path)), path };
   const cluster = await withScenarioSpecs(userFile.cluster, scenario);
-  return { options: planLabFor(cluster).options, userFile };
+  return { options: planLabFor(cluster, config).options, userFile };
 }
 
 /** Writes a cluster file for the running lab, and returns its path. */

@@ -3,6 +3,7 @@
  * Nodes, identities and routes have both an `id` and a `name`. Faults use the id as their target, and aisbf-check sees the name in its
  * cluster file. The name equals the id, except in a lab with random names.
  */
+import type { TeamFiles } from '../files/node-files.js';
 import type { LabContract } from '../lab-options.js';
 
 export type EnvironmentName = 'production' | 'staging';
@@ -98,6 +99,13 @@ export interface LabSpec {
   readonly providers: readonly SpecProvider[];
   readonly rotations: readonly SpecRotation[];
   readonly autoselects: readonly SpecAutoselect[];
+  /** A team's own files. The nodes then run these, and the 3 lists above only summarize them. */
+  readonly config?: {
+    readonly shared: TeamFiles;
+    readonly byNode: Readonly<Record<string, TeamFiles>>;
+    /** Sentences on where the lab departs from the files. */
+    readonly notes: readonly string[];
+  };
   readonly identities: readonly SpecIdentity[];
   /** The identity that holds the staging node's global token. */
   readonly stagingIdentity: SpecIdentity;

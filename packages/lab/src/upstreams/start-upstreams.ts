@@ -71,7 +71,7 @@ export async function startUpstreams(watchdog: LabWatchdog, names: readonly stri
   const ports = portsSchema.parse(JSON.parse(await readFile(portsFile, 'utf8')));
   const control = (method: 'GET' | 'PUT' | 'POST', path: string, body?: object) => sendControl(ports.control, method, path, body);
   const report = async (name: string): Promise<ProviderReport> =>
-    providerReportSchema.parse(JSON.parse(await control('GET', `/providers/${name}`)));
+    providerReportSchema.parse(JSON.parse(await control('GET', `/providers/${encodeURIComponent(name)}`)));
 
   const settings = new ProviderSettings(control);
   const revert = (): Promise<void> => settings.revertBehaviours();
@@ -85,10 +85,10 @@ export async function startUpstreams(watchdog: LabWatchdog, names: readonly stri
         throw new Error(`Failed to find provider ${name}: there is no such one. Please choose one of ${names.join(', ')}.`);
       return { host: LOOPBACK, port };
     },
-    behave: async (name, behaviour) => settings.put(`/providers/${name}/behaviour`, parseBehaviour(behaviour)),
+    behave: async (name, behaviour) => settings.put(`/providers/${encodeURIComponent(name)}/behaviour`, parseBehaviour(behaviour)),
     speak: async (dialect) => settings.put('/dialect', { dialect }),
     script: async (rules) => settings.put('/script', parseScript(rules, names)),
-    select: async (name, modelId) => settings.put(`/providers/${name}/select`, { modelId }),
+    select: async (name, modelId) => settings.put(`/providers/${encodeURIComponent(name)}/select`, { modelId }),
     count: async (name) => (await report(name)).count,
     requests: async (name) => (await report(name)).requests,
     revert,

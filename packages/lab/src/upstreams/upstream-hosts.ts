@@ -1,3 +1,4 @@
+import { parseScript, type ScriptRule } from 'fake-aisbf/upstreams';
 import type { Endpoint } from '../net/endpoint.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 import type { Upstreams } from './start-upstreams.js';
@@ -23,7 +24,29 @@ export function fakeProvidersByHostName(
   return Object.fromEntries(
     [...spec.providers, ...userProviders].map(({ id, host }) => [
       host,
-      upstreams.endpoint(node.environment === 'staging' ? STAGING_UPSTREAM : id),
+      upstreams.endpoint(node.environment === 'staging' ? STAGING_UPSTREAM : upstreamNameOf(spec, id)),
     ]),
   );
+}
+
+/** Providers with the same host share the fake provider of the first. */
+export function upstreamNameOf({ providers }: LabSpec, id: string): string {
+  const host = providers.find((provider) => provider.id === id)?.host;
+  return providers.find((provider) => provider.host === host)?.id ?? id;
+}
+
+/** Lets callers name a shared fake provider by any of its ids. */
+export function withSharedEndpoints(upstreams: Upstreams, spec: LabSpec): Upstreams {
+  const shared = (id: string): string => upstreamNameOf(spec, id);
+  const sharedRule = (rule: ScriptRule): ScriptRule =>
+    rule.when?.provider === undefined ? rule : { ...rule, when: { ...rule.when, provider: shared(rule.when.provider) } };
+  return {
+    ...upstreams,
+    endpoint: (id) => upstreams.endpoint(shared(id)),
+    behave: (id, behaviour) => upstreams.behave(shared(id), behaviour),
+    script: async (rules) => upstreams.script(parseScript(rules, upstreamNames(spec)).map(sharedRule)),
+    select: (id, modelId) => upstreams.select(shared(id), modelId),
+    count: (id) => upstreams.count(shared(id)),
+    requests: (id) => upstreams.requests(shared(id)),
+  };
 }

@@ -55,6 +55,7 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): 
   return stringify({
     ...pick(userSettings, KEPT_KEYS),
     ...parse(lab.clusterFile),
+    ...(lab.spec.config === undefined && { madeUpRoutes: true }),
     identities: [...identities.filter(({ kind }) => kind !== 'dashboard'), ...accountsOf(cluster, lab)],
     // A route keeps its identities only if the user listed them.
     routes: cluster.routes

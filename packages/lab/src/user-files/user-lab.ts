@@ -1,5 +1,7 @@
 import type { Cluster } from 'aisbf-check';
-import type { LabOptions } from '../lab-options.js';
+import { withConfig } from '../config/with-config.js';
+import type { LabConfig, LabOptions } from '../lab-options.js';
+import { upstreamNames } from '../upstreams/upstream-hosts.js';
 import { labShapeFromClusterFile } from './declared-shape.js';
 import { expectedResponses } from './expected-responses.js';
 
@@ -9,11 +11,13 @@ export interface PlannedLab {
   readonly madeUp: readonly string[];
 }
 
-/** Plans a lab that imitates a user's cluster, so that the user's routes and specs (test scenarios) can pass there. */
-export function planLabFor(cluster: Cluster): PlannedLab {
-  // `spec` describes the lab's nodes, users and providers.
-  // `undeclared` lists the components that the user's cluster file omits. The lab's cluster file omits them too.
-  const { spec, undeclared, upstreamHeader, madeUp: notes } = labShapeFromClusterFile(cluster);
-  const providerScript = expectedResponses(cluster);
-  return { options: { shape: { spec, undeclared }, upstreamHeader, script: providerScript }, madeUp: notes };
+/** Plans a lab with the nodes and identities of a user's cluster. Without `config`, its routes are made up so that the specs can pass. */
+export function planLabFor(cluster: Cluster, config?: LabConfig): PlannedLab {
+  const { undeclared, upstreamHeader, madeUp, departures = [], ...shape } = labShapeFromClusterFile(cluster);
+  const spec = config === undefined ? shape.spec : withConfig(shape.spec, config);
+  // A spec may name a provider that the files lack. That fails the spec, not the start of the lab.
+  const script = expectedResponses(cluster).filter(
+    ({ when }) => when?.provider === undefined || upstreamNames(spec).includes(when.provider),
+  );
+  return { options: { shape: { spec, undeclared }, upstreamHeader, script }, madeUp: config === undefined ? madeUp : departures };
 }
