@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Observation } from '../../packages/aisbf-check/src/model/observation.js';
 import type { ChatHarm } from '../../packages/aisbf-check/src/model/probe-request.js';
-import { checkSending, clusterOf, eventsOf, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
+import { checkSending, clusterOf, eventsOf, LIMITS, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { chat, completion, lookedAtTwice, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { CLOSED_URL } from '../support/closed-url.js';
 import { httpServer, type TestServer } from './support/servers.js';
@@ -122,19 +122,18 @@ test('a chat through the balancer needs a provider that works on every respondin
   expect(told(await sent([one.url, two.url], chats, false, one.url)).slice(-2)).toEqual(['answered', 'would-trip-cooldown']);
 });
 
-test('each provider gets one chat at a time from a node, and different providers run concurrently', async () => {
+test.each([
+  ['over different providers', ['a', 'b', 'c'], 4, {}],
+  ['over one provider, even if the limit is raised', ['p', 'p', 'p'], 8, {}],
+  ['that repeat late ones, even if the limit is raised', ['a', 'b', 'c'], 8, { confirms: 'a late one' }],
+])('a node gets one at a time of the chats %s', async (_, providers, perNode, changes: Partial<ChatHarm>) => {
   await using server = await chatNode();
-  await sent(
-    [server.url],
-    [1, 2, 3, 4].map((nth) => chat(node('n1'), 'direct', ['p'], nth)),
-  );
-  expect(server.mostAtOnce()).toBe(1);
-  await using busy = await chatNode();
-  await sent(
-    [busy.url],
-    ['a', 'b', 'c'].map((provider) => chat(node('n1'), 'direct', [provider])),
-  );
-  expect(busy.mostAtOnce()).toBeGreaterThan(1);
+  const chats = providers.map((provider, nth) => ({
+    ...chat(node('n1'), 'direct', [provider], nth),
+    chat: { kind: 'direct' as const, providers: [provider], ...changes },
+  }));
+  await eventsOf(clusterOf([server.url], { allow: ['spends'], limits: { ...LIMITS, perNode } }), [checkSending('chats', chats)]);
+  expect([server.models.length, server.mostAtOnce()]).toEqual([3, 1]);
 });
 
 test('a chat that exceeds its latency limit is repeated once', async () => {
@@ -200,18 +199,4 @@ test('a failed chat is not repeated', async () => {
   await using server = await chatNode(['bad']);
   await sent([server.url], [lookedAtTwice(node('n1'), ['bad'], 1, 1)]);
   expect(server.models).toHaveLength(1);
-});
-
-test('the repeat of a late chat runs alone on its node, while first chats run concurrently', async () => {
-  const mostAtOnceOf = async (changes: Partial<ChatHarm>): Promise<number> => {
-    await using server = await chatNode();
-    const chats = ['a', 'b', 'c'].map((provider) => {
-      const timed = chat(node('n1'), 'direct', [provider], 0, 60_000);
-      return { ...timed, chat: { kind: 'direct' as const, providers: [provider], lateAfterMs: 60_000, ...changes } };
-    });
-    await sent([server.url], chats);
-    return server.mostAtOnce();
-  };
-  expect(await mostAtOnceOf({ confirms: 'a late one' })).toBe(1);
-  expect(await mostAtOnceOf({})).toBeGreaterThan(1);
 });

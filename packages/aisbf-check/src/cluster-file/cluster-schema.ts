@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { judgedSchemaNames } from '../contracts/schemas.js';
 import { acceptedDifferencesSchema } from './accepted-differences-schema.js';
+import { DEFAULT_PER_NODE } from './cluster.js';
 import { notifySchema } from './notify-schema.js';
 import { survivesSchema } from './survives-schema.js';
 import { DEFAULT_TIMEOUTS_MS } from './timeouts.js';
@@ -54,7 +55,7 @@ const limits = z.strictObject({
   maxBodyBytes: limit(16 * 1024 * 1024).describe(
     'Maximum size of one response in memory. Long listings are reduced to the fields that checks read.',
   ),
-  perNode: limit(4).describe('Maximum concurrent requests to one node.'),
+  perNode: limit(DEFAULT_PER_NODE).describe('Maximum concurrent requests to one node.'),
   inAll: limit(256).describe('Maximum concurrent requests of the whole run.'),
   storeTimeoutMs: limit(5_000).describe('Time for one MySQL statement or Redis command, in milliseconds.'),
   maxScannedKeys: limit(10_000).describe('Maximum number of Redis keys in one scan.'),

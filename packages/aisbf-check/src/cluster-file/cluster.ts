@@ -311,3 +311,5 @@ export interface Cluster {
   /** It is never written to a run record. */
   readonly notify?: Notify;
 }
+
+export const DEFAULT_PER_NODE = 4;

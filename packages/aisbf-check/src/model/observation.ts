@@ -276,6 +276,8 @@ export interface Observation {
   readonly waited?: Waited;
   readonly admission?: Admission;
   readonly sideProbe?: SideProbe;
+  /** True if a first attempt failed while the node was busy with other requests of this run. */
+  readonly isRepeatAlone?: true;
   /** When the request was sent, in ISO 8601. */
   readonly at: string;
   /** When the request was sent, in milliseconds since the run began, on a monotonic clock. */

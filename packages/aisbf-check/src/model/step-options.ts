@@ -9,8 +9,9 @@ export interface StepOptions {
   readonly exclusiveTest?: string;
   /** True if the request may fail at a provider on purpose. It is sent after all other chats, because AISBF may then disable the provider. */
   readonly mayFailProvider?: true;
-  /** True if the spec has a latency limit. No other chat runs at the same time, because some chats block a whole AISBF node. */
+  /** True if the spec has a latency limit. The request then has its node to itself. */
   readonly isTimed?: true;
+  readonly lateAfterMs?: number;
   readonly timeoutMs?: number;
   /** The runner reads these values from the response and hides them before it records anything. */
   readonly secretCaptures?: readonly Pick<Capture, 'name' | 'from'>[];

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { performance } from 'node:perf_hooks';
 import { memoize } from 'es-toolkit';
-import type { Cluster } from '../cluster-file/cluster.js';
+import { type Cluster, DEFAULT_PER_NODE } from '../cluster-file/cluster.js';
 import type { CheckContext } from '../engine/check.js';
 import { asNobody, getRequest, toNode } from '../engine/probes/http.js';
 import type { Admission, Observation, Outcome, SideProbe } from '../model/observation.js';
@@ -16,14 +16,17 @@ import type { RedactedRun } from '../record/secrets/foreign-secrets.js';
 import { BudgetLedger } from './scheduler/budget.js';
 import { ConcurrencyLimit } from './scheduler/concurrency-limit.js';
 import { Locks } from './scheduler/locks.js';
+import { NodeTurns } from './scheduler/node-turns.js';
 import { withheldOutcome } from './scheduler/permissions.js';
 import { DeferredWork } from './scheduler/recording/deferred-work.js';
 import { ListingReducer } from './scheduler/recording/listing-reducer.js';
 import { LiveResponses } from './scheduler/recording/live-responses.js';
 import { QueueTimes } from './scheduler/recording/queue-times.js';
+import { possibleTargetsOf } from './scheduler/required-locks.js';
 import { WaitBudget } from './scheduler/wait-budget.js';
 import { InFlight } from './targets/in-flight.js';
 import { LoadMonitor } from './targets/local-machine/load-monitor.js';
+import { OwnLoad } from './targets/own-load.js';
 import { ProviderGuard } from './targets/provider-guard.js';
 import { RateLimits } from './targets/rate-limits.js';
 import { SlowChats } from './targets/slow-chats.js';
@@ -69,6 +72,7 @@ export interface SentProbe {
   readonly admission?: Admission | undefined;
   /** The trivial request that was sent beside a slow chat, to test whether the whole node was blocked. */
   readonly sideProbe?: SideProbe | undefined;
+  readonly isRepeatAlone?: true;
 }
 
 /** Holds the state of one run: its limits, what it knows about each target, its connections, and the observations so far. */
@@ -82,6 +86,13 @@ export class Session {
   readonly waitBudget: WaitBudget;
   readonly slowChats = new SlowChats(
     (node, begin) => this.#sendSideProbe(node, begin),
+    () => this.now(),
+    () => this.turns.admitWaiting(),
+  );
+  readonly turns: NodeTurns;
+  readonly ownLoad = new OwnLoad(
+    (request) => possibleTargetsOf(request, this.cluster),
+    (node) => this.#sendSideProbe(node, () => true),
     () => this.now(),
   );
   readonly inFlight: InFlight;
@@ -136,6 +147,7 @@ export class Session {
     this.waitBudget = new WaitBudget(limits.observeMs, this.health, this.loadMonitor);
     this.inFlight = new InFlight(this.health, () => this.now());
     this.concurrency = new ConcurrencyLimit(limits.perNode, limits.inAll);
+    this.turns = new NodeTurns(this.slowChats, limits.perNode > DEFAULT_PER_NODE);
     this.deferredWork = new DeferredWork(limits.inAll);
     this.redactor = new Redactor([...secretsOf(cluster), ...extraSecrets], run);
     const isDeclared = declaredPathsIn(cluster);
@@ -181,7 +193,7 @@ export class Session {
   /** Redacts the outcome of a probe, records it, and emits an `observed` event. */
   observe(request: ProbeRequest, rawOutcome: Outcome, sentMs: number, sent: SentProbe = { attempt: 1 }): Observation {
     const outcome = redactOutcome(hideSecretCaptures(request, rawOutcome, this.redactor), this.redactor);
-    const { attempt, traceparent, admission, sideProbe, doneMs = this.now() } = sent;
+    const { attempt, traceparent, admission, sideProbe, isRepeatAlone, doneMs = this.now() } = sent;
     const at = new Date(Date.now() - (this.now() - sentMs)).toISOString();
     const traced = traceparent === undefined ? {} : { traceparent };
     const waited = this.queueTimes.take(request, sentMs);
@@ -190,7 +202,7 @@ export class Session {
       outcome,
       attempt,
       ...traced,
-      ...omitUndefined({ waited, admission, sideProbe }),
+      ...omitUndefined({ waited, admission, sideProbe, isRepeatAlone }),
       round: this.round,
       at,
       atMs: sentMs,

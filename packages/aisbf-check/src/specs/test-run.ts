@@ -159,7 +159,7 @@ export class TestRun {
       ...(isFollowUp && { isFollowUp: true }),
       ...(changesCluster(spec) && { exclusiveTest: this.#id }),
       ...(callsProvider && expectsProviderError(step) && { mayFailProvider: true }),
-      ...(timeLimitsOf(step).length > 0 && { isTimed: true }),
+      ...(timeLimitsOf(step).length > 0 && { isTimed: true, lateAfterMs: Math.min(...timeLimitsOf(step)) }),
       ...omitUndefined({ timeoutMs }),
       ...(secretCaptures.length > 0 && { secretCaptures }),
       ...(createsTestData && { writes }),

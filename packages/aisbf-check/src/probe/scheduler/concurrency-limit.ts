@@ -19,7 +19,7 @@ export class ConcurrencyLimit {
   }
 
   /**
-   * Runs `work` for each item within the limits, taking turns between targets. A fixed number of workers take the items from a queue.
+   * Runs `work`, which acquires its own slot, for each item, taking turns between targets. A fixed number of workers take the items from a queue.
    * One promise per item would be simpler, but a long-waiting promise holds its memory until a full garbage collection.
    */
   async forEach<T>(items: readonly T[], targetOf: (item: T) => string, work: (item: T) => Promise<unknown>): Promise<void> {
@@ -30,27 +30,15 @@ export class ConcurrencyLimit {
       if (targetItems === undefined) itemsByTarget.set(target, [item]);
       else targetItems.push(item);
     }
-    const queues = [...itemsByTarget].map(([target, queued]) => ({ target, length: queued.length, queue: queued.values() }));
+    const queues = [...itemsByTarget.values()].map((queued) => ({ length: queued.length, queue: queued.values() }));
+    const drain = async (queue: Iterable<T>): Promise<void> => {
+      for (const item of queue) await work(item);
+    };
     const workers: Promise<void>[] = [];
     for (let workerIndex = 0; workerIndex < this.maxPerTarget; workerIndex++) {
-      for (const { target, length, queue } of queues) {
-        if (workerIndex < length) workers.push(this.#drain(target, queue, work));
-      }
+      for (const { length, queue } of queues) if (workerIndex < length) workers.push(drain(queue));
     }
     await Promise.all(workers);
-  }
-
-  /** One worker: it processes items from the target's queue until the queue is empty. */
-  async #drain<T>(target: string, queue: Iterator<T>, work: (item: T) => Promise<unknown>): Promise<void> {
-    for (let next = queue.next(); next.done !== true; next = queue.next()) {
-      const slotWait = this.#acquireSlot(target);
-      if (slotWait) await slotWait;
-      try {
-        await work(next.value);
-      } finally {
-        this.#releaseSlot(target);
-      }
-    }
   }
 
   /** Returns undefined if a slot is free, otherwise a promise to await. */

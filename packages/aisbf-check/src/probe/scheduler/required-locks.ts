@@ -3,7 +3,7 @@ import { destinationName } from '../../model/key.js';
 import type { BracketRequest, HttpRequest } from '../../model/probe-request.js';
 import type { LockRequest } from './locks.js';
 
-// Lists the locks that a request must hold. Locks are acquired in alphabetical order of their keys. The prefixes `a`, `aa`, `b`, `c` and
+// Lists the locks that a request must hold. Locks are acquired in alphabetical order of their keys. The prefixes `a`, `aa`, `b` and
 // `d` exist only to fix that order. Holders with the same `group` share a lock. A lock without a group is exclusive.
 
 /** Returns the targets that may serve a request. Through the balancer that is every node that is not draining. */
@@ -31,20 +31,6 @@ export function chatLocks(request: HttpRequest, cluster: Cluster, isTokenLocked:
     for (const provider of providers) locks.push({ key: `b provider ${provider} on ${target}` });
   }
   return locks;
-}
-
-/**
- * Returns the node locks that a request holds while it is in flight. A chat can block its whole node. So on one node, chats never overlap
- * with health requests or other timed requests.
- *
- * @param alone true locks the nodes exclusively, so that no other chat can delay this one
- */
-export function nodeLocks(request: HttpRequest, cluster: Cluster, alone: boolean): readonly LockRequest[] {
-  const needsLock = request.chat || request.health || request.step?.isTimed;
-  if (!needsLock) return [];
-  const group = request.chat ? 'completion' : 'health';
-  const sharing = alone ? {} : { group };
-  return possibleTargetsOf(request, cluster).map((target) => ({ key: `c node ${target}`, ...sharing }));
 }
 
 /** Returns the lock under which requests go to a target one by one, for checks that depend on the order of arrival. */

@@ -4,13 +4,14 @@ import type { BracketRequest, ConvergenceRequest, HttpRequest, ProbeRequest } fr
 import type { Session } from '../session.js';
 import { pause } from '../transports/pause.js';
 import { safeOutcome } from '../transports/safe-outcome.js';
-import { sendHttp, sendLockFree, skipIfInterrupted, skipIfUnhealthy } from '../transports/send-http.js';
+import { sendHttp, sendLockFree, skipIfInterrupted } from '../transports/send-http.js';
 import { readStore } from '../transports/send-store.js';
 import { sendTls } from '../transports/send-tls.js';
 import { runBrackets } from '../transports/sequences/bracket.js';
 import { bracketGroups } from '../transports/sequences/bracket-groups.js';
 import { runConvergence } from '../transports/sequences/convergence.js';
 import { isSpecWrite, sendSpecWrite } from '../transports/sequences/send-spec-write.js';
+import { isExpensive } from './node-turns.js';
 import { skipIfEffectForbidden } from './permissions.js';
 
 /**
@@ -54,9 +55,7 @@ async function sendOne(session: Session, request: SingleRequest): Promise<void> 
   if (request.kind === 'http') {
     // A write of a user-written test (a spec) must finish even if the run ends.
     if (isSpecWrite(request)) return session.finishBeforeClose(sendSpecWrite(session, request));
-    const skipped = skipIfUnhealthy(session, request);
-    if (skipped === undefined) await sendHttp(session, request);
-    else session.observe(request, skipped, session.now());
+    await sendHttp(session, request, { maySkip: true });
     return;
   }
   if (request.kind === 'tls') return sendTls(session, request);
@@ -65,13 +64,12 @@ async function sendOne(session: Session, request: SingleRequest): Promise<void> 
   session.observe(request, skipped ?? (await safeOutcome(() => readStore(session, request))), fromMs);
 }
 
-/** Locks keep requests apart that would disturb each other: ordered or timed requests, chats and writes. Other requests need none. */
+/** Locks keep requests apart that would disturb each other: ordered, timed or expensive requests, and writes. Other requests need none. */
 function needsNoLock(request: SingleRequest): request is HttpRequest {
   if (request.kind !== 'http') return false;
   const isOrderedOrPaced = Boolean(request.inTurn) || request.pauseMs !== undefined;
   const isTimed = request.health === true || request.step?.isTimed === true;
-  const isChat = request.chat !== undefined;
-  return !(isOrderedOrPaced || isTimed || isChat || isSpecWrite(request));
+  return !(isOrderedOrPaced || isTimed || isExpensive(request) || isSpecWrite(request));
 }
 
 /**

@@ -23,9 +23,7 @@ function simulatedRun({ observeMs = 10_000, cpuShare = 1 } = {}) {
     nowMs += ms;
   };
   const send = (request: HttpRequest, ms: number, outcome = answered(200, {}, { headersMs: ms }), isLate = false): void => {
-    if (request.chat !== undefined) budget.chatStarted();
     wait(ms);
-    if (request.chat !== undefined) budget.chatEnded();
     budget.record(request, outcome, nowMs - ms, isLate);
   };
   const skips = (request: HttpRequest): boolean => budget.skipIfUsedUp(request) !== undefined;
@@ -135,10 +133,15 @@ describe('nothing is skipped', () => {
   });
 
   it('for slow models within their limit, or for the reads that wait behind them', () => {
-    const { budget, send, skips } = simulatedRun();
+    const { send, skips } = simulatedRun();
     for (let count = 0; count < 10; count++) send(chatOver('alpha'), 50_000);
-    budget.chatStarted();
     send(read, 50_000);
+    expect([read, chatOver('alpha')].filter(skips)).toEqual([]);
+  });
+
+  it('for model listings that take seconds', () => {
+    const { send, skips } = simulatedRun();
+    for (let count = 0; count < 30; count++) send(get(node('n1'), '/api/models'), 4000);
     expect([read, chatOver('alpha')].filter(skips)).toEqual([]);
   });
 

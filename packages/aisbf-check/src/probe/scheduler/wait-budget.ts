@@ -5,6 +5,7 @@ import type { HttpRequest, ReadRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import type { LoadMonitor } from '../targets/local-machine/load-monitor.js';
 import type { TargetHealth } from '../targets/target-health.js';
+import { isExpensive } from './node-turns.js';
 import { withheldOutcome } from './permissions.js';
 
 /** A healthy full run takes about 20 s, so a run that loses this much time to stalls is about 45 s old. */
@@ -20,6 +21,9 @@ const OVERDUE_AFTER_MS = 30_000;
 const MAX_STALLED_WHEN_OVERDUE_MS = 12_000;
 /** A target counts as slow for all chats if at least this many of them stalled, and these are the majority. */
 const MIN_STALLED_CHATS = 6;
+
+/** On a healthy node, a read waits behind at most this many chats of other clients. */
+const MAX_QUEUED_CHATS = 4;
 
 const BALANCER = destinationName({ kind: 'balancer' });
 
@@ -40,6 +44,9 @@ function providerLinksOf(request: Request, target = targetOf(request)): readonly
   if (routeWithUnknownProviders !== undefined) return [routeWithUnknownProviders];
   return providers.map((provider) => `${provider} on ${target}`);
 }
+
+const isSuccessfulChat = (request: Request, outcome: Outcome): boolean =>
+  request.effect === 'spends' && outcome.kind === 'answered' && outcome.answer.kind === 'http' && outcome.answer.status === 200;
 
 interface TargetDelays {
   /** The time lost to requests other than chats. */
@@ -85,8 +92,7 @@ export class WaitBudget {
   /** Concurrent stalls count once, so time before this moment is not counted again. */
   #countedUntilMs = 0;
   #lastResponseMs = 0;
-  #chatsInFlight = 0;
-  #lastChatEndMs = Number.NEGATIVE_INFINITY;
+  #slowestHealthyChatMs = 0;
   /** Set once the run is `#minRunMs` old. It saves reading the load of this machine for every skipped request. */
   #isOldEnough = false;
 
@@ -99,15 +105,6 @@ export class WaitBudget {
     this.#minRunMs = Math.max(MIN_RUN_MS, observeMs + MIN_MS_BEYOND_OBSERVATION);
   }
 
-  chatStarted(): void {
-    this.#chatsInFlight++;
-  }
-
-  chatEnded(): void {
-    this.#chatsInFlight--;
-    this.#lastChatEndMs = this.clock.now();
-  }
-
   /** Call this when a request has ended. @param isLateChat true for a completion that exceeded its latency limit */
   record(request: Request, outcome: Outcome, sentMs: number, isLateChat = false): void {
     const nowMs = this.clock.now();
@@ -118,6 +115,7 @@ export class WaitBudget {
     if (links.length > 0) this.#countChat(targetOf(request), stallStartMs !== undefined);
     if (outcome.kind === 'answered') this.#lastResponseMs = nowMs;
     if (stallStartMs === undefined) {
+      if (isSuccessfulChat(request, outcome)) this.#slowestHealthyChatMs = Math.max(this.#slowestHealthyChatMs, nowMs - sentMs);
       for (const link of links) this.#linksThatJustStalled.delete(link);
       return;
     }
@@ -217,9 +215,9 @@ export class WaitBudget {
     const { status, headersMs } = outcome.answer;
     // A request that is padded to a large size (`bodyBytes`) may be slow only because of its upload.
     if (!isSlow(headersMs, 'stalledResponse') || request.bodyBytes !== undefined) return undefined;
-    // A healthy node may serve nobody while it waits for a slow model.
-    if (this.#chatsInFlight > 0 || this.#lastChatEndMs > sentMs) return undefined;
     if (status >= 500 || this.health.hasOnlySlowResponses(targetOf(request))) return sentMs;
+    // A healthy node takes seconds for a listing, and serves nobody while it waits for the slow model of any client.
+    if (isExpensive(request) || headersMs <= MAX_QUEUED_CHATS * this.#slowestHealthyChatMs) return undefined;
     // In a burst, requests queue behind each other while responses keep arriving. Only the time without any response counts.
     const silentSinceMs = Math.max(sentMs, this.#lastResponseMs);
     return isSlow(this.clock.now() - silentSinceMs, 'stalledResponse') ? silentSinceMs : undefined;

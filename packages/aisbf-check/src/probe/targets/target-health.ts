@@ -37,6 +37,7 @@ class TargetState {
   failure: Extract<Outcome, { kind: 'unanswered' }> | undefined;
   hasLostChat = false;
   chatTimeouts = 0;
+  hasLostSpecStep = false;
   /** Counts requests other than chats that hung since the last response. It is undefined before the first response. */
   hangsSinceResponse: number | undefined;
   quickestMs = Number.POSITIVE_INFINITY;
@@ -61,6 +62,7 @@ export class TargetHealth {
     // `step` marks a request of a user-written test. It may have a short time-out or call a slow endpoint, which must not shorten other waits.
     const isUnansweredUserStep = request.step !== undefined && outcome.kind === 'unanswered';
     if (isUnansweredUserStep && request.step?.timeoutMs !== undefined) return;
+    if (isUnansweredUserStep) this.#stateOf(target).hasLostSpecStep = true;
     // Only a node can be blamed for a time-out. Behind a balancer, other nodes may still respond.
     const isNode = request.to.kind === 'node';
     this.recordReachability(target, outcome, isNode && needsOnlyNode(request, this.cluster));
@@ -171,6 +173,8 @@ export class TargetHealth {
    */
   headersTimeoutMs(request: HttpRequest): number | undefined {
     const state = this.#stateOf(targetName(request));
+    // A spec must not fail because the request of some other check timed out.
+    if (request.step !== undefined && !state.hasLostSpecStep) return undefined;
     // A chat may time out because of its provider. So time-outs of chats do not shorten the time-outs of reads.
     const relevantTimeouts = state.timeouts - (request.chat === undefined ? state.chatTimeouts : 0);
     // If MySQL or Redis hangs, the nodes will hang too. So time-outs are shortened even before a node has timed out.

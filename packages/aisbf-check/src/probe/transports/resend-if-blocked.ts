@@ -12,6 +12,7 @@ import { outcomeOfThrown } from './safe-outcome.js';
 interface Attempt extends HttpAttempt {
   /** The result of a trivial request that was sent during a slow chat, to test whether the whole node was blocked. */
   readonly sideProbe: SideProbe | undefined;
+  readonly failedUnderLoad: boolean;
 }
 
 /** The last attempt, whose outcome is recorded. */
@@ -35,6 +36,7 @@ async function sendOnce(session: Session, request: HttpRequest, traceparent: str
   const extension = isShortened ? undefined : (limitMs: number) => slowChats.extensionMs(request, sentMs, limitMs);
   const stopTrackingChat = request.chat === undefined ? undefined : slowChats.track(request, timeouts.headersTimeoutMs.ms);
   session.inFlight.begin(request);
+  const endLoad = session.ownLoad.begin(request);
   let attempt: HttpAttempt;
   try {
     const isUninterruptible = !session.signal.aborted && session.uninterruptible.has(request.key);
@@ -44,7 +46,7 @@ async function sendOnce(session: Session, request: HttpRequest, traceparent: str
   }
   session.inFlight.end(request);
   const sideProbe = stopTrackingChat?.(attempt.outcome.kind === 'answered');
-  return { outcome: attempt.outcome, thrown: attempt.thrown, sideProbe };
+  return { outcome: attempt.outcome, thrown: attempt.thrown, sideProbe, failedUnderLoad: endLoad(attempt.outcome) };
 }
 
 function admissionOf(userAgent: string | undefined, rateLimitRejections: readonly LimitResponse[]): Admission | undefined {
@@ -72,8 +74,8 @@ export async function sendAndResendIfBlocked(
     const isWaitTooLong = rateLimits.isPaced(request) && !(await rateLimits.waitForSlot(request, deadlineMs));
     const fromMs = session.now();
     const userAgent = userAgents.userAgentFor(request);
-    const { outcome, thrown, sideProbe } = await sendOnce(session, request, traceparent, userAgent);
-    const attempt = { outcome, thrown, sideProbe, fromMs, toMs: session.now(), admission: admissionOf(userAgent, rateLimitRejections) };
+    const { outcome, ...details } = await sendOnce(session, request, traceparent, userAgent);
+    const attempt = { outcome, ...details, fromMs, toMs: session.now(), admission: admissionOf(userAgent, rateLimitRejections) };
     const response = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
     // If the request can wait no longer, its response is final even if it is a rejection.
     const rejection = response === undefined || isWaitTooLong ? undefined : rateLimits.record(request, response, fromMs);

@@ -4,7 +4,7 @@ import type { Observation, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { LockRequest, Release } from '../scheduler/locks.js';
 import { skipIfEffectForbidden, withheldOutcome } from '../scheduler/permissions.js';
-import { chatLocks, nodeLocks, orderLock, possibleTargetsOf } from '../scheduler/required-locks.js';
+import { chatLocks, orderLock, possibleTargetsOf } from '../scheduler/required-locks.js';
 import type { SentProbe, Session } from '../session.js';
 import { type ChatResult, chatResultOf, isLateCompletion } from '../targets/chat-result.js';
 import { isLocalFailure } from './error-codes.js';
@@ -28,9 +28,13 @@ function maxWaitOf({ afterChats, pauseMs, to }: HttpRequest): number {
   return isSentAtSetTime || isInessential ? SHORT_WAIT_MS : Number.POSITIVE_INFINITY;
 }
 
-interface SentRequestWithLateness extends SentRequest {
-  /** True for a chat that succeeded, but exceeded its latency limit. */
-  readonly late: boolean;
+interface SendOptions {
+  /** True if the caller counts the completions of the request's token, and already holds the lock on that token. */
+  readonly holdsTokenLock?: boolean;
+  /** True skips the request if its target has proven unhealthy by the time of its turn. */
+  readonly maySkip?: boolean;
+  readonly maxWaitMs?: number;
+  readonly isAlone?: boolean;
 }
 
 /** The outcome of a request, and when and how it was sent. */
@@ -38,26 +42,23 @@ export interface SentRequest {
   readonly outcome: Outcome;
   readonly fromMs: number;
   readonly sent: SentProbe;
+  /** True for a chat that succeeded, but exceeded its latency limit. */
+  readonly late?: boolean;
+  readonly mustRepeatAlone?: true;
 }
 
-/**
- * Sends and records one HTTP request. The request is skipped if it is not allowed, exceeds the budget, or could harm a provider.
- *
- * @param holdsTokenLock true if the caller counts the completions of the request's token, and already holds the lock on that token
- */
-export async function sendHttp(session: Session, request: HttpRequest, holdsTokenLock = false): Promise<Observation> {
-  const forbidden = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session);
-  if (forbidden) return session.observe(request, forbidden, session.now());
+/** Sends and records one HTTP request. The request is skipped if it is not allowed, exceeds the budget, or could harm a provider. */
+export async function sendHttp(session: Session, request: HttpRequest, options: SendOptions = {}): Promise<Observation> {
+  const { holdsTokenLock = false } = options;
   const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, holdsTokenLock));
   try {
-    // A late chat is repeated once, unless the caller counts completions.
-    const repeat = holdsTokenLock ? undefined : confirmationRequest(request);
-    const { observation, late } = await withNodeLocks(session, request, needsNodeAlone(request), () => sendAndRecord(session, request));
-    // Other chats may have delayed this chat, so the repeat has the node to itself.
-    // The chat locks are still held, so waiting chats start only after the result of the repeat is known.
-    if (late && repeat !== undefined && !session.seen.has(repeat.key)) {
-      const alone = true;
-      await withNodeLocks(session, repeat, alone, () => sendAndRecord(session, repeat));
+    const { outcome, fromMs, sent, late } = await sendInTurn(session, request, options);
+    const observation = session.observe(request, outcome, fromMs, sent);
+    // A late chat is repeated once, unless the caller counts completions. Waiting chats start only when that result is known.
+    const repeat = late && !holdsTokenLock ? confirmationRequest(request) : undefined;
+    if (repeat !== undefined && !session.seen.has(repeat.key)) {
+      const again = await sendInTurn(session, repeat, {});
+      session.observe(repeat, again.outcome, again.fromMs, again.sent);
     }
     return observation;
   } finally {
@@ -66,18 +67,9 @@ export async function sendHttp(session: Session, request: HttpRequest, holdsToke
 }
 
 /** Sends a request once without recording it, for callers that poll and record only the last response. */
-export async function sendUnrecorded(session: Session, request: HttpRequest, holdsTokenLock = false): Promise<SentRequest> {
-  const forbidden = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session);
-  if (forbidden) return { outcome: forbidden, fromMs: session.now(), sent: { attempt: 1 } };
-  const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, holdsTokenLock));
-  try {
-    return await withNodeLocks(session, request, needsNodeAlone(request), async () => {
-      const { outcome, fromMs, sent } = await send(session, request, SHORT_WAIT_MS);
-      return { outcome, fromMs, sent };
-    });
-  } finally {
-    unlock();
-  }
+export async function sendUnrecorded(session: Session, request: HttpRequest): Promise<SentRequest> {
+  const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, false));
+  return sendInTurn(session, request, { maxWaitMs: SHORT_WAIT_MS }).finally(unlock);
 }
 
 async function acquireLocks(session: Session, request: HttpRequest, locks: readonly LockRequest[]): Promise<Release> {
@@ -87,48 +79,43 @@ async function acquireLocks(session: Session, request: HttpRequest, locks: reado
   return release;
 }
 
-/** A chat needs the node to itself if it repeats (`confirms`) a late chat, or if a user-written test limits its duration. */
-const needsNodeAlone = ({ chat, step }: HttpRequest): boolean =>
-  chat !== undefined && (chat.confirms !== undefined || step?.isTimed === true);
-
-/** Runs `work` while the request holds its node locks, its order lock and a concurrency slot. */
-async function withNodeLocks<T>(session: Session, request: HttpRequest, alone: boolean, work: () => Promise<T>): Promise<T> {
-  const unlockNodes = await acquireLocks(session, request, nodeLocks(request, session.cluster, alone));
-  // `inTurn` marks requests that must arrive in order.
+/** Sends a request when its nodes are free for it. If it fails under the load of this run all the same, it is repeated alone. */
+async function sendInTurn(session: Session, request: HttpRequest, options: SendOptions): Promise<SentRequest> {
+  const sinceMs = session.now();
+  const forbidden = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session);
+  if (forbidden) return { outcome: forbidden, fromMs: sinceMs, sent: { attempt: 1 } };
+  const isAlone = options.isAlone === true || request.chat?.confirms !== undefined || request.step?.isTimed === true;
+  const endTurn = await session.turns.acquire(request, isAlone);
+  await session.ownLoad.waitForAbandonedWork(request);
+  session.queueTimes.locked(request, sinceMs);
   const unlockOrder = request.inTurn ? await acquireLocks(session, request, [orderLock(request)]) : undefined;
   // The slot is acquired last, so that a request occupies no slot while it waits for a lock.
   const releaseSlot = await session.concurrency.acquire(destinationName(request.to));
   const arrivalTimer = unlockOrder && setTimeout(unlockOrder, SURELY_ARRIVED_MS);
-  try {
-    return await work();
-  } finally {
+  const first = await send(session, request, { ...options, isAlone }).finally(() => {
     releaseSlot();
     clearTimeout(arrivalTimer);
     unlockOrder?.();
-    unlockNodes();
-  }
+    endTurn();
+  });
+  if (!first.mustRepeatAlone) return first;
+  const repeat = await sendInTurn(session, request, { ...options, isAlone: true });
+  return { ...repeat, sent: { ...repeat.sent, isRepeatAlone: true } };
 }
 
-async function sendAndRecord(session: Session, request: HttpRequest): Promise<{ observation: Observation; late: boolean }> {
-  const { outcome, fromMs, late, sent } = await send(session, request);
-  return { observation: session.observe(request, outcome, fromMs, sent), late };
-}
-
-/**
- * Sends a request that needs no lock. The caller holds its concurrency slot. Recording is deferred, so that the slot is free for the next
- * request as soon as the response has arrived.
- */
+/** Sends a request that needs no lock. Recording is deferred, so that the next request can follow as soon as the response has arrived. */
 export async function sendLockFree(session: Session, request: HttpRequest): Promise<void> {
-  const forbidden = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfUnhealthy(session, request);
-  const { outcome, fromMs, sent } = forbidden
-    ? { outcome: forbidden, fromMs: session.now(), sent: { attempt: 1 } }
-    : await send(session, request);
+  const { outcome, fromMs, sent } = await sendInTurn(session, request, { maySkip: true });
   const doneMs = session.now();
   session.deferredWork.add(() => session.observe(request, outcome, fromMs, { doneMs, ...sent }));
 }
 
+/** A second chat could start a cooldown or be served from the cache, and a request of a series would lose its place. */
+const isRepeatable = ({ effect, chat, inTurn }: HttpRequest): boolean =>
+  chat === undefined ? effect === 'read' && !inTurn : chat.isOtherInference === true && chat.providers?.length === 0;
+
 /** Returns a skipped outcome if the target is known to be slow, or if the run has already waited too long for the target. */
-export const skipIfUnhealthy = (session: Session, request: HttpRequest): Outcome | undefined =>
+const skipIfUnhealthy = (session: Session, request: HttpRequest): Outcome | undefined =>
   session.health.skipIfSlow(request) ?? session.waitBudget.skipIfUsedUp(request);
 
 /** Returns a skipped outcome if the request could make a node disable a provider, or is a chat to an unhealthy target. */
@@ -146,27 +133,34 @@ export const skipIfInterrupted = (session: Session): Outcome | undefined =>
   session.signal.aborted ? withheldOutcome('interrupted', `the run ended before it was sent: ${reasonOf(session.signal)}`) : undefined;
 
 /** Sends a request unless something forbids it, and retries if this machine failed to send it. */
-async function send(session: Session, request: HttpRequest, maxWaitMs = maxWaitOf(request)): Promise<SentRequestWithLateness> {
+async function send(session: Session, request: HttpRequest, options: SendOptions): Promise<SentRequest> {
+  const { maxWaitMs = maxWaitOf(request), maySkip, isAlone } = options;
   for (let attempt = 1; ; attempt++) {
     const outcomeWithoutSending =
       skipIfInterrupted(session) ??
+      (maySkip ? skipIfUnhealthy(session, request) : undefined) ??
       session.health.knownFailure(request) ??
       skipIfHarmful(session, request) ??
       chargeBudget(session, request);
-    if (outcomeWithoutSending) return { outcome: outcomeWithoutSending, fromMs: session.now(), sent: { attempt }, late: false };
+    if (outcomeWithoutSending) return { outcome: outcomeWithoutSending, fromMs: session.now(), sent: { attempt } };
     const traceparent = session.trace.next();
-    if (request.chat !== undefined) session.waitBudget.chatStarted();
-    const { outcome, thrown, fromMs, toMs, admission, sideProbe } = await sendAndResendIfBlocked(session, request, traceparent, maxWaitMs);
-    if (request.chat !== undefined) session.waitBudget.chatEnded();
+    const { outcome, thrown, fromMs, toMs, admission, sideProbe, failedUnderLoad } = await sendAndResendIfBlocked(
+      session,
+      request,
+      traceparent,
+      maxWaitMs,
+    );
     // The budget replaces the tokens that it reserved with the tokens that were used.
     session.budget.settle(request, outcome);
+    const sent = { attempt, traceparent, admission, sideProbe, doneMs: toMs };
+    if (failedUnderLoad && !isAlone && isRepeatable(request)) return { outcome, fromMs, sent, mustRepeatAlone: true };
     const retryPauseMs = RETRY_PAUSES_MS[attempt - 1];
     const isFinal = retryPauseMs === undefined || !isLocalFailure(thrown) || session.signal.aborted;
     if (isFinal) {
       const result = updateTargetState(session, request, outcome, fromMs);
       const late = result !== undefined && isLateCompletion(result);
       session.waitBudget.record(request, outcome, fromMs, late);
-      return { outcome, fromMs, sent: { attempt, traceparent, admission, sideProbe, doneMs: toMs }, late };
+      return { outcome, fromMs, sent, late };
     }
     await pause(retryPauseMs, session.signal);
   }

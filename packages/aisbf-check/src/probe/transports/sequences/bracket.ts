@@ -120,7 +120,7 @@ async function sendStimuli(session: Session, states: readonly BracketState[]): P
     [...stimuli.values()].map((stimulus) => {
       const earlierObservation = session.seen.get(stimulus.key);
       if (earlierObservation && !mustSend(session, stimulus, brackets)) return earlierObservation;
-      return sendHttp(session, stimulus, heldLockKeys.has(bearerKey(stimulus)));
+      return sendHttp(session, stimulus, { holdsTokenLock: heldLockKeys.has(bearerKey(stimulus)) });
     }),
   );
   return new Map(observations.map((observation) => [observation.question.key, observation]));

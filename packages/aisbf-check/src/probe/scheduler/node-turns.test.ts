@@ -1,0 +1,68 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { chat, get, node } from '../../../testing/probe/requests.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import { SlowChats } from '../targets/slow-chats.js';
+import { NodeTurns } from './node-turns.js';
+
+const chatOn = (id: string, provider = 'alpha'): HttpRequest => chat(node(id), 'direct', [provider]);
+const read = get(node('n1'), '/');
+const listing = get(node('n1'), '/api/u/alice/models?fresh=1');
+const login = get(node('n1'), '/dashboard/login', { method: 'POST' });
+const throughBalancer = chat({ kind: 'balancer' }, 'direct', ['beta']);
+const atOnce: HttpRequest = { ...chatOn('n1'), chat: { kind: 'direct', providers: [], atOnce: true } };
+
+const chatsWithSideProbesOf = (ms: number): SlowChats =>
+  new SlowChats((_, begin) => new Promise((resolve) => setTimeout(resolve, ms, begin())), Date.now);
+
+/** Returns which of the requests have begun after `waitMs`, if none ends. */
+async function begun(requests: readonly HttpRequest[], { chats = chatsWithSideProbesOf(0), allowsOverlap = false, waitMs = 0 } = {}) {
+  const turns = new NodeTurns(chats, allowsOverlap);
+  const indexes = new Set<number>();
+  for (const [index, request] of requests.entries()) void turns.acquire(request, false).then(() => indexes.add(index));
+  await vi.advanceTimersByTimeAsync(waitMs);
+  return requests.map((_, index) => indexes.has(index));
+}
+
+async function afterChat(chats: SlowChats, tookMs: number): Promise<SlowChats> {
+  const end = chats.track(chatOn('n1'), 60_000);
+  await vi.advanceTimersByTimeAsync(tookMs);
+  end(true);
+  return chats;
+}
+
+beforeEach(() => void vi.useFakeTimers({ now: 0 }));
+afterEach(() => void vi.useRealTimers());
+
+it.each([chatOn('n1'), listing, login, throughBalancer])('$key has its node to itself', async (first) => {
+  expect(await begun([first, chatOn('n1', 'gamma'), listing, login, throughBalancer, read], { waitMs: 60_000 })).toEqual([
+    true,
+    ...Array(5).fill(false),
+  ]);
+});
+
+it('a request that waits for all nodes does not hold up the free ones', async () => {
+  expect(await begun([chatOn('n1'), throughBalancer, chatOn('n2')])).toEqual([true, false, true]);
+});
+
+it('a chat waits for cheap requests, unless they hang', async () => {
+  expect(await begun([read, read, chatOn('n1')])).toEqual([true, true, false]);
+  expect(await begun([read, read, chatOn('n1')], { waitMs: 2000 })).toEqual([true, true, true]);
+});
+
+it('chats overlap if that is their subject, or if the cluster file raises the limit', async () => {
+  expect(await begun([atOnce, atOnce, read])).toEqual([true, true, false]);
+  expect(await begun([chatOn('n1'), listing, read], { allowsOverlap: true })).toEqual([true, true, true]);
+});
+
+it.each([
+  [5, true],
+  [1900, false],
+])('after a side probe of %i ms, a read may join that kind of chat: %s', async (sideProbeMs, mayJoin) => {
+  const chats = await afterChat(chatsWithSideProbesOf(sideProbeMs), 3000);
+  expect(await begun([chatOn('n1'), read, chatOn('n1', 'untried')], { chats })).toEqual([true, mayJoin, false]);
+});
+
+it('the nodes take turns to call a model that needs much of its time limit', async () => {
+  const chats = await afterChat(chatsWithSideProbesOf(50_000), 51_000);
+  expect(await begun([chatOn('n1'), chatOn('n2'), chatOn('n3', 'beta')], { chats })).toEqual([true, false, true]);
+});

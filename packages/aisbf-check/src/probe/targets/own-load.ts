@@ -1,0 +1,80 @@
+import { once } from 'es-toolkit';
+import { destinationName } from '../../model/key.js';
+import { isTimeout } from '../../model/lost-connection.js';
+import type { Outcome } from '../../model/observation.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import { SLOW_CHAT_MS } from '../../patterns/standstills.js';
+import { isExpensive, mayShareNode } from '../scheduler/node-turns.js';
+
+/** True for a time-out, and for the statuses with which a gateway gives up waiting. */
+function wasGivenUp(outcome: Outcome): boolean {
+  if (outcome.kind === 'unanswered') return isTimeout(outcome.class);
+  return outcome.kind === 'answered' && outcome.answer.kind === 'http' && [502, 504].includes(outcome.answer.status);
+}
+
+interface Work {
+  readonly request: HttpRequest;
+  readonly fromMs: number;
+  toMs: number;
+}
+
+/** Tracks the work that this run has given to each node, so that nobody else is accused of the delays that it causes. */
+export class OwnLoad {
+  /** The expensive requests that are in flight or were given up, and all requests that a node took long to serve. */
+  readonly #work = new Set<Work>();
+  readonly #targetsThatFailedAlone = new Set<string>();
+  readonly #responsiveTargets = new Set<string>();
+  readonly #recoveries = new Map<string, () => Promise<void>>();
+
+  constructor(
+    readonly nodesOf: (request: HttpRequest) => readonly string[],
+    readonly responds: (node: string) => Promise<boolean>,
+    readonly now: () => number,
+  ) {}
+
+  /** Call the result when the request has ended. It returns true if other requests of this run may have made this one fail. */
+  begin(request: HttpRequest): (outcome: Outcome) => boolean {
+    const work: Work = { request, fromMs: this.now(), toMs: Number.POSITIVE_INFINITY };
+    if (isExpensive(request)) this.#work.add(work);
+    return (outcome) => {
+      work.toMs = this.now();
+      if (!wasGivenUp(outcome)) this.#work.delete(work);
+      if (wasGivenUp(outcome)) return this.#giveUp(work);
+      if (outcome.kind !== 'answered') return false;
+      this.#responsiveTargets.add(destinationName(request.to));
+      if (work.toMs - work.fromMs >= SLOW_CHAT_MS) this.#work.add(work);
+      return false;
+    };
+  }
+
+  /** A node goes on with a request after its client has given up. This waits until the nodes respond again, at most as long once more. */
+  async waitForAbandonedWork(request: HttpRequest): Promise<void> {
+    if (this.#recoveries.size > 0) await Promise.all(this.nodesOf(request).map((node) => this.#recoveries.get(node)?.()));
+  }
+
+  #giveUp(work: Work): boolean {
+    const { request, fromMs, toMs } = work;
+    const tookMs = toMs - fromMs;
+    const busyNodes = isExpensive(request) && tookMs >= SLOW_CHAT_MS && request.to.kind !== 'neighbour' ? this.nodesOf(request) : [];
+    for (const node of busyNodes) {
+      const recover = once(() => this.#recover(node, toMs + tookMs));
+      if (this.#responsiveTargets.delete(node)) this.#recoveries.set(node, recover);
+    }
+    const minOverlapMs = (other: Work): number => (isExpensive(other.request) && tookMs < 2 * SLOW_CHAT_MS ? 0 : SLOW_CHAT_MS);
+    const delayedIt = (other: Work): boolean =>
+      other !== work &&
+      mayShareNode(other.request, request) &&
+      Math.min(other.toMs, toMs) - Math.max(other.fromMs, fromMs) > minOverlapMs(other);
+    const target = destinationName(request.to);
+    if (![...this.#work].some(delayedIt)) this.#targetsThatFailedAlone.add(target);
+    return !this.#targetsThatFailedAlone.has(target);
+  }
+
+  async #recover(node: string, untilMs: number): Promise<void> {
+    for (let sentMs = this.now(); sentMs < untilMs; sentMs = this.now()) {
+      if (await this.responds(node)) return void this.#responsiveTargets.add(node);
+      // A node that fails at once is down, not busy.
+      if (this.now() - sentMs < SLOW_CHAT_MS) return;
+    }
+  }
+}
