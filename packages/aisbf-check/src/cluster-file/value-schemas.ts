@@ -2,6 +2,7 @@ import { compile } from '@jmespath-community/jmespath';
 import { z } from 'zod';
 import { parseModel } from '../contracts/model-grammar.js';
 import type { Secret } from '../model/secret.js';
+import { sqlCodeOf } from '../model/sql-text.js';
 import type { ProxySetting } from './cluster.js';
 import { resolveProxy } from './proxy-setting.js';
 import {
@@ -48,7 +49,7 @@ export const jmesPathSchema = z.string().refine(
  */
 export const sqlSelectSchema = z
   .string()
-  .refine((value) => /^\s*(select|with)\b[^;]*(;\s*)?$/i.test(value), 'must be one SELECT statement');
+  .refine((value) => /^\s*(select|with)\b[^;]*(;\s*)?$/i.test(sqlCodeOf(value)), 'must be one SELECT statement');
 
 export const headerName = z.string().regex(/^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/, 'not a valid header name');
 

@@ -3,13 +3,14 @@ import { z } from 'zod';
 import type { Response } from '../model/observation.js';
 import type { Capture } from '../model/spec.js';
 import { responseView } from './http-response.js';
+import { typedRows } from './typed-rows.js';
 
 // A step of a user-defined test can capture a value from its response for later steps: a header, or the result of a JMESPath expression.
 
 /** Returns the data that JMESPath expressions search: a JSON body, the rows from SQL, or the keys or TTL from Redis. Otherwise undefined. */
 export function jsonIn(response: Response): unknown {
   if (response.kind === 'http') return responseView(response).json;
-  if (response.kind === 'sql') return response.rows;
+  if (response.kind === 'sql') return typedRows(response);
   return response.kind === 'redis' ? (response.keys ?? response.ttl) : undefined;
 }
 

@@ -72,6 +72,8 @@ export type Row = { readonly [column: string]: string | number | null };
 export interface SqlResponse {
   readonly kind: 'sql';
   readonly rows: readonly Row[];
+  /** The columns of a spec's statement whose texts stand for a number or for JSON. */
+  readonly columnTypes?: Readonly<Record<string, 'decimal' | 'json'>>;
   readonly affected?: number;
   /** The time from the statement to its result, without the time to connect. */
   readonly tookMs?: number;

@@ -158,7 +158,7 @@ export class Session {
     this.http = new HttpProbe(cluster, tokens, userAgent, signal, wasStarvedFor, needsWholeBody);
     this.rateLimits = new RateLimits(() => this.now(), signal);
     this.tls = new TlsProbe(cluster);
-    this.mysql = new MysqlProbe(cluster, tokens);
+    this.mysql = new MysqlProbe(cluster, tokens, signal);
     this.redis = new RedisProbe(cluster, signal, (event) => this.trackTestData(event));
   }
 

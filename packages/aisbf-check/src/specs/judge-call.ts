@@ -10,6 +10,7 @@ import { isTimeout } from '../model/lost-connection.js';
 import type { Observation, Response } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
+import { isStatementTimeout } from '../model/statement-timeout.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
 import { evaluate } from './expect/evaluate.js';
 import { mismatch } from './expect/mismatch.js';
@@ -37,6 +38,11 @@ function describeMissingResponse({ ctx }: StepCall, request: ProbeRequest, { out
 /** Returns the result of a request that got no response. */
 function resultWithoutResponse(call: StepCall, request: ProbeRequest, observation: Observation): SpecResult | undefined {
   const result = withoutResponse(request, observation.outcome);
+  const { outcome } = observation;
+  if (outcome.kind === 'unanswered' && isStatementTimeout(outcome.errorNumber)) {
+    const limitMs = call.options.timeoutMs ?? call.ctx.cluster.limits.storeTimeoutMs;
+    return withEvaluation(pass(NO_REASON, [request.key]), mismatch('rows', `none in time (timeoutMs of the spec: ${limitMs})`));
+  }
   if (result?.code !== 'no-answer') return result;
   return withEvaluation(result, mismatch('a response', describeMissingResponse(call, request, observation)), 'no-answer');
 }

@@ -20,6 +20,7 @@ export function timeoutOf(limits: Limits, step: SpecStep): number | undefined {
   const latencyLimitsMs = timeLimitsOf(step);
   if (timeoutMs !== undefined || latencyLimitsMs.length === 0) return timeoutMs;
   const neededMs = Math.max(...latencyLimitsMs) + LATENCY_MARGIN_MS;
+  if (step.action.kind === 'sql') return Math.max(neededMs, limits.storeTimeoutMs);
   const callsProvider = effect === 'spends';
   const { headersTimeoutMs } = callsProvider ? chatTimeouts(limits, []) : nonChatTimeouts(limits);
   return neededMs > headersTimeoutMs.ms ? neededMs : undefined;

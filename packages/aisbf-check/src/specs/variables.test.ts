@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
-import { bindStatement, fillExpression, fillJson, fillPath } from './variables.js';
+import { bindStatement } from './send/bind-statement.js';
+import { fillExpression, fillJson, fillPath } from './variables.js';
 
 test.each([
   ['SELECT 1 FROM t WHERE id = {{id}}', 'SELECT 1 FROM t WHERE id = ?', [7]],
   ["SELECT 1 FROM t WHERE name = 'it''s {{name}}'", 'SELECT 1 FROM t WHERE name = ?', ["it's x' OR '1"]],
-  ["SELECT 'why?', 'plain', {{ name }}", "SELECT ?, 'plain', ?", ['why?', "x' OR '1"]],
+  ["SELECT 'why?', 'plain', {{ name }}", "SELECT 'why?', 'plain', ?", ["x' OR '1"]],
   [String.raw`SELECT 1 FROM t WHERE name LIKE 'a\_{{id}}%'`, 'SELECT 1 FROM t WHERE name LIKE ?', [String.raw`a\_7%`]],
 ])('%s gets its values as parameters', (statement, sql, params) => {
   expect(bindStatement(statement, { id: 7, name: "x' OR '1" })).toEqual({ sql, params });

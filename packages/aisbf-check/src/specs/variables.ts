@@ -9,12 +9,13 @@ import type { Json } from '../model/test-result.js';
 /** The values of the variables, by name. */
 export type Variables = Readonly<Record<string, Json>>;
 
-const VARIABLE = /\{\{\s*([A-Za-z_]\w*)\s*\}\}/g;
+export const VARIABLE = /\{\{\s*([A-Za-z_]\w*)\s*\}\}/g;
 const ONLY_A_VARIABLE = new RegExp(`^${VARIABLE.source}$`);
 
-const valueIn = (variables: Variables, name: string): Json | undefined => (Object.hasOwn(variables, name) ? variables[name] : undefined);
+export const valueIn = (variables: Variables, name: string): Json | undefined =>
+  Object.hasOwn(variables, name) ? variables[name] : undefined;
 
-const asText = (value: Json): string => (typeof value === 'string' ? value.toWellFormed() : JSON.stringify(value));
+export const asText = (value: Json): string => (typeof value === 'string' ? value.toWellFormed() : JSON.stringify(value));
 
 /** Returns the names of the variables in any string of a value. */
 export const variablesIn = (value: unknown): readonly string[] =>
@@ -76,33 +77,6 @@ export function fillExpression(template: string, variables: Variables): string {
     const jsonEscaped = JSON.stringify(text).slice(1, -1);
     return jsonEscaped.replaceAll('`', '\\u0060');
   });
-}
-
-/** Matches an SQL string in single or double quotes, or a variable outside any string. Only a variable fills the capture group. */
-const SQL_STRING_OR_VARIABLE = new RegExp(String.raw`'(?:[^'\\]|\\.|'')*'|"(?:[^"\\]|\\.|"")*"|${VARIABLE.source}`, 'gs');
-
-/** Removes the quotes and escapes from an SQL string literal. `\%` and `\_` keep their backslash, as in MySQL, because LIKE needs it. */
-function sqlStringValue(literal: string): string {
-  const quote = literal.charAt(0);
-  const escapeOrDoubledQuote = new RegExp(String.raw`\\([^%_])|${quote}${quote}`, 'gs');
-  return literal.slice(1, -1).replace(escapeOrDoubledQuote, (_, escaped?: string) => escaped ?? quote);
-}
-
-/** Turns each variable into a bound parameter. A whole string literal becomes a parameter if it contains a variable or a `?`. */
-export function bindStatement(
-  template: string,
-  variables: Variables,
-): { readonly sql: string; readonly params: readonly (string | number)[] } {
-  const params: (string | number)[] = [];
-  const sql = template.replace(SQL_STRING_OR_VARIABLE, (matched, name?: string) => {
-    const isLiteral = name === undefined;
-    const needsParameter = !isLiteral || matched.includes('?') || variablesIn(matched).length > 0;
-    if (!needsParameter) return matched;
-    const value = isLiteral ? fillText(sqlStringValue(matched), variables) : fillJson(matched, variables);
-    params.push(typeof value === 'number' ? value : asText(value));
-    return '?';
-  });
-  return { sql, params };
 }
 
 /** Fills in the conditions that an expected value must meet. */

@@ -1,6 +1,7 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { RedisRequest, SqlRequest, SqlValue } from '../../model/probe-request.js';
 import { shellQuote, shellRedisUrl } from '../../model/shell-quote.js';
+import { sqlPieces, withoutSqlComments } from '../../model/sql-text.js';
 
 // Renders the requests that a run sent to MySQL and Redis, so that a user can repeat them by hand.
 
@@ -15,11 +16,15 @@ function sqlLiteral(value: SqlValue): string {
 /** Returns a statement on one line, with its parameters filled in. A token is replaced with a placeholder. */
 export function sqlTextOf({ sql, params }: SqlRequest): string {
   const values = params.values();
-  const text = sql.replaceAll('?', () => {
+  const nextLiteral = (): string => {
     const next = values.next();
     return next.done === true ? '?' : sqlLiteral(next.value);
-  });
-  return text.replace(/\s+/g, ' ').trim();
+  };
+  return sqlPieces(withoutSqlComments(sql))
+    .map(({ kind, text }) => (kind === 'code' ? text.replace(/\s+/g, ' ').replaceAll('?', nextLiteral) : text))
+    .join('')
+    .replaceAll('\n', '\\n')
+    .replaceAll('\r', '\\r');
 }
 
 /** Returns the redis-cli command for a request. Operations without a command of their own get one that counts the keys by prefix. */

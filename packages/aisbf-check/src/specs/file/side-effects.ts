@@ -2,6 +2,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import { isInferenceRequest, routedPath } from '../../contracts/inference-paths.js';
 import type { Effect } from '../../model/effect.js';
 import type { Action, RequestAction } from '../../model/spec.js';
+import { sqlCodeOf } from '../../model/sql-text.js';
 import { usernameOf } from './cluster-names.js';
 import type { Field } from './field.js';
 import { fillText, withVariablePlaceholders } from './variables.js';
@@ -30,19 +31,11 @@ export function effectOf(step: Field, action: Action, declared: Effect | undefin
   return declared ?? (['GET', 'HEAD', 'OPTIONS'].includes(action.method) ? 'read' : 'mutates');
 }
 
-const SQL_IGNORED_TEXT_PATTERNS = [
-  /'(?:[^'\\]|\\.)*'/, // a string in single quotes
-  /"(?:[^"\\]|\\.)*"/, // a string in double quotes
-  /`[^`]*`/, // a quoted identifier
-  /\/\*(?!M?!).*?(?:\*\/|$)/, // a block comment, unless it begins with `!` or `M!`, because the database executes such comments
-  /(?:--\s|#)[^\n]*/, // a line comment
-];
-const SQL_QUOTED_OR_COMMENT = new RegExp(SQL_IGNORED_TEXT_PATTERNS.map(({ source }) => source).join('|'), 'gs');
 const SQL_WRITE = /\b(INTO|UPDATE|DELETE|LOCK|FOR\s+SHARE|GET_LOCK)\b/i;
 
 /** Reports a statement that does more than read. Even a SELECT or WITH can write a file, change rows or hold locks. */
 export function checkStatementReads(sql: Field, statement: string): void {
-  const keyword = SQL_WRITE.exec(withVariablePlaceholders(statement).replace(SQL_QUOTED_OR_COMMENT, ' '))?.[0];
+  const keyword = SQL_WRITE.exec(sqlCodeOf(withVariablePlaceholders(statement)))?.[0];
   if (keyword !== undefined) sql.fail(`must only read: remove ${keyword.toUpperCase()}`);
 }
 

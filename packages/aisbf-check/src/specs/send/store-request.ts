@@ -4,7 +4,8 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ReadRequest } from '../../model/probe-request.js';
 import type { Action } from '../../model/spec.js';
 import type { StepCall } from '../step-call.js';
-import { bindStatement, fillText } from '../variables.js';
+import { fillText } from '../variables.js';
+import { bindStatement, statementForKey } from './bind-statement.js';
 
 /** The action of a step that reads a data store (MySQL or Redis), in a test that the user wrote (a spec). */
 export type StoreAction = Extract<Action, { kind: 'sql' | 'redis' }>;
@@ -14,7 +15,12 @@ export const isStoreAction = (action: Action): action is StoreAction => action.k
 /** Builds the read with the step's `{{variables}}` filled in. The runner sends equal requests only once, so `id` (`nth`) makes it unique. */
 function buildReadRequest(action: StoreAction, { spec, variables, id }: StepCall): ReadRequest {
   if (action.kind === 'sql')
-    return sqlRequest({ title: `of the spec ${spec.name}`, ...bindStatement(action.statement, variables), nth: id });
+    return sqlRequest({
+      title: `of the spec ${spec.name}`,
+      ...bindStatement(action.statement, variables),
+      asks: statementForKey(action.statement, variables),
+      nth: id,
+    });
   if (action.command === 'ttl') return redisRequest({ name: 'ttl', key: fillText(action.key, variables) }, id);
   // `globLiteral` escapes the values, so that they do not act as wildcards.
   return redisRequest({ name: 'scan', pattern: fillText(action.key, variables, globLiteral) }, id);

@@ -1,9 +1,10 @@
 import { performance } from 'node:perf_hooks';
-import type { Connection, ConnectionOptions, QueryResult } from 'mysql2/promise';
+import type { Connection, ConnectionOptions, FieldPacket, QueryResult } from 'mysql2/promise';
 import type { Tls } from '../../../cluster-file/cluster.js';
 import type { Secret } from '../../../model/secret.js';
 import { type Release, Semaphore } from '../../scheduler/locks.js';
 import type { LockedTables } from './locked-tables.js';
+import { resultWithin, type StatementLimit, setServerLimit } from './statement-limit.js';
 import { classifyStoreError, TlsMismatch } from './store-outcome.js';
 import type { StoreReachability } from './store-reachability.js';
 import { addressOf, mysqlTls } from './store-tls.js';
@@ -24,6 +25,8 @@ const SURELY_OPEN_MS = 250;
 const LOCK_WAIT_S = 2;
 /** Our own timer runs this much longer than the driver's, so that the driver's error comes first. */
 const TIMER_GRACE_MS = 500;
+/** The time for the server to report that it stopped a statement. That report tells a slow statement from a server that hangs. */
+const SERVER_GRACE_MS = 1500;
 
 interface IdleConnection {
   readonly connection: Connection;
@@ -39,6 +42,7 @@ interface ReusedConnection {
 /** The result of a statement and its duration. `connectMs` is set if a connection had to be opened first. */
 export interface StatementResult {
   readonly result: QueryResult;
+  readonly fields: readonly FieldPacket[];
   readonly tookMs: number;
   readonly connectMs?: number;
 }
@@ -73,12 +77,17 @@ export class MysqlAccount {
    * @param useNewConnection true also runs the statement if its tables are known to be locked
    * @throws the driver's error, StoreTimeout or StoreLocked
    */
-  async query(sql: string, values: readonly (string | number | null)[], useNewConnection = false): Promise<StatementResult> {
+  async query(
+    sql: string,
+    values: readonly (string | number | null)[],
+    useNewConnection = false,
+    limit?: StatementLimit,
+  ): Promise<StatementResult> {
     // A retry is safe, because ProxySQL did not run the refused statement. Each failure closes one pinned connection of the pool.
     // New connections set no lock time-out, so ProxySQL does not pin them.
     for (let tries = 0; ; tries += 1) {
       try {
-        return await this.#send(sql, values, useNewConnection);
+        return await this.#send(sql, values, useNewConnection, limit);
       } catch (error) {
         if (!hasErrorNumber(error, LOCKED_TO_HOSTGROUP) || tries > MAX_CONNECTIONS) throw error;
         this.#setsLockTimeout = false;
@@ -86,7 +95,12 @@ export class MysqlAccount {
     }
   }
 
-  async #send(sql: string, values: readonly (string | number | null)[], useNewConnection: boolean): Promise<StatementResult> {
+  async #send(
+    sql: string,
+    values: readonly (string | number | null)[],
+    useNewConnection: boolean,
+    limit?: StatementLimit,
+  ): Promise<StatementResult> {
     const releaseSlot: Release = await this.#slots.acquire();
     try {
       this.reachability.check();
@@ -95,16 +109,24 @@ export class MysqlAccount {
       const openMs = performance.now();
       const connection = reused?.connection ?? (await this.#open());
       try {
+        if (this.#setsLockTimeout) await setServerLimit(connection, limit?.ms, this.timeoutMs);
+        const timeout = limit === undefined ? this.timeoutMs : limit.ms + SERVER_GRACE_MS;
         const fromMs = performance.now();
-        const pendingQuery = connection.query({ sql, values: [...values], timeout: this.timeoutMs });
-        const [result] = await withStoreTimeout(this.timeoutMs + TIMER_GRACE_MS, pendingQuery, 'the statement', () => connection.destroy());
+        // The driver's timer would keep an interrupted process alive, so a spec's statement has only ours.
+        const pendingQuery =
+          limit === undefined
+            ? connection.query({ sql, values: [...values], timeout })
+            : resultWithin(limit, () => connection.query(sql, [...values]));
+        const [result, fields] = await withStoreTimeout(timeout + TIMER_GRACE_MS, pendingQuery, 'the statement', () =>
+          connection.destroy(),
+        );
         const endedMs = performance.now();
         if (useNewConnection) connection.destroy();
         else this.#idle = [...this.#idle, { connection, sinceMs: endedMs }];
         const connectTime = reused === undefined ? { connectMs: Math.round(fromMs - openMs) } : {};
         // If the server stalls, the ping waits in place of the statement. A sum would count the round trip to a distant server twice.
         const tookMs = Math.round(Math.max(endedMs - fromMs, reused?.pingMs ?? 0));
-        return { result, tookMs, ...connectTime };
+        return { result, fields, tookMs, ...connectTime };
       } catch (error) {
         connection.destroy();
         if (error instanceof Error && classifyStoreError(error) === 'store-locked') this.lockedTables.recordLockTimeout(sql, error);

@@ -1,27 +1,13 @@
 import type { Cluster } from '../../../cluster-file/cluster.js';
-import type { Outcome, Row } from '../../../model/observation.js';
+import type { Outcome } from '../../../model/observation.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
+import { withheldOutcome } from '../../scheduler/permissions.js';
 import { NeedMissing, type Tokens } from '../tokens.js';
 import { LockedTables } from './locked-tables.js';
 import { MysqlAccount } from './mysql-account.js';
+import { toRecordableRow, toTypedTable } from './mysql-rows.js';
 import { outcomeOfStoreError } from './store-outcome.js';
 import { StoreReachability } from './store-reachability.js';
-
-function toRecordableValue(value: unknown): string | number | null {
-  if (value === null || value === undefined) return null;
-  if (typeof value === 'string') return value;
-  if (typeof value === 'number') return Number.isFinite(value) ? value : String(value);
-  if (typeof value === 'boolean') return value ? 1 : 0;
-  if (typeof value === 'bigint') return String(value);
-  if (value instanceof Date) return Number.isNaN(value.getTime()) ? null : value.toISOString();
-  if (Buffer.isBuffer(value)) return value.toString('utf8');
-  return JSON.stringify(value);
-}
-
-/** Converts a row to the values that a run record can hold: strings, numbers and null. Big integers and dates become text. */
-function toRecordableRow(raw: object): Row {
-  return Object.fromEntries(Object.entries(raw).map(([column, value]: [string, unknown]) => [column, toRecordableValue(value)]));
-}
 
 /** The cluster file may declare 3 MySQL accounts: `read` and `write` for this tool, and `nodes`, the account of the AISBF nodes. */
 type AccountName = SqlRequest['account'];
@@ -41,6 +27,7 @@ export class MysqlProbe {
   constructor(
     readonly cluster: Cluster,
     readonly tokens: Tokens,
+    readonly signal?: AbortSignal,
   ) {}
 
   /** Runs a statement, and returns its result or its error as an outcome. @throws {NeedMissing} if the cluster file lacks the account */
@@ -48,12 +35,16 @@ export class MysqlProbe {
     const account = this.#account(request.account);
     // A parameter may refer to a token by name. It is replaced with the token's value here.
     const values = request.params.map((value) => this.tokens.sqlValue(value));
+    const { step } = request;
+    // A cleanup step runs even after an interruption.
+    const limit = step && { ms: step.timeoutMs ?? account.timeoutMs, signal: step.cleanup === undefined ? this.signal : undefined };
     try {
-      const { result, ...times } = await account.query(request.sql, values, request.fresh);
+      const { result, fields, ...times } = await account.query(request.sql, values, request.fresh, limit);
       if (!Array.isArray(result)) return { kind: 'answered', answer: { kind: 'sql', rows: [], affected: result.affectedRows, ...times } };
-      const rows = result.map((row: object) => toRecordableRow(row));
-      return { kind: 'answered', answer: { kind: 'sql', rows, ...times } };
+      const table = step === undefined ? { rows: result.map(toRecordableRow) } : toTypedTable(result, fields);
+      return { kind: 'answered', answer: { kind: 'sql', ...table, ...times } };
     } catch (thrown) {
+      if (limit?.signal?.aborted === true) return withheldOutcome('interrupted', 'the run ended before the statement did');
       return outcomeOfStoreError(thrown, SETTINGS[request.account]);
     }
   }
