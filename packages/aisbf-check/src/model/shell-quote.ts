@@ -1,27 +1,31 @@
 import type { Secret } from './secret.js';
 
-const hex = (byte: number): string => `\\x${byte.toString(16).padStart(2, '0')}`;
-
-/** Escapes a text for `$'...'`, including the characters that a terminal would interpret or hide. */
-const escapeControlCharacters = (text: string): string =>
-  text
-    .replaceAll('\\', '\\\\')
-    .replaceAll("'", "\\'")
-    .replaceAll('\n', '\\n')
-    .replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (character) => [...Buffer.from(character)].map(hex).join(''));
-
 const NEEDS_NO_QUOTES = /^[A-Za-z0-9_./:=@%+,-]+$/;
 /** Matches a control character, an invisible formatting character, or a line or paragraph separator. */
-const CONTROL_CHARACTER = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u;
+export const CONTROL_CHARACTER = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u;
 
-/**
- * Quotes one word for a shell, if the word needs quoting. A word with control characters gets the form `$'...'`, which bash, zsh and ksh
- * support (POSIX.1-2024, Shell Command Language, 2.2.2 and 2.2.4).
- */
+const singleQuoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+const octal = (byte: number): string => `\\0${byte.toString(8).padStart(3, '0')}`;
+
+/** Returns a command that writes the text. The command is one line, without characters that a terminal would interpret or hide. */
+export function printfCommand(text: string): string {
+  const escaped = text
+    .replaceAll('\\', '\\\\')
+    .replaceAll('\r', '\\r')
+    .replaceAll('\n', '\\n')
+    .replace(new RegExp(CONTROL_CHARACTER, 'gu'), (character) => [...Buffer.from(character)].map(octal).join(''));
+  return `printf %b ${singleQuoted(escaped)}`;
+}
+
+/** `$(...)` drops line breaks at its end, so these are taken from IFS, which is a space, a tab and a line break. */
+const LINE_BREAK = `\${IFS#??}`;
+
+/** Quotes one word for any POSIX shell. It avoids `$'...'`, whose quotes dash reads differently, so that parts of the word would run. */
 export function shellQuote(word: string): string {
   if (NEEDS_NO_QUOTES.test(word)) return word;
-  if (CONTROL_CHARACTER.test(word)) return `$'${escapeControlCharacters(word)}'`;
-  return `'${word.replaceAll("'", `'\\''`)}'`;
+  if (!CONTROL_CHARACTER.test(word)) return singleQuoted(word);
+  const trimmed = word.replace(/(?<!\n)\n+$/, '');
+  return `"$(${printfCommand(trimmed)})${LINE_BREAK.repeat(word.length - trimmed.length)}"`;
 }
 
 /** Returns the shell expression that reads a secret from a variable, or from the first line of a file. Use it in double quotes. */

@@ -81,5 +81,5 @@ test('text for Markdown has no unescaped special character', () => {
 
 test('a quoted shell word is displayed unchanged, whatever it contains', () => {
   expect(shellQuote('$(id) `id` "x"')).toBe('\'$(id) `id` "x"\'');
-  expect(shellQuote(`it's${BELL}\n\\ \u202e`)).toBe(`$'it\\'s\\x07\\n\\\\ \\xe2\\x80\\xae'`);
+  expect(shellQuote(`it's${BELL}\n\\ \u202e`)).toBe(String.raw`"$(printf %b 'it'\''s\0007\n\\ \0342\0200\0256')"`);
 });

@@ -4,7 +4,7 @@ import { type TargetAddress, targetAddressOf } from '../../cluster-file/target-a
 import { chatTimeouts, nonChatTimeouts } from '../../cluster-file/timeouts.js';
 import type { Bearer, FormValue, HttpRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
-import { shellQuote, shellSecret } from '../../model/shell-quote.js';
+import { printfCommand, shellQuote, shellSecret } from '../../model/shell-quote.js';
 
 // Builds the curl commands that reports suggest, so that a user can repeat one of the run's requests by hand.
 
@@ -33,7 +33,8 @@ function authorization(bearer: Bearer, cluster: Cluster): string | undefined {
 
 /** Returns a form field as a shell word. A password is replaced with the variable or file that holds it. */
 function formField(name: string, value: FormValue, { dashboards = [] }: Cluster): string {
-  if (typeof value === 'string') return shellQuote(`${name}=${value}`);
+  // curl encodes only the value.
+  if (typeof value === 'string') return shellQuote(`${encodeURIComponent(name.toWellFormed())}=${value}`);
   const password = dashboards.find(({ id }) => id === value.passwordOf)?.password;
   return password === undefined ? shellQuote(`${name}=`) : `"${name}=${shellSecret(password.name)}"`;
 }
@@ -61,17 +62,18 @@ export function curlTarget(
 ): { readonly url: string; readonly words: readonly string[] } {
   const { url, words } = tlsOptionsAndUrl(address, path);
   const host = address.host === undefined ? [] : ['-H', shellQuote(`Host: ${address.host}`)];
-  return { url, words: [...words, ...curlProxy(address.url, cluster, address.host), ...host] };
+  // Without `-g`, curl expands brackets and braces into several URLs.
+  const literalUrl = /[[\]{}]/.test(path) ? ['-g'] : [];
+  return { url, words: [...literalUrl, ...words, ...curlProxy(address.url, cluster, address.host), ...host] };
 }
 
 /** An upload with more Base64 characters than this would fill the screen, so the command reads it from `$FILE` instead. */
 const MAX_INLINE_BASE64 = 2000;
 
-/** Returns the start of a shell pipeline that writes the body. Line breaks are escaped for `printf %b`, so the command stays on one line. */
+/** Returns the start of a shell pipeline that writes the body. */
 function rawBodyPipe(parts: NonNullable<HttpRequest['rawBody']>): readonly string[] {
   const commands = parts.map((part) => {
-    if (typeof part === 'string')
-      return `printf %b ${shellQuote(part.replaceAll('\\', '\\\\').replaceAll('\r', '\\r').replaceAll('\n', '\\n'))};`;
+    if (typeof part === 'string') return `${printfCommand(part)};`;
     return part.base64.length > MAX_INLINE_BASE64 ? 'cat "$FILE";' : `echo ${shellQuote(part.base64)} | base64 -d;`;
   });
   return ['{', ...commands, '} |'];
@@ -105,7 +107,8 @@ export function curlCommandFor(request: HttpRequest, cluster: Cluster, { statusO
   // A request with a cookie jar belongs to a dashboard session. The command for the login saves its cookies in the same file.
   if (request.jar !== undefined) words.push('-b', 'cookies.txt', '-c', 'cookies.txt');
   for (const [name, value] of Object.entries(request.form ?? {})) words.push('--data-urlencode', formField(name, value, cluster));
-  for (const [name, value] of Object.entries(request.headers ?? {})) words.push('-H', shellQuote(`${name}: ${value}`));
+  for (const [name, value] of Object.entries(request.headers ?? {}))
+    words.push('-H', shellQuote(value === '' ? `${name};` : `${name}: ${value}`));
   if (request.rawBody !== undefined) return [...rawBodyPipe(request.rawBody), ...words, '--data-binary @-', shellQuote(url)].join(' ');
   if (request.body === undefined) return [...words, shellQuote(url)].join(' ');
   const json = shellQuote(JSON.stringify(request.body));

@@ -4,7 +4,7 @@ import { casesWithIds, didNotPass, isFailedCase, probedNodesOf } from '../../jud
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { BracketRequest, HttpRequest, ProbeRequest, SqlRequest } from '../../model/probe-request.js';
-import { shellQuote } from '../../model/shell-quote.js';
+import { CONTROL_CHARACTER, shellQuote } from '../../model/shell-quote.js';
 import { involvesSuspects } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
 import { curlCommandFor } from './curl.js';
@@ -56,7 +56,8 @@ function curlCommand(failure: Failure, request: HttpRequest): string | undefined
 }
 
 /** Quotes SQL for the shell. Double quotes are easier to read, and are used unless the shell would expand a character inside them. */
-const quoteStatement = (statement: string): string => (/["$`\\!]/.test(statement) ? shellQuote(statement) : `"${statement}"`);
+const quoteStatement = (statement: string): string =>
+  /["$`\\!]/.test(statement) || CONTROL_CHARACTER.test(statement) ? shellQuote(statement) : `"${statement}"`;
 
 function sqlCommand(request: SqlRequest): string | undefined {
   // A parameter that is an object stands for a token, which must not be printed.
