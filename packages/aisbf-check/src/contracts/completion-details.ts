@@ -1,9 +1,8 @@
 import { z } from 'zod';
-import { parseJson } from '../model/json-text.js';
 import type { HttpResponse } from '../model/observation.js';
+import { hasToken } from './event-stream.js';
 import { responseView } from './http-response.js';
-import { chunkSchema } from './schemas.js';
-import { hasUsefulContent } from './useful-completion.js';
+import { streamEvents } from './stream-events.js';
 
 export interface ToolCall {
   readonly name: string;
@@ -36,18 +35,6 @@ function argumentText(value: unknown): string {
   return value == null ? '' : JSON.stringify(value);
 }
 
-/** Returns the JSON of each `data:` line of a stream. */
-function eventsOf(body: string): readonly unknown[] {
-  return body.split(/\r?\n/).flatMap((line) => {
-    try {
-      return line.startsWith('data:') ? [parseJson(line.slice('data:'.length))] : [];
-    } catch {
-      // The final `[DONE]` is not JSON. Any other invalid line has already failed the validation of the stream.
-      return [];
-    }
-  });
-}
-
 /**
  * Reassembles the tool calls of a stream. A stream sends each call in several parts:
  * - Parts with the same `index` belong to one call, unless a part has a different function name.
@@ -71,30 +58,21 @@ function joinToolCalls(parts: readonly z.output<typeof toolCallPart>[]): readonl
   return calls;
 }
 
-/**
- * Estimates when the first chunk with content arrived. `arrivalsMs` holds the time of each network read, not of each chunk. A read
- * usually holds at least one chunk, so chunk N has arrived by read N at the latest.
- */
-function firstTokenMs(events: readonly unknown[], { arrivalsMs = [] }: HttpResponse): number | undefined {
-  const firstContentIndex = events.findIndex((event) => {
-    const delta = chunkSchema.safeParse(event).data?.choices[0]?.delta ?? {};
-    // Only the delta counts here, so no finish reason and no usage are passed.
-    return hasUsefulContent(delta, undefined, undefined);
-  });
-  return arrivalsMs[firstContentIndex] ?? arrivalsMs.at(-1);
-}
+/** Older records have only the time of each network read. A read usually holds at least one chunk, so chunk N has arrived by read N. */
+const estimateFirstTokenMs = (events: readonly unknown[], { arrivalsMs = [] }: HttpResponse): number | undefined =>
+  arrivalsMs[events.findIndex(hasToken)] ?? arrivalsMs.at(-1);
 
 /** Reads the details of a completion, streamed or not. */
 export function completionDetails(http: HttpResponse): CompletionDetails {
   const view = responseView(http);
   const isStream = view.contentType.startsWith('text/event-stream');
-  const events = isStream ? eventsOf(view.body) : [view.json];
+  const events = isStream ? streamEvents(view.body).map(({ json }) => json) : [view.json];
   const firstChoices = events.flatMap((event) => choicesSchema.safeParse(event).data?.choices.slice(0, 1) ?? []);
   const parts = firstChoices.flatMap((choice) => (choice.message ?? choice.delta)?.tool_calls ?? []);
   return {
     // Without streaming, each part is a whole call, so each gets an index of its own.
     toolCalls: joinToolCalls(isStream ? parts : parts.map((part, index) => ({ ...part, index }))),
     finishReason: firstChoices.findLast((choice) => choice.finish_reason)?.finish_reason ?? undefined,
-    firstTokenMs: isStream ? firstTokenMs(events, http) : undefined,
+    firstTokenMs: isStream ? (http.firstTokenMs ?? estimateFirstTokenMs(events, http)) : undefined,
   };
 }

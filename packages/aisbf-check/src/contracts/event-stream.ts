@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { parseJson } from '../model/json-text.js';
 import { chunkSchema } from './schemas.js';
+import { streamEvents } from './stream-events.js';
 import { hasUsefulContent, textOf } from './useful-completion.js';
 
 /**
@@ -38,7 +38,7 @@ const MAX_QUOTED_LINE_LENGTH = 200;
 const errorLineSchema = z.looseObject({ error: z.union([z.string(), z.looseObject({ message: z.string() })]) });
 const bannerSchema = z.looseObject({ provider: z.string().min(1) });
 
-/** Reads the `data:` lines of a `text/event-stream` (docs/internals/aisbf 1.6, streaming). */
+/** Reads the events of a `text/event-stream` (docs/internals/aisbf 1.6, streaming). */
 export function readStream(body: string): StreamView {
   let view: StreamView = {
     finished: false,
@@ -50,18 +50,16 @@ export function readStream(body: string): StreamView {
     chunks: 0,
     text: '',
   };
-  for (const line of body.split(/\r?\n/)) {
-    if (!line.startsWith('data:')) continue;
-    const data = line.slice('data:'.length).trim();
+  for (const event of streamEvents(body)) {
+    const data = event.data.trim();
     if (data === '') continue;
-    view = data === '[DONE]' ? { ...view, finished: true, terminated: true } : applyDataLine(view, data);
+    view = data === '[DONE]' ? { ...view, finished: true, terminated: true } : applyEvent(view, data, event.json);
   }
   return view;
 }
 
-/** Returns the state of the stream after one more `data:` line. */
-function applyDataLine(view: StreamView, data: string): StreamView {
-  const json = tryParseJson(data);
+/** Returns the state of the stream after one more event. */
+function applyEvent(view: StreamView, data: string, json: unknown): StreamView {
   const error = errorLineSchema.safeParse(json);
   if (error.success) {
     const reported = error.data.error;
@@ -118,11 +116,10 @@ export function streamDefects(body: string, mayEndEarly: boolean): readonly Stre
   ];
 }
 
-function tryParseJson(text: string): unknown {
-  try {
-    const json: unknown = parseJson(text);
-    return json;
-  } catch {
-    return undefined;
-  }
+/** Whether a chunk carries output of the model. A role, an empty text and the banner do not. */
+export function hasToken(json: unknown): boolean {
+  const chunk = chunkSchema.safeParse(json).data;
+  const delta = chunk?.choices[0]?.delta ?? {};
+  const isBanner = chunk?.id?.startsWith(BANNER_ID_PREFIX) === true;
+  return !isBanner && (textOf(delta.content) !== '' || hasUsefulContent(delta, undefined, undefined));
 }

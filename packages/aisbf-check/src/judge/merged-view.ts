@@ -9,7 +9,7 @@ import type { JudgedCase, RunView, VantageView } from './run-view.js';
 // A merged record combines the records of several partial runs, called parts. This file combines their results into one view of the whole run.
 
 /** These timing fields differ between runs, so they are ignored when responses are compared. */
-const TIMING_FIELDS: readonly (PropertyKey | undefined)[] = ['headersMs', 'tookMs', 'connectMs', 'arrivalsMs', 'date'];
+const TIMING_FIELDS: readonly (PropertyKey | undefined)[] = ['headersMs', 'tookMs', 'connectMs', 'arrivalsMs', 'firstTokenMs', 'date'];
 
 const isSameOutcome = (a: Outcome, b: Outcome): boolean =>
   // Returning undefined leaves a field to the default comparison.

@@ -63,6 +63,8 @@ export interface HttpResponse {
   readonly headersMs: number;
   /** When each part of an event stream arrived, measured from the request. A very long stream keeps only the first times and the last one. */
   readonly arrivalsMs?: readonly number[];
+  /** When the first token of an event stream arrived, measured from the request. */
+  readonly firstTokenMs?: number;
   /** The upstream that the balancer's header names (`raw`), and the id of that node if it is known. */
   readonly servedBy?: { readonly raw: string; readonly node?: string };
 }

@@ -48,7 +48,7 @@ const filterResponse: Anonymiser<Response> = (response, filter) => {
   switch (response.kind) {
     case 'http':
       return {
-        ...pick(response, ['kind', 'status', 'truncated', 'incomplete', 'headersMs', 'arrivalsMs']),
+        ...pick(response, ['kind', 'status', 'truncated', 'incomplete', 'headersMs', 'arrivalsMs', 'firstTokenMs']),
         // If the record keeps only a part of the body, the field `whole` has the size and hash of the full body.
         ...(response.whole === undefined ? {} : { whole: { bytes: response.whole.bytes, sha256: filter.whole(response.whole.sha256) } }),
         headers: filterStrings(response.headers, filter),

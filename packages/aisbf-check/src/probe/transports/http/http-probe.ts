@@ -3,8 +3,10 @@ import type { Dispatcher } from 'undici';
 import type { Cluster, ClusterNode } from '../../../cluster-file/cluster.js';
 import { nonChatTimeouts, type Timeouts } from '../../../cluster-file/timeouts.js';
 import { LISTED_FIELDS } from '../../../contracts/listed-fields.js';
+import { isEventStream } from '../../../contracts/stream-events.js';
 import { destinationName } from '../../../model/key.js';
 import type { HttpResponse, Outcome } from '../../../model/observation.js';
+import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { Destination, HttpRequest } from '../../../model/probe-request.js';
 import { withSecretsInRequest } from '../step-secrets.js';
 import type { Tokens } from '../tokens.js';
@@ -197,7 +199,7 @@ export class HttpProbe {
     if (status >= 500) this.#dispatchers.retire(target);
   }
 
-  #outcomeOf({ to }: HttpRequest, target: HttpTarget, { status, headers: raw, headersMs, body, arrivalsMs }: Received): Outcome {
+  #outcomeOf({ to }: HttpRequest, target: HttpTarget, { status, headers: raw, headersMs, body, ...times }: Received): Outcome {
     const refused = proxyErrorIn(target, { status, headers: raw });
     if (refused !== undefined) return unanswered(refused, true);
     if (body.kind === 'too-large') {
@@ -208,8 +210,7 @@ export class HttpProbe {
     }
     const headers = readHeaders(raw);
     const incomplete = body.kind === 'broken-off' ? { incomplete: true } : {};
-    const isStream = headers['content-type']?.startsWith('text/event-stream') === true;
-    const streamed = isStream ? { arrivalsMs } : {};
+    const streamed = isEventStream({ headers }) ? omitUndefined(times) : {};
     const served = to.kind === 'balancer' ? servedBy(headers, this.cluster) : {};
     // `whole` holds the size and hash of the original body if only some of its fields were kept.
     const whole = body.kind === 'whole' && body.whole !== undefined ? { whole: body.whole } : {};

@@ -5,6 +5,7 @@ import { classifyHttpError } from './classify-http.js';
 import type { RequestAborted } from './deadline.js';
 import { decodeBody } from './decode-body.js';
 import { type Extension, startExtendableTimer, type WasStarvedFor } from './extendable-timer.js';
+import { FirstTokenTimer } from './first-token.js';
 
 /** At most this many arrival times are recorded for one body. That is enough to find gaps in a stream. */
 const MAX_ARRIVALS = 256;
@@ -44,6 +45,7 @@ export interface Received extends Head {
   readonly body: ReceivedBody;
   /** When the chunks of the body arrived, in milliseconds since the request was sent. */
   readonly arrivalsMs: readonly number[];
+  readonly firstTokenMs: number | undefined;
 }
 
 /** Only uncompressed JSON can be parsed while it arrives. */
@@ -60,6 +62,7 @@ const EARLY_END_ERRORS = new Set(['reset', 'closed', 'protocol']);
 export class Transfer implements Dispatcher.DispatchHandler {
   #sentAt = 0;
   readonly #arrivals = new Arrivals();
+  #firstToken: FirstTokenTimer | undefined;
   #body: BodyReader;
   #head: Head | undefined;
   #controller: Dispatcher.DispatchController | undefined;
@@ -125,11 +128,14 @@ export class Transfer implements Dispatcher.DispatchHandler {
     this.#cancelHeadersTimer();
     this.#head = { status, headers, headersMs: Math.round(performance.now() - this.#sentAt) };
     if (this.fields !== undefined && status === 200 && isPlainJson(headers)) this.#body = new BodyReader(this.maxBytes, this.fields);
+    if (String(headers['content-type']).startsWith('text/event-stream')) this.#firstToken = new FirstTokenTimer();
     this.onHead(this.#head);
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
-    this.#arrivals.note(performance.now() - this.#sentAt);
+    const arrivalMs = performance.now() - this.#sentAt;
+    this.#arrivals.note(arrivalMs);
+    this.#firstToken?.add(chunk, arrivalMs);
     if (this.#body.add(chunk)) return;
     this.#settle({ kind: 'too-large', bytes: this.#body.bytes });
     // This closes the connection. The error that follows is ignored, because the promise is settled.
@@ -162,6 +168,6 @@ export class Transfer implements Dispatcher.DispatchHandler {
   #settle(body: Received['body']): void {
     const head = this.#head;
     if (head === undefined) this.#reject(new Error('the response has no status'));
-    else this.#resolve({ status: head.status, headers: head.headers, headersMs: head.headersMs, body, arrivalsMs: this.#arrivals.timesMs });
+    else this.#resolve({ ...head, body, arrivalsMs: this.#arrivals.timesMs, firstTokenMs: this.#firstToken?.arrivalMs });
   }
 }

@@ -1,0 +1,23 @@
+import { createParser } from 'eventsource-parser';
+import { hasToken } from '../../../contracts/event-stream.js';
+import { jsonOfEvent } from '../../../contracts/stream-events.js';
+
+/** Times the first token of a stream while its bytes arrive. */
+export class FirstTokenTimer {
+  /** Until a token is found, this is the time of the latest bytes. So a stream without a readable token is timed at its end. */
+  arrivalMs: number | undefined;
+  #isFound = false;
+  readonly #decoder = new TextDecoder();
+  readonly #parser = createParser({
+    onEvent: (event) => {
+      this.#isFound ||= hasToken(jsonOfEvent(event));
+    },
+  });
+
+  add(bytes: Buffer, arrivalMs: number): void {
+    if (this.#isFound) return;
+    this.arrivalMs = Math.round(arrivalMs);
+    // The parser would hold back an event that ends with CR CR until more bytes arrive.
+    this.#parser.feed(this.#decoder.decode(bytes, { stream: true }).replace(/\r\r$/, '\r\r\n'));
+  }
+}
