@@ -15,7 +15,7 @@ export async function main(_args: readonly string[], root: string): Promise<numb
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-check-healthy-'));
   try {
     await using lab = await startLab({ engine: 'native' });
-    // The fixed seed keeps the prompts, and so the keys of the probes, the same from one recording to the next.
+    // The fixed seed keeps the names of test rows the same from one recording to the next.
     const { document } = await runChecksOnLab(lab, { record: join(folder, `${NAME}.ndjson`), seed: 'stored' });
     if (document.findings.length > 0) {
       const titles = document.findings.map(({ title }) => title).join('; ');

@@ -127,7 +127,7 @@ test('each chat has its own marker and a token limit, unless the spec allows the
   const bodies = received.map(({ body }) => JSON.parse(String(body)));
   const prompts = bodies.map(({ messages }) => messages[0].content);
   expect(exitCode).toBe(0);
-  expect(new Set(prompts.filter((prompt) => /^aisbf-check \w+: hello$/.test(prompt))).size).toBe(3);
+  expect(new Set(prompts.filter((prompt) => /^hello\s+$/.test(prompt))).size).toBe(3);
   expect(prompts.filter((prompt) => prompt === 'cached')).toHaveLength(3);
   expect(bodies.map(({ max_tokens }) => max_tokens).toSorted()).toEqual([256, 256, 256, 5, 5, 5]);
 });

@@ -16,6 +16,8 @@ export interface CheckContext {
   readonly contract: Contract;
   /** The seed of this run. Unique prompts and row names are derived from it. */
   readonly seed: string;
+  /** Random in each run, so that equal seeds give different prompts. Older records have none. */
+  readonly salt?: string;
   /** Set if the request budget is too small for every identity to call its routes. Then only one identity, named here, calls a route on a node. */
   readonly soleCallers?: SoleCallers;
   /**

@@ -115,7 +115,7 @@ export function judgeRecord(
     const partViews = merged.parts.map((part) => judgeRecord(part, checks, contractOf));
     return mergedView(record, merged, partViews);
   }
-  const { cluster, seed } = record.started;
+  const { cluster, seed, salt } = record.started;
   const contract = contractOf(contractIdOf(record), record.decided?.release ?? cluster.release ?? '', record.decided?.quirks);
   // The checks must get the same context as during the run.
   // If the budget was tight, only one identity called each route on each node. `soleCallers` names those identities.
@@ -125,7 +125,7 @@ export function judgeRecord(
     cluster,
     contract,
     seed,
-    ...omitUndefined({ soleCallers }),
+    ...omitUndefined({ salt, soleCallers }),
     ...(hasLegacyWrites(record.started) ? { legacyWrites: true } : {}),
   };
   // A run may repeat test cases. The repetitions are judged separately, and then combined with the first result.

@@ -102,12 +102,14 @@ async function executeRun(
   const baseSeed = options.seed ?? randomBytes(8).toString('hex');
   // Runs on other machines get other seeds, so that their prompts and test rows differ from those of this run.
   const seed = [baseSeed, vantage, shard?.index].filter((part) => part !== undefined).join('-');
+  const salt = randomBytes(10).toString('hex');
   const userChecks = new Set(checks.filter((check) => !allChecks.includes(check)));
   const checkVersions = checks.map(({ id, version }) => ({ id, version }));
   const started = {
     tool: toolVersion,
     at: begin.toISOString(),
     seed,
+    salt,
     cluster: omit(cluster, ['notify']),
     checks: checkVersions,
     ...(selection ? { selection } : {}),
@@ -134,7 +136,7 @@ async function executeRun(
     const decided = await chooseContract(session, options.contract, checks);
     const contractDecided = decidedEvent(decided);
     emit(contractDecided);
-    const planningContext: CheckContext = { cluster, contract: decided.contract, seed };
+    const planningContext: CheckContext = { cluster, contract: decided.contract, seed, salt };
     session.context = planningContext;
     const plan = planRun(checks, planningContext, selection, (text) => session.problem(text), shard);
     const { cells: plannedCases, notApplicable, worstCase, share } = plan;

@@ -152,6 +152,7 @@ export const startedShape = z.looseObject({
   tool: z.string(),
   at: z.string(),
   seed: z.string(),
+  salt: z.string().exactOptional(),
   cluster: z.looseObject({}),
   checks: z.array(z.looseObject({ id: z.string(), version: z.number() })),
   selection: z.record(z.string(), z.array(z.string())).exactOptional(),

@@ -22,6 +22,8 @@ export interface RunStarted {
   readonly tool: string;
   readonly at: string;
   readonly seed: string;
+  /** Random in each run, so that equal seeds give different prompts. Older records have none. */
+  readonly salt?: string;
   readonly cluster: Cluster;
   readonly checks: readonly { readonly id: string; readonly version: number }[];
   /** The filters of the command line. It is absent if the run covers everything. */

@@ -1,3 +1,4 @@
+import { MARKER_IN_JSON } from '../model/cache-marker.js';
 import type { Observation } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest } from '../model/probe-request.js';
@@ -25,6 +26,7 @@ function sentRequests({ observations }: Pick<RunRecord, 'observations'>): readon
 const shardIndependentKey = ({ to, bearer, method, path, body, form, chat }: HttpRequest, seed: string): string =>
   JSON.stringify([to, bearer, method, path, body, form, chat?.variant])
     .replaceAll(seed, '')
+    .replace(MARKER_IN_JSON, '')
     .replaceAll(/[0-9a-f]{10,}/g, '');
 
 /**

@@ -2,6 +2,7 @@ import { omit } from 'es-toolkit';
 import { capturedValue } from '../contracts/captured-value.js';
 import { type Judging, together } from '../engine/judging.js';
 import { toNode } from '../engine/probes/http.js';
+import { saltedSeed } from '../model/cache-marker.js';
 import { destinationName, digest } from '../model/key.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { memoizePerObject } from '../model/once.js';
@@ -55,11 +56,12 @@ export class TestRun {
     const testId = `${spec.name} as ${identity} on ${destinationName(origin)}, attempt ${attempt}`;
     const { redis } = ctx.cluster;
     const usesUnique = allStepsOf(spec).some((step) => variablesOf(step).includes('unique'));
+    const seed = spec.steps.some(({ effect }) => effect === 'spends') ? saltedSeed(ctx) : ctx.seed;
     this.#test = test;
     // The id becomes part of the request keys. Tests with the same id share their responses, because equal requests are sent only once.
     this.#id = isSingleStepReadSpec(spec) ? `${spec.name}, attempt ${attempt}` : testId;
     this.#initialVariables = {
-      ...(usesUnique && { unique: digest([ctx.seed, testId]) }),
+      ...(usesUnique && { unique: digest([seed, testId]) }),
       ...(redis && { cachePrefix: redis.cachePrefix, responsePrefix: redis.responsePrefix }),
     };
     this.#variables = { ...this.#initialVariables };

@@ -54,7 +54,12 @@ function partsOf(request: ProbeRequest): readonly ProbeRequest[] {
 /** Returns the context that checks receive in a run on the cluster of a record. */
 export function contextOf({ started, decided }: RunRecord = healthy(), cluster: Partial<Cluster> = {}): CheckContext {
   const contract = contractOf(decided?.contract === 'playbook' ? 'playbook' : 'aisbf-0.99', decided?.release ?? '', decided?.quirks);
-  return { cluster: { ...started.cluster, ...cluster }, contract, seed: started.seed };
+  return {
+    cluster: { ...started.cluster, ...cluster },
+    contract,
+    seed: started.seed,
+    ...(started.salt !== undefined && { salt: started.salt }),
+  };
 }
 
 const fail = (error: unknown): never => {

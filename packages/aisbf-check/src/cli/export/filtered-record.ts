@@ -32,7 +32,7 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
   const { started, decided, planned, observations, repeated = [], ended } = record;
   return [
     {
-      ...pick(started, ['type', 'record', 'tool', 'at', 'seed', 'checks', 'selection', 'shard', 'vantage', 'unknownChecks']),
+      ...pick(started, ['type', 'record', 'tool', 'at', 'seed', 'salt', 'checks', 'selection', 'shard', 'vantage', 'unknownChecks']),
       cluster: filteredCluster(started.cluster, filter),
     },
     // `decided` holds the detected AISBF release.

@@ -5,6 +5,7 @@ import { chatTimeouts, nonChatTimeouts } from '../../cluster-file/timeouts.js';
 import type { Bearer, FormValue, HttpRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
 import { printfCommand, shellQuote, shellSecret } from '../../model/shell-quote.js';
+import { quoteUncachedBody } from './uncached-body.js';
 
 // Builds the curl commands that reports suggest, so that a user can repeat one of the run's requests by hand.
 
@@ -84,13 +85,19 @@ interface CurlOptions {
   readonly statusOnly?: boolean;
   /** Sends the User-Agent of this tool, because a firewall may filter on it. */
   readonly asThisTool?: boolean;
+  /** Keeps the prompt of a chat, and so its key in the response cache. */
+  readonly keepsPrompt?: boolean;
 }
 
 /**
  * Returns a curl command that repeats a request against the same node or balancer. It is safe to paste into a POSIX shell, and refers to
  * tokens by their variables. Returns undefined if the cluster in the run record does not have the destination.
  */
-export function curlCommandFor(request: HttpRequest, cluster: Cluster, { statusOnly, asThisTool }: CurlOptions = {}): string | undefined {
+export function curlCommandFor(
+  request: HttpRequest,
+  cluster: Cluster,
+  { statusOnly, asThisTool, keepsPrompt }: CurlOptions = {},
+): string | undefined {
   const address = targetAddressOf(request.to, cluster);
   if (address === undefined) return undefined;
   const { url, words: target } = curlTarget(address, request.path, cluster);
@@ -111,7 +118,8 @@ export function curlCommandFor(request: HttpRequest, cluster: Cluster, { statusO
     words.push('-H', shellQuote(value === '' ? `${name};` : `${name}: ${value}`));
   if (request.rawBody !== undefined) return [...rawBodyPipe(request.rawBody), ...words, '--data-binary @-', shellQuote(url)].join(' ');
   if (request.body === undefined) return [...words, shellQuote(url)].join(' ');
-  const json = shellQuote(JSON.stringify(request.body));
+  const quoteBody = request.chat === undefined || keepsPrompt ? shellQuote : quoteUncachedBody;
+  const json = quoteBody(JSON.stringify(request.body));
   if (request.headers?.['content-type'] === undefined) words.push('-H', shellQuote('Content-Type: application/json'));
   if (request.bodyBytes === undefined) return [...words, '--data-raw', json, shellQuote(url)].join(' ');
   // printf pads the body with spaces to the size of the original request. `-H Expect:` stops curl from waiting for `100 Continue`.

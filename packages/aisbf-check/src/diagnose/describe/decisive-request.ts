@@ -73,7 +73,7 @@ function bracketCommand(failure: Failure, { stimuli: chats, after }: BracketRequ
   const { cluster } = failure.view.ctx;
   const chat = chats.find((candidate) => isRepeatableByHand(candidate) && goesToSuspect(failure, candidate));
   const lookUp = after.map(({ read }) => read).find((read) => read.kind === 'redis');
-  const chatCommand = chat && curlCommandFor(chat, cluster);
+  const chatCommand = chat && curlCommandFor(chat, cluster, { keepsPrompt: true });
   const lookUpCommand = lookUp && redisCommandOf(lookUp, cluster);
   if (chatCommand === undefined || lookUpCommand === undefined) return undefined;
   const hint = lookUp?.op.name === 'ttl' ? 'the seconds that its cache entry has left, or -2 if there is none' : 'look for its key';

@@ -3,7 +3,7 @@ import { type Exchange, httpExchanges } from '../../contracts/exchange.js';
 import { casesWithIds, failedWith, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { destinationName, digest } from '../../model/key.js';
+import { destinationName } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { involvesSuspects } from '../facts/factors.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
@@ -19,9 +19,6 @@ type Candidate = Expectation & { readonly exchange: Exchange };
 
 /** For an intermittent fault, the command is a loop. The loop is long enough to expect this many failures, so only 2% of loops show none. */
 const EXPECTED_FAILURES = 4;
-/** Each chat's prompt contains a nonce of this many hex digits, after the word `aisbf-check`. */
-const NONCE_LENGTH = 20;
-const NONCE_IN_PROMPT = /(?<=aisbf-check )[0-9a-f]{20}/;
 const MAX_REPEATS = 100;
 
 /** True if the request changes nothing, and needs no session, temporary token, client address or burst of other requests. */
@@ -87,16 +84,8 @@ function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim)
     .filter(statusShowsFailure);
 }
 
-/** Replaces the nonce in a chat's prompt. The original prompt may be cached by now. It also differs between the shards of a split run. */
-function withNewNonce({ record }: RunView, request: HttpRequest): HttpRequest {
-  if (request.chat === undefined || request.body === undefined) return request;
-  const nonce = digest([record.started.seed, request.to], NONCE_LENGTH);
-  return { ...request, body: JSON.parse(JSON.stringify(request.body).replace(NONCE_IN_PROMPT, nonce)) };
-}
-
-/** Returns the command that sends this request again. The prompt of a chat gets a new nonce. */
-export const repeatRequestCommand = (view: RunView, request: HttpRequest): string | undefined =>
-  curlCommandFor(withNewNonce(view, request), view.ctx.cluster);
+/** Returns the command that sends this request again. */
+export const repeatRequestCommand = (view: RunView, request: HttpRequest): string | undefined => curlCommandFor(request, view.ctx.cluster);
 
 /** Returns the command for a read whose status was fine, but whose body was malformed on every attempt. */
 function malformedRead(view: RunView, { explains }: Claim): string | undefined {
@@ -133,7 +122,7 @@ export function failedRequestCommand(view: RunView, claim: Claim): string | unde
   if (best === undefined) return malformedRead(view, claim);
   const { exchange, times: failures, of: attempts } = best;
   const isIntermittent = failures < attempts;
-  const command = curlCommandFor(withNewNonce(view, exchange.request), view.ctx.cluster, {
+  const command = curlCommandFor(exchange.request, view.ctx.cluster, {
     statusOnly: isIntermittent,
     asThisTool: exchange.reading.isFromGateway,
   });

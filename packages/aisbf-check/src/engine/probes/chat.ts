@@ -2,6 +2,7 @@ import { groupBy } from 'es-toolkit';
 import type { Identity, Route } from '../../cluster-file/cluster.js';
 import type { CacheKeyParts, ChatTarget, ModelRef } from '../../contracts/contract.js';
 import { MAX_TOKENS } from '../../contracts/useful-completion.js';
+import { cacheMarker, saltedSeed } from '../../model/cache-marker.js';
 import { destinationName, digest, requestKey } from '../../model/key.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -49,7 +50,7 @@ export const modelName = (model: ModelRef): string =>
 /** Returns a prompt that is unique to this run. The same destination, identity, model and `nth` always give the same prompt. */
 export function promptFor(ctx: CheckContext, options: Pick<ChatOptions, 'to' | 'identity' | 'model' | 'nth'>): string {
   const nonce = digest(
-    [ctx.seed, destinationName(options.to), options.identity.id, modelName(options.model), options.nth ?? 0],
+    [saltedSeed(ctx), destinationName(options.to), options.identity.id, modelName(options.model), options.nth ?? 0],
     NONCE_LENGTH,
   );
   return `aisbf-check ${nonce}: please answer with the one word ok.`;
@@ -58,8 +59,10 @@ export function promptFor(ctx: CheckContext, options: Pick<ChatOptions, 'to' | '
 /** Streams need a longer response: a single word arrives in one chunk whether or not a proxy buffers it. */
 const STREAM_PROMPT = 'please count from one to twenty in words.';
 
-/** Applies the route's prompt or the stream prompt. The unique prefix stays, so that no cache responds in place of the provider. */
-function withCustomPrompt(prompt: string, { routePrompt, stream }: ChatOptions): string {
+/** Applies the route's prompt or the stream prompt. It stays unique, so that no cache responds in place of the provider. */
+function withCustomPrompt({ salt }: CheckContext, prompt: string, { routePrompt, stream }: ChatOptions): string {
+  // Records without a salt have the prefix in a route's prompt too, and their probe keys depend on it.
+  if (routePrompt !== undefined && salt !== undefined) return routePrompt + cacheMarker(prompt);
   const instruction = routePrompt ?? (stream ? STREAM_PROMPT : undefined);
   // Everything after the colon that ends the unique prefix is replaced.
   return instruction === undefined ? prompt : prompt.replace(/: .*$/, () => `: ${instruction}`);
@@ -105,7 +108,7 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
   if (target === undefined) return undefined;
   const bearer: Bearer = to.kind === 'neighbour' ? { kind: 'neighbour', name: to.name } : { kind: 'identity', id: identity.id };
   const promptOptions = { to: options.promptOf ?? to, identity, model, ...omitUndefined({ nth }) };
-  const prompt = options.prompt ?? withCustomPrompt(promptFor(ctx, promptOptions), options);
+  const prompt = options.prompt ?? withCustomPrompt(ctx, promptFor(ctx, promptOptions), options);
   const body = { model: target.model, messages: messagesOf(prompt), max_tokens: MAX_TOKENS, ...(stream ? { stream: true } : {}) };
   const httpFields = { to, bearer, method: 'POST' as const, path: target.path, body };
   const promptSource = options.promptOf === undefined ? undefined : destinationName(options.promptOf);

@@ -1,6 +1,8 @@
+import { cacheMarker, MARKER_IN_JSON, MARKER_LENGTH, saltedSeed } from '../../model/cache-marker.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
-import { destinationName, digest } from '../../model/key.js';
+import { destinationName } from '../../model/key.js';
 import type { Json } from '../../model/test-result.js';
+import { quote } from '../expect/matchers.js';
 import type { StepCall } from '../step-call.js';
 
 // Adjusts the body of a chat request that a user's test sends: it gets a token limit and a unique prompt.
@@ -9,28 +11,46 @@ export type JsonFields = { readonly [field: string]: Json };
 
 /** The limit for a chat that sets none. It is enough for a tool call or a short JSON response. */
 const DEFAULT_MAX_TOKENS = 256;
-const MARKER_DIGEST_LENGTH = 20;
 
 /** Adds `max_tokens` if it is missing. A `max_completion_tokens` is copied into `max_tokens`, because AISBF nodes drop that field. */
 export const withTokenLimit = (fields: JsonFields): JsonFields =>
   'max_tokens' in fields ? fields : { ...fields, max_tokens: fields['max_completion_tokens'] ?? DEFAULT_MAX_TOKENS };
 
-function prependMarker(message: Json, marker: string): Json {
-  if (!isJsonObject(message)) return message;
-  const { content } = message;
-  if (isJsonList(content)) return { ...message, content: [{ type: 'text', text: marker }, ...content] };
-  return { ...message, content: `${marker} ${typeof content === 'string' ? content : ''}` };
+/** Returns the last text of a message's content, or '' if it has none. */
+function lastTextOf(content: Json | undefined): string {
+  if (typeof content === 'string') return content;
+  if (isJsonList(content)) return content.map(lastTextOf).findLast(Boolean) ?? '';
+  return isJsonObject(content) && content['type'] === 'text' ? lastTextOf(content['text']) : '';
 }
 
-/**
- * Prepends a unique marker to the last user message, or else to the first message. Nodes share a response cache, so without the marker
- * the same chat on a second node would never reach the provider.
- */
+function withSuffix(content: Json | undefined, suffix: string): Json {
+  if (isJsonObject(content)) return { ...content, text: withSuffix(content['text'], suffix) };
+  if (!isJsonList(content)) return lastTextOf(content) + suffix;
+  const index = content.findLastIndex((part) => lastTextOf(part) !== '');
+  // Some providers reject a part that is only white space.
+  return index === -1 ? [...content, { type: 'text', text: `.${suffix}` }] : content.with(index, withSuffix(content[index], suffix));
+}
+
+/** Returns the last user message, or else the first message. */
+function messageToMark(messages: readonly Json[]): JsonFields | undefined {
+  const objects = messages.filter(isJsonObject);
+  return objects.findLast(({ role }) => role === 'user') ?? objects[0];
+}
+
+/** Nodes share a response cache, so without the marker the same chat on a second node would never reach the provider. Streams are not cached. */
 export function withUniqueMarker(fields: JsonFields, { ctx, id, to, identity }: StepCall): JsonFields {
-  const { messages } = fields;
-  if (!isJsonList(messages)) return fields;
-  const marker = `aisbf-check ${digest([ctx.seed, id, destinationName(to), identity], MARKER_DIGEST_LENGTH)}:`;
-  const lastUserIndex = messages.findLastIndex((message) => isJsonObject(message) && message['role'] === 'user');
-  const markedIndex = Math.max(0, lastUserIndex);
-  return { ...fields, messages: messages.map((message, index) => (index === markedIndex ? prependMarker(message, marker) : message)) };
+  const { messages, stream } = fields;
+  if (!isJsonList(messages) || stream === true) return fields;
+  const message = messageToMark(messages);
+  if (message === undefined) return fields;
+  const content = withSuffix(message['content'], cacheMarker([saltedSeed(ctx), id, destinationName(to), identity]));
+  return { ...fields, messages: messages.with(messages.lastIndexOf(message), { ...message, content }) };
+}
+
+/** Describes the prompt of a sent chat, if the marker changed it. */
+export function describeMarkedPrompt(body: Json): string | undefined {
+  const messages = isJsonObject(body) ? body['messages'] : undefined;
+  const prompt = lastTextOf(isJsonList(messages) ? messageToMark(messages)?.['content'] : undefined);
+  if (!MARKER_IN_JSON.test(JSON.stringify(prompt))) return undefined;
+  return `${quote(prompt.slice(0, -MARKER_LENGTH))} and ${MARKER_LENGTH} spaces or line breaks, to bypass the cache (cache: allow omits them)`;
 }

@@ -2,6 +2,7 @@ import type { CheckContext } from '../../../engine/check.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { chatRequest } from '../../../engine/probes/chat.js';
 import { toNode } from '../../../engine/probes/http.js';
+import { saltedSeed } from '../../../model/cache-marker.js';
 import { digest } from '../../../model/key.js';
 import { memoizePerObject } from '../../../model/once.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
@@ -28,7 +29,7 @@ export interface MarkedChat {
 /** Returns a list with the nth marked chat of a client on a node, or an empty list if that chat cannot be sent. */
 export function markedChat(ctx: CheckContext, node: string, client: ConcurrentClient, nth: number): readonly MarkedChat[] {
   const { identity, model, provider } = client;
-  const word = `m${digest([ctx.seed, node, identity.id, nth, 'concurrent'], MARKER_DIGITS)}`;
+  const word = `m${digest([saltedSeed(ctx), node, identity.id, nth, 'concurrent'], MARKER_DIGITS)}`;
   const prompt = `aisbf-check: please repeat after me, this one word and nothing else: ${word}`;
   const request = chatRequest(ctx, { to: toNode(node), identity, model, providers: [provider], prompt, nth: `concurrent ${nth}` });
   if (request?.chat === undefined) return [];

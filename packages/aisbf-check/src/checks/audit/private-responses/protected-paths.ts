@@ -2,6 +2,7 @@ import type { Identity } from '../../../cluster-file/cluster.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { globalIdentities, userIdentities } from '../../../engine/nodes.js';
 import { asIdentity, asNobody, getRequest } from '../../../engine/probes/http.js';
+import { saltedSeed } from '../../../model/cache-marker.js';
 import { digest } from '../../../model/key.js';
 import type { Bearer, HttpRequest } from '../../../model/probe-request.js';
 
@@ -38,8 +39,8 @@ export function protectedPaths({ cluster, contract }: CheckContext): readonly Pr
 const QUERY_DIGEST_LENGTH = 12;
 
 /** Adds a unique query string, which nodes ignore. If a cache stores a rejection for this URL, real clients are not affected. */
-export const withUniqueQuery = ({ seed }: CheckContext, path: string, label: string): string =>
-  `${path}?aisbf-check=${digest([seed, path, label], QUERY_DIGEST_LENGTH)}`;
+export const withUniqueQuery = (ctx: CheckContext, path: string, label: string): string =>
+  `${path}?aisbf-check=${digest([saltedSeed(ctx), path, label], QUERY_DIGEST_LENGTH)}`;
 
 /** Builds a GET through the balancer. It is sent after the run's chats, because many rejected requests may get this client banned. */
 export const throughBalancer = (ctx: CheckContext, bearer: Bearer, path: string, nth: string): HttpRequest => ({

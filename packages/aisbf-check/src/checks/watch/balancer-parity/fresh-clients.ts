@@ -8,6 +8,7 @@ import type { Judging } from '../../../engine/judging.js';
 import { globalIdentities, probedNodes, userIdentities } from '../../../engine/nodes.js';
 import { asIdentity, asNobody, getRequest } from '../../../engine/probes/http.js';
 import { sharedAcrossCases } from '../../../engine/shared.js';
+import { saltedSeed } from '../../../model/cache-marker.js';
 import { digest } from '../../../model/key.js';
 import { memoizePerObject } from '../../../model/once.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
@@ -37,7 +38,7 @@ export const freshClientRoots = memoizePerObject((ctx: CheckContext): readonly H
     const name = `client-${nth + 1}`;
     // Each caller sends an equal share of consecutive requests.
     const caller = callers[Math.floor((nth * callers.length) / requestCount)];
-    const path = `${ctx.contract.endpoints.root.path}?aisbf-check=${digest([ctx.seed, name], QUERY_DIGEST_LENGTH)}`;
+    const path = `${ctx.contract.endpoints.root.path}?aisbf-check=${digest([saltedSeed(ctx), name], QUERY_DIGEST_LENGTH)}`;
     // The key of a request depends on its token, and stored runs hold the key for a made-up (`ephemeral`) token.
     // So the request is built with a made-up token first, and the real token is put in afterwards.
     const keyedRequest = getRequest(ctx, { to: { kind: 'balancer' }, bearer: { kind: 'ephemeral', name }, path, fresh: true, nth: name });

@@ -3,6 +3,7 @@ import { type Exchange, httpExchanges } from '../../../contracts/exchange.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observeAll } from '../../../engine/judging.js';
 import { messagesOf } from '../../../engine/probes/chat.js';
+import { saltedSeed } from '../../../model/cache-marker.js';
 import { requestKey } from '../../../model/key.js';
 import type { Observation } from '../../../model/observation.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
@@ -25,8 +26,8 @@ const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code ===
 const isProvidersFailure = (call: Exchange): boolean => call.reading.author === 'provider' && !isCompleted(call);
 
 /** Copies a chat with a new prompt, so that no cache responds in place of the provider. */
-function repeatedChat({ seed }: CheckContext, { to, bearer, method, path, body, factors, chat }: HttpRequest, nth: number): HttpRequest {
-  const messages = messagesOf(`aisbf-check ${seed} control ${nth}: please answer with the one word ok.`);
+function repeatedChat(ctx: CheckContext, { to, bearer, method, path, body, factors, chat }: HttpRequest, nth: number): HttpRequest {
+  const messages = messagesOf(`aisbf-check ${saltedSeed(ctx)} control ${nth}: please answer with the one word ok.`);
   const parts = { to, bearer, method, path, body: { ...(isPlainObject(body) ? body : {}), messages } };
   // The runner decides from this description whether the chat is safe to send.
   const description = { kind: 'direct', providers: chat?.providers, variant: `control ${nth}` } as const;

@@ -1,0 +1,20 @@
+import { MARKER_IN_JSON, MARKER_LENGTH } from '../../model/cache-marker.js';
+import { shellQuote } from '../../model/shell-quote.js';
+
+const randomHex = (digits: number): string => `od -An -N${digits / 2} -tx1 /dev/urandom | tr -dc 0-9a-f`;
+
+/** The unique part of a user's prompt and of a built-in one, each with a command that prints a new one. */
+const UNIQUE_PARTS = [
+  { pattern: MARKER_IN_JSON, command: String.raw`${randomHex(MARKER_LENGTH)} | sed 's/[0-7]/ /g;s/[89a-f]/\\n/g'` },
+  { pattern: /[0-9a-f]{20}(?<=aisbf-check[ :][^"]{20,200})/, command: randomHex(20) },
+];
+
+/** Quotes the JSON body of a chat for a shell that makes the prompt unique. A fixed prompt would be cached after the first paste. */
+export function quoteUncachedBody(json: string): string {
+  for (const { pattern, command } of UNIQUE_PARTS) {
+    const match = pattern.exec(json);
+    if (match !== null)
+      return `${shellQuote(json.slice(0, match.index))}"$(${command})"${shellQuote(json.slice(match.index + match[0].length))}`;
+  }
+  return shellQuote(json);
+}

@@ -1,0 +1,16 @@
+import { digest } from './key.js';
+
+// AISBF's cache key holds the model, the text of the messages, the temperature in quarters, max_tokens and the tools. Nodes drop all other
+// fields. Only the text has room for enough variants, and white space at its end is what a model notices least.
+
+export const MARKER_LENGTH = 32;
+
+/** Matches the marker at the end of a string in a JSON text. */
+export const MARKER_IN_JSON = new RegExp(String.raw`(?: |\\n){${MARKER_LENGTH}}(?=")`);
+
+/** Returns spaces and line breaks that make a prompt unique for the response cache. */
+export const cacheMarker = (source: unknown): string => digest(source, MARKER_LENGTH).replace(/[0-7]/g, ' ').replace(/\S/g, '\n');
+
+/** Returns the seed of everything that no cache may have seen. It differs between runs with the same `--seed`. */
+export const saltedSeed = ({ seed, salt }: { readonly seed: string; readonly salt?: string }): string =>
+  salt === undefined ? seed : `${seed} ${salt}`;
