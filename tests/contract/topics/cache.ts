@@ -49,6 +49,14 @@ export function cacheContract(subject: () => Subject, users: Users = 'users'): v
       expect(text(await subject().chat({ model, prompt: `${prompt}?`, on: second }))).not.toBe(text(first));
     });
 
+    it('the key holds white space at the end of a prompt, and None for a message without content', async () => {
+      const content = `${randomUUID()} \n `;
+      const messages = [{ role: 'assistant' }, { role: 'user', content }];
+      expect((await subject().chat({ model: 'beta/chat-model', more: { messages } })).status).toBe(200);
+      const asInKey = messages.map((message) => ({ content: 'None', ...message }));
+      expect(await isCached(keyOf('http://beta.internal/v1', 'chat-model', '', { messages: asInKey }))).toBe(true);
+    });
+
     it('neither a stream nor a failed call is cached', async () => {
       const { lab } = subject();
       const [streamed, failed] = [randomUUID(), randomUUID()];

@@ -30,6 +30,12 @@ export const completion = (message: object, more: object = {}): Reply => ({
   json: { id: 'chat-1', choices: [{ message: { role: 'assistant', ...message }, finish_reason: 'stop' }], ...more },
 });
 
+export function stream(deltas: readonly object[], finishReason: string | null = 'stop'): Reply {
+  const choices = [...[{ role: 'assistant' }, ...deltas].map((delta) => ({ delta })), { delta: {}, finish_reason: finishReason }];
+  const events = choices.map((choice) => `data: ${JSON.stringify({ id: 'chat-1', choices: [{ index: 0, ...choice }] })}\n\n`);
+  return { headers: { 'content-type': 'text/event-stream' }, text: `${events.join('')}data: [DONE]\n\n` };
+}
+
 async function startNode(node: string, respond: Respond, received: Received[]) {
   const server = await httpServer(async (incoming, response) => {
     const { method = '', url = '', headers } = incoming;

@@ -16,7 +16,8 @@ async function isAssembledBySdk(body: string): Promise<boolean> {
   const client = new OpenAI({ apiKey: 'none', logLevel: 'off', fetch: () => Promise.resolve(new Response(body)) });
   const stream = client.chat.completions.stream({ model: 'm', messages: [] });
   const message = await stream.finalMessage().catch(() => undefined);
-  const hasCall = message?.tool_calls?.[0]?.function.arguments === '{}';
+  const call = message?.tool_calls?.[0];
+  const hasCall = call?.type === 'function' && call.function.arguments === '{}';
   return message?.content === 'hi' && hasCall === body.includes('tool_calls');
 }
 

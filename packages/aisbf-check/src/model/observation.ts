@@ -1,3 +1,4 @@
+import type { BeforeRedaction } from './before-redaction.js';
 import type { ProbeRequest } from './probe-request.js';
 
 // A probe is one request of a run, to a node, the balancer or a store (MySQL or Redis). These types describe what came back, in the form
@@ -271,6 +272,7 @@ export interface Observation {
   /** The probe that was sent. */
   readonly question: ProbeRequest;
   readonly outcome: Outcome;
+  readonly beforeRedaction?: BeforeRedaction;
   readonly attempt: number;
   /** Checks send their probes in rounds, because later probes may depend on earlier responses. This is the number of the round. */
   readonly round: number;

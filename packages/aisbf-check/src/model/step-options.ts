@@ -1,5 +1,14 @@
-import type { Capture } from './spec.js';
+import type { Capture, Spec, SpecStep } from './spec.js';
 import type { TestData } from './test-data.js';
+import type { Json } from './test-result.js';
+
+/** What a request of a spec was built from. */
+export interface StepSource {
+  readonly spec: Spec;
+  readonly step: SpecStep;
+  readonly id: string;
+  readonly variables: Readonly<Record<string, Json>>;
+}
 
 /** These options tell the runner how to send one step of a spec, which is a test that the user wrote. Built-in checks do not use them. */
 export interface StepOptions {
@@ -13,7 +22,9 @@ export interface StepOptions {
   readonly isTimed?: true;
   readonly lateAfterMs?: number;
   readonly timeoutMs?: number;
-  /** The runner reads these values from the response and hides them before it records anything. */
+  /** Lets the runner evaluate the response before it is redacted. It is not recorded. */
+  readonly source?: StepSource;
+  /** Only older records have it. */
   readonly secretCaptures?: readonly Pick<Capture, 'name' | 'from'>[];
   /** The test data that this request creates. The spec's cleanup steps must remove it. */
   readonly writes?: readonly TestData[];

@@ -11,11 +11,14 @@ import type { ObserverHealth } from '../model/observer-health.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import { packageInfo } from '../model/package-info.js';
 import type { Secret } from '../model/secret.js';
+import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestDataEvent } from '../model/test-data.js';
 import type { TestResult } from '../model/test-result.js';
 import { type Planned, RECORD_VERSION, type RunEnded, type RunEvent, type RunRecord, type RunStarted } from '../record/events.js';
+import { redactResult } from '../record/redact-stored.js';
 import { type ContractChoice, contractRequests, decidedEvent, declaredContract, detectContract, testsTokens } from './detect-contract.js';
+import { HeldOutput } from './held-output.js';
 import type { RunSnapshot, RunSnapshotReader } from './interim.js';
 import { planRun, type Selection } from './plan.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
@@ -117,10 +120,13 @@ async function executeRun(
     ...(shard === undefined ? {} : { shard: { ...shard, run: baseSeed } }),
   };
   const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started };
-  const session = new Session(
+  const output = new HeldOutput();
+  const redactAgain = (event: RunEvent): RunEvent =>
+    event.type === 'observed' ? { ...event, observation: session.observationRedactor.redactAgain(event.observation) } : event;
+  const session: Session = new Session(
     cluster,
     signal,
-    emit,
+    (event) => output.add((wasHeld) => emit(wasHeld ? redactAgain(event) : event)),
     `aisbf-check/${toolVersion}`,
     options.secretsExtra ?? [],
     userChecks.size > 0,
@@ -149,6 +155,7 @@ async function executeRun(
       ...pick(plan, ['completionsForAll']),
     };
     emit(planned);
+    output.plan(cluster, planned.cells);
     // If chats were dropped to fit the budget, checks must know which single identity still calls each route on each node.
     const soleCallers = soleCallersIn(planned);
     const ctx: CheckContext = { ...planningContext, ...omitUndefined({ soleCallers }) };
@@ -160,7 +167,9 @@ async function executeRun(
       const trackedGenerator = userChecks.has(check) ? session.listings.watchOwnCheck(generator) : generator;
       const result = yield* trackedGenerator;
       results.set(caseId(testCase), result);
-      options.onJudged?.(testCase, result);
+      const redactor = testCase.check === SPECS_CHECK ? session.observationRedactor : session.redactor;
+      output.add((wasHeld) => options.onJudged?.(testCase, wasHeld ? redactResult(result, redactor) : result));
+      output.ended(testCase);
     };
     const { chooseRepeats, interim } = options;
     const firstEvents = { started: runStarted, decided: contractDecided, planned };
@@ -174,8 +183,10 @@ async function executeRun(
   } finally {
     localMachineHealth = session.loadMonitor.close();
     await session.close();
+    output.release();
   }
-  emit(endedEvent(session, begin, localMachineHealth, signal.aborted ? session.redactor.text(reasonOf(signal)) : stopReason));
+  const interruption = [signal, session.memory.signal].find(({ aborted }) => aborted);
+  emit(endedEvent(session, begin, localMachineHealth, interruption ? session.redactor.text(reasonOf(interruption)) : stopReason));
 }
 
 function endedEvent(session: Session, begin: Date, observer: ObserverHealth, interrupted: string | undefined): RunEnded {

@@ -11,8 +11,9 @@ import type { Secret } from '../model/secret.js';
 import { Leftovers, type TestDataEvent } from '../model/test-data.js';
 import type { RunEvent } from '../record/events.js';
 import { Redactor } from '../record/redact.js';
-import { redactOutcome } from '../record/redact-outcome.js';
 import type { RedactedRun } from '../record/secrets/foreign-secrets.js';
+import { MemoryGuard } from './memory-guard.js';
+import { ObservationRedactor } from './observation-redactor.js';
 import { BudgetLedger } from './scheduler/budget.js';
 import { ConcurrencyLimit } from './scheduler/concurrency-limit.js';
 import { Locks } from './scheduler/locks.js';
@@ -35,7 +36,6 @@ import { UserAgents } from './targets/user-agents.js';
 import { HttpProbe } from './transports/http/http-probe.js';
 import { TlsProbe } from './transports/http/tls-probe.js';
 import { SpecWrites } from './transports/sequences/spec-writes.js';
-import { hideSecretCaptures } from './transports/step-secrets.js';
 import { MysqlProbe } from './transports/stores/mysql-probe.js';
 import { RedisProbe } from './transports/stores/redis-probe.js';
 import { secretsOf, Tokens } from './transports/tokens.js';
@@ -79,6 +79,7 @@ export interface SentProbe {
 export class Session {
   /** The observations so far, by probe key. An observation is a probe with its outcome. */
   readonly seen = new LiveResponses();
+  readonly memory = new MemoryGuard();
   readonly locks = new Locks();
   readonly providerGuard: ProviderGuard;
   readonly budget: BudgetLedger;
@@ -99,6 +100,7 @@ export class Session {
   readonly concurrency: ConcurrencyLimit;
   readonly deferredWork: DeferredWork;
   readonly redactor: Redactor;
+  readonly observationRedactor: ObservationRedactor;
   readonly listings: ListingReducer;
   readonly trace = new Trace();
   readonly http: HttpProbe;
@@ -135,7 +137,7 @@ export class Session {
     hasOwnChecks: boolean,
     run: RedactedRun,
   ) {
-    const signal = AbortSignal.any([interruption, this.#earlyEnd.signal]);
+    const signal = AbortSignal.any([interruption, this.memory.signal, this.#earlyEnd.signal]);
     // Every sleeping request listens to this signal, so many listeners are no leak.
     setMaxListeners(0, signal);
     this.signal = signal;
@@ -150,6 +152,11 @@ export class Session {
     this.turns = new NodeTurns(this.slowChats, limits.perNode > DEFAULT_PER_NODE);
     this.deferredWork = new DeferredWork(limits.inAll);
     this.redactor = new Redactor([...secretsOf(cluster), ...extraSecrets], run);
+    this.observationRedactor = new ObservationRedactor(
+      this.redactor,
+      secretsOf(cluster).map(String),
+      () => this.context?.contract.schemas ?? {},
+    );
     const isDeclared = declaredPathsIn(cluster);
     this.listings = new ListingReducer(isDeclared, hasOwnChecks);
     const tokens = new Tokens(cluster, this.redactor);
@@ -192,14 +199,13 @@ export class Session {
 
   /** Redacts the outcome of a probe, records it, and emits an `observed` event. */
   observe(request: ProbeRequest, rawOutcome: Outcome, sentMs: number, sent: SentProbe = { attempt: 1 }): Observation {
-    const outcome = redactOutcome(hideSecretCaptures(request, rawOutcome, this.redactor), this.redactor);
     const { attempt, traceparent, admission, sideProbe, isRepeatAlone, doneMs = this.now() } = sent;
     const at = new Date(Date.now() - (this.now() - sentMs)).toISOString();
     const traced = traceparent === undefined ? {} : { traceparent };
     const waited = this.queueTimes.take(request, sentMs);
-    const observation = {
+    const redacted = this.observationRedactor.redact({
       question: request,
-      outcome,
+      outcome: rawOutcome,
       attempt,
       ...traced,
       ...omitUndefined({ waited, admission, sideProbe, isRepeatAlone }),
@@ -207,7 +213,9 @@ export class Session {
       at,
       atMs: sentMs,
       durationMs: doneMs - sentMs,
-    };
+    });
+    const observation = this.memory.admit(redacted);
+    const { outcome } = observation;
     // If the repeat of a probe was skipped, its earlier outcome stands.
     const earlierKind = this.seen.get(request.key)?.outcome.kind;
     const wasSentBefore = earlierKind !== undefined && earlierKind !== 'withheld';

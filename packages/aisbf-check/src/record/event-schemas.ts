@@ -84,10 +84,13 @@ const outcome = z.discriminatedUnion('kind', [
   z.looseObject({ kind: z.literal('withheld'), because: z.string(), detail: z.string() }),
 ]);
 
+const recordedOutcome = z.looseObject({ kind: z.enum(['met', 'mismatch', 'undecided']) });
+
 /** An observation is a request (`question`) with its outcome and timing. */
 const observationShape = z.looseObject({
   question: request,
   outcome,
+  beforeRedaction: z.looseObject({ outcomes: z.record(z.string(), recordedOutcome), captures: z.looseObject({}) }).exactOptional(),
   attempt: z.number(),
   round: z.number(),
   at: z.string(),

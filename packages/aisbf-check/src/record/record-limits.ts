@@ -55,23 +55,25 @@ function heapLimit(): number {
 }
 
 const HEAP_LIMIT = heapLimit();
-/**
- * When more than 90% of the heap is needed, garbage is collected. If more than 80% is still needed then, the record is refused. The gap
- * keeps a record near the limit from causing one collection after the other.
- */
-const COLLECT_ABOVE = 0.9;
+/** Garbage is collected only this far above a limit, so that a heap near the limit does not cause one collection after the other. */
+const COLLECTION_GAP = 0.1;
 const REFUSE_ABOVE = 0.8;
 
-/** Throws if `moreBytes` would not fit into the heap. Without this check V8 would abort the process, which no code can catch. */
-export function checkHeap(moreBytes: number): void {
+export function isHeapFullerThan(share: number, moreBytes = 0): boolean {
   const neededShareOfHeap = (): number => (getHeapStatistics().used_heap_size + moreBytes) / HEAP_LIMIT;
-  if (neededShareOfHeap() <= COLLECT_ABOVE) return;
+  if (neededShareOfHeap() <= share + COLLECTION_GAP) return false;
   // The used size includes garbage, such as records that were read before. So force a garbage collection, and measure again.
   setFlagsFromString('--expose-gc');
   runInNewContext('gc()');
-  if (neededShareOfHeap() <= REFUSE_ABOVE) return;
+  return neededShareOfHeap() > share;
+}
+
+export function heapLimitAdvice(): string {
   const limitMib = Math.round(HEAP_LIMIT / MIB);
-  throw new RecordTooLarge(
-    `it is too large for the memory limit of ${limitMib} MB that Node.js has here. Please raise that limit: NODE_OPTIONS=--max-old-space-size=${Math.max(4096, 2 * limitMib)}`,
-  );
+  return `the memory limit of ${limitMib} MB that Node.js has here. Please raise that limit: NODE_OPTIONS=--max-old-space-size=${Math.max(4096, 2 * limitMib)}`;
+}
+
+/** Throws if `moreBytes` would not fit into the heap. Without this check V8 would abort the process, which no code can catch. */
+export function checkHeap(moreBytes: number): void {
+  if (isHeapFullerThan(REFUSE_ABOVE, moreBytes)) throw new RecordTooLarge(`it is too large for ${heapLimitAdvice()}`);
 }

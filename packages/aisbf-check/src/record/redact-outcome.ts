@@ -43,7 +43,7 @@ function redactWatch(watch: StoreWatch, redactor: Redactor): StoreWatch {
   return { ...watch, writes: { ...writes, words: redactAll(writes.words) }, lost: { ...lost, words: redactAll(lost.words) } };
 }
 
-function redactResponse(response: Response, redactor: Redactor): Response {
+export function redactResponse(response: Response, redactor: Redactor): Response {
   switch (response.kind) {
     case 'http':
       return redactHttpResponse(response, redactor);

@@ -1,9 +1,9 @@
 import { isEqual, mapValues } from 'es-toolkit';
-import { isJsonList } from '../model/json-value.js';
+import { mapScalars } from '../model/json-value.js';
 import { digest } from '../model/key.js';
 import type { BracketRequest, ProbeRequest, ReadRequest, RedisRequest } from '../model/probe-request.js';
 import { bracketKey } from '../model/series-key.js';
-import type { Json, TestResult } from '../model/test-result.js';
+import type { TestResult } from '../model/test-result.js';
 import type { RunEvent } from './events.js';
 import { titleOf } from './migrate-observation.js';
 import type { Redactor } from './redact.js';
@@ -48,17 +48,13 @@ function redactRequest(request: ProbeRequest, redactor: Redactor): ProbeRequest 
   return request.kind === 'bracket' ? redactBracket(request, redactor) : request;
 }
 
-function redactJson(value: Json, redactor: Redactor): Json {
-  if (typeof value === 'string') return redactor.text(value);
-  if (isJsonList(value)) return value.map((item) => redactJson(item, redactor));
-  return typeof value === 'object' && value !== null ? mapValues(value, (item) => redactJson(item, redactor)) : value;
-}
-
-const redactResult = (result: TestResult, redactor: Redactor): TestResult => ({
+export const redactResult = (result: TestResult, redactor: Pick<Redactor, 'text'>): TestResult => ({
   ...result,
   reason: redactor.text(result.reason),
   evidence: result.evidence.map((probeKey) => redactor.text(probeKey)),
-  data: mapValues(result.data, (value) => (value === undefined ? value : redactJson(value, redactor))),
+  data: mapValues(result.data, (value) =>
+    value === undefined ? value : mapScalars(value, (scalar) => (typeof scalar === 'string' ? redactor.text(scalar) : scalar)),
+  ),
 });
 
 /** Redacts an event that was read from a file, because earlier versions recorded the secrets that nodes returned. Redacting twice is harmless. */

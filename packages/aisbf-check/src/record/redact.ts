@@ -4,6 +4,8 @@ import { ForeignSecrets, type RedactedRun } from './secrets/foreign-secrets.js';
 
 /** A secret of at least this length is replaced everywhere. Replacing a shorter one everywhere would damage ordinary words. */
 const MIN_LENGTH_TO_REPLACE_ANYWHERE = 8;
+/** A captured code of letters and digits is no ordinary word, so it may be shorter. */
+const MIN_LENGTH_OF_CODE = 6;
 
 /** Headers that carry credentials; they are dropped, not redacted. */
 export const DROPPED_HEADERS: ReadonlySet<string> = new Set([
@@ -42,15 +44,18 @@ export class Redactor {
   }
 
   /** Replaces the value with a marker from now on, and returns that marker. {@link Redactor.restore} reverses it. */
-  hide(value: string): string {
-    const marker = this.#foreign.hide(value);
-    this.#registerReplacement(value, marker);
+  hide(value: string | number): string {
+    const marker = this.#foreign.hide(String(value));
+    // A marker in place of a number would make JSON invalid. `CapturedSecrets` replaces numbers.
+    if (typeof value === 'number') return marker;
+    const mixesLettersAndDigits = /\d/.test(value) && /[a-z]/i.test(value);
+    this.#registerReplacement(value.toWellFormed(), marker, mixesLettersAndDigits ? MIN_LENGTH_OF_CODE : MIN_LENGTH_TO_REPLACE_ANYWHERE);
     return marker;
   }
 
-  #registerReplacement(value: string, replacement: string): void {
+  #registerReplacement(value: string, replacement: string, minLongLength = MIN_LENGTH_TO_REPLACE_ANYWHERE): void {
     for (const form of encodedFormsOf(value)) {
-      const replacements = form.length < MIN_LENGTH_TO_REPLACE_ANYWHERE ? this.#shortReplacements : this.#longReplacements;
+      const replacements = form.length < minLongLength ? this.#shortReplacements : this.#longReplacements;
       if (!replacements.has(form)) replacements.set(form, replacement);
     }
     this.#longSecretsPattern = alternation(this.#longReplacements, (forms) => `(?:${forms})`);

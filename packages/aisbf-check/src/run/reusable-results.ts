@@ -3,6 +3,7 @@ import type { Check } from '../engine/check.js';
 import type { CaseId } from '../model/case-id.js';
 import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
+import { capturesSecret } from '../specs/spec-of.js';
 
 /**
  * Returns the results that were computed during the run, so that the final report need not compute them again. Only a complete run without
@@ -10,7 +11,7 @@ import type { RunRecord } from '../record/events.js';
  * Reuse is all or nothing, because some test cases read the responses of other test cases.
  */
 export function reusableResults(
-  { planned, ended }: RunRecord,
+  { started, planned, ended }: RunRecord,
   checks: readonly Check[],
   results: ReadonlyMap<CaseId, TestResult>,
 ): ReadonlyMap<CaseId, TestResult> {
@@ -20,5 +21,7 @@ export function reusableResults(
   // The result of a custom check may depend on more than the recorded responses, so it is never reused.
   const areBuiltIn = checks.every((check) => allChecks.includes(check));
   const hasNoFailures = [...results.values()].every(({ status }) => status !== 'fail' && status !== 'unknown');
+  // A captured secret may have changed the record after a result was computed.
+  if (planned?.cells.some((testCase) => capturesSecret(started.cluster, testCase))) return new Map();
   return isComplete && areBuiltIn && hasNoFailures ? results : new Map();
 }

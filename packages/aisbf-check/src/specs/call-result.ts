@@ -1,11 +1,12 @@
-import type { ChatKind } from '../engine/chat/chat-result.js';
 import { uniqBy } from 'es-toolkit';
+import type { ChatKind } from '../engine/chat/chat-result.js';
 import type { Response } from '../model/observation.js';
 import type { Destination } from '../model/probe-request.js';
 import type { SourceLocation, Spec, SpecWarning } from '../model/spec.js';
 import type { SpecKind } from '../model/spec-result.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Evaluation, Mismatch, Undecided } from './expect/mismatch.js';
+import type { Variables } from './variables.js';
 
 /**
  * The result codes and data that a spec (a test that the user wrote in YAML) can produce. They include those of the built-in chat checks, because a
@@ -23,6 +24,7 @@ export interface CallResult {
   readonly to: Destination;
   readonly result: SpecResult;
   readonly response?: Response | undefined;
+  readonly captured?: Variables | undefined;
   /** Milliseconds since the run began. It is undefined if the request was not sent. */
   readonly time?: { readonly sentMs: number; readonly endMs: number } | undefined;
 }

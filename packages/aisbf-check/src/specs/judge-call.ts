@@ -1,5 +1,4 @@
 import { uniq } from 'es-toolkit';
-import { capturedValue } from '../contracts/captured-value.js';
 import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../contracts/exchange.js';
 import { sendAndJudgeChat } from '../engine/chat/chat-result.js';
 import { attempt, type Judging, observe } from '../engine/judging.js';
@@ -11,14 +10,16 @@ import type { Observation, Response } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
 import { isStatementTimeout } from '../model/statement-timeout.js';
+import { capturesOf, evaluateOrRecall } from './before-redaction.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
-import { evaluate } from './expect/evaluate.js';
 import { mismatch } from './expect/mismatch.js';
 import { evaluateStatus } from './expect/status.js';
+import { unassembledStream } from './expect/stream.js';
 import { dashboardAccountOf, logInAndReturnFailure } from './send/login.js';
 import { sendStep } from './send/send-step.js';
 import { isStoreAction } from './send/store-request.js';
 import type { SentStep, StepCall } from './step-call.js';
+import type { Variables } from './variables.js';
 
 // Evaluates a call: one step of a spec (a test that the user wrote in YAML), sent to one node or to the balancer.
 // A function that returns `Judging` is a generator. It yields requests and is resumed with their outcomes, so read `yield*` like `await`.
@@ -98,16 +99,21 @@ function* baseResultOf(
 }
 
 /** Returns a failure if the response lacks a value that the step should capture as a variable. */
-function missingCapture({ spec, step }: StepCall, response: Response, base: SpecResult): SpecResult | undefined {
-  const missing = step.captures.find(({ from }) => capturedValue(from, response) === null);
+function missingCapture({ spec, step }: StepCall, captured: Variables, base: SpecResult): SpecResult | undefined {
+  const missing = step.captures.find(({ name }) => captured[name] === null);
   if (missing === undefined) return undefined;
   const source = missing.from.kind === 'header' ? `the header ${missing.from.name}` : missing.from.expression;
   return locatedAt(withEvaluation(base, mismatch(`a value of ${source} to capture as ${missing.name}`, 'none')), spec, missing.at);
 }
 
+function brokenStream({ spec, step }: StepCall, exchange: ExchangeWithResponse | undefined, base: SpecResult): SpecResult | undefined {
+  const found = exchange && unassembledStream(exchange);
+  return found && locatedAt(withEvaluation(base, found), spec, step.at);
+}
+
 function* judgeResponse(call: StepCall, { request, members }: SentStep, observation: Observation, response: Response): Judging<SpecResult> {
   const { ctx, spec, step, variables } = call;
-  const { durationMs } = observation;
+  const { durationMs, beforeRedaction } = observation;
   const httpExchange = request.kind === 'http' ? exchangeOf(request, observation) : undefined;
   const exchange = httpExchange !== undefined && hasResponse(httpExchange) ? httpExchange : undefined;
   // SQL and Redis steps have no HTTP exchange.
@@ -121,14 +127,24 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   const observed = { request, response, durationMs, variables, members, schemas: ctx.contract.schemas };
   const evaluations = step.expect
     .filter((assertion) => assertion.kind !== 'sameOnAllNodes')
-    .map((assertion) => ({ at: assertion.at, evaluation: evaluate(assertion, observed) }));
+    .map((assertion) => ({
+      at: assertion.at,
+      evaluation: evaluateOrRecall(assertion, observed, beforeRedaction?.outcomes[step.expect.indexOf(assertion)]),
+    }));
   const warnings = evaluations.flatMap(({ evaluation, at }) => warningsAt(evaluation, at));
   const problems = evaluations.flatMap(({ evaluation, at }) =>
     evaluation.kind === 'met' ? [] : [locatedAt(withEvaluation(base, evaluation), spec, at)],
   );
   // A wrong response is reported before a late response. Both come before an expectation that could not be evaluated.
   const failure = problems.find(({ code }) => code === 'unmet-expectation') ?? problems.find(({ status }) => status === 'fail');
-  return withWarnings(failure ?? missingCapture(call, response, base) ?? problems[0] ?? base, warnings);
+  return withWarnings(
+    failure ??
+      brokenStream(call, exchange, base) ??
+      missingCapture(call, capturesOf(step, response, beforeRedaction), base) ??
+      problems[0] ??
+      base,
+    warnings,
+  );
 }
 
 /** Sends one step of a spec to one target, and evaluates all of its expectations except `sameOnAllNodes`, which needs several targets. */
@@ -157,6 +173,7 @@ export function* judgeCall(call: StepCall): Judging<CallResult> {
     to,
     result: { ...result, data: { ...result.data, ...failedProviders }, ...providersIn(request) },
     response,
+    captured: response && capturesOf(step, response, observation.beforeRedaction),
     time: wasSkipped ? undefined : { sentMs: atMs, endMs: atMs + durationMs },
   };
 }

@@ -8,3 +8,8 @@ const specsByName = memoizePerObject(({ specs = [] }: Cluster) => new Map(specs.
 /** Returns the spec (a test that the user wrote) that a test case runs, or undefined for a test case of a built-in check. */
 export const specOf = (cluster: Cluster, { check, part: specName = '' }: TestCase): Spec | undefined =>
   check === SPECS_CHECK ? specsByName(cluster).get(specName) : undefined;
+
+export function capturesSecret(cluster: Cluster, testCase: TestCase): boolean {
+  const { steps = [], cleanup = [] } = specOf(cluster, testCase) ?? {};
+  return [...steps, ...cleanup].some(({ captures }) => captures.some(({ isSecret }) => isSecret));
+}

@@ -1,5 +1,4 @@
 import { omit } from 'es-toolkit';
-import { capturedValue } from '../contracts/captured-value.js';
 import { type Judging, together } from '../engine/judging.js';
 import { toNode } from '../engine/probes/http.js';
 import { saltedSeed } from '../model/cache-marker.js';
@@ -107,18 +106,15 @@ export class TestRun {
       });
     const results = yield* together(stepTargets(ctx, step, origin).map((to) => pollTarget(to)));
     for (const { time } of results) if (time !== undefined) this.#lastEndMs = Math.max(this.#lastEndMs ?? 0, time.endMs);
-    this.#capture(step, results);
+    this.#capture(results);
     return results;
   }
 
   /** Stores the values that a step captures from its response. It does so after a failure too, because the cleanup may need a created id. */
-  #capture({ captures }: SpecStep, results: readonly CallResult[]): void {
+  #capture(results: readonly CallResult[]): void {
     const origin = destinationName(this.#test.origin);
     const resultOnOrigin = results.find(({ to }) => destinationName(to) === origin);
-    const response = (resultOnOrigin ?? results[0])?.response;
-    if (response === undefined) return;
-    for (const { name, from } of captures) {
-      const value = capturedValue(from, response);
+    for (const [name, value] of Object.entries((resultOnOrigin ?? results[0])?.captured ?? {})) {
       if (value !== null) this.#variables[name] = value;
     }
   }
@@ -130,24 +126,15 @@ export class TestRun {
 
   #call(step: SpecStep, to: Destination, pollCount: number, pauseMs: number | undefined): StepCall {
     const { ctx, spec, identity } = this.#test;
-    return {
-      ctx,
-      spec,
-      step,
-      to,
-      pauseMs,
-      identity: step.as ?? identity,
-      variables: this.#variablesFor(step, to, this.#variables),
-      id: `${this.#id}, step ${allStepsOf(spec).indexOf(step)}, poll ${pollCount}`,
-      options: this.#options(step, to, pollCount),
-    };
+    const id = `${this.#id}, step ${allStepsOf(spec).indexOf(step)}, poll ${pollCount}`;
+    const source = { spec, step, id, variables: this.#variablesFor(step, to, this.#variables) };
+    return { ...source, ctx, to, pauseMs, identity: step.as ?? identity, options: { ...this.#options(step, to, pollCount), source } };
   }
 
   /** Returns the options that tell the runner how to schedule the step's request, and which test data the request creates or removes. */
   #options(step: SpecStep, to: Destination, pollCount: number): StepOptions {
     const { ctx, spec, origin } = this.#test;
     const timeoutMs = timeoutOf(ctx.cluster.limits, step);
-    const secretCaptures = step.captures.filter(({ isSecret }) => isSecret).map(({ name, from }) => ({ name, from }));
     const isCleanup = spec.cleanup.includes(step);
     // A spec does not declare what it creates. The test data that it writes is therefore described by the cleanup steps that remove it.
     const removingSteps = spec.cleanup.filter(({ effect }) => effect === 'mutates');
@@ -163,7 +150,6 @@ export class TestRun {
       ...(callsProvider && expectsProviderError(step) && { mayFailProvider: true }),
       ...(timeLimitsOf(step).length > 0 && { isTimed: true, lateAfterMs: Math.min(...timeLimitsOf(step)) }),
       ...omitUndefined({ timeoutMs }),
-      ...(secretCaptures.length > 0 && { secretCaptures }),
       ...(createsTestData && { writes }),
       ...(isCleanup && { cleanup: { removes: this.#removedBy(step, to), acceptedStatuses } }),
     };

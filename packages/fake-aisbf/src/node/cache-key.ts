@@ -33,7 +33,7 @@ function contentText(content: Json | undefined): string {
 }
 
 const messageText = (message: Json): string =>
-  isObject(message) ? `${stringOrEmpty(message['role'])}:${'content' in message ? contentText(message['content']) : ''}` : '';
+  isObject(message) ? `${stringOrEmpty(message['role'])}:${contentText(message['content'])}` : '';
 
 /** Formats the temperature, rounded to the nearest 0.25. */
 function temperatureText(temperature: number | null | undefined): string {
@@ -56,6 +56,7 @@ export function cacheKey(input: CacheKeyInput): string {
   if (input.maxTokens !== undefined && input.maxTokens !== null) parts.push(`max_tokens:${input.maxTokens}`);
   if (isList(input.tools) && input.tools.length > 0)
     parts.push(`tools:${md5(pythonJsonDumps(input.tools, { sortKeys: true })).slice(0, 8)}`);
-  if (input.toolChoice) parts.push(`tool_choice:${toolChoiceText(input.toolChoice)}`);
+  // An empty dictionary is false in Python.
+  if (input.toolChoice && Object.keys(input.toolChoice).length > 0) parts.push(`tool_choice:${toolChoiceText(input.toolChoice)}`);
   return parts.join('|');
 }

@@ -1,3 +1,4 @@
+import { globLiteral } from '../../engine/probes/redis.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { ReadRequest, RedisRequest, SqlRequest } from '../../model/probe-request.js';
 import { skipIfEffectForbidden, withheldOutcome } from '../scheduler/permissions.js';
@@ -21,6 +22,10 @@ export async function runStatement(session: Session, request: SqlRequest): Promi
 /** Checks see only redacted values, so a cache key that they build may contain a redaction marker. This puts the real value back. */
 function withSecretsRestored({ redactor }: Session, request: RedisRequest): RedisRequest {
   const { op } = request;
+  if (op.name === 'scan' && request.step !== undefined) {
+    const pattern = op.pattern.replace(/\\\[redacted:\w+\\\]/g, (marker) => globLiteral(redactor.restore(marker.replaceAll('\\', ''))));
+    return { ...request, op: { ...op, pattern } };
+  }
   return 'key' in op ? { ...request, op: { ...op, key: redactor.restore(op.key) } } : request;
 }
 

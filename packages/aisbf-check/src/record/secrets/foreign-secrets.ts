@@ -18,7 +18,7 @@ const MAX_REMEMBERED = 10_000;
 const MAX_REMEMBERED_LENGTH = 4096;
 
 /** Removes JSON escapes, so that a secret gets the same digest in a JSON body as in a Redis key. */
-function removeJsonEscapes(written: string): string {
+export function removeJsonEscapes(written: string): string {
   if (!written.includes('\\')) return written;
   try {
     return String(JSON.parse(`"${written}"`));

@@ -1,6 +1,8 @@
+import { toJson } from '../../engine/json.js';
 import { groupedBy } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { ShortForm, SourceLocation, Spec } from '../../model/spec.js';
+import { describeMarkedPrompt } from '../../specs/send/chat-body.js';
 import { oneLine } from '../one-line.js';
 import { repeatCommand } from '../repeat.js';
 import { codeFrame } from './code-frame.js';
@@ -69,6 +71,14 @@ function receivedFields(cases: readonly JudgedCase[]): FailureDetails['fields'] 
   });
 }
 
+/** A small model may react to the cache marker, so a wrong completion is shown with the prompt that it answers. */
+function sentField({ verdict }: JudgedCase, { seen }: RunView): FailureDetails['fields'] {
+  const request = seen.get(verdict.evidence[0] ?? '')?.question;
+  const isWrongCompletion = verdict.code === 'unmet-expectation' && request?.kind === 'http' && request.chat !== undefined;
+  const prompt = isWrongCompletion ? describeMarkedPrompt(toJson(request.body)) : undefined;
+  return prompt === undefined ? [] : [['sent', oneLine(prompt, MAX_TEXT_LENGTH)]];
+}
+
 /** Builds the texts that describe a group of failed tests. */
 export function failureDetails({ spec, first, cases }: SpecFailure, view: RunView): FailureDetails {
   const { file = spec.file, expected, received } = specDataOf(first.verdict);
@@ -85,6 +95,7 @@ export function failureDetails({ spec, first, cases }: SpecFailure, view: RunVie
       ...(isReasonRedundant ? [] : [['reason', oneLine(reason, MAX_TEXT_LENGTH)] as const]),
       ...(expected === undefined ? [] : [['expected', oneLine(expected, MAX_TEXT_LENGTH)] as const]),
       ...receivedFields(cases),
+      ...sentField(first, view),
     ],
     command: repeatCommand(first, view),
   };

@@ -3,10 +3,11 @@ import { interpretResponse } from '../../contracts/reading.js';
 import type { Response } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { Expected } from '../../model/spec.js';
-import { fillMatcher, type Variables } from '../variables.js';
+import { fillExpression, fillMatcher, type Variables } from '../variables.js';
 import { evaluateCompletion } from './chat-assertions.js';
 import { type Evaluation, evaluateTime, undecided } from './mismatch.js';
 import { evaluateBody, evaluateHeader } from './response-assertions.js';
+import { alignWithRows } from './sql-literals.js';
 import { evaluateStatusOf } from './status.js';
 
 /** Everything that an expectation may read. */
@@ -40,8 +41,14 @@ export function evaluate(expected: ExpectedOfResponse, observed: Observed): Eval
     case 'header':
       return exchange ? evaluateHeader(exchange.http, expected.name, fillMatcher(expected.matcher, variables)) : NOT_HTTP;
     case 'json':
+    case 'rows': {
+      if (response.kind !== 'sql') return evaluateBody(observed, expected);
+      const expression = expected.kind === 'json' ? fillExpression(expected.expression, variables) : '@';
+      const aligned = alignWithRows(response, expression, fillMatcher(expected.matcher, variables));
+      const filled = { ...expected, expression, matcher: aligned.matcher };
+      return evaluateBody({ ...observed, response: aligned.response, variables: {} }, filled);
+    }
     case 'body':
-    case 'rows':
     case 'keys':
     case 'ttl':
     case 'schema':

@@ -52,5 +52,5 @@ export function describeMarkedPrompt(body: Json): string | undefined {
   const messages = isJsonObject(body) ? body['messages'] : undefined;
   const prompt = lastTextOf(isJsonList(messages) ? messageToMark(messages)?.['content'] : undefined);
   if (!MARKER_IN_JSON.test(JSON.stringify(prompt))) return undefined;
-  return `${quote(prompt.slice(0, -MARKER_LENGTH))} and ${MARKER_LENGTH} spaces or line breaks, to bypass the cache (cache: allow omits them)`;
+  return `${quote(prompt.slice(0, -MARKER_LENGTH))} and ${MARKER_LENGTH} spaces or line breaks, which bypass the response cache`;
 }

@@ -3,6 +3,7 @@ import { sqlRequest } from '../../engine/probes/sql.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ReadRequest } from '../../model/probe-request.js';
 import type { Action } from '../../model/spec.js';
+import type { StepSource } from '../../model/step-options.js';
 import type { StepCall } from '../step-call.js';
 import { fillText } from '../variables.js';
 import { bindStatement, statementForKey } from './bind-statement.js';
@@ -13,7 +14,7 @@ export type StoreAction = Extract<Action, { kind: 'sql' | 'redis' }>;
 export const isStoreAction = (action: Action): action is StoreAction => action.kind === 'sql' || action.kind === 'redis';
 
 /** Builds the read with the step's `{{variables}}` filled in. The runner sends equal requests only once, so `id` (`nth`) makes it unique. */
-function buildReadRequest(action: StoreAction, { spec, variables, id }: StepCall): ReadRequest {
+export function buildReadRequest(action: StoreAction, { spec, variables, id }: StepSource): ReadRequest {
   if (action.kind === 'sql')
     return sqlRequest({
       title: `of the spec ${spec.name}`,

@@ -1,0 +1,15 @@
+import type { Json } from './test-result.js';
+
+/** The outcome of an expectation. It holds nothing of the response. */
+export type RecordedOutcome =
+  | { readonly kind: 'met'; readonly hasWarning?: true }
+  | { readonly kind: 'mismatch'; readonly expected: string }
+  | { readonly kind: 'undecided' };
+
+/** What a step of a spec found in the real response, wherever the redacted response would give something else. */
+export interface BeforeRedaction {
+  /** By the position of the expectation in its step. */
+  readonly outcomes: Readonly<Record<string, RecordedOutcome>>;
+  /** By the name of the variable, with markers in place of secrets. */
+  readonly captures: Readonly<Record<string, Json>>;
+}

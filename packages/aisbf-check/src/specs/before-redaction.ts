@@ -1,0 +1,63 @@
+import { isEqual, omit } from 'es-toolkit';
+import { capturedValue } from '../contracts/captured-value.js';
+import type { BeforeRedaction, RecordedOutcome } from '../model/before-redaction.js';
+import type { Response } from '../model/observation.js';
+import type { Assertion, SpecStep } from '../model/spec.js';
+import { type ExpectedOfResponse, evaluate, type Observed } from './expect/evaluate.js';
+import { type Evaluation, MET, mismatch, undecided } from './expect/mismatch.js';
+import { type Variables, variablesIn } from './variables.js';
+
+/** A spec cannot hold a token of the cluster file, so it names one as `${NAME}`. Only the redacted response has that name. */
+const namesSecret = (assertion: Assertion, secretNames: readonly string[]): boolean =>
+  secretNames.some((name) => JSON.stringify(omit(assertion, ['at'])).includes(name));
+
+/** Drops every text that may quote the response. */
+function outcomeOf(evaluation: Evaluation): RecordedOutcome {
+  if (evaluation.kind === 'mismatch') return { kind: 'mismatch', expected: evaluation.expected };
+  return evaluation.kind === 'met' && evaluation.warning !== undefined ? { kind: 'met', hasWarning: true } : { kind: evaluation.kind };
+}
+
+/** Returns the real outcome of each expectation that the redacted response would decide differently. */
+export function changedOutcomes(
+  step: SpecStep,
+  real: Observed,
+  redacted: Observed,
+  secretNames: readonly string[],
+): BeforeRedaction['outcomes'] {
+  if (isEqual(real.response, redacted.response) && isEqual(real.variables, redacted.variables)) return {};
+  const outcomes: Record<string, RecordedOutcome> = {};
+  for (const [index, assertion] of step.expect.entries()) {
+    if (assertion.kind === 'sameOnAllNodes' || namesSecret(assertion, secretNames)) continue;
+    const outcome = outcomeOf(evaluate(assertion, real));
+    const redactedOutcome = outcomeOf(evaluate(assertion, redacted));
+    const usesSecret = variablesIn(omit(assertion, ['at'])).some((name) => !isEqual(real.variables[name], redacted.variables[name]));
+    if (outcome.kind === 'mismatch' && usesSecret) {
+      // The expected value would quote the secret.
+      if (redactedOutcome.kind !== 'mismatch')
+        outcomes[index] = { kind: 'mismatch', expected: `this ${assertion.kind} expectation to be met` };
+    } else if (!isEqual(outcome, redactedOutcome)) outcomes[index] = outcome;
+  }
+  return outcomes;
+}
+
+/** Evaluates an expectation, unless the run recorded its outcome on the real response. */
+export function evaluateOrRecall(expected: ExpectedOfResponse, observed: Observed, recorded: RecordedOutcome | undefined): Evaluation {
+  const isCutOff = observed.response.kind === 'http' && observed.response.truncated;
+  const value = `a value that is not shown because it ${isCutOff ? 'is too long or ' : ''}may hold a secret`;
+  switch (recorded?.kind) {
+    case undefined:
+      return evaluate(expected, observed);
+    case 'met':
+      return recorded.hasWarning ? { kind: 'met', warning: `this may not test what you mean on ${value}` } : MET;
+    case 'mismatch':
+      return mismatch(recorded.expected, value);
+    case 'undecided':
+      return undecided(`the expectation cannot be evaluated on ${value}`);
+  }
+}
+
+/** Returns what a step captures from a response. A missing value is null. */
+export const capturesOf = ({ captures }: SpecStep, response: Response, recorded?: BeforeRedaction): Variables => ({
+  ...Object.fromEntries(captures.map(({ name, from }) => [name, capturedValue(from, response)])),
+  ...recorded?.captures,
+});
