@@ -33,7 +33,7 @@ import { type OnPending, type OnWaiting, watchWaiting } from './targets/watch-wa
 import { describeThrown } from './transports/error-codes.js';
 
 export interface RunOptions {
-  /** Unique prompts and row names are derived from it. The default is random. */
+  /** Row names are derived from it. The default is random. */
   readonly seed?: string;
   /** The name of the location that the probes are sent from. */
   readonly vantage?: string;

@@ -47,7 +47,7 @@ export interface RunChecksOptions {
    * whose password is written as `${NAME}`. If neither this option nor the file declares a proxy, probes connect directly and ignore those variables.
    */
   readonly proxy?: string | undefined;
-  /** The seed from which unique prompts and row names are derived. The default is random. */
+  /** The seed from which row names are derived. Prompts are new in each run. The default is random. */
   readonly seed?: string | undefined;
   /**
    * The shard to run if several machines share the work, such as `{ index: 1, of: 3 }`. All shards need the same `seed`. A single shard reports no

@@ -105,7 +105,7 @@ export const withSelectionOptions = (command: Command): Command =>
 /** Adds the options of a run. */
 export function withRunOptions(command: Command): Command {
   return withSelectionOptions(withReportOptions(command))
-    .option('--seed <text>', 'seed for unique prompts and row names')
+    .option('--seed <text>', 'seed for row names; prompts are always new')
     .option('--vantage <name>', 'name of this location, to merge the run with those from other locations', parseVantageName)
     .option('--disambiguate', 'if a failure has several explanations, repeat requests to find the cause, also those that --allow permits')
     .option('--no-disambiguate', 'never repeat requests (default: at most 48 that only read)')
