@@ -2,9 +2,10 @@ import { join } from 'node:path';
 import { startFakeAisbf } from 'fake-aisbf';
 import { afterAll, expect, test, vi } from 'vitest';
 import { FailedProviders } from '../../../packages/aisbf-check/src/run/vitest/failed-providers.js';
-import type { AisbfCheckOptions } from '../../../packages/aisbf-check/src/run/vitest/plugin/options.js';
+import { type AisbfCheckOptions, PLUGIN_OPTION_RULES } from '../../../packages/aisbf-check/src/run/vitest/plugin/options.js';
 import { runSpecs } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
 import { testFilesOf } from '../../../packages/aisbf-check/src/run/vitest/plugin/test-files.js';
+import { validateOptions } from '../../../packages/aisbf-check/src/run/vitest/validate-options.js';
 import { startTinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { aProject } from './project.js';
 
@@ -16,17 +17,20 @@ const FAILING = 'name: a, request: GET /, expect: { json: { message: hello } }';
 const CHAT = 'name: a, as: nobody, chat: { model: p/m, prompt: hi }';
 
 /** Does what the plugin's runner process does for one spec on one node. */
-async function run(spec: string, clusterKeys = '', options: AisbfCheckOptions = {}) {
+async function run(spec: string, clusterKeys = '', options: AisbfCheckOptions = {}, namePattern?: RegExp) {
   const { folder } = await aProject({
     'aisbf-check.yaml': `${tinyClusterFile([node], false)}specs: [a.yaml]\n${clusterKeys}`,
     'a.yaml': `- { ${spec} }`,
   });
   const file = join(folder, 'a.yaml');
   const job = { options: { ...options, cluster: join(folder, 'aisbf-check.yaml') }, sessionFolder: folder, withAllure: false };
-  const { testsOf, retry } = await runSpecs({ ...job, isWatching: false, files: [{ file }] }, new AbortController().signal);
+  const { testsOf, retry, notices } = await runSpecs(
+    { ...job, isWatching: false, files: [{ file, namePattern }] },
+    new AbortController().signal,
+  );
   const { findings, specs } = testsOf(file);
   const { id, outcome } = specs[0]?.tests[0] ?? expect.unreachable();
-  return { findings, outcome, retry: async (retryNumber: number) => (await retry([id], retryNumber))[0] };
+  return { findings, outcome, notices, retry: async (retryNumber: number) => (await retry([id], retryNumber))[0] };
 }
 
 const WAIVER = 'waivers: [{ finding: spec-fails, culprits: [a], reason: known, expires: 2999-01-01 }]';
@@ -44,6 +48,30 @@ test.each<[string, string, AisbfCheckOptions, string, RegExp]>([
   const { outcome, findings } = await run(spec, clusterKeys, options);
   expect(outcome).toMatchObject({ state, message: expect.stringMatching(message) });
   expect(findings.some((finding) => finding.outcome.state === 'failed')).toBe(state === 'failed');
+});
+
+test.each<AisbfCheckOptions>([{}, { checks: 'all' }])('with %j, a run fails if permissions skip every test', async (options) => {
+  const { findings, notices } = await run(CHAT, '', options);
+  expect(findings.at(-1)).toMatchObject({ name: 'at least one spec was sent', outcome: { state: 'broken' } });
+  expect(notices).toContain("1 spec skipped. To run it, use aisbfCheck({ allow: ['spends'] }).");
+});
+
+test('specs that skip or -t leave out are counted, and a name in the form of another Vitest is an error', async () => {
+  expect((await run(`${FAILING}, skip: later`)).notices).toContain('1 spec skipped. To run it, remove the key skip.');
+  expect((await run(FAILING, '', {}, /other/)).notices).toContain('1 spec skipped: -t selects none.');
+  await expect(run(FAILING, '', {}, /a > on n1/)).rejects.toThrow('"a on n1"');
+});
+
+test.each([
+  [{ alow: ['spends'] }, 'unknown option alow (did you mean allow?)'],
+  [{ allow: 'spends' }, "allow is 'spends'"],
+  [{ allow: ['spend'] }, "allow is [ 'spend' ]"],
+  [{ failOn: 'warn' }, 'set it to error or warning'],
+  [{ checks: 'node-health' }, "'all' or a list"],
+  [{ timeoutMs: '5s' }, 'milliseconds'],
+  ['shop.yaml', 'not an object'],
+])('the options %j are rejected', (options, message) => {
+  expect(() => validateOptions('set up aisbfCheck', options, PLUGIN_OPTION_RULES)).toThrow(message);
 });
 
 test('a failure that is also in the baseline is skipped', async () => {
@@ -67,7 +95,8 @@ test('retries count against the budget', async () => {
 });
 
 test('other checks run only if the options name them', async () => {
-  const countListings = (): number => node.requests.filter((request) => request.endsWith('/models')).length;
+  const earlier = node.requests.length;
+  const countListings = (): number => node.requests.slice(earlier).filter((request) => request.endsWith('/models')).length;
   await run(FAILING);
   expect(countListings()).toBe(0);
   await run(FAILING, '', { checks: 'all' });

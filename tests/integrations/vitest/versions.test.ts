@@ -54,6 +54,18 @@ describe.for(VITEST_VERSIONS)('Vitest $major', (version) => {
     expect(output).toContain("1 spec skipped. To run it, use aisbfCheck({ allow: ['spends'] }).");
   });
 
+  test('list names the tests and sends nothing, and an excluded spec file gets a warning', async () => {
+    await using node = await startTinyNode(PAGES);
+    const project = await projectWith([node], {
+      'specs/a (1).yaml': '- { name: a, request: GET /a }',
+      'specs/b.yaml': '- { name: b, request: GET /b }',
+    });
+    const { stdout, stderr } = await project.vitest('list', '--exclude=**/b.yaml');
+    expect(stdout).toContain('specs/a (1).yaml > a > on n1');
+    expect(stderr).toContain('Warning: the specs in specs/b.yaml are not run');
+    expect(node.requests).toEqual([]);
+  });
+
   test('the plugin beside projects that do not inherit it is an error', async () => {
     const key = version.major === 3 ? 'workspace' : 'projects';
     const project = await projectWith([], {

@@ -47,3 +47,10 @@ export function aisbfCheck<Own extends string = never>(options: AisbfCheckOption
     },
   ];
 }
+
+// A function has a name, so Vite and TypeScript take `plugins: [aisbfCheck]` for a plugin that does nothing.
+Object.assign(aisbfCheck, {
+  configureVitest() {
+    throw new Error('Failed to set up aisbfCheck: it is not called. Please write plugins: [aisbfCheck()].');
+  },
+});

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { Reporter, VitestPluginContext } from 'vitest/node';
+import type { Reporter, Vitest, VitestPluginContext } from 'vitest/node';
 import { findClusterFile } from '../../../cluster-file/find-cluster-file.js';
 import { sessionFolder } from '../session-folder.js';
 import { validateOptions } from '../validate-options.js';
@@ -8,8 +8,15 @@ import { type AisbfCheckOptions, PLUGIN_OPTION_RULES } from './options.js';
 import type { Reply, WorkerRequest } from './protocol.js';
 import { RunnerProcess } from './runner-process.js';
 import { SelectedFiles } from './selected-files.js';
+import { setupWarnings } from './setup-mistakes.js';
 import { SpecFiles } from './spec-files.js';
 import { listenForWorkers } from './worker-socket.js';
+
+/** `vitest list` of Vitest 5 only parses the source of test files, which shows no test of a spec file. */
+function listByLoading(vitest: Vitest): void {
+  const collect = vitest.collect.bind(vitest);
+  vitest.collect = (filters, options) => collect(filters, { ...options, staticParse: false });
+}
 
 /**
  * Connects the plugin to a Vitest project. It adds the spec files to the project's test files, and serves their results to the workers from a
@@ -25,6 +32,9 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   const specFiles = await SpecFiles.include(project, resolve(cluster));
   if (vitest.config.watch) specFiles.watch(vitest.vite.watcher);
   const printMessage = (text: string): void => vitest.logger.error(text.trimEnd());
+  const settings = JSON.stringify([resolve(cluster), options, project.serializedConfig.env]);
+  for (const warning of setupWarnings(project, settings, specFiles.all)) printMessage(`Warning: ${warning}`);
+  listByLoading(vitest);
   const folder = sessionFolder({ pid: process.pid, env: currentEnv(), say: printMessage, onEnd: (remove) => vitest.onClose(remove) });
 
   const selectedFiles = new SelectedFiles(context, specFiles.all);
