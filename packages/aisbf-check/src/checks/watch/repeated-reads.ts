@@ -15,6 +15,7 @@ import { lateWhileOthersFast, PAUSE_MS } from '../../patterns/pauses.js';
 import { failuresIn, type Sample, sampleOf } from '../../patterns/sample.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../patterns/slow-thresholds.js';
 import { requestKindOf } from './queued-requests.js';
+import { confirmSuspect, MAX_CONFIRMATION_ROUNDS } from './window.js';
 
 // A run sends its requests in bursts, so a failure or delay may depend on the time, the load or the kind of request. Repeating one read at
 // a steady pace separates these causes. "Component" means a node or the balancer.
@@ -22,8 +23,6 @@ import { requestKindOf } from './queued-requests.js';
 const READ_INTERVAL_MS = 200;
 /** The maximum number of repetitions of a read that failed. */
 const FAILURE_ROUNDS = 30;
-/** The maximum number of repetitions of a read that was slow. */
-const DELAY_ROUNDS = 60;
 /** Repeating stops after this many rounds (about 4 s) without a slow response. */
 const MAX_QUIET_ROUNDS = 18;
 /** A read with a longer response is not repeated, because that would load the cluster. */
@@ -44,7 +43,7 @@ export const mayRepeatReads = (ctx: CheckContext): boolean => isEffectAllowed(ct
 
 /** Returns the maximum number of repeated reads for one component, including the reads to the components that it is compared with. */
 export const maxRepeatedReads = (ctx: CheckContext, otherComponents: number): number =>
-  mayRepeatReads(ctx) ? DELAY_ROUNDS * (1 + otherComponents) : 0;
+  mayRepeatReads(ctx) ? MAX_CONFIRMATION_ROUNDS * (1 + otherComponents) : 0;
 
 /** Whether a request is a plain, small read: no special token, no cookies, no health check and no padded body. */
 function isRepeatable({ request: { effect, bearer, jar: cookieJar, health, bodyBytes: paddedSize }, http }: Exchange): boolean {
@@ -152,29 +151,22 @@ export function* repeatSlowRead<T extends Delay>(
 ): Judging<T | undefined> {
   const samples: Sample[] = [];
   const slowestOfOthers: Exchange[] = [];
-  let lastLateRound = 0;
-  for (let round = 0; mayRepeatReads(ctx) && round < DELAY_ROUNDS; round += 1) {
-    if (round - lastLateRound >= MAX_QUIET_ROUNDS) break;
+  if (!mayRepeatReads(ctx)) return undefined;
+  return yield* confirmSuspect<T>(MAX_QUIET_ROUNDS, function* (round) {
     const nth = `late-${request.factors.node ?? request.to.kind}-${round}`;
     const sent = httpExchanges(yield* observeAll([request.to, ...otherComponents].map((to) => repeatedRead(request, to, nth))));
     const [suspect, slowest] = [sent[0], maxBy(sent.slice(1), ({ tookMs }) => tookMs)];
-    if (suspect === undefined || slowest === undefined) break;
     const wereAllAccepted = sent.length > otherComponents.length && sent.every(isAccepted);
-    if (!wereAllAccepted) break;
+    if (suspect === undefined || slowest === undefined || !wereAllAccepted) return 'give-up';
     const hasFailed = false;
     samples.push(sampleOf(suspect, hasFailed));
     slowestOfOthers.push(slowest);
     const delay = detectDelay(samples, slowestOfOthers);
-    if (delay !== undefined) return delay;
+    if (delay !== undefined) return { proof: delay };
     const isOnlySuspectLate = lateWhileOthersFast([suspect], [slowest], SLOW_THRESHOLDS_MS.response).length > 0;
-    if (isOnlySuspectLate) {
-      lastLateRound = round;
-      continue;
-    }
-    // Brute-force protection counts rejections.
-    if (suspect.http?.status !== 200) break;
+    if (isOnlySuspectLate) return 'late';
     const areOthersLateToo = Math.min(suspect.tookMs, slowest.tookMs) >= 2 * PAUSE_MS;
-    if (areOthersLateToo) break;
-  }
-  return undefined;
+    // Brute-force protection counts rejections.
+    return suspect.http?.status !== 200 || areOthersLateToo ? 'give-up' : 'on-time';
+  });
 }

@@ -153,14 +153,14 @@ test.each([
   expect(resultOf('connections', { checks: [databaseState, identities], edits })?.code).toBe(code);
 });
 
-test.each([
-  ['paused compared with other chats', 1500, 8],
-  ['took their usual time', undefined, 0],
-])('after the observation MySQL is still watched if chats %s', (_, ms, watches) => {
-  const edits = ms === undefined ? [] : [taking(http({ node: 'aisbf-1', chat: true }), ms)];
-  const cluster = { limits: { ...healthy().started.cluster.limits, observeMs: 1 } };
-  const { sent } = rerun({ checks: [databaseState, identities, routeMatrix], cluster, edits });
-  expect(sent.filter((one) => one.kind === 'sql' && one.pauseMs !== undefined)).toHaveLength(watches);
+test('MySQL is watched in the window even if the chats outlast observeMs, unless that is 0', () => {
+  const pollsWith = (observeMs: number): number => {
+    const cluster = { limits: { ...healthy().started.cluster.limits, observeMs } };
+    const { sent } = rerun({ checks: [databaseState, identities, routeMatrix], cluster, edits: [taking(http({ chat: true }), 11_000)] });
+    return sent.filter((one) => one.kind === 'sql' && one.pauseMs !== undefined).length;
+  };
+  expect(pollsWith(10_000)).toBeGreaterThanOrEqual(16);
+  expect(pollsWith(0)).toBe(0);
 });
 
 test('does not probe MySQL for stalls because of one slow node', () => {

@@ -6,9 +6,10 @@ import { type Exchange, httpExchanges } from '../../../contracts/exchange.js';
 import { balancerRootRequest } from '../../../engine/balancer/balancer-roots.js';
 import { type RootRequest, sendRootRequests } from '../../../engine/balancer/root-request.js';
 import type { CheckContext } from '../../../engine/check.js';
-import { afterAll, type Judging, type Responses } from '../../../engine/judging.js';
-import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
+import { afterAll, type Judging } from '../../../engine/judging.js';
+import { probedNodes } from '../../../engine/nodes.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
+import { lastResponseMs, windowEndMs } from '../window.js';
 
 /** These pauses are used if the balancer has already returned an error. Common servers close an idle connection after 5 s, hence the 6 s. */
 const PAUSES_MS = [1_000, 1_000, 6_000] as const;
@@ -26,21 +27,16 @@ const roundOf = (ctx: CheckContext, roundIndex: number, pauseMs: number): readon
   Array.from({ length: requestsAfterPauses(ctx) / PAUSES_MS.length }, (_, index) => ({
     ...balancerRootRequest(ctx, `after-pause-${roundIndex + 1}-${index + 1}`),
     pauseMs,
+    isOptional: true,
   }));
 
 /** True for an error that the balancer generated itself, other than a gateway timeout. */
 const isBalancersError = ({ reading: { status = 0, author } }: Exchange): boolean =>
   [500, 502, 503].includes(status) && author === 'balancer';
 
-/** Returns how long the run would wait anyway. A run that may send paid chats (the permission `spends`) lasts at least `observeMs`. */
-function remainingIdleMs(ctx: CheckContext, responses: Responses): number {
-  const lastResponseMs = Math.max(0, ...[...responses.all()].map(({ atMs, durationMs }) => atMs + durationMs));
-  return isEffectAllowed(ctx, 'spends') ? ctx.cluster.limits.observeMs - lastResponseMs : 0;
-}
-
 /**
  * Requests `GET /` through the balancer after idle periods. This finds a balancer that reuses connections which a node has already closed.
- * The pauses normally fit into time that the run would wait anyway. They extend the run only if the balancer has already returned an error.
+ * The pauses normally fit into the watch window. They extend the run only if the balancer has already returned an error.
  */
 export function* sendRootsAfterPauses(ctx: CheckContext): Judging<readonly RootRequest[]> {
   // Waits until the other checks have sent their requests.
@@ -54,7 +50,8 @@ export function* sendRootsAfterPauses(ctx: CheckContext): Judging<readonly RootR
     for (const [roundIndex, pauseMs] of PAUSES_MS.entries()) yield* sendRound(roundIndex, pauseMs);
     return sent;
   }
-  const pauseMs = remainingIdleMs(ctx, responses);
+  const openedMs = lastResponseMs(responses);
+  const pauseMs = windowEndMs(ctx, openedMs) - openedMs;
   if (pauseMs < MIN_PAUSE_MS) return sent;
   yield* sendRound(0, pauseMs);
   // A single failure may be chance, so it is confirmed after a second pause.

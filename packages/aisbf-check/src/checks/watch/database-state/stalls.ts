@@ -3,7 +3,6 @@
  * requests confirm the signs. The `Judging` generators yield requests for the runner to send.
  */
 
-import { groupBy } from 'es-toolkit';
 import { type Exchange, hasResponse, httpExchanges } from '../../../contracts/exchange.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observe, observeAll, type Responses } from '../../../engine/judging.js';
@@ -20,26 +19,23 @@ import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js
 import type { DatabaseStateKind } from '../../verify/database-state/kind.js';
 import { repeatedTokenLookup } from '../../verify/database-state/requests.js';
 import { overlapsLogin } from '../queued-requests.js';
-import { mayRepeatReads } from '../repeated-reads.js';
 import { slowNodesIn } from '../slow-nodes.js';
+import { confirmSuspect, lastResponseMs, MAX_CONFIRMATION_ROUNDS, windowEndMs } from '../window.js';
 
 /** Token lookups (requests for which a node queries MySQL) suggest stalls if they took this much longer than usual, in 2 separate periods. */
 const LATE_NODE_MS = 300;
 const MIN_LATE_PERIODS = 2;
-/** Confirmation stops after `MAX_ROUNDS` rounds, or after `MAX_QUIET_ROUNDS` (about 5 s) without a late statement. */
-const MAX_ROUNDS = 60;
+/** Confirmation stops after this many rounds (about 5 s) without a late statement. */
 const MAX_QUIET_ROUNDS = 20;
 const ROUND_INTERVAL_MS = 200;
 /** A run observes the cluster for `observeMs`. During that time, MySQL is polled with at most this many statements. */
 const MAX_POLLS = 40;
-/** If chats may have waited for MySQL, this many polls (about 2 s) are sent even after `observeMs` has passed. */
-const MIN_POLLS = 8;
 /** A stall is confirmed only if both the statements and the token lookups were late this often. */
 const MIN_LATE_STATEMENTS = 4;
 const MIN_LATE_LOOKUPS = 2;
 
 /** The maximum number of requests for detecting stalls. A round has 3 requests. */
-export const STALL_REQUESTS = 3 * MAX_ROUNDS + MAX_POLLS;
+export const STALL_REQUESTS = 3 * MAX_CONFIRMATION_ROUNDS + MAX_POLLS;
 
 /** Returns the time span of a request. For a SQL statement, the span excludes the time to connect. */
 function spanOf({ question: { key }, outcome, atMs, durationMs }: Observation): TimeSpan & { readonly key: string } {
@@ -96,26 +92,13 @@ function suggestsStalls(ctx: CheckContext, responses: Responses): boolean {
   return (hasPaused && ctx.cluster.limits.observeMs > 0) || countSeparateIncidents(late) >= MIN_LATE_PERIODS;
 }
 
-/** True if the chats of at least 2 providers vary in duration by `PAUSE_MS` or more. Such chats may have waited for MySQL. */
-function haveChatsPaused(responses: Responses): boolean {
-  const chats = httpExchanges(responses.all()).filter(
-    ({ request, http }) => request.factors.provider !== undefined && http?.status === 200,
-  );
-  const durationsPerProvider = Object.values(groupBy(chats, ({ request }) => request.factors.provider ?? '')).map((providerChats) =>
-    providerChats.map(({ tookMs }) => tookMs),
-  );
-  return durationsPerProvider.filter((durations) => Math.max(...durations) - Math.min(...durations) >= PAUSE_MS).length > 1;
-}
-
 /** Polls MySQL while the run observes the cluster, and returns whether a poll stalled. The other statements of a run may all miss a stall. */
 function* pollForStall(ctx: CheckContext, responses: Responses): Judging<boolean> {
   const { observeMs } = ctx.cluster.limits;
   const pauseMs = Math.max(ROUND_INTERVAL_MS, observeMs / MAX_POLLS);
-  let nowMs = [...responses.all()].reduce((latest, { atMs, durationMs }) => Math.max(latest, atMs + durationMs), 0);
-  const minPolls = haveChatsPaused(responses) ? MIN_POLLS : 0;
-  for (let nth = 0; mayRepeatReads(ctx) && nth < MAX_POLLS; nth += 1) {
-    const isTimeLeft = nowMs + pauseMs < observeMs;
-    if (!isTimeLeft && nth >= minPolls) break;
+  let nowMs = lastResponseMs(responses);
+  const endMs = windowEndMs(ctx, nowMs);
+  for (let nth = 0; nth < MAX_POLLS && nowMs + pauseMs < endMs; nth += 1) {
     const observation = yield* observe({ ...repeatedTokenLookup(`watch-${nth}`), pauseMs, isOptional: true });
     const wasSkipped = observation.outcome.kind === 'withheld';
     if (wasSkipped) break;
@@ -148,14 +131,13 @@ export function* judgeStalls(ctx: CheckContext, responses: Responses): Judging<T
   const needsConfirmation = suggestsStalls(ctx, responses) || (yield* pollForStall(ctx, responses));
   if (!needsConfirmation) return undefined;
   const rounds: Round[] = [];
-  let lastLateRound = 0;
-  while (rounds.length < MAX_ROUNDS && rounds.length - lastLateRound < MAX_QUIET_ROUNDS) {
-    const [pageRequest, lookupRequest] = nodeRequestsFor(ctx, rounds.length);
-    if (pageRequest === undefined || lookupRequest === undefined) break;
+  return yield* confirmSuspect<TestResult<DatabaseStateKind>>(MAX_QUIET_ROUNDS, function* (round) {
+    const [pageRequest, lookupRequest] = nodeRequestsFor(ctx, round);
+    if (pageRequest === undefined || lookupRequest === undefined) return 'give-up';
     const page = yield* observe(pageRequest);
-    const [statement, lookUp] = yield* observeAll([repeatedTokenLookup(rounds.length), lookupRequest]);
-    if (statement === undefined || lookUp === undefined) break;
-    if (isSlow(spanLengthMs(spanOf(statement)), 'response')) lastLateRound = rounds.length;
+    const [statement, lookUp] = yield* observeAll([repeatedTokenLookup(round), lookupRequest]);
+    if (statement === undefined || lookUp === undefined) return 'give-up';
+    const isLate = isSlow(spanLengthMs(spanOf(statement)), 'response');
     rounds.push({ page, statement, lookUp });
     const roundCount = rounds.length;
     const [statementPauses, lookupPauses] = [pausesIn(rounds, 'statement'), pausesIn(rounds, 'lookUp')];
@@ -163,7 +145,7 @@ export function* judgeStalls(ctx: CheckContext, responses: Responses): Judging<T
     // A busy machine delays pages too, so the lookups must be late at least twice as often as the pages.
     const hasTooFewLateLookups = lookupPauses.moments < Math.max(MIN_LATE_LOOKUPS, 2 * lookupPauses.elsewhere);
     const isAlwaysSlow = statementPauses.moments === roundCount;
-    if (hasTooFewLateStatements || hasTooFewLateLookups || isAlwaysSlow) continue;
+    if (hasTooFewLateStatements || hasTooFewLateLookups || isAlwaysSlow) return isLate ? 'late' : 'on-time';
     const data = {
       stalls: true,
       delay: 'pauses',
@@ -173,12 +155,7 @@ export function* judgeStalls(ctx: CheckContext, responses: Responses): Judging<T
       lateNodes: lookupPauses.moments,
     } as const;
     const reason = `${data.late} of ${roundCount} identical statements were late, by up to ${data.ms} ms; nodes were late ${data.lateNodes} times on requests that need MySQL`;
-    return fail(
-      'slow',
-      reason,
-      statementPauses.late.map(({ key }) => key),
-      data,
-    );
-  }
-  return undefined;
+    const evidence = statementPauses.late.map(({ key }) => key);
+    return { proof: fail('slow', reason, evidence, data) };
+  });
 }

@@ -10,6 +10,7 @@ import { quantile } from '../../../patterns/quantile.js';
 import type { NodeHealthKind } from '../../verify/node-health/kind.js';
 import { withoutQueuedRequests } from '../queued-requests.js';
 import { notBehindLongResponses } from '../repeated-reads.js';
+import { confirmSuspect, MAX_CONFIRMATION_ROUNDS } from '../window.js';
 import { nodeExchanges } from './traffic.js';
 import { watchNode } from './watch.js';
 
@@ -18,15 +19,13 @@ import { watchNode } from './watch.js';
 
 /** At most this many healthy nodes are used as controls. */
 export const MAX_PAUSE_CONTROLS = 2;
-/** A node that seems to pause is watched together with the controls for at most this many rounds (about 15 s). */
-const MAX_ROUNDS = 60;
 /** A single request per round would too often miss a link that delays 1 packet in 10. */
 const REQUESTS_PER_ROUND = 3;
 /** The maximum number of extra requests for one node. */
-export const MAX_PAUSE_REQUESTS = MAX_ROUNDS * REQUESTS_PER_ROUND;
+export const MAX_PAUSE_REQUESTS = MAX_CONFIRMATION_ROUNDS * REQUESTS_PER_ROUND;
 const ROUND_INTERVAL_MS = 250;
 /** Watching stops after this many rounds (6 s) without a pause. */
-const MAX_QUIET_ROUNDS = 24;
+const MAX_QUIET_ROUNDS = 25;
 
 /** Builds the `GET /` requests that one node gets in one round, each on a new connection. */
 const roundRequests = (ctx: CheckContext, node: string, round: number): readonly HttpRequest[] =>
@@ -79,25 +78,22 @@ function* watchWithControls(
   ctx: CheckContext,
   nodes: readonly string[],
   earlierTraffic: EarlierTraffic,
-): Judging<ReturnType<typeof comparePauses>> {
+): Judging<ReturnType<typeof comparePauses> | undefined> {
   let trafficPerNode = yield* together(nodes.map((node) => watchNode(ctx, node, earlierTraffic(node))));
-  let knownPauseCount = 0;
-  let lastPauseRound = 0;
-  for (let round = 0; round < MAX_ROUNDS; round += 1) {
-    const { pauseCount, controlPauseCount, pausesMoreOften } = comparePauses(ctx, trafficPerNode);
-    if (pauseCount > knownPauseCount) {
-      knownPauseCount = pauseCount;
-      lastPauseRound = round;
-    }
-    const isDecided = pausesMoreOften || controlPauseCount > pauseCount;
-    if (isDecided || round - lastPauseRound >= MAX_QUIET_ROUNDS) break;
+  let comparison = comparePauses(ctx, trafficPerNode);
+  const isDecided = (): boolean => comparison.pausesMoreOften || comparison.controlPauseCount > comparison.pauseCount;
+  if (isDecided()) return comparison;
+  return yield* confirmSuspect<typeof comparison>(MAX_QUIET_ROUNDS, function* (round) {
     const observations = yield* observeAll(nodes.flatMap((node) => roundRequests(ctx, node, round)));
     trafficPerNode = trafficPerNode.map((exchanges, index) => {
       const observationsOfNode = observations.slice(index * REQUESTS_PER_ROUND, (index + 1) * REQUESTS_PER_ROUND);
       return [...exchanges, ...nodeExchanges(observationsOfNode)];
     });
-  }
-  return comparePauses(ctx, trafficPerNode);
+    const knownPauses = comparison.pauseCount;
+    comparison = comparePauses(ctx, trafficPerNode);
+    if (isDecided()) return { proof: comparison };
+    return comparison.pauseCount > knownPauses ? 'late' : 'on-time';
+  });
 }
 
 /**
@@ -119,7 +115,7 @@ export function* judgePauses(
   const unqueued = withoutQueuedRequests(ctx, exchanges, controlTraffic);
   if (!seemsToPause(notBehindLongResponses(unqueued, controlTraffic.flat()))) return undefined;
   const comparison = yield* watchWithControls(ctx, [node, ...controls], earlierTraffic);
-  if (!comparison.pausesMoreOften || !comparison.exceedsJitter) return undefined;
+  if (!comparison?.pausesMoreOften || !comparison.exceedsJitter) return undefined;
   const { pauseCount, controlPauseCount, responseCount, late, longestMs } = comparison;
   const reason = `${node} was late ${pauseCount} times in ${responseCount} responses, by up to ${longestMs} ms; other nodes ${controlPauseCount} times`;
   const evidence = late.map(({ request }) => request.key);

@@ -9,10 +9,10 @@ import { judgeWrites } from './writes.js';
 
 const CHECK = 'redis-health';
 /**
- * The watch (see below) needs 7 requests: 1 to start, 1 to write test keys, 4 to read its results and 1 final command. Comparison requests to
+ * The watch (see below) needs 8 requests: 1 to start, 1 to write test keys, 5 to read its results and 1 final command. Comparison requests to
  * the nodes (`MAX_CONTROLS`) and lookups of cache entries (`MAX_ENTRIES`) are counted separately.
  */
-const MAX_WATCH_REQUESTS = 7;
+const MAX_WATCH_REQUESTS = 8;
 
 /** Maps the name of each test case (its `part`) to the function that evaluates it. */
 const JUDGES = { writes: judgeWrites, keys: judgeKeyRetention, latency: judgeLatency } as const;

@@ -74,7 +74,7 @@ function reportIn({ outcome, question: request }: Observation): StoreWatch {
   return watch ?? end(needMissing('a watch', 'Redis was not watched in this run'));
 }
 
-/** Whether a long pause or intermittent failures call for a confirmation period. A quick run, which may not repeat reads, never has one for these. */
+/** Whether a long pause or intermittent failures call for a confirmation period. A read-only run, which may not repeat reads, never has one for these. */
 function needsConfirmation(ctx: CheckContext, { looks: polls = [], writes }: StoreWatch, slowReplies: readonly SlowReply[]): boolean {
   if (!mayRepeatReads(ctx) || polls.length === 0) return false;
   const refusesAllWrites = writes.refused > 0 && writes.refused === writes.tried;
@@ -83,6 +83,13 @@ function needsConfirmation(ctx: CheckContext, { looks: polls = [], writes }: Sto
   // Failed writes are not intermittent if Redis refuses all of them.
   const hasIntermittentFailure = failedKinds.some((kind) => kind !== 'writes' || !refusesAllWrites);
   return hasLongPause || hasIntermittentFailure;
+}
+
+function* wasSuspectInWindow(ctx: CheckContext, startMs: number): Judging<boolean> {
+  if (!mayRepeatReads(ctx)) return false;
+  const { outcome } = yield* observe({ ...redisRequest({ name: 'watched', afterMs: 0 }, 'after the window'), isOptional: true });
+  const watch = outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch : undefined;
+  return watch !== undefined && needsConfirmation(ctx, watch, lateReplies(watch, startMs));
 }
 
 /** Runs a second confirmation period if the first had a long pause but no proof. Pauses that are seconds apart are too few in one period. */
@@ -139,8 +146,11 @@ export const watchRedis = sharedAcrossCases(
   function* (ctx, _: undefined): Judging<WatchSummary> {
     const { began: start, look: reportRequest, first: firstReport } = yield* watchUntilRunEnds(ctx);
     const firstSlowReplies = lateReplies(firstReport, start.atMs);
-    if (firstSlowReplies.length < MIN_SLOW_REPLIES_TO_CONFIRM && !needsConfirmation(ctx, firstReport, firstSlowReplies))
-      return { watch: firstReport, late: firstSlowReplies, again: undefined, responses: yield* afterAll(), evidence: [reportRequest.key] };
+    if (firstSlowReplies.length < MIN_SLOW_REPLIES_TO_CONFIRM && !needsConfirmation(ctx, firstReport, firstSlowReplies)) {
+      const responses = yield* afterAll();
+      if (!(yield* wasSuspectInWindow(ctx, start.atMs)))
+        return { watch: firstReport, late: firstSlowReplies, again: undefined, responses, evidence: [reportRequest.key] };
+    }
     const confirmation = redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'again', ORIGINAL_CONFIRMATION);
     const [observation] = yield* observeAll([confirmation, ...controlRequests(ctx)]);
     const watch = observation === undefined ? firstReport : reportIn(observation);
