@@ -10,6 +10,7 @@ import { caseId } from '../model/case-id.js';
 import { checkPages } from '../model/package-info.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import { allChecks, checkById } from './registry.js';
+import { stageOf } from './stages.js';
 
 const page = (id: string): string => checkPages().get(id) ?? '';
 
@@ -33,6 +34,11 @@ describe.each(allChecks)('$id', (check) => {
     for (const section of ['What it probes', 'Passes when', 'Fails when', 'First check'])
       expect(text).toMatch(new RegExp(`^## ${section}\\n\\n\\S`, 'm'));
     expect(text).toMatch(new RegExp(`^# ${check.id}: \\S`));
+  });
+
+  test('has a folder in the stage of each of its test cases', () => {
+    for (const testCase of check.cells(context()))
+      expect(existsSync(new URL(`./${stageOf(testCase)}/${check.id}`, import.meta.url)), caseId(testCase)).toBe(true);
   });
 
   test('is found by its id and titled as a statement', () => {

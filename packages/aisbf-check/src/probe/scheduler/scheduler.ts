@@ -6,6 +6,7 @@ import type { Session } from '../session.js';
 import { type PlannedCase, startTestCases } from './collect-probes.js';
 import { Constraints } from './constraints.js';
 import { PendingProbes } from './pending-probes.js';
+import { StageOrder } from './stage-order.js';
 
 /** A round is one wave of probes and their responses. No check needs nearly this many, so the limit only stops a defective check. */
 const MAX_ROUNDS = 250;
@@ -38,13 +39,17 @@ export async function sendAll(
   createGenerator: (planned: PlannedCase) => Judging<unknown>,
   inspector?: Inspector,
 ): Promise<string | undefined> {
-  const collect = startTestCases(session, planned, createGenerator);
+  const stages = new StageOrder(session.cluster);
+  const collect = startTestCases(session, planned, (one) => stages.track(one.cell, createGenerator(one)));
   const pending = new PendingProbes(session);
   const constraints = new Constraints();
   const isInspectionDue = (): boolean => inspector !== undefined && mayInspect(session) && inspector.isDue(pending.isIdle);
   // After an interruption all probes start at once, and are recorded as skipped.
-  const startable = (wanted: readonly ProbeRequest[]): readonly ProbeRequest[] =>
-    wanted.length === 0 || session.signal.aborted ? wanted : constraints.startable(wanted, pending.activity());
+  const startable = (wanted: readonly ProbeRequest[]): readonly ProbeRequest[] => {
+    if (wanted.length === 0 || session.signal.aborted) return wanted;
+    const activity = pending.activity();
+    return constraints.startable(stages.due(wanted, activity.awaited), activity);
+  };
   // False while every probe that was collected so far has been started.
   let mustCollectAll = false;
   let maxRounds = MAX_ROUNDS;

@@ -1,0 +1,65 @@
+import { stageOf } from '../../checks/stages.js';
+import type { Cluster } from '../../cluster-file/cluster.js';
+import type { Judging } from '../../engine/judging.js';
+import type { ProbeRequest } from '../../model/probe-request.js';
+import type { TestCase } from '../../model/test-case.js';
+import { declaredSpecNameOf } from '../../specs/short-forms.js';
+import { PHASE, phaseOf } from './phase.js';
+
+type Probes = readonly ProbeRequest[];
+
+/** Risky probes may get this client banned or a provider disabled, so they follow the ordinary probes of every stage. */
+const TURN = { specs: 0, verify: 1, audit: 2, watch: 3, risky: 4, window: 5 } as const;
+
+/** Returns the turn of a probe, or undefined if it may start at any time. */
+function turnOf(probe: ProbeRequest, caseTurn: number, isAfterLoad: boolean): number | undefined {
+  if (probe.step?.isFollowUp === true) return TURN.specs;
+  const phase = phaseOf(probe);
+  const isRisky = phase >= PHASE.providerFailures;
+  if (isAfterLoad && (isRisky || caseTurn === TURN.watch)) return TURN.window;
+  if (isRisky) return TURN.risky;
+  // Watchers compare the stores before and after the load.
+  if (caseTurn === TURN.watch && (probe.kind === 'sql' || probe.kind === 'redis')) return undefined;
+  // The sample of the balancer is one sequence, whichever check waits for it.
+  if (probe.kind === 'http' && probe.inTurn === true) return TURN.watch;
+  // These reads and test rows prepare the proofs that share a chat with the specs.
+  return caseTurn === TURN.verify && phase < PHASE.directChats ? TURN.specs : caseTurn;
+}
+
+/** Holds back the probes of a stage until the earlier stages need none. The test cases all run from the start, as they do in a replay. */
+export class StageOrder {
+  readonly #turns = new Map<string, number>();
+
+  constructor(readonly cluster: Cluster) {}
+
+  /** Runs a test case and notes the turn of its probes. A shared probe gets the earliest turn. */
+  *track<T>(testCase: TestCase, generator: Judging<T>): Judging<T> {
+    const caseTurn = declaredSpecNameOf(this.cluster, testCase) === undefined ? TURN[stageOf(testCase)] : TURN.specs;
+    let isAfterLoad = false;
+    let step = generator.next();
+    while (step.done !== true) {
+      isAfterLoad ||= step.value.length === 0;
+      for (const probe of step.value) {
+        const turn = turnOf(probe, caseTurn, isAfterLoad);
+        if (turn !== undefined && turn < this.#turnOfKey(probe)) this.#turns.set(probe.key, turn);
+      }
+      step = generator.next(yield step.value);
+    }
+    return step.value;
+  }
+
+  /** Returns the wanted probes whose turn has come. */
+  due(wanted: Probes, pending: Probes): Probes {
+    const current = [...wanted, ...pending].reduce((earliest, probe) => Math.min(earliest, this.#turnOf(probe)), Number.POSITIVE_INFINITY);
+    return wanted.filter((probe) => !this.#turns.has(probe.key) || this.#turnOf(probe) === current);
+  }
+
+  /** A bracket starts with the request that it encloses, which would otherwise be sent twice. */
+  #turnOf(probe: ProbeRequest): number {
+    return Math.min(this.#turnOfKey(probe), ...(probe.kind === 'bracket' ? probe.stimuli.map((one) => this.#turnOfKey(one)) : []));
+  }
+
+  #turnOfKey({ key }: ProbeRequest): number {
+    return this.#turns.get(key) ?? Number.POSITIVE_INFINITY;
+  }
+}
