@@ -103,6 +103,14 @@ test('other checks run only if the options name them', async () => {
   expect(countListings()).toBeGreaterThan(0);
 });
 
+test('quick leaves out the later stages and says so, unless a failure needs them', async () => {
+  const leftOut = expect.stringMatching(/^Not tested: audit and watch /);
+  expect((await run('name: a, request: GET /', '', { quick: true })).notices).toContainEqual(leftOut);
+  const failed = await run(FAILING, '', { quick: true });
+  expect(failed.outcome.state).toBe('failed');
+  expect(failed.notices).not.toContainEqual(leftOut);
+});
+
 test('routes and consistency are tests of the cluster file', async () => {
   await using fake = await startFakeAisbf();
   vi.stubEnv('FAKE_TOKEN', fake.globalToken);

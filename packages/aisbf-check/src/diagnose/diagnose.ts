@@ -156,7 +156,8 @@ export function diagnoseFully(
     return findingOf(view, withTimeouts(view, detailed));
   };
   const beforeWaivers = [...claims.map(describeClaim), ...coverageFindingsOf(view), ...findingsOfUnclearSpecs(view)];
-  const isPartialRun = isFilteredOrShard(view.record.started) || missingShardsIn(view.record).length > 0;
+  const isPartialRun =
+    isFilteredOrShard(view.record.started) || view.record.planned?.leftOut !== undefined || missingShardsIn(view.record).length > 0;
   const findings = applyWaivers(view.ctx.cluster, beforeWaivers, now, isPartialRun);
   // applyWaivers keeps the order and only appends findings, so each claim has the index of its finding.
   const causes = claims.flatMap((claim, index): readonly Cause[] => {

@@ -1,10 +1,12 @@
 import { pick } from 'es-toolkit';
+import { stageOf } from '../checks/stages.js';
+import type { Cluster } from '../cluster-file/cluster.js';
 import type { Check, CheckContext, Cost } from '../engine/check.js';
 import { costCounter } from '../engine/cost-parts.js';
 import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import type { InapplicableCheck, Planned } from '../record/events.js';
-import { specNameOf } from '../specs/short-forms.js';
+import { declaredSpecNameOf, specNameOf } from '../specs/short-forms.js';
 import { contractRequests, declaredContract, testsTokens } from './detect-contract.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
 import { spreadIdentities } from './scheduler/spread-identities.js';
@@ -44,6 +46,12 @@ export function isCaseSelected(selection: Selection | undefined, testCase: TestC
     return value !== undefined && wanted.includes(value);
   });
 }
+
+/** A quick run never leaves out what the cluster file expects or requires. */
+export const isInQuickRun = (cluster: Cluster, testCase: TestCase): boolean =>
+  stageOf(testCase) === 'verify' ||
+  declaredSpecNameOf(cluster, testCase) !== undefined ||
+  cluster.require?.includes(testCase.check) === true;
 
 /** Counts the requests that detect which AISBF release and API (the contract) the nodes have. */
 const countDetectionRequests = ({ cluster }: CheckContext, checks: readonly Check[]): number =>

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { omit, pick } from 'es-toolkit';
+import { omit, partition, pick } from 'es-toolkit';
 import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
@@ -20,7 +20,7 @@ import { redactResult } from '../record/redact-stored.js';
 import { type ContractChoice, contractRequests, decidedEvent, declaredContract, detectContract, testsTokens } from './detect-contract.js';
 import { HeldOutput } from './held-output.js';
 import type { RunSnapshot, RunSnapshotReader } from './interim.js';
-import { planRun, type Selection } from './plan.js';
+import { isInQuickRun, planRun, type Selection } from './plan.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
 import { Channel } from './scheduler/recording/channel.js';
 import { type ChooseRepeats, repeatCases } from './scheduler/repeat-cases.js';
@@ -28,9 +28,12 @@ import { type Inspector, sendAll } from './scheduler/scheduler.js';
 import { sendBatch } from './scheduler/send-batch.js';
 import { Session } from './session.js';
 import type { ShardOf } from './shard.js';
+import { isBalancerFine } from './spot-check.js';
 import type { FailedCall } from './targets/provider-guard.js';
 import { type OnPending, type OnWaiting, watchWaiting } from './targets/watch-waiting.js';
 import { describeThrown } from './transports/error-codes.js';
+
+export type IsSettled = (soFar: RunRecord, results: ReadonlyMap<CaseId, TestResult>) => boolean;
 
 export interface RunOptions {
   /** Row names are derived from it. The default is random. */
@@ -63,6 +66,8 @@ export interface RunOptions {
   readonly failedProviders?: readonly FailedCall[] | undefined;
   /** Chooses the test cases to run again, once all have a result. Without it nothing is repeated. */
   readonly chooseRepeats?: ChooseRepeats;
+  /** Makes the run quick: it ends after the first stage if this returns true. */
+  readonly isSettled?: IsSettled | undefined;
   /** The start time to record. The default is the current time. */
   readonly now?: Date;
 }
@@ -72,7 +77,7 @@ export interface RunOptions {
  * 1. `run-started`
  * 2. the responses that detect the contract, and then `contract-decided`
  * 3. `planned`
- * 4. all other responses
+ * 4. all other responses, and `planned` again if a quick run goes on after its first stage
  * 5. `run-ended`
  *
  * Events hold no secret. Leaving the iteration early interrupts the run and waits for the clean-up.
@@ -100,7 +105,7 @@ async function executeRun(
   signal: AbortSignal,
   emit: (event: RunEvent) => void,
 ): Promise<void> {
-  const { selection, vantage, replayOf, shard, now: begin = new Date() } = options;
+  const { selection, vantage, replayOf, shard, isSettled, now: begin = new Date() } = options;
   const toolVersion = packageInfo().version;
   const baseSeed = options.seed ?? randomBytes(8).toString('hex');
   // Runs on other machines get other seeds, so that their prompts and test rows differ from those of this run.
@@ -116,7 +121,7 @@ async function executeRun(
     cluster: omit(cluster, ['notify']),
     checks: checkVersions,
     ...(selection ? { selection } : {}),
-    ...omitUndefined({ vantage, replayOf }),
+    ...omitUndefined({ vantage, replayOf, quick: isSettled && true }),
     ...(shard === undefined ? {} : { shard: { ...shard, run: baseSeed } }),
   };
   const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started };
@@ -154,15 +159,14 @@ async function executeRun(
       ...omitUndefined({ share }),
       ...pick(plan, ['completionsForAll']),
     };
-    emit(planned);
     output.plan(cluster, planned.cells);
     // If chats were dropped to fit the budget, checks must know which single identity still calls each route on each node.
     const soleCallers = soleCallersIn(planned);
     const ctx: CheckContext = { ...planningContext, ...omitUndefined({ soleCallers }) };
     const results = new Map<CaseId, TestResult>();
     // A test case is a generator: it yields the probes that it needs, and the scheduler resumes it with their responses.
-    const runTestCase = function* ({ check, cell: testCase }: PlannedCase) {
-      const generator = judgeCase(check, testCase, ctx);
+    const runTestCase = function* ({ check, cell: testCase }: PlannedCase, context: CheckContext) {
+      const generator = judgeCase(check, testCase, context);
       // For a check that the user wrote, the session notes the requested paths, and records the responses of those paths in full.
       const trackedGenerator = userChecks.has(check) ? session.listings.watchOwnCheck(generator) : generator;
       const result = yield* trackedGenerator;
@@ -174,9 +178,31 @@ async function executeRun(
     const { chooseRepeats, interim } = options;
     const firstEvents = { started: runStarted, decided: contractDecided, planned };
     const inspector = interim && inspectorOf(session, interim, firstEvents, results);
-    stopReason = await sendAll(session, plannedCases, runTestCase, inspector);
+    const sendCases = (cases: readonly PlannedCase[]) => {
+      // Shared generators are cached by context, and must see the responses of the later stages too.
+      const context = { ...ctx };
+      for (const { cell } of cases) results.delete(caseId(cell));
+      return sendAll(session, cases, (one) => runTestCase(one, context), inspector);
+    };
+    const [first, later] = partition(plannedCases, ({ cell }) => isSettled === undefined || isInQuickRun(cluster, cell));
+    let needsAllStages = true;
+    if (isSettled !== undefined && later.length > 0) {
+      const firstPlan = { ...planned, cells: first.map(({ cell }) => cell), leftOut: later.map(({ cell }) => cell) };
+      emit(firstPlan);
+      stopReason = await sendCases(first);
+      const ended = endedEvent(session, begin, session.loadMonitor.health(), undefined);
+      const soFar = { ...firstEvents, planned: firstPlan, observations: [...session.seen.all()], ended };
+      if (stopReason !== undefined || session.signal.aborted) needsAllStages = false;
+      else if (session.loadMonitor.runUnmeasured(() => isSettled(soFar, results)))
+        needsAllStages = !(await isBalancerFine(session, later, ctx));
+    }
+    if (needsAllStages) {
+      emit(planned);
+      // A spec that has ended learns nothing from the later stages.
+      stopReason = await sendCases(plannedCases.filter(({ cell }) => cell.check !== SPECS_CHECK || !results.has(caseId(cell))));
+    }
     // All test cases have a result now, unless the run was stopped. The caller may choose some of them to run again.
-    if (stopReason === undefined && chooseRepeats !== undefined) {
+    if (needsAllStages && stopReason === undefined && chooseRepeats !== undefined) {
       const choose = (soFar: RunRecord, maxRequests: number) => chooseRepeats(soFar, results, maxRequests);
       stopReason = await repeatCases(session, plannedCases, ctx, firstEvents, choose);
     }

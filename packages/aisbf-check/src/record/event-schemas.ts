@@ -103,6 +103,7 @@ const plannedShape = z.looseObject({
   type: z.literal('planned'),
   // In all events, a "cell" is a test case.
   cells: z.array(testCase),
+  leftOut: z.array(testCase).exactOptional(),
   notApplicable: z.array(z.looseObject({ check: z.string(), why: z.string(), missingSetting: z.string().nullable().exactOptional() })),
   worstCase: cost,
   // For a shard: the indexes (`places`) of its test cases in the plan of the whole run, and the size of that plan (`of`).
@@ -163,6 +164,7 @@ export const startedShape = z.looseObject({
   shard: z.looseObject({ index: z.int().min(1), of: z.int().min(1), run: z.string() }).exactOptional(),
   // The location from which the probes were sent.
   vantage: z.string().exactOptional(),
+  quick: z.boolean().exactOptional(),
   replayOf: z.string().exactOptional(),
   unknownChecks: z.array(z.string()).exactOptional(),
   compared: comparedShape.exactOptional(),

@@ -28,6 +28,8 @@ export interface RunStarted {
   readonly checks: readonly { readonly id: string; readonly version: number }[];
   /** The filters of the command line. It is absent if the run covers everything. */
   readonly selection?: Readonly<Record<string, readonly string[]>>;
+  /** Set if the run may end after its first stage. */
+  readonly quick?: boolean;
   /** Identifies this shard, if the test cases of the run are split over several machines. */
   readonly shard?: Shard;
   /** The name of the location that sent the probes, if the cluster is probed from several. */
@@ -72,6 +74,8 @@ export interface InapplicableCheck {
 export interface Planned {
   readonly type: 'planned';
   readonly cells: readonly TestCase[];
+  /** The test cases that a quick run leaves out. If it goes on, a second plan replaces this one. */
+  readonly leftOut?: readonly TestCase[];
   readonly notApplicable: readonly InapplicableCheck[];
   readonly worstCase: { readonly requests: number; readonly completions: number };
   /** For a shard: the indexes (`places`) of its test cases in the plan of the whole run, and the size of that plan (`of`). */

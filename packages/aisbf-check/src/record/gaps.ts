@@ -6,6 +6,9 @@ import type { RunRecord, RunStarted } from './events.js';
 /** Whether a run has only some of the test cases, because it was filtered or is a shard. */
 export const isFilteredOrShard = ({ selection, shard }: RunStarted): boolean => selection !== undefined || shard !== undefined;
 
+/** Whether a quick run left out test cases of this check. */
+export const isLeftOut = ({ planned }: RunRecord, check: string): boolean => planned?.leftOut?.some((one) => one.check === check) === true;
+
 /** Shards that a merged record lacks. */
 export interface Gap {
   /** The location that these shards would have sent their probes from. */

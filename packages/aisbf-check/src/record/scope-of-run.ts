@@ -6,7 +6,7 @@ import type { RunStarted } from './events.js';
  * The fields that show that a run covered only a part of the cluster: its filters, its shard, the location that it probed from
  * (`vantage`), and the record whose failures it repeats (`replayOf`).
  */
-export type Narrowed = Pick<RunStarted, 'selection' | 'shard' | 'vantage' | 'replayOf'>;
+export type Narrowed = Pick<RunStarted, 'selection' | 'quick' | 'shard' | 'vantage' | 'replayOf'>;
 
 /**
  * Describes the selected checks as a `--check` option, or the other checks as a `--skip` option if their list is shorter.
@@ -36,7 +36,7 @@ function specOptions(names: readonly string[]): readonly string[] {
  *
  * @param checks all checks of the cluster
  */
-export function scopeOf({ selection, shard, vantage, replayOf }: Narrowed, checks: readonly { readonly id: string }[]): string {
+export function scopeOf({ selection, quick, shard, vantage, replayOf }: Narrowed, checks: readonly { readonly id: string }[]): string {
   // The original record determines the test cases of a replay, so its name is enough.
   if (replayOf !== undefined) return `replay of ${replayOf}`;
   const { check: selectedChecks, spec: selectedSpecs, ...otherFilters } = selection ?? {};
@@ -45,6 +45,7 @@ export function scopeOf({ selection, shard, vantage, replayOf }: Narrowed, check
   if (selectedSpecs !== undefined) options.push(...specOptions(selectedSpecs));
   else if (selectedChecks !== undefined) options.push(...checkOptions(selectedChecks, checkIds));
   for (const [name, ids] of Object.entries(otherFilters)) options.push(`--${name} ${ids.toSorted().join()}`);
+  if (quick === true) options.push('--quick');
   if (vantage !== undefined) options.push(`--vantage ${vantage}`);
   if (shard !== undefined) options.push(`--shard ${shard.index}/${shard.of}`);
   return options.join(' ');

@@ -59,7 +59,8 @@ export function stepAfterPass(view: RunView, additions: readonly Addition[]): st
     const viewWithPermission = { ...view, ctx: { ...ctx, cluster } };
     return `test more (${permission.description}): ${rerunDiagnoseCommand(viewWithPermission, noFilters)}`;
   }
-  if (isFilteredOrShard(record.started)) return `test everything: ${rerunDiagnoseCommand(view, noFilters)}`;
+  if (isFilteredOrShard(record.started) || record.planned?.leftOut !== undefined)
+    return `test everything: ${rerunDiagnoseCommand(view, noFilters)}`;
   // A setting that enables only one check is not suggested. Such a setting is usually rare, like a rate limit.
   const example = additions.find(({ checks }) => checks.length > 1)?.example;
   return example === undefined ? `run it before each deployment: ${rerunGateCommand(view)}` : `add to the cluster file: ${example}`;

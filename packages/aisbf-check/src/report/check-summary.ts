@@ -2,6 +2,7 @@ import type { Check } from '../engine/check.js';
 import { casesOfCheck } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { ResultStatus } from '../model/test-result.js';
+import { isLeftOut } from '../record/gaps.js';
 import type { CheckSummary } from './document.js';
 import { hasRemedy } from './remedies.js';
 
@@ -45,6 +46,7 @@ function summaryOf(view: RunView, id: string, checks: readonly Check[]): CheckSu
   const reasonInPlan = planned?.notApplicable.find(({ check }) => check === id)?.why;
   const notApplicableReason = reasonInPlan ?? commonestReason(cases, 'not-applicable');
   if (notApplicableReason !== null) return { id, verdict: 'not-applicable', cells: counts, reason: notApplicableReason };
+  if (isLeftOut(view.record, id)) return { id, verdict: 'not-evaluated', cells: counts, reason: 'left out by --quick', hasRemedy: true };
   const skipReason = planned === undefined ? 'the run ended before this check was planned' : 'none of its test cases is selected';
   return { id, verdict: 'not-evaluated', cells: counts, reason: skipReason, hasRemedy: false };
 }

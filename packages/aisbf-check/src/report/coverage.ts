@@ -1,3 +1,4 @@
+import { stageOf } from '../checks/stages.js';
 import { settingMissingForCanary } from '../checks/verify/shared-database/canary-row.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { CheckContext } from '../engine/check.js';
@@ -9,6 +10,7 @@ import { type Coverage, EVERY_IDENTITY, type NotCovered } from './coverage-summa
 import type { CheckSummary } from './document.js';
 import { needsSetting } from './remedies.js';
 import { untestedForms } from './request-forms.js';
+import { plural } from './words.js';
 
 /*
  * Lists the areas of a cluster that a run did not test, each with the reason or the remedy. A `JudgedCase` is a test case (`cell`) with its
@@ -81,6 +83,14 @@ function identityCoverage({ record: { planned, started } }: RunView): readonly N
   ];
 }
 
+/** Reports the stages that a quick run left out. */
+export function stageCoverage({ record }: RunView): readonly NotCovered[] {
+  const leftOut = record.planned?.leftOut ?? [];
+  if (leftOut.length === 0) return [];
+  const area = [...new Set(leftOut.map(stageOf))].sort().join(' and ');
+  return [{ area, declare: `--quick left out ${plural(leftOut.length, 'test case')}`, example: 'aisbf-check gate', remedy: null }];
+}
+
 /** Returns how much of the cluster the run tested, and what the user could add to test the remaining areas. */
 export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): Coverage {
   const { cells: testCases } = view;
@@ -104,6 +114,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
     evaluated: summaries.filter(({ cells: counts }) => counts.pass + counts.fail > 0).length,
     of: summaries.length,
     notCovered: [
+      ...stageCoverage(view),
       ...databaseCoverage(view.ctx),
       ...cacheCoverage(cluster, casesOfCheck('shared-cache')),
       ...(hasBalancer ? missingSettingOf('nodes behind the balancer', nodeViaBalancerCases) : [needsSetting('balancer', 'entry')]),

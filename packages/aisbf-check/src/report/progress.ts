@@ -94,6 +94,7 @@ export function createProgress(out: ProgressStream): Progress {
       temporaryLines += 1;
     }
   };
+  let isPlanned = false;
   let lastTarget = '';
   let waitingFor: readonly string[] = [];
   const showStatus = (): void => {
@@ -136,7 +137,9 @@ export function createProgress(out: ProgressStream): Progress {
         if (!kept.has(fingerprintOf(finding))) note(`revised by later responses: ${oneLine(finding.title)}`);
     },
     event(event) {
-      if (event.type === 'planned') {
+      if (event.type === 'planned' && isPlanned) note('the first stage left a doubt, so audit and watch follow');
+      else if (event.type === 'planned') {
+        isPlanned = true;
         const { cells: testCases } = event;
         const { requests, completions: maxCompletions } = event.worstCase;
         note(

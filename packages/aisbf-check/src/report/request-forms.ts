@@ -104,7 +104,7 @@ function trafficOf(view: RunView, entry: Traffic['entry']): Traffic {
 
 /** Lists the kinds of request that the run did not send, directly or through the balancer. Returns none for a shard or a deliberately narrowed run. */
 export function untestedForms(view: RunView): readonly NotCovered[] {
-  if (isFilteredOrShard(view.record.started)) return [];
+  if (isFilteredOrShard(view.record.started) || view.record.planned?.leftOut !== undefined) return [];
   const usedEntries = [trafficOf(view, 'direct'), trafficOf(view, 'balancer')].filter(({ sent }) => sent.length > 0);
   return REQUEST_FORMS.flatMap(({ name, isTested, applies = () => true, missingSetting }) => {
     const untested = usedEntries.filter((traffic) => applies(traffic) && !isTested(traffic));

@@ -3,6 +3,7 @@ import type { RunView } from '../judge/run-view.js';
 import { spentBy } from '../record/spent.js';
 import { lacksSettingOrPermission } from './additions.js';
 import { convergenceOf, convergenceTable } from './convergence.js';
+import { stageCoverage } from './coverage.js';
 import { EVERY_IDENTITY } from './coverage-summary.js';
 import type { Document } from './document.js';
 import { plainTable } from './plain-table.js';
@@ -83,6 +84,12 @@ export function renderIdentityGap({ verdict, coverage }: Document, style: Style,
   if (verdict !== 'fail' || gap === undefined) return '';
   const { area, declare: reason, example: setting } = gap;
   return renderNote('not tested', `${area}: ${reason}; to test all, set ${setting}`, style, width);
+}
+
+/** A failed run has no headline that could say what `--quick` left out. */
+export function renderLeftOut(view: RunView, { verdict }: Document, style: Style, width: number): string {
+  const [gap] = stageCoverage(view);
+  return verdict === 'fail' && gap !== undefined ? renderNote('not tested', `${gap.area} (${gap.declare})`, style, width) : '';
 }
 
 export function renderFooter(view: RunView, document: Document): string {

@@ -19,6 +19,7 @@ import {
   renderFlaky,
   renderFooter,
   renderIdentityGap,
+  renderLeftOut,
   renderProblems,
   renderProxy,
   renderRemarks,
@@ -134,6 +135,7 @@ function renderResult(report: Report, { fullFindings, briefFindings }: Detail): 
 
 const renderNotes = ({ view, document, style, width }: Report): string =>
   joinLines(
+    renderLeftOut(view, document, style, width),
     renderIdentityGap(document, style, width),
     renderFlaky(view, style, width),
     renderRemarks(document, style, width),

@@ -108,6 +108,11 @@ export interface RunChecksOptions {
   readonly onTestData?: ((event: TestDataEvent) => void) | undefined;
   /** Stops the run at the first certain finding that fails it. A shard ignores this option, because it reports no findings of its own. */
   readonly first?: boolean | undefined;
+  /**
+   * Ends the run after the stage `verify`, unless a failure needs the stages `audit` and `watch` to find its cause. If it goes on, `onJudged` is
+   * called again for the first stage. A run with `shard` or `vantage` ignores this option, because merged records need equal plans.
+   */
+  readonly quick?: boolean | undefined;
   /** The time that is written to the record, and that decides whether a waiver has expired. The default is the current time. */
   readonly now?: Date | undefined;
 }
@@ -172,7 +177,7 @@ function recordOf(events: readonly RunEvent[], path: string | undefined): RunRec
     throw new Error('Failed to run the checks: the run did not start. Please report this with the output of --debug.');
   // This event says which AISBF release the run expects.
   const [decided] = eventsOfType('contract-decided');
-  const [planned] = eventsOfType('planned');
+  const planned = eventsOfType('planned').at(-1);
   const repeated = eventsOfType('repeated');
   const [ended] = eventsOfType('run-ended');
   return {
@@ -212,7 +217,7 @@ const withCertainFindings = (event: RunEvent, certain: readonly string[] | undef
 async function recordRun(
   { cluster, checks }: Subject,
   options: RunChecksOptions,
-  { run, createRepeatChooser, EarlyFindings }: RunModule,
+  { run, createRepeatChooser, EarlyFindings, createStopRule }: RunModule,
 ): Promise<RunRecord> {
   const events: RunEvent[] = [];
   using limit = timeLimit(options.timeoutMs);
@@ -221,7 +226,9 @@ async function recordRun(
   const wantsEarlyFindings = options.shard === undefined && (options.first === true || options.onFinding !== undefined);
   const earlyFindings = wantsEarlyFindings ? new EarlyFindings(checks, options) : undefined;
   const permissionsForRepeats = options.disambiguate ? cluster.allow : [];
+  const isQuick = options.quick === true && options.shard === undefined && options.vantage === undefined;
   const runOptions = {
+    isSettled: isQuick ? createStopRule(checks, { ...options, now: options.now ?? new Date() }) : undefined,
     ...omitUndefined({
       now: options.now,
       seed: options.seed,

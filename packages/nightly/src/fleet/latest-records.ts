@@ -34,7 +34,7 @@ export async function storedRunsIn(folder: string): Promise<Readonly<Record<stri
       at,
       name: cluster.name,
       addresses: addressesOf(cluster),
-      isNarrowed: selection !== undefined,
+      isNarrowed: selection !== undefined || start.quick === true,
       isReplay: replayOf !== undefined,
       isOfShards: shard !== undefined,
     });

@@ -33,7 +33,7 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
   const problems: string[] = [];
   const ctx = { cluster, contract, seed: '' };
   const plan = planRun(selected.checks, ctx, selectionOf(selected), (text) => problems.push(text), shard);
-  const usual = usualCostOfPlan(plan, ctx);
+  const usual = usualCostOfPlan(plan, ctx, selected.quick);
   const testCases = plan.cells.map(({ cell: testCase }, index) => {
     // In a test case of a user's spec, `part` is the name of the spec.
     const specField = testCase.check === SPECS_CHECK && testCase.part !== undefined ? { spec: testCase.part } : {};

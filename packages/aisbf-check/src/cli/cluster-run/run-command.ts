@@ -3,6 +3,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import type { ShardOf } from '../../probe/shard.js';
 import { createProgress } from '../../report/progress.js';
 import type { ReportFormat } from '../../report/registry.js';
+import { specProgress } from '../../report/specs/spec-progress.js';
 import { plural } from '../../report/words.js';
 import { type RunChecksResult, runChecks, type Subject, subjectOf } from '../../run/run-checks.js';
 import { type RunCommandOptions, recordPath } from '../options/run-options.js';
@@ -74,6 +75,7 @@ async function probeCluster(
   const record = recordPath(options.record, cluster, io);
   const timeoutMs = options.timeout ?? (await plannedTimeout(cluster, selected, options.shard));
   const progress = createProgress(io.stderr);
+  const specs = specProgress(cluster, progress.note);
   using interrupt = onInterrupt(io.stderr);
   try {
     const comparisonOptions = against && (await readBothClusters(against, { signal: interrupt.signal, timeoutMs, now: io.now() }));
@@ -95,8 +97,10 @@ async function probeCluster(
       onEvent(event) {
         // bin/start.js listens on this channel to tune V8 for the size of the run.
         if (event.type === 'planned') channel('aisbf-check:planned').publish({ cases: event.cells.length });
+        if (event.type === 'planned') specs.planned(event.cells);
         progress.event(event);
       },
+      onJudged: specs.judged,
       onFinding: progress.finding,
       onWaiting: progress.waiting,
       onPending: progress.pending,

@@ -16,7 +16,7 @@ import type { SelectionOptions } from '../options/run-options.js';
 import { UsageError } from '../process/exit-codes.js';
 
 /** The checks, nodes, routes, identities and specs that a run is limited to, in the form that `runChecks` takes. */
-export interface Selected extends Pick<RunChecksOptions, 'skipped' | 'nodes' | 'routes' | 'identities' | 'specs'> {
+export interface Selected extends Pick<RunChecksOptions, 'skipped' | 'nodes' | 'routes' | 'identities' | 'specs' | 'quick'> {
   readonly checks: readonly Check[];
 }
 
@@ -93,6 +93,7 @@ export function select(checks: readonly Check[], cluster: Cluster, options: Sele
     routes: options.route,
     identities: options.identity,
     specs: specNames(cluster, options),
+    quick: options.quick,
   };
   const filters = describeFilters(options);
   if (filters !== '' && !leavesTestCases(cluster, selected)) {
@@ -106,5 +107,5 @@ export function select(checks: readonly Check[], cluster: Cluster, options: Sele
 /** Returns the selection and the vantage point (where the run is made from) in the form that a run record stores. */
 export function narrowedBy(selected: Selected, vantage: string | undefined): Narrowed {
   const selection = selectionOf(selected);
-  return omitUndefined({ selection, vantage });
+  return omitUndefined({ selection, vantage, quick: selected.quick });
 }

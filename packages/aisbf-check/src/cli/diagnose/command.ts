@@ -1,6 +1,13 @@
 import { Command } from 'commander';
 import type { AfterRun } from '../cluster-run/run-command.js';
-import { type RunCommandOptions, stopAtFirstOption, withClusterArgument, withRunOptions, withShardOption } from '../options/run-options.js';
+import {
+  quickOption,
+  type RunCommandOptions,
+  stopAtFirstOption,
+  withClusterArgument,
+  withRunOptions,
+  withShardOption,
+} from '../options/run-options.js';
 import type { Io } from '../process/io.js';
 
 /** Runs `diagnose` as the command line would, and passes the exit code to `io.end`. */
@@ -14,6 +21,7 @@ export function diagnoseCommand(io: Io): Command {
   const command = new Command('diagnose').description('probe every node, judge the responses and name the root cause');
   // `--first` ends the run at the first finding that fails it.
   return withShardOption(withRunOptions(withClusterArgument(command)))
+    .addOption(quickOption())
     .addOption(stopAtFirstOption('--first'))
     .action((_file: unknown, options: RunCommandOptions) => diagnose(options, io));
 }

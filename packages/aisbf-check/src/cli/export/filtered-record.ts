@@ -32,13 +32,26 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
   const { started, decided, planned, observations, repeated = [], ended } = record;
   return [
     {
-      ...pick(started, ['type', 'record', 'tool', 'at', 'seed', 'salt', 'checks', 'selection', 'shard', 'vantage', 'unknownChecks']),
+      ...pick(started, [
+        'type',
+        'record',
+        'tool',
+        'at',
+        'seed',
+        'salt',
+        'checks',
+        'selection',
+        'quick',
+        'shard',
+        'vantage',
+        'unknownChecks',
+      ]),
       cluster: filteredCluster(started.cluster, filter),
     },
     // `decided` holds the detected AISBF release.
     ...(decided === undefined ? [] : [pick(decided, ['type', 'contract', 'release', 'quirks', 'why'])]),
     // `planned` and `repeated` list test cases (`cells`).
-    ...(planned === undefined ? [] : [pick(planned, ['type', 'cells', 'notApplicable', 'worstCase', 'share'])]),
+    ...(planned === undefined ? [] : [pick(planned, ['type', 'cells', 'leftOut', 'notApplicable', 'worstCase', 'share'])]),
     ...observations.map(({ question: request, outcome, ...timing }) => ({
       type: 'observed',
       observation: {

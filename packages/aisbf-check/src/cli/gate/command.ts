@@ -1,5 +1,12 @@
 import { Command } from 'commander';
-import { type RunCommandOptions, stopAtFirstOption, withClusterArgument, withRunOptions, withShardOption } from '../options/run-options.js';
+import {
+  quickOption,
+  type RunCommandOptions,
+  stopAtFirstOption,
+  withClusterArgument,
+  withRunOptions,
+  withShardOption,
+} from '../options/run-options.js';
 import type { Io } from '../process/io.js';
 
 /** Defines `gate`, which makes the same run as `diagnose` and also writes the reports that a CI pipeline reads. */
@@ -7,6 +14,7 @@ export function gateCommand(io: Io): Command {
   const command = new Command('gate').description('gate a deployment: the diagnosis with its exit code, and JUnit');
   // `--bail` is an alias of `--first`. Both stop the run as soon as a finding (a diagnosed problem) makes the run fail.
   return withShardOption(withRunOptions(withClusterArgument(command)))
+    .addOption(quickOption())
     .addOption(stopAtFirstOption('--bail').implies({ first: true }))
     .option('--against <file>', 'also fail for configuration that differs from this cluster file or run record; that cluster is only read')
     .option('--junit <file>', 'JUnit XML to write (default: reports/junit.xml)')

@@ -42,6 +42,7 @@ export interface RunCommandOptions extends ReportOptions {
   readonly shard?: ShardOf;
   /** Ends the run at the first finding that fails it. */
   readonly first?: boolean | undefined;
+  readonly quick?: boolean | undefined;
   /** Prints the test cases and their cost, and sends nothing. */
   readonly plan?: true;
   /** Whether requests are repeated to choose between several explanations of a failure. */
@@ -85,7 +86,7 @@ function parseVantageName(value: string): string {
 /** The options that choose the cluster, the permitted side effects and the test cases. */
 export type SelectionOptions = Pick<
   RunCommandOptions,
-  'cluster' | 'proxy' | 'allow' | 'check' | 'skip' | 'node' | 'route' | 'identity' | 'spec' | 'tag'
+  'cluster' | 'proxy' | 'allow' | 'check' | 'skip' | 'node' | 'route' | 'identity' | 'spec' | 'tag' | 'quick'
 >;
 
 /** Adds the options that choose the cluster, the permitted side effects and the test cases. */
@@ -134,6 +135,9 @@ export const withClusterArgument = (command: Command): Command =>
  */
 export const withShardOption = (command: Command): Command =>
   command.option('--shard <i/n>', 'only part i of n, to run the others on other machines and merge the records; needs --seed', parseShard);
+
+export const quickOption = (): Option =>
+  new Option('--quick', 'leave out the stages audit and watch, unless a failure needs them').conflicts(['shard', 'vantage']);
 
 /** Builds the option that ends a run at its first finding. It conflicts with `--shard`, because a shard names no root cause. */
 export const stopAtFirstOption = (flag: '--first' | '--bail'): Option =>

@@ -7,7 +7,7 @@ import type { Allowance, Effect } from '../../model/effect.js';
 import type { Finding } from '../../model/finding.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import type { Severity } from '../../model/test-case.js';
-import { isFilteredOrShard, missingShardsIn } from '../../record/gaps.js';
+import { isFilteredOrShard, isLeftOut, missingShardsIn } from '../../record/gaps.js';
 import { specCases, specOfCase } from '../specs/spec-cases.js';
 import { testsDeclaredRoute } from './declared-routes.js';
 
@@ -97,7 +97,7 @@ export function unmetChecks(view: RunView, checks: readonly Check[]): readonly U
     }
     const isKnownCheck = started.checks.some((check) => check.id === id);
     if (!isKnownCheck) return [{ check: id, why: undefined }];
-    const isPartialRun = isFilteredOrShard(started) || missingShardsIn(view.record).length > 0;
+    const isPartialRun = isFilteredOrShard(started) || isLeftOut(view.record, id) || missingShardsIn(view.record).length > 0;
     return isPartialRun ? [] : [{ check: id, why: 'it has no test case on this cluster' }];
   });
 }

@@ -23,13 +23,13 @@ const callerOf = ({ cluster }: CheckContext): Identity | undefined =>
   [...globalIdentities(cluster), ...userIdentities(cluster)].find(mayChat);
 
 /** Builds an empty chat to replace each `GET /` through the balancer. The list is empty if no identity may chat. */
-export function emptyBalancerChats(ctx: CheckContext): readonly HttpRequest[] {
+export function emptyBalancerChats(ctx: CheckContext, series = 'application'): readonly HttpRequest[] {
   const caller = callerOf(ctx);
   if (caller === undefined) return [];
   const path = ctx.contract.chatPath(caller.username);
   // Each chat uses a new connection (`fresh`). It is sent sequentially (`inTurn`) if the request that it replaces is.
   return balancerRootRequests(ctx).map(({ inTurn }, nth) => ({
-    ...emptyChatRequest({ kind: 'balancer' }, asIdentity(caller.id), path, { fresh: true, nth: `application-${nth}` }),
+    ...emptyChatRequest({ kind: 'balancer' }, asIdentity(caller.id), path, { fresh: true, nth: `${series}-${nth}` }),
     ...omitUndefined({ inTurn }),
   }));
 }

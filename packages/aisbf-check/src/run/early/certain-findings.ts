@@ -14,7 +14,7 @@ import { collectEvidence } from './evidence.js';
 // Diagnoses a run while it is still in progress, so that findings can be reported early.
 
 /** Whether a finding names a suspect and has no alternative. A mere correlation does not count, because a later result may explain the failures. */
-function hasClearSuspect({ finding: { culprits: suspects, rivals: alternatives }, isCorrelation }: Cause): boolean {
+export function hasClearSuspect({ finding: { culprits: suspects, rivals: alternatives }, isCorrelation }: Cause): boolean {
   if (isCorrelation === true) return false;
   return suspects.length > 0 && alternatives.length === 0;
 }

@@ -36,7 +36,7 @@ const keyOf = ({ subject: { cluster, checks }, runOptions, isShared }: SuitePlan
     secretsOf(cluster).map((secret) => secret.reveal()),
     checks.map(({ id, version }) => [id, version]),
     selectionOf(runOptions),
-    pick(runOptions, ['seed', 'shard', 'vantage', 'disambiguate', 'timeoutMs']),
+    pick(runOptions, ['seed', 'quick', 'shard', 'vantage', 'disambiguate', 'timeoutMs']),
     // A run that is not shared belongs to one caller, so the caller is part of its key.
     isShared ? true : caller,
   ]);

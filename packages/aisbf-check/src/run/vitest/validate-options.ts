@@ -18,6 +18,7 @@ export const LIST: OptionRule = { accepts: Array.isArray, expected: 'a list' };
 
 /** The options that the plugin and `clusterTests` share. */
 export const RUN_OPTION_RULES = {
+  quick: oneOf(true, false),
   allow: {
     accepts: (value) => Array.isArray(value) && value.every(oneOf('spends', 'mutates', 'harm').accepts),
     expected: "a list of spends, mutates or harm, such as ['spends']",

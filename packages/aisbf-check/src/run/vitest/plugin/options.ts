@@ -15,6 +15,8 @@ export interface AisbfCheckOptions<Own extends string = never>
    * not run if a file argument or Vitest's `-t` selects only some specs. With `--shard`, one shard runs them. The default is none.
    */
   readonly checks?: 'all' | readonly (BuiltInCheckName | NoInfer<Own>)[] | undefined;
+  /** Runs only the stage `verify` of `checks`, unless a failure needs the later stages. With it, the default of `checks` is `all`. */
+  readonly quick?: boolean | undefined;
   /** The path of an earlier run record, or `last-green` for the latest run that passed. Findings that the earlier run also had fail no test. */
   readonly baseline?: string | undefined;
 }

@@ -30,7 +30,8 @@ function unmatchedNameNotices(allSpecs: readonly ListedSpec[], { files, nameSepa
 /** The option `checks` applies only if no filter drops a test. Of several shards, the one with the first spec runs those checks. */
 export function runScopeOf({ checks }: Subject, allSpecs: readonly ListedSpec[], job: RunJob): RunScope {
   const { options, files, filesOfOtherShards = [], nameSeparator = ' ' } = job;
-  const extraChecks = options.checks === 'all' ? checks : (options.checks ?? []).map((id) => findByIdOrThrow('check', id, checks));
+  const wanted = options.checks ?? (options.quick === true ? 'all' : []);
+  const extraChecks = wanted === 'all' ? checks : wanted.map((id) => findByIdOrThrow('check', id, checks));
   const selected = selectTests(allSpecs, files, nameSeparator);
   const testsOfAllShards = countTests(selected) + countTests(selectTests(allSpecs, filesOfOtherShards, nameSeparator));
   const isFiltered = testsOfAllShards < countTests(allSpecs);
@@ -47,6 +48,7 @@ export function runScopeOf({ checks }: Subject, allSpecs: readonly ListedSpec[],
   const hasOnlySpecs = !runsChecks && specNames.length === selected.length;
   const narrowed = {
     checks: included,
+    quick: options.quick,
     skipped: idsOf(checks).filter((id) => !idsOf(included).includes(id)),
     specs: !hasAllTests && hasOnlySpecs ? specNames : undefined,
   };

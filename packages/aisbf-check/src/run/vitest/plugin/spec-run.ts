@@ -3,6 +3,7 @@ import { idsOf, narrowedBy } from '../../../cli/cluster-run/select.js';
 import { readBaseline } from '../../../cli/inputs/baseline.js';
 import type { CaseId } from '../../../model/case-id.js';
 import { SPECS_CHECK } from '../../../model/spec.js';
+import { stageCoverage } from '../../../report/coverage.js';
 import type { Document } from '../../../report/document.js';
 import { findingHeadline } from '../../../report/finding-text.js';
 import { styleOf } from '../../../report/style.js';
@@ -123,8 +124,9 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
     spent = addSpent(spent, retryResult.view.record.ended?.spent);
     return retryResult;
   });
+  const leftOut = stageCoverage(result.view).map(({ area, declare }) => `Not tested: ${area} (${declare}).`);
   return {
-    notices: [...warnings, ...headlines, ...notices, ...skippedSpecNotices(selectedCases, result.view, 'aisbfCheck')],
+    notices: [...warnings, ...headlines, ...leftOut, ...notices, ...skippedSpecNotices(selectedCases, result.view, 'aisbfCheck')],
     testsOf: (file) => ({ findings: findingsByFile[file] ?? [], specs: suitesOf(allSpecs, file, outcomes) }),
     retry,
   };

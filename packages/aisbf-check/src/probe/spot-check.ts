@@ -1,0 +1,44 @@
+import { httpExchanges } from '../contracts/exchange.js';
+import { balancerRootRequest, nodeRootRequest } from '../engine/balancer/balancer-roots.js';
+import { emptyBalancerChats } from '../engine/balancer/closed-root.js';
+import { fingerprintsOf, originOf } from '../engine/balancer/response-origin.js';
+import { sendRootRequests } from '../engine/balancer/root-request.js';
+import type { CheckContext } from '../engine/check.js';
+import { afterAll, type Judging } from '../engine/judging.js';
+import { probedNodes } from '../engine/nodes.js';
+import type { HttpRequest } from '../model/probe-request.js';
+import type { PlannedCase } from './scheduler/collect-probes.js';
+import { sendAll } from './scheduler/scheduler.js';
+import type { Session } from './session.js';
+
+/** These requests go twice round the nodes and one undeclared upstream. */
+const spotCheckSize = ({ cluster }: CheckContext): number => 2 * (probedNodes(cluster).length + 1);
+
+/** Whether a few requests through the balancer get a node's response. It accuses nobody: a doubt only calls for the full sample. */
+function* passesSpotCheck(ctx: CheckContext): Judging<boolean> {
+  const earlier = httpExchanges((yield* afterAll()).all()).filter(({ request }) => request.to.kind === 'balancer');
+  if (earlier.filter(({ reading }) => reading.meaning.code === 'completed').length >= spotCheckSize(ctx)) return true;
+  const nodes = probedNodes(ctx.cluster).map(({ id }) => nodeRootRequest(ctx, id));
+  const direct = yield* sendRootRequests(ctx, nodes);
+  const prints = fingerprintsOf(new Map(direct.map(({ request, http }) => [request.key, http === undefined ? [] : [http]])));
+  const roots = Array.from(
+    { length: spotCheckSize(ctx) },
+    (_, nth): HttpRequest => ({ ...balancerRootRequest(ctx, `spot-${nth}`), inTurn: true }),
+  );
+  const sent = yield* sendRootRequests(ctx, roots);
+  const served = sent.filter(({ http, verdict }) => verdict === undefined && http !== undefined && !originOf(prints, http).isForeign);
+  if (sent.some(({ verdict }) => verdict === undefined)) return served.length === sent.length;
+  // The balancer may hide the root page on purpose.
+  const chats = yield* sendRootRequests(ctx, emptyBalancerChats(ctx, 'spot').slice(0, roots.length));
+  return chats.length > 0 && chats.every(({ http, verdict }) => verdict === undefined && [400, 422].includes(http?.status ?? 0));
+}
+
+/** Without this spot check, a quick run that only reads would pass with a dead balancer. */
+export async function isBalancerFine(session: Session, leftOut: readonly PlannedCase[], ctx: CheckContext): Promise<boolean> {
+  const sampling = leftOut.filter(({ cell }) => cell.check === 'balancer-parity' && cell.node === undefined);
+  let isFine = sampling.length === 0;
+  await sendAll(session, sampling, function* () {
+    isFine = yield* passesSpotCheck(ctx);
+  });
+  return isFine;
+}
