@@ -16,6 +16,7 @@ const BENCHMARKS: Tasks = {
   },
   job: { description: 'duration of a usual run on healthy labs', steps: [BUILD_STEP, ['scripts/bench-job.mjs']] },
   loop: { description: 'diagnose compared with a bare loop of the same requests', steps: [BUILD_STEP, ['scripts/bench.mjs']] },
+  'quick-gate': { description: 'gate and gate --quick compared with a curl loop', steps: [BUILD_STEP, ['tools/quick-gate/run.mjs']] },
   peers: { description: 'diagnose compared with Vitest, k6, hurl and pytest', steps: [BUILD_STEP, ['scripts/bench-peers.mjs']] },
   scale: {
     description: 'time and memory to judge the run of a large cluster',
