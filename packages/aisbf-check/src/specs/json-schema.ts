@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import type { Options, ValidateFunction } from 'ajv';
+import { patternSource, withinPatternLimit } from '../contracts/user-pattern.js';
 import type { JsonSchema } from '../model/spec.js';
 
 // Validates values against the JSON Schemas that users write in their tests, with the library Ajv.
@@ -26,19 +27,22 @@ function loadAjv(draft: Draft): new (options: Options) => Ajv {
   return draft === '2019-09' ? require('ajv/dist/2019.js') : require('ajv');
 }
 
-const compilers = new Map<Draft, Ajv>();
+const compilers = new Map<string, Ajv>();
 
-function compilerFor(draft: Draft): Ajv {
-  const cached = compilers.get(draft);
+const regExp = Object.assign((pattern: string, flags: string) => new RegExp(patternSource(pattern), flags), { code: 'new RegExp' });
+
+function compilerFor(draft: Draft, strictSchema = true): Ajv {
+  const key = `${draft} ${strictSchema}`;
+  const cached = compilers.get(key);
   if (cached !== undefined) return cached;
   // Strict mode stays on for keywords, because a misspelt `requierd` would otherwise accept every value.
-  const options: Options = { allErrors: true, strictTypes: false, strictTuples: false, logger: false };
+  const options: Options = { allErrors: true, strictSchema, code: { regExp }, strictTypes: false, strictTuples: false, logger: false };
   const ajv = new (loadAjv(draft))({ ...options, allowMatchingProperties: true });
   const addFormats: (ajv: Ajv) => void = require('ajv-formats');
   addFormats(ajv);
   // Strict mode would reject these OpenAPI keywords.
   ajv.addVocabulary(['example', 'discriminator', 'externalDocs', 'xml']);
-  compilers.set(draft, ajv);
+  compilers.set(key, ajv);
   return ajv;
 }
 
@@ -51,11 +55,11 @@ function draftOf(schemaUri: unknown, schemaText: string): Draft {
 }
 
 /** @param text the schema as JSON text */
-function compile(schema: JsonSchema, text: string): ValidateFunction {
+function compile(schema: JsonSchema, text: string, isStrict: boolean): ValidateFunction {
   if (typeof schema === 'boolean') return compilerFor('2020-12').compile(schema);
   // `$async` is dropped, because an asynchronous validator returns a promise, which would count as a pass.
   const { $schema, $async: _, ...keywords } = schema;
-  const ajv = compilerFor(draftOf($schema, text));
+  const ajv = compilerFor(draftOf($schema, text), isStrict);
   // Strict mode would also reject extension keywords, such as `x-internal`.
   for (const [, extension = ''] of text.matchAll(/"(x-[\w-]+)":/g)) {
     if (!(extension in ajv.RULES.keywords)) ajv.addKeyword(extension);
@@ -68,24 +72,32 @@ function compile(schema: JsonSchema, text: string): ValidateFunction {
   }
 }
 
+const MAX_NAMED_PATTERNS = 5;
 const validators = new Map<string, SchemaValidator>();
 
 /**
  * Compiles a JSON Schema of draft 07, 2019-09 or 2020-12. It reads no file, and equal schemas are compiled once.
  * @throws if the schema is invalid
  */
-export function compileJsonSchema(schema: JsonSchema): SchemaValidator {
+export function compileJsonSchema(schema: JsonSchema, { ignoresUnknownKeywords = false } = {}): SchemaValidator {
   const text = JSON.stringify(schema);
-  const cached = validators.get(text);
+  const key = `${ignoresUnknownKeywords} ${text}`;
+  const cached = validators.get(key);
   if (cached !== undefined) return cached;
-  const validate = compile(schema, text);
+  const validate = compile(schema, text, !ignoresUnknownKeywords);
+  const patterns = [...text.matchAll(/"pattern(?:":|Properties":\{)("(?:[^"\\]|\\.)*")/g)].map(
+    ([, quoted = '""']) => `/${JSON.parse(quoted)}/`,
+  );
+  const subject = `a regular expression of the schema (${patterns.slice(0, MAX_NAMED_PATTERNS).join(', ') || 'a format'})`;
+  const usesPatterns = patterns.length > 0 || text.includes('"format":');
+  const fits = (value: unknown): boolean => (usesPatterns ? withinPatternLimit(subject, () => validate(value)) : validate(value));
   const validator: SchemaValidator = (value) =>
-    validate(value)
+    fits(value)
       ? []
       : (validate.errors ?? []).map(({ instancePath, message = 'is invalid', params }) => ({
           path: instancePath,
           message: 'additionalProperty' in params ? `${message} (${params['additionalProperty']})` : message,
         }));
-  validators.set(text, validator);
+  validators.set(key, validator);
   return validator;
 }

@@ -23,6 +23,7 @@ const TOOL_SKIP_REASONS: readonly unknown[] = [
   'in-production',
   'endpoint-may-harm',
   'not-in-response',
+  'slow-pattern',
 ];
 
 /** Returns the probes on which the result of a test case is based. */

@@ -1,5 +1,6 @@
 import type { Expectation } from '../../cluster-file/cluster.js';
 import type { ChatMeaning } from '../../contracts/contract.js';
+import { matchEach, orSlowPattern, SlowPatternError } from '../../contracts/user-pattern.js';
 import type { HttpResponse } from '../../model/observation.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -144,10 +145,10 @@ function compareWithExpectation(
     };
   if (expect.streaming === true && !parsedResponse.contentType.startsWith('text/event-stream'))
     return { code: 'garbage', reason: 'a stream was requested, but the response is not a stream' };
-  if (expect.content !== undefined && !new RegExp(expect.content).test(meaning.text ?? ''))
+  if (expect.content !== undefined && matchEach(expect.content, [meaning.text ?? ''])[0] === null)
     return {
       code: 'unexpected-content',
-      reason: `the response ${quoted(meaning)} does not match ${expect.content}`,
+      reason: `the response ${quoted(meaning)} does not match ${expect.content}${/^\/.+\/i?$/.test(expect.content) ? ' (write it without slashes, and [Hh] for either case)' : ''}`,
       data: { unmet: 'content', expected: expect.content, received: quoted(meaning) },
     };
   return { code: 'ok', reason: expect.prompt === undefined ? 'the chat completed as expected' : `the response was ${quoted(meaning)}` };
@@ -184,7 +185,10 @@ export function* sendAndJudgeChat(
   if (expectsRejection && http.status === expect.status) return pass(`status ${http.status}, as the route expects`, evidence, data);
   const isOtherRejection = expectsRejection && REJECTIONS.includes(meaning.code) && !reading.isFromGateway;
   if (meaning.code !== 'completed' && !isOtherRejection) return judgeFailedChat(meaning, meaning.code, evidence, data);
-  const { code, reason, data: mismatchData } = compareWithExpectation(ctx, response.value, meaning, expect);
+  const compared = orSlowPattern(() => compareWithExpectation(ctx, response.value, meaning, expect));
+  if (compared instanceof SlowPatternError)
+    return unknown('inconclusive', compared.message, evidence, { ...data, because: 'slow-pattern' });
+  const { code, reason, data: mismatchData } = compared;
   return code === 'ok' ? pass(reason, evidence, data) : fail(code, reason, evidence, { ...data, ...mismatchData });
 }
 
