@@ -21,3 +21,9 @@ export function didYouMean(written: string, known: Iterable<string>): string {
   const best = scored[0];
   return best === undefined ? '' : ` (did you mean ${best.word}?)`;
 }
+
+const MAX_CERTAIN_TYPOS = 2;
+
+/** Whether a word is close enough to a known one to fail a test over it. Long names that share a part are only worth a suggestion. */
+export const isTypoOf = (written: string, known: readonly string[]): boolean =>
+  known.some((word) => countTypos(written.toLowerCase(), word.toLowerCase()) <= MAX_CERTAIN_TYPOS && didYouMean(written, [word]) !== '');

@@ -4,6 +4,7 @@ import { fetchJsonBody, type Reading, readerOf } from '../../../engine/endpoint.
 import { applyExpression } from '../../../engine/jmespath.js';
 import { toJson } from '../../../engine/json.js';
 import { end, type Judging } from '../../../engine/judging.js';
+import { absenceOf } from '../../../engine/missing-fields.js';
 import { identityOf } from '../../../engine/nodes.js';
 import { asIdentity, asNobody, getRequest, toNode } from '../../../engine/probes/http.js';
 import { answered } from '../../../engine/responses.js';
@@ -17,9 +18,13 @@ import type { AgreementItem } from './items.js';
 // together with the keys of the requests that prove it.
 
 /** Applies the item's projection (a JMESPath expression) to a response. Ends the test case if that fails. */
-function applyProjection(json: unknown, item: AgreementItem['item'], evidence: readonly string[]): Json {
+function applyProjection(json: unknown, { item, endpoint }: AgreementItem, evidence: readonly string[]): Json {
   if (item.project === undefined) return toJson(json);
   const projection = applyExpression(item.project, json);
+  const absence = endpoint === undefined ? absenceOf(item.project, toJson(json)) : undefined;
+  // Nodes always agree on a misspelt field.
+  if (absence?.isMisspelt && item.expect === 'agree' && 'value' in projection && projection.value !== null)
+    end(fail('garbage', `the projection of ${item.id} finds ${absence.text}`, evidence, { status: 200 }));
   if ('value' in projection) return projection.value;
   const reason = `the projection of ${item.id} cannot be applied to the response: ${projection.error}`;
   // `garbage` is the result code for a response with an unusable body.
@@ -53,7 +58,7 @@ export interface ItemOnNode {
  * - The node's version is the declared release plus a suffix, such as `0.99.92.post1`.
  * - The node has no version endpoint, and the declared release is too old to have one.
  */
-function* readVersion(ctx: CheckContext, request: HttpRequest, { item }: AgreementItem): Judging<Reading<Json>> {
+function* readVersion(ctx: CheckContext, request: HttpRequest, item: AgreementItem): Judging<Reading<Json>> {
   const { release = '' } = ctx.cluster;
   const { view: response } = yield* answered(request);
   if (lacksVersionEndpoint(response))
@@ -69,5 +74,5 @@ export function* itemValue(ctx: CheckContext, { node, subject: agreementItem }: 
   const request = getRequest(ctx, { to: toNode(node), bearer, path: pathOf(ctx)(agreementItem) });
   if (agreementItem.endpoint === 'version') return yield* readVersion(ctx, request, agreementItem);
   const { value, evidence } = yield* fetchJsonBody(ctx, request, agreementItem.endpoint);
-  return { value: applyProjection(value, agreementItem.item, evidence), evidence };
+  return { value: applyProjection(value, agreementItem, evidence), evidence };
 }
