@@ -47,12 +47,16 @@ test.each([
   ['{ headers: { ETag: v1 } }', {}, 'expected header etag to be "v1", got no such header'],
   ['{ headers: { x-count: { max: 2 } } }', { headers: { 'x-count': '3' } }, 'expected header x-count to be at most 2, got 3'],
   ['{ json: { "length(data)": 2 } }', { json: { data: [1] } }, 'expected length(data) to be 2, got 1'],
-  ['{ json: { dta: { not: { contains: x } } } }', { json: { data: ['x'] } }, 'expected dta not to contain "x", got null'],
+  [
+    '{ json: { dta: { not: { contains: x } } } }',
+    { json: { data: ['x'] } },
+    'expected dta not to contain "x", got no field dta (did you mean data?)',
+  ],
   ['{ json: { a: 1 } }', { text: '<html>', headers: { 'content-type': 'text/html' } }, 'got a body that is not JSON (text/html, 6 bytes)'],
   ['{ body: { matches: "^ok$" } }', { text: 'no' }, 'expected the body to match /^ok$/, got "no"'],
   ['{ schema: { type: object, required: [id] } }', { json: {} }, "must have required property 'id'"],
   ['{ schema: models }', { json: {} }, 'expected a body that fits the schema models'],
-  ['{ sameOnAllNodes: typo }', { json: { version: 1 } }, 'expected a value of typo to compare, got none'],
+  ['{ sameOnAllNodes: typo }', { json: { version: 1 } }, 'expected a value of typo to compare, got no field typo'],
 ])('expect: %s fails with both sides and its line', async (expectation, reply, reason) => {
   const { results, findings, exitCode } = await runSpecs(`- name: read\n  request: GET /x\n  expect: ${expectation}`, () => reply);
   expect(results[0]).toMatchObject({
@@ -117,7 +121,7 @@ test('within fails when the time has run out', async () => {
     '- { name: ready, request: GET /ready, within: 100ms, expect: { json: { ready: true } } }',
     () => ({}),
   );
-  expect(results[0]).toMatchObject({ status: 'fail', reason: 'expected ready to be true, got null (still after 0.1 s)' });
+  expect(results[0]).toMatchObject({ status: 'fail', reason: 'expected ready to be true, got no field ready (still after 0.1 s)' });
 });
 
 test('each chat has its own marker and a token limit, unless the spec allows the cache', async () => {
@@ -136,7 +140,7 @@ const call = (name: string, args: string) => ({ content: null, tool_calls: [{ fu
 
 test.each([
   ['toolCall: { name: get_order }', completion({ content: 'No.' }), 'fail', 'expected a call of get_order, got text: "No."'],
-  ['toolCall: { name: get_order, arguments: { id: 7 } }', completion(call('get_order', '{"id":8}')), 'fail', 'to be 7, got {"id":8}'],
+  ['toolCall: { name: get_order, arguments: { id: 7 } }', completion(call('get_order', '{"id":8}')), 'fail', 'to be 7, got 8 in {"id":8}'],
   ['toolCall: { name: get_order, arguments: { id: 7 } }', completion(call('get_order', '{"id":7}')), 'pass', ''],
   ['contentSchema: { type: object }', completion({ content: 'Sure!' }), 'fail', 'expected JSON content, got text: "Sure!"'],
   ['finishReason: length', completion({ content: 'a' }), 'fail', 'expected the finish reason to be "length", got "stop"'],

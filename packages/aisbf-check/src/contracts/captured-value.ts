@@ -3,9 +3,9 @@ import { z } from 'zod';
 import type { Response } from '../model/observation.js';
 import type { Capture } from '../model/spec.js';
 import { responseView } from './http-response.js';
+import { classifyChatResponse } from './meaning.js';
 import { typedRows } from './typed-rows.js';
-
-// A step of a user-defined test can capture a value from its response for later steps: a header, or the result of a JMESPath expression.
+import { matchEach, orSlowPattern, SlowPatternError } from './user-pattern.js';
 
 /** Returns the data that JMESPath expressions search: a JSON body, the rows from SQL, or the keys or TTL from Redis. Otherwise undefined. */
 export function jsonIn(response: Response): unknown {
@@ -16,9 +16,12 @@ export function jsonIn(response: Response): unknown {
 
 const jsonSchema = z.json();
 
-/** Returns the value that a capture reads from a response, or null if there is none. */
-export function capturedValue(from: Capture['from'], response: Response): z.output<typeof jsonSchema> {
+function sourceValue(from: Capture['from'], response: Response): z.output<typeof jsonSchema> {
   if (from.kind === 'header') return (response.kind === 'http' ? response.headers[from.name] : undefined) ?? null;
+  if (from.kind !== 'json') {
+    if (response.kind !== 'http') return null;
+    return from.kind === 'body' ? response.body : (classifyChatResponse(responseView(response)).text ?? null);
+  }
   try {
     const data = jsonSchema.parse(jsonIn(response));
     const found = TreeInterpreter.search(compile(from.expression), data);
@@ -27,4 +30,23 @@ export function capturedValue(from: Capture['from'], response: Response): z.outp
     // The body is not JSON, or the expression applies a function to a value of the wrong type. Either way the value is missing.
     return null;
   }
+}
+
+/** Like {@link capturedValue}, but tells a pattern that is too slow from one that does not match. */
+export function tryCapture(from: Capture['from'], response: Response): z.output<typeof jsonSchema> | SlowPatternError {
+  const value = sourceValue(from, response);
+  const { pattern } = from;
+  if (pattern === undefined || value === null) return value;
+  return orSlowPattern(() => {
+    const [match] = matchEach(pattern, [typeof value === 'string' ? value : JSON.stringify(value)]);
+    const candidates = match && match.length > 1 ? match.slice(1) : match;
+    // An empty match is no value: it would turn `DELETE /items/{{id}}` into another request.
+    return candidates?.find((text) => text !== undefined) || null;
+  });
+}
+
+/** Returns the value that a capture reads from a response, or null if there is none. */
+export function capturedValue(from: Capture['from'], response: Response): z.output<typeof jsonSchema> {
+  const value = tryCapture(from, response);
+  return value instanceof SlowPatternError ? null : value;
 }

@@ -35,7 +35,7 @@ export interface Matcher {
   readonly equals?: Json;
   /** A regular expression. */
   readonly matches?: string;
-  /** A part of a string, an item of a list, or some of the fields of an object. */
+  /** A part of a string, an item of a list, or a key or some fields of an object. A list names several of them. */
   readonly contains?: Json;
   readonly oneOf?: readonly Json[];
   readonly min?: number;
@@ -44,6 +44,9 @@ export interface Matcher {
   readonly length?: Matcher;
   readonly type?: JsonType;
   readonly not?: Matcher;
+  readonly exists?: boolean;
+  /** Applies to the texts of the other conditions, also below `not`. */
+  readonly ignoreCase?: boolean;
 }
 
 export type StatusPattern = number | '1xx' | '2xx' | '3xx' | '4xx' | '5xx';
@@ -69,7 +72,8 @@ export type Expected =
   | OfEachKind<'body' | 'content' | 'finishReason' | 'rows' | 'keys' | 'ttl', { readonly matcher: Matcher }>
   /** `arguments` maps JMESPath expressions over the parsed arguments to matchers. */
   | { readonly kind: 'toolCall'; readonly name: string; readonly arguments?: Readonly<Record<string, Matcher>> }
-  | { readonly kind: 'servedBy'; readonly providers: readonly string[] }
+  | { readonly kind: 'noToolCall' }
+  | OfEachKind<'servedBy' | 'answeredBy', { readonly providers: readonly string[] }>
   | OfEachKind<'maxLatencyMs' | 'maxFirstTokenMs' | 'maxTokens', { readonly limit: number }>
   | { readonly kind: 'refused' };
 
@@ -126,7 +130,14 @@ export type Action =
 /** Reads a value from a response into a variable for later steps. */
 export interface Capture {
   readonly name: string;
-  readonly from: { readonly kind: 'json'; readonly expression: string } | { readonly kind: 'header'; readonly name: string };
+  readonly from: (
+    | { readonly kind: 'json'; readonly expression: string }
+    | { readonly kind: 'header'; readonly name: string }
+    | { readonly kind: 'body' | 'content' }
+  ) & {
+    /** A regular expression that takes its first group, or else its whole match, from the text. */
+    readonly pattern?: string;
+  };
   /** True keeps the value out of every output. */
   readonly isSecret?: true;
   readonly at: SourceLocation;

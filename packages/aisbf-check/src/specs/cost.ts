@@ -5,6 +5,7 @@ import { nodesReachedThrough, probedNodes } from '../engine/nodes.js';
 import { providerRoutingKind } from '../engine/probes/chat.js';
 import type { Destination } from '../model/probe-request.js';
 import type { SpecStep } from '../model/spec.js';
+import { expectedRejectionOf } from './judge-rejection.js';
 import { allStepsOf } from './permissions.js';
 import { maxPolls } from './poll.js';
 import { dashboardAccountOf } from './send/login.js';
@@ -79,6 +80,8 @@ function maxCostOfStep(test: SpecTest, step: SpecStep, index: number): readonly 
   return [
     costOnTargets(targets.length),
     ...(comparesNodes(step) ? [{ ...costOnTargets(probedNodes(ctx.cluster).length), sharedAs }] : []),
+    // The nodes are asked whether a rejected route exists.
+    ...(isPaid && expectedRejectionOf(step) ? [{ ...costOfReads(probedNodes(ctx.cluster).length), sharedAs: 'listed routes' }] : []),
     ...(isPaid ? preparationCost(test, step, targets) : []),
   ];
 }

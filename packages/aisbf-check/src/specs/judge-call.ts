@@ -12,14 +12,16 @@ import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
 import { isStatementTimeout } from '../model/statement-timeout.js';
 import { capturesOf, evaluateOrRecall } from './before-redaction.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
+import { evaluateCapture } from './expect/captures.js';
 import { mismatch } from './expect/mismatch.js';
 import { evaluateStatus } from './expect/status.js';
 import { unassembledStream } from './expect/stream.js';
+import { evaluateUnexpectedCalls } from './expect/tool-calls.js';
+import { judgeRejection } from './judge-rejection.js';
 import { dashboardAccountOf, logInAndReturnFailure } from './send/login.js';
 import { sendStep } from './send/send-step.js';
 import { isStoreAction } from './send/store-request.js';
 import type { SentStep, StepCall } from './step-call.js';
-import type { Variables } from './variables.js';
 
 // Evaluates a call: one step of a spec (a test that the user wrote in YAML), sent to one node or to the balancer.
 // A function that returns `Judging` is a generator. It yields requests and is resumed with their outcomes, so read `yield*` like `await`.
@@ -98,14 +100,6 @@ function* baseResultOf(
   return status === 'pass' ? { base: chatResult } : { base: chatResult, chatCode: code };
 }
 
-/** Returns a failure if the response lacks a value that the step should capture as a variable. */
-function missingCapture({ spec, step }: StepCall, captured: Variables, base: SpecResult): SpecResult | undefined {
-  const missing = step.captures.find(({ name }) => captured[name] === null);
-  if (missing === undefined) return undefined;
-  const source = missing.from.kind === 'header' ? `the header ${missing.from.name}` : missing.from.expression;
-  return locatedAt(withEvaluation(base, mismatch(`a value of ${source} to capture as ${missing.name}`, 'none')), spec, missing.at);
-}
-
 function brokenStream({ spec, step }: StepCall, exchange: ExchangeWithResponse | undefined, base: SpecResult): SpecResult | undefined {
   const found = exchange && unassembledStream(exchange);
   return found && locatedAt(withEvaluation(base, found), spec, step.at);
@@ -131,20 +125,21 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
       at: assertion.at,
       evaluation: evaluateOrRecall(assertion, observed, beforeRedaction?.outcomes[step.expect.indexOf(assertion)]),
     }));
+  const captured = capturesOf(step, response, beforeRedaction);
+  for (const capture of step.captures)
+    evaluations.push({ at: capture.at, evaluation: evaluateCapture(capture, response, captured[capture.name] !== null) });
+  if (exchange !== undefined) {
+    evaluations.push(...(yield* judgeRejection(call, exchange)));
+    const testsCalls = step.expect.some(({ kind }) => kind === 'toolCall' || kind === 'noToolCall');
+    if (!testsCalls) evaluations.push({ at: step.at, evaluation: evaluateUnexpectedCalls(exchange) });
+  }
   const warnings = evaluations.flatMap(({ evaluation, at }) => warningsAt(evaluation, at));
   const problems = evaluations.flatMap(({ evaluation, at }) =>
     evaluation.kind === 'met' ? [] : [locatedAt(withEvaluation(base, evaluation), spec, at)],
   );
   // A wrong response is reported before a late response. Both come before an expectation that could not be evaluated.
   const failure = problems.find(({ code }) => code === 'unmet-expectation') ?? problems.find(({ status }) => status === 'fail');
-  return withWarnings(
-    failure ??
-      brokenStream(call, exchange, base) ??
-      missingCapture(call, capturesOf(step, response, beforeRedaction), base) ??
-      problems[0] ??
-      base,
-    warnings,
-  );
+  return withWarnings(failure ?? brokenStream(call, exchange, base) ?? problems[0] ?? base, warnings);
 }
 
 /** Sends one step of a spec to one target, and evaluates all of its expectations except `sameOnAllNodes`, which needs several targets. */

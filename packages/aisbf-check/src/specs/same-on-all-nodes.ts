@@ -3,14 +3,16 @@ import { jsonIn } from '../contracts/captured-value.js';
 import type { CheckContext } from '../engine/check.js';
 import { type Comparison, compareValues } from '../engine/compare-values.js';
 import { applyExpression } from '../engine/jmespath.js';
+import { toJson } from '../engine/json.js';
 import { type Judging, together } from '../engine/judging.js';
+import { absenceOf } from '../engine/missing-fields.js';
 import { sharedAcrossCases } from '../engine/shared.js';
 import { structuralDiff } from '../engine/structural-diff.js';
 import type { Destination } from '../model/probe-request.js';
 import type { Json } from '../model/test-result.js';
-import { type CallResult, locatedAt, type SpecResult, withEvaluation } from './call-result.js';
-import { quote } from './expect/matchers.js';
-import { type Evaluation, MET, mismatch, undecided } from './expect/mismatch.js';
+import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
+import { type Evaluation, MET, metWithWarning, mismatch, undecided } from './expect/mismatch.js';
+import { quote } from './expect/values.js';
 import { judgeCall } from './judge-call.js';
 import type { StepCall } from './step-call.js';
 import { comparedNodes } from './targets.js';
@@ -57,16 +59,26 @@ const comparisonOf = sharedAcrossCases(
   },
 );
 
+/** All nodes agree on what none of them has. */
+function evaluateSharedValue(value: Json, expression: string, { response }: CallResult): Evaluation {
+  const absence = response && absenceOf(expression, toJson(jsonIn(response)));
+  if (value === null || absence?.isMisspelt) return mismatch(`a value of ${expression} to compare`, absence?.text ?? 'none');
+  return metWithWarning(
+    absence &&
+      `${expression} finds ${absence.text}, so the nodes agree on nothing there. If absence is meant, test it under json with exists: false`,
+  );
+}
+
 /** Compares one target's value with the value of most nodes. */
-function evaluateAgreement(value: Json, expression: string, comparison: Comparison): Evaluation {
+function evaluateAgreement(callResult: CallResult, expression: string, comparison: Comparison): Evaluation {
+  const value = valueIn(callResult, expression);
   const { asked: nodeCount, answered: valueCount, groups } = comparison;
   // Each group holds the nodes that returned one value. The largest group comes first.
   const [largestGroup] = groups;
   const lacksSecondValue = valueCount < 2 && nodeCount > 1;
   if (largestGroup === undefined || lacksSecondValue)
     return undecided('no other node gave a value to compare with', 'nobody-to-compare-with');
-  // A misspelt expression gives null on every node.
-  if (groups.length === 1 && largestGroup.value === null) return mismatch(`a value of ${expression} to compare`, 'none');
+  if (groups.length === 1 && isEqual(value, largestGroup.value)) return evaluateSharedValue(value, expression, callResult);
   const hasMajority = largestGroup.nodes.length * 2 > valueCount;
   if (!hasMajority) {
     const values = groups.slice(0, MAX_LISTED).map((group) => `${quote(group.value)} on ${listNodes(group.nodes)}`);
@@ -81,14 +93,16 @@ function evaluateAgreement(value: Json, expression: string, comparison: Comparis
 }
 
 function* judgeAgreement(callResult: CallResult, call: StepCall, callFor: CallFor): Judging<SpecResult> {
+  let { result } = callResult;
   for (const assertion of call.step.expect) {
     if (assertion.kind !== 'sameOnAllNodes') continue;
     const expression = fillExpression(assertion.expression, call.variables);
     const comparison = yield* comparisonOf(call.ctx, { call, callFor, expression });
-    const evaluation = evaluateAgreement(valueIn(callResult, expression), expression, comparison);
-    if (evaluation.kind !== 'met') return locatedAt(withEvaluation(callResult.result, evaluation, 'differs'), call.spec, assertion.at);
+    const evaluation = evaluateAgreement(callResult, expression, comparison);
+    if (evaluation.kind !== 'met') return locatedAt(withEvaluation(result, evaluation, 'differs'), call.spec, assertion.at);
+    result = withWarnings(result, warningsAt(evaluation, assertion.at));
   }
-  return callResult.result;
+  return result;
 }
 
 /** Sends a step of a spec to one target and evaluates it. For `sameOnAllNodes`, the target must return the value that most nodes return. */

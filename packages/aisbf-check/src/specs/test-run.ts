@@ -121,7 +121,7 @@ export class TestRun {
 
   #variablesFor(step: SpecStep, to: Destination, values: Variables): Variables {
     const username = usernameOf(this.#test.ctx, step.as ?? this.#test.identity);
-    return { node: destinationName(to), ...omitUndefined({ username }), ...values };
+    return { lbraces: '{{', node: destinationName(to), ...omitUndefined({ username }), ...values };
   }
 
   #call(step: SpecStep, to: Destination, pollCount: number, pauseMs: number | undefined): StepCall {

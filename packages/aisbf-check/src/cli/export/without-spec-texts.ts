@@ -1,7 +1,7 @@
 import { mapValues, omit, pick } from 'es-toolkit';
 import { contractOf } from '../../contracts/registry.js';
-import type { Check } from '../../engine/check.js';
 import { warningsIn } from '../../diagnose/specs/unclear-specs.js';
+import type { Check } from '../../engine/check.js';
 import { judgeRecord } from '../../judge/judge.js';
 import { caseId } from '../../model/case-id.js';
 import { type SourceLocation, SPECS_CHECK, type Spec, type SpecStep, type SpecWarning } from '../../model/spec.js';

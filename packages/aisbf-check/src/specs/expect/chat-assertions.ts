@@ -1,18 +1,18 @@
 import { uniq } from 'es-toolkit';
-import { completionDetails, type ToolCall } from '../../contracts/completion-details.js';
+import { completionDetails } from '../../contracts/completion-details.js';
 import type { ChatMeaning } from '../../contracts/contract.js';
-import { applyExpression } from '../../engine/jmespath.js';
-import { toJson } from '../../engine/json.js';
-import { parseJson } from '../../model/json-text.js';
 import type { HttpResponse } from '../../model/observation.js';
-import type { ExpectedOf } from '../../model/spec.js';
-import { fillExpression, fillMatcher, fillText, type Variables } from '../variables.js';
-import { quote } from './matchers.js';
-import { type Evaluation, evaluateMatcher, evaluateTime, MET, mismatch, undecided } from './mismatch.js';
-import { evaluateSchema } from './response-assertions.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import type { ExpectedOf, Matcher } from '../../model/spec.js';
+import { fillMatcher, fillText, type Variables } from '../variables.js';
+import { allOf, type Evaluation, evaluateMatcher, evaluateTime, MET, mismatch, undecided } from './mismatch.js';
+import { evaluateSchema } from './schema-assertion.js';
+import { evaluateAgainstTool, evaluateArguments } from './tool-calls.js';
+import { parsedOrUndefined, quote } from './values.js';
 
 /** A chat that completed. */
 export interface Completion {
+  readonly request: HttpRequest;
   readonly http: HttpResponse;
   /** What was parsed from the response: the text, the provider that served it, and the token count. */
   readonly meaning: ChatMeaning;
@@ -23,42 +23,37 @@ export interface Completion {
   readonly variables: Variables;
 }
 
-function tryParseJson(text: string): { readonly json: unknown } | undefined {
-  try {
-    return { json: parseJson(text) };
-  } catch {
-    // The caller reports the text that is not JSON.
-    return undefined;
-  }
-}
-
 function describeAnswer({ http, meaning }: Completion): string {
   const { toolCalls, finishReason } = completionDetails(http);
   if (toolCalls.length > 0) return `a call of ${uniq(toolCalls.map(({ name }) => name)).join(', ')}`;
   return `text: ${quote(meaning.text ?? '')}${finishReason === 'length' ? ', cut off at max_tokens' : ''}`;
 }
 
-type ExpectedCall = ExpectedOf<'toolCall'>;
-
-/** Tests the arguments of a tool call. The spec maps JMESPath expressions to matchers. */
-function evaluateArguments(call: ToolCall, { arguments: matchers = {} }: ExpectedCall, variables: Variables): Evaluation {
-  const parsed = tryParseJson(call.arguments === '' ? '{}' : call.arguments);
-  if (parsed === undefined) return mismatch(`a call of ${call.name} with JSON arguments`, quote(call.arguments));
-  for (const [template, matcher] of Object.entries(matchers)) {
-    const expression = fillExpression(template, variables);
-    const projection = applyExpression(expression, parsed.json);
-    const value = 'value' in projection ? projection.value : null;
-    const evaluation = evaluateMatcher(`argument ${expression} of ${call.name}`, value, fillMatcher(matcher, variables));
-    if (evaluation.kind === 'mismatch') return { ...evaluation, received: quote(toJson(parsed.json)) };
-  }
-  return MET;
+function evaluateContent(completion: Completion, matcher: Matcher): Evaluation {
+  const value = completion.meaning.text ?? '';
+  const { toolCalls, finishReason } = completionDetails(completion.http);
+  const isOnlyCall = value === '' && toolCalls.length > 0;
+  const evaluation = evaluateMatcher('the content', { value, exists: value !== '', isFreeText: !isOnlyCall }, matcher);
+  if (evaluation.kind === 'met') return evaluation;
+  if (isOnlyCall) return { ...evaluation, received: `no text, but ${describeAnswer(completion)}` };
+  return { ...evaluation, received: `text: ${evaluation.received}${finishReason === 'length' ? ', cut off at max_tokens' : ''}` };
 }
 
-function evaluateToolCall(completion: Completion, expected: ExpectedCall): Evaluation {
-  const name = fillText(expected.name, completion.variables);
-  const calls = completionDetails(completion.http).toolCalls.filter((call) => call.name === name);
-  const evaluations = calls.map((call) => evaluateArguments(call, expected, completion.variables));
-  return evaluations.find(({ kind }) => kind === 'met') ?? evaluations[0] ?? mismatch(`a call of ${name}`, describeAnswer(completion));
+function evaluateToolCall(completion: Completion, expected: ExpectedOf<'toolCall'>): Evaluation {
+  const { request, http, variables } = completion;
+  const name = fillText(expected.name, variables);
+  const { toolCalls } = completionDetails(http);
+  const evaluations = toolCalls.filter((call) => call.name === name).map((call) => evaluateArguments(call, expected, variables));
+  const best = evaluations.find(({ kind }) => kind === 'met') ?? evaluations[0];
+  if (best === undefined) return mismatch(`a call of ${name}`, describeAnswer(completion));
+  return allOf([...toolCalls.map((call) => evaluateAgainstTool(call, request)), best]);
+}
+
+/** The members of a route do not tell, because a node may use a member that it does not list. */
+function evaluateAnsweredBy({ meaning, request }: Completion, allowed: readonly string[]): Evaluation {
+  const provider = meaning.servedBy ?? request.factors.provider;
+  if (provider === undefined) return undecided('the response does not name its provider; servedBy tests the members of the route instead');
+  return allowed.includes(provider) ? MET : mismatch(`a response from ${allowed.join(' or ')}`, `a response from ${provider}`);
 }
 
 /** Requires that only allowed providers served the chat, and that the route cannot reach any other provider. */
@@ -71,28 +66,34 @@ function evaluateServedBy({ meaning: { servedBy }, members }: Completion, allowe
   return undecided('the response does not name its provider, and no declared identity can list the members of this route');
 }
 
-type ExpectedOfChat = ExpectedOf<'content' | 'contentSchema' | 'toolCall' | 'finishReason' | 'servedBy' | 'maxFirstTokenMs' | 'maxTokens'>;
+type ExpectedOfChat = ExpectedOf<
+  'content' | 'contentSchema' | 'toolCall' | 'finishReason' | 'servedBy' | 'answeredBy' | 'noToolCall' | 'maxFirstTokenMs' | 'maxTokens'
+>;
 
 export function evaluateCompletion(completion: Completion, expected: ExpectedOfChat): Evaluation {
   const { http, meaning, durationMs, variables } = completion;
+  if (meaning.code !== 'completed' && (expected.kind === 'answeredBy' || expected.kind === 'noToolCall'))
+    return undecided('the response is not a completion');
   switch (expected.kind) {
-    case 'content': {
-      const evaluation = evaluateMatcher('the content', meaning.text ?? '', fillMatcher(expected.matcher, variables));
-      return evaluation.kind === 'mismatch' ? { ...evaluation, received: describeAnswer(completion) } : evaluation;
-    }
+    case 'content':
+      return evaluateContent(completion, fillMatcher(expected.matcher, variables));
     case 'contentSchema': {
-      const answer = tryParseJson(meaning.text ?? '');
+      const answer = parsedOrUndefined(meaning.text ?? '');
       return answer === undefined
         ? mismatch('JSON content', describeAnswer(completion))
-        : evaluateSchema('content', answer.json, expected.schema);
+        : evaluateSchema('content', answer, expected.schema);
     }
     case 'toolCall':
       return evaluateToolCall(completion, expected);
     case 'finishReason': {
       const { finishReason } = completionDetails(http);
       if (finishReason === undefined) return undecided('the response states no finish reason');
-      return evaluateMatcher('the finish reason', finishReason, fillMatcher(expected.matcher, variables));
+      return evaluateMatcher('the finish reason', { value: finishReason, exists: true }, fillMatcher(expected.matcher, variables));
     }
+    case 'noToolCall':
+      return completionDetails(http).toolCalls.length === 0 ? MET : mismatch('no tool call', describeAnswer(completion));
+    case 'answeredBy':
+      return evaluateAnsweredBy(completion, expected.providers);
     case 'servedBy':
       return evaluateServedBy(completion, expected.providers);
     case 'maxFirstTokenMs':

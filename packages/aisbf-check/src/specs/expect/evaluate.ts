@@ -1,5 +1,6 @@
 import type { Contract } from '../../contracts/contract.js';
 import { interpretResponse } from '../../contracts/reading.js';
+import { orSlowPattern, SlowPatternError } from '../../contracts/user-pattern.js';
 import type { Response } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { Expected } from '../../model/spec.js';
@@ -27,8 +28,8 @@ export type ExpectedOfResponse = Exclude<Expected, { kind: 'sameOnAllNodes' }>;
 
 const NOT_HTTP = undecided('the step has no HTTP response');
 
-/** A pure function whose result is plain JSON. A kind of expectation without a case here does not compile. */
-export function evaluate(expected: ExpectedOfResponse, observed: Observed): Evaluation {
+/** A kind of expectation without a case here does not compile. */
+function evaluateByKind(expected: ExpectedOfResponse, observed: Observed): Evaluation {
   const { request, response, durationMs, variables } = observed;
   const reading = interpretResponse(request, { kind: 'answered', answer: response });
   const exchange = request.kind === 'http' && response.kind === 'http' ? { request, http: response, reading } : undefined;
@@ -58,9 +59,17 @@ export function evaluate(expected: ExpectedOfResponse, observed: Observed): Eval
     case 'contentSchema':
     case 'toolCall':
     case 'finishReason':
+    case 'noToolCall':
+    case 'answeredBy':
     case 'servedBy':
     case 'maxFirstTokenMs':
     case 'maxTokens':
       return exchange ? evaluateCompletion({ ...observed, ...exchange, meaning: reading.meaning }, expected) : NOT_HTTP;
   }
+}
+
+/** A pure function whose result is plain JSON. */
+export function evaluate(expected: ExpectedOfResponse, observed: Observed): Evaluation {
+  const evaluation = orSlowPattern(() => evaluateByKind(expected, observed));
+  return evaluation instanceof SlowPatternError ? undecided(evaluation.message, 'slow-pattern') : evaluation;
 }

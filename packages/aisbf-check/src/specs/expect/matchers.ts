@@ -1,89 +1,189 @@
-import { isEqual } from 'es-toolkit';
+import { matchEach, patternAdvice, patternSource } from '../../contracts/user-pattern.js';
+import { structuralDiff } from '../../engine/structural-diff.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
-import type { JsonType, Matcher } from '../../model/spec.js';
+import type { Matcher } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
+import { doubtAboutAbsentPart, doubtAboutUnequal } from './doubts.js';
+import { folded, hasFields, isQuotedInFull, isSame, lengthOf, quote, typeNameOf, typeOf } from './values.js';
 
-// A matcher holds the conditions that a user's YAML test places on a value, such as `{ min: 1, max: 5 }`. This file tests and describes matchers.
-
-const MAX_QUOTE_LENGTH = 200;
-
-/** Returns a value as JSON on one line, truncated if it is long. */
-export function quote(value: Json): string {
-  const text = JSON.stringify(value);
-  return text.length > MAX_QUOTE_LENGTH ? `${text.slice(0, MAX_QUOTE_LENGTH).toWellFormed()}…` : text;
+export interface Subject {
+  readonly value: Json;
+  /** False if the response has no such field, header or key. The value is then null or an empty list. */
+  readonly exists: boolean;
+  /** True for a body or a completion, which is rarely equal to a given word. */
+  readonly isFreeText?: boolean;
 }
 
-export function typeOf(value: Json): JsonType {
-  if (value === null) return 'null';
-  if (isJsonList(value)) return 'array';
-  if (typeof value === 'string') return 'string';
-  if (typeof value === 'number') return 'number';
-  return typeof value === 'boolean' ? 'boolean' : 'object';
+interface Context extends Subject {
+  readonly ignoreCase: boolean;
+  /** Under `not`, one of several parts or items is enough, so that none of them may be there. */
+  readonly isNegated: boolean;
 }
 
-export function lengthOf(value: Json): number | undefined {
-  if (typeof value === 'string') return [...value].length;
-  if (isJsonList(value)) return value.length;
-  return isJsonObject(value) ? Object.keys(value).length : undefined;
+export interface Tested {
+  /** Undefined if a condition does not apply to the value. It stays undefined under `not`. */
+  readonly holds: boolean | undefined;
+  /** Completes "expected X ...", such as `to be 768`. */
+  readonly wording: string;
+  /** Explains the result where the quoted value does not. */
+  readonly note?: string | undefined;
+  /** Says why the result may come from a mistake in the spec. */
+  readonly doubt?: string | undefined;
 }
 
-/** Matches an object partially: `value` needs only the fields of `expected`. Values that are not objects must be equal. */
-function hasFields(value: Json | undefined, expected: Json): boolean {
-  if (!isJsonObject(value) || !isJsonObject(expected)) return isEqual(value, expected);
-  return Object.entries(expected).every(([key, field]) => Object.hasOwn(value, key) && hasFields(value[key], field));
+const inapplicable = (wording: string, condition: string, value: Json, advice: string): Tested => ({
+  holds: undefined,
+  wording,
+  note: `${condition} does not apply to ${typeNameOf(value)}${value === null ? '' : `: ${advice}`}`,
+});
+
+function testOneOf(allowed: readonly Json[], context: Context): Tested {
+  const { value, ignoreCase } = context;
+  const holds = allowed.some((item) => isSame(value, item, ignoreCase));
+  return { holds, wording: `to be one of ${quote(allowed)}`, doubt: holds ? undefined : doubtAboutUnequal(context, allowed) };
 }
 
-/** Looks for a substring in a string, an item in a list, or fields in an object. Returns undefined if the types do not fit. */
-function contains(value: Json, part: Json): boolean | undefined {
-  if (typeof value === 'string') return typeof part === 'object' ? undefined : value.includes(String(part));
-  if (isJsonList(value)) return value.some((item) => hasFields(item, part));
-  return isJsonObject(value) && isJsonObject(part) ? hasFields(value, part) : undefined;
+function differenceOf(expected: Json, value: Json): string | undefined {
+  if (typeof expected !== 'string' || typeof value !== 'string') return structuralDiff(expected, value)[0];
+  const index = expected.split('').findIndex((character, position) => character !== value[position]);
+  return `they differ at character ${(index === -1 ? expected.length : index) + 1}`;
 }
 
-const negate = (holds: boolean | undefined): boolean | undefined => (holds === undefined ? undefined : !holds);
-
-/**
- * Tests a value against all conditions of a matcher. Returns undefined if a condition does not apply to the type of the value.
- * The result stays undefined under `not`. Otherwise `not: { contains: x }` would pass on a misspelt field, whose value is null.
- */
-export function meetsMatcher(value: Json, matcher: Matcher): boolean | undefined {
-  const { equals, matches, oneOf, min, max, length, type, not } = matcher;
-  const number = typeof value === 'number' ? value : undefined;
-  const size = lengthOf(value);
-  // Each result is true if the condition is absent or met, false if it is not met, and undefined if it does not apply.
-  const results = [
-    equals === undefined || isEqual(value, equals),
-    matches === undefined || (typeof value === 'string' ? new RegExp(matches).test(value) : undefined),
-    matcher.contains === undefined || contains(value, matcher.contains),
-    oneOf === undefined || oneOf.some((allowed) => isEqual(value, allowed)),
-    min === undefined || (number === undefined ? undefined : number >= min),
-    max === undefined || (number === undefined ? undefined : number <= max),
-    length === undefined || (size === undefined ? undefined : meetsMatcher(size, length)),
-    type === undefined || typeOf(value) === type,
-    not === undefined || negate(meetsMatcher(value, not)),
-  ];
-  return results.includes(undefined) ? undefined : results.every(Boolean);
+function testEquals(expected: Json, context: Context): Tested {
+  const { value, isNegated } = context;
+  if (isNegated && isJsonList(expected) && expected.length > 0 && !isJsonList(value)) return testOneOf(expected, context);
+  const tested = { ...testOneOf([expected], context), wording: `to be ${quote(expected)}` };
+  const looksEqual = !tested.holds && quote(expected) === quote(value);
+  return looksEqual ? { ...tested, note: differenceOf(expected, value) } : tested;
 }
+
+function testMatches(pattern: string, { value, ignoreCase, isNegated }: Context): Tested {
+  const isList = isJsonList(value);
+  const scope = isNegated ? ' in any item' : ' in every item';
+  const wording = `to match /${patternSource(pattern)}/${isList ? scope : ''}`;
+  const items = isList ? value : [value];
+  const other = items.find((item) => typeof item !== 'string');
+  if (other !== undefined) return inapplicable(wording, 'matches', other, 'select a text, or convert it with to_string(...)');
+  if (items.length === 0) return { holds: false, wording, note: 'it has no item' };
+  const matches = matchEach(pattern, items.map(String), ignoreCase);
+  const decisive = matches.findIndex((match) => (match !== null) === isNegated);
+  const holds = isNegated ? decisive !== -1 : decisive === -1;
+  const [first] = matches;
+  const position = first && !isQuotedInFull(value) ? `it matches at character ${first.index + 1}` : undefined;
+  const note = isList && decisive !== -1 ? `item [${decisive}] is ${quote(items[decisive] ?? null)}` : position;
+  return { holds, wording, note, doubt: holds ? undefined : patternAdvice(pattern) };
+}
+
+function containsPart({ value, ignoreCase }: Context, part: Json): boolean | undefined {
+  if (isJsonList(value)) return value.some((item) => hasFields(item, part, ignoreCase));
+  if (isJsonObject(part)) return isJsonObject(value) ? hasFields(value, part, ignoreCase) : undefined;
+  if (typeof part === 'object') return undefined;
+  const text = folded(String(part), ignoreCase);
+  if (isJsonObject(value)) return Object.keys(value).some((key) => folded(key, ignoreCase) === text);
+  return typeof value === 'string' ? folded(value, ignoreCase).includes(text) : undefined;
+}
+
+function testContains(expected: Json, context: Context): Tested {
+  const { value, isNegated } = context;
+  // In a list of lists, a list is one item.
+  const areSeveral = isJsonList(expected) && expected.length > 0 && !(isJsonList(value) && value.some(isJsonList));
+  const parts = areSeveral ? expected : [expected];
+  const quantifier = isNegated ? 'any of ' : 'all of ';
+  const keys = areSeveral ? 'the keys ' : 'the key ';
+  const wording = `to contain ${areSeveral ? quantifier : ''}${isJsonObject(value) && !parts.some(isJsonObject) ? keys : ''}${quote(expected)}`;
+  const found = parts.map((part) => containsPart(context, part));
+  if (found.includes(undefined))
+    return inapplicable(
+      wording,
+      `contains with ${typeNameOf(expected)}`,
+      value,
+      'write a part of a text in quotes, an item of a list, or a key or fields of a map',
+    );
+  const decisive = parts[found.indexOf(isNegated)];
+  const holds = isNegated === (decisive !== undefined);
+  const doubt = parts.map((part, index) => (found[index] ? undefined : doubtAboutAbsentPart(value, part))).find(Boolean);
+  if (decisive === undefined) return { holds, wording, doubt };
+  if (isNegated) return { holds, wording, note: areSeveral || !isQuotedInFull(value) ? `it contains ${quote(decisive)}` : undefined };
+  const isInsideItem = isJsonList(value) && typeof decisive === 'string' && JSON.stringify(value).includes(decisive);
+  const lacking = areSeveral ? `${quote(decisive)} is missing` : undefined;
+  return { holds, wording, doubt, note: isInsideItem ? `no whole item is ${quote(decisive)}` : lacking };
+}
+
+function testLimit(condition: 'min' | 'max', limit: number, { value }: Context): Tested {
+  const wording = `to be ${condition === 'min' ? 'at least' : 'at most'} ${limit}`;
+  if (typeof value === 'number') return { holds: condition === 'min' ? value >= limit : value <= limit, wording };
+  const conversion = isJsonList(value) ? condition : 'to_number';
+  return inapplicable(wording, condition, value, `write length: { ${condition}: ${limit} }, or select a number with ${conversion}(...)`);
+}
+
+function testLength(matcher: Matcher, context: Context): Tested {
+  const length = lengthOf(context.value);
+  const tested = testConditions(matcher, { ...context, value: length ?? 0 });
+  const wording = tested.wording.replaceAll('to be ', 'to have a length of ');
+  return length === undefined ? inapplicable(wording, 'length', context.value, 'select a text, a list or a map') : { ...tested, wording };
+}
+
+function testNot(matcher: Matcher, context: Context): Tested {
+  const tested = testConditions(matcher, { ...context, isNegated: !context.isNegated });
+  const wording = conditionsOf(matcher).length > 1 ? `not (${tested.wording})` : `not ${tested.wording}`;
+  return { ...tested, holds: tested.holds === undefined ? undefined : !tested.holds, wording };
+}
+
+type Conditions = Required<Omit<Matcher, 'ignoreCase'>>;
+
+/** A condition without an entry here does not compile. */
+const TESTS: { readonly [Name in keyof Conditions]: (expected: Conditions[Name], context: Context) => Tested } = {
+  exists: (expected, { exists }) => ({ holds: exists === expected, wording: expected ? 'to exist' : 'to be absent' }),
+  equals: testEquals,
+  type: (type, { value }) => ({ holds: typeOf(value) === type, wording: `to be of type ${type}` }),
+  matches: testMatches,
+  contains: testContains,
+  oneOf: testOneOf,
+  min: (limit, context) => testLimit('min', limit, context),
+  max: (limit, context) => testLimit('max', limit, context),
+  length: testLength,
+  not: testNot,
+};
+
+export const conditionsOf = (matcher: Matcher): readonly (keyof Conditions)[] =>
+  Object.keys(TESTS).filter((name): name is keyof Conditions => name in matcher);
+
+function testCondition<Name extends keyof Conditions>(
+  name: Name,
+  matcher: Partial<Conditions>,
+  context: Context,
+): readonly (Tested & { name: Name })[] {
+  const expected: Conditions[Name] | undefined = matcher[name];
+  return expected === undefined ? [] : [{ name, ...TESTS[name](expected, context) }];
+}
+
+const PARTLY_FORBIDDEN =
+  'not forbids only all of its conditions together, and one of them holds: write one condition, such as matches: a|b';
+
+function testConditions(matcher: Matcher, outer: Context): Tested {
+  const context = { ...outer, ignoreCase: matcher.ignoreCase ?? outer.ignoreCase };
+  const results = conditionsOf(matcher).flatMap((name) => testCondition(name, matcher, context));
+  const wording = `${results.map((result) => result.wording).join(' and ')}${matcher.ignoreCase ? ' (ignoring case)' : ''}`;
+  // `exists` decides first, so that `not: { exists: true, contains: x }` accepts a missing value.
+  if (matcher.exists === !context.exists) return { holds: false, wording };
+  const decisive = results.find(({ holds }) => holds === undefined) ?? results.find(({ holds }) => !holds);
+  if (decisive === undefined)
+    return { holds: true, wording, note: results.find(({ note }) => note)?.note, doubt: results.find(({ doubt }) => doubt)?.doubt };
+  const isPartlyForbidden =
+    context.isNegated && results.some(({ name, holds }) => holds && ['equals', 'matches', 'contains', 'oneOf'].includes(name));
+  return { ...decisive, wording, ...(isPartlyForbidden && { doubt: PARTLY_FORBIDDEN }) };
+}
+
+/** @throws {SlowPatternError} */
+export const testMatcher = (matcher: Matcher, subject: Subject): Tested =>
+  testConditions(matcher, { ...subject, ignoreCase: false, isNegated: false });
+
+/** Returns a matcher and those below its `not`. */
+export const levelsOf = (matcher: Matcher): readonly Matcher[] => [matcher, ...(matcher.not ? levelsOf(matcher.not) : [])];
 
 /** Returns true if a matcher compares with numbers. The caller then converts the text of an HTTP header to a number. */
-export function isNumeric({ equals, oneOf = [], min, max, type, not }: Matcher): boolean {
-  const hasNumber = [equals, min, max, ...oneOf].some((value) => typeof value === 'number');
-  if (hasNumber || type === 'number') return true;
-  return not !== undefined && isNumeric(not);
-}
-
-/** Describes a matcher so that it completes "expected X ...", such as `to be 768` or `to contain "a" and to match /b/`. */
-export function describeMatcher({ equals, matches, contains: part, oneOf, min, max, length, type, not }: Matcher): string {
-  const conditions = [
-    equals !== undefined && `to be ${quote(equals)}`,
-    type !== undefined && `to be of type ${type}`,
-    matches !== undefined && `to match /${matches}/`,
-    part !== undefined && `to contain ${quote(part)}`,
-    oneOf !== undefined && `to be one of ${quote(oneOf)}`,
-    min !== undefined && `to be at least ${min}`,
-    max !== undefined && `to be at most ${max}`,
-    length !== undefined && describeMatcher(length).replaceAll('to be ', 'to have a length of '),
-    not !== undefined && `not ${describeMatcher(not)}`,
-  ];
-  return conditions.filter(Boolean).join(' and ');
-}
+export const isNumeric = (matcher: Matcher): boolean =>
+  levelsOf(matcher).some(
+    ({ equals, oneOf = [], min, max, type }) =>
+      type === 'number' || [equals, min, max, ...oneOf].some((value) => typeof value === 'number'),
+  );

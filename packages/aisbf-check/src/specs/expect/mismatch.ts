@@ -1,6 +1,7 @@
 import type { Matcher } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
-import { describeMatcher, lengthOf, meetsMatcher, quote } from './matchers.js';
+import { conditionsOf, levelsOf, type Subject, testMatcher } from './matchers.js';
+import { lengthOf, quote } from './values.js';
 
 export interface Met {
   readonly kind: 'met';
@@ -25,7 +26,7 @@ export interface Undecided {
   /**
    * The reason as a code. `sweep-truncated` means that a scan of Redis keys was cut short. `busy` means that our run sent the request too late.
    */
-  readonly because: 'not-in-response' | 'body-truncated' | 'sweep-truncated' | 'nobody-to-compare-with' | 'busy';
+  readonly because: 'not-in-response' | 'body-truncated' | 'sweep-truncated' | 'nobody-to-compare-with' | 'busy' | 'slow-pattern';
   /** The reason as a sentence for the user. */
   readonly why: string;
 }
@@ -34,6 +35,12 @@ export interface Undecided {
 export type Evaluation = Met | Mismatch | Undecided;
 
 export const MET: Met = { kind: 'met' };
+
+export const metWithWarning = (warning: string | undefined): Met => (warning === undefined ? MET : { kind: 'met', warning });
+
+/** Returns the first evaluation that is not met, or else the first with a warning. */
+export const allOf = (evaluations: readonly Evaluation[]): Evaluation =>
+  evaluations.find(({ kind }) => kind !== 'met') ?? evaluations.find((evaluation) => 'warning' in evaluation) ?? MET;
 
 export const mismatch = (expected: string, received: string): Mismatch => ({ kind: 'mismatch', expected, received });
 
@@ -47,17 +54,25 @@ export const undecided = (why: string, because: Undecided['because'] = 'not-in-r
  * Tests a value against the conditions of a matcher.
  * @param label names the value in the message, such as `header etag`
  */
-export function evaluateMatcher(label: string, value: Json, matcher: Matcher): Evaluation {
-  if (meetsMatcher(value, matcher) === true) return MET;
-  const length = matcher.length === undefined ? undefined : lengthOf(value);
+export function evaluateMatcher(label: string, subject: Subject, matcher: Matcher): Met | Mismatch {
+  const { value, isFreeText } = subject;
+  const { holds, wording, note, doubt } = testMatcher(matcher, subject);
+  const onlyForbids = conditionsOf(matcher).join() === 'not' && matcher.not?.exists === undefined;
+  if (holds && onlyForbids && isFreeText && value === '')
+    return metWithWarning(`${label} is empty, so this tests nothing. If that is meant, write exists: false`);
+  if (holds) return metWithWarning(doubt && `${label}: ${doubt}`);
+  const length = levelsOf(matcher).some((level) => level.length) ? lengthOf(value) : undefined;
   const received = length === undefined ? quote(value) : `a length of ${length}: ${quote(value)}`;
+  const remark = doubt ?? note;
   const { equals } = matcher;
-  const result = mismatch(`${label} ${describeMatcher(matcher)}`, received);
+  const result = mismatch(`${label} ${wording}`, remark === undefined ? received : `${received} (${remark})`);
   const expectsObjectOrList = typeof equals === 'object' && equals !== null;
   return expectsObjectOrList ? { ...result, diff: { expected: equals, received: value } } : result;
 }
 
 /** Tests a duration against a limit. A mismatch reads `expected a response within 100 ms, got it after 250 ms`. */
 export function evaluateTime(label: string, ms: number, max: number): Evaluation {
-  return ms <= max ? MET : { ...mismatch(`${label} within ${max} ms`, `it after ${Math.round(ms)} ms`), late: { ms, max } };
+  return ms <= max
+    ? MET
+    : { ...mismatch(`${label} within ${max} ms`, `it after ${Math.max(Math.round(ms), max + 1)} ms`), late: { ms, max } };
 }

@@ -1,15 +1,18 @@
+import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { jsonIn } from '../../contracts/captured-value.js';
 import type { Contract } from '../../contracts/contract.js';
 import { describeResponseBody } from '../../contracts/http-response.js';
-import { applyExpression } from '../../engine/jmespath.js';
 import { toJson } from '../../engine/json.js';
 import type { HttpResponse, Response } from '../../model/observation.js';
-import type { ExpectedOf, JsonSchema, Matcher } from '../../model/spec.js';
+import type { ExpectedOf, Matcher } from '../../model/spec.js';
+import type { Json } from '../../model/test-result.js';
 import { DROPPED_HEADERS } from '../../record/redact.js';
-import { compileJsonSchema } from '../json-schema.js';
 import { fillExpression, fillMatcher, type Variables } from '../variables.js';
-import { describeMatcher, isNumeric, meetsMatcher, quote } from './matchers.js';
-import { type Evaluation, evaluateMatcher, MET, mismatch, undecided } from './mismatch.js';
+import { conditionsOf, isNumeric, levelsOf, testMatcher } from './matchers.js';
+import { type Evaluation, evaluateMatcher, MET, metWithWarning, mismatch, undecided } from './mismatch.js';
+import { evaluateSchema } from './schema-assertion.js';
+import { describeExpected, evaluateSelected, statesExistence } from './selected-value.js';
+import { lengthOf } from './values.js';
 
 interface ResponseToEvaluate {
   readonly response: Response;
@@ -31,30 +34,40 @@ export function evaluateHeader({ headers }: HttpResponse, name: string, matcher:
   const text = Object.hasOwn(headers, name) ? headers[name] : undefined;
   if (text !== undefined) {
     const comparesAsNumber = isNumeric(matcher) && /^-?[\d.]+$/.test(text);
-    return evaluateMatcher(`header ${name}`, comparesAsNumber ? Number(text) : text, matcher);
+    return evaluateMatcher(`header ${name}`, { value: comparesAsNumber ? Number(text) : text, exists: true }, matcher);
   }
-  // A missing header is tested as null. Some conditions, such as `contains`, do not apply to null. Then only a lone `not` passes.
-  const onlyForbids = matcher.not !== undefined && Object.keys(matcher).length === 1;
-  const isMet = meetsMatcher(null, matcher) ?? onlyForbids;
-  return isMet ? MET : mismatch(`header ${name} ${describeMatcher(matcher)}`, 'no such header');
+  // A missing header is tested as null. Some conditions, such as `contains`, do not apply to null. Then only a lone `not` holds.
+  const { holds = conditionsOf(matcher).join() === 'not', wording } = testMatcher(matcher, { value: null, exists: false });
+  const suggestion = didYouMean(name, Object.keys(headers));
+  if (!holds) return mismatch(`header ${name} ${wording}`, `no such header${suggestion}`);
+  if (statesExistence(matcher) || (matcher.not === undefined && suggestion === '')) return MET;
+  return metWithWarning(`there is no header ${name}${suggestion}, so this tests nothing. If absence is meant, write exists: false`);
 }
 
-/** Applies a JMESPath expression to the response, and tests the selected value. */
 function evaluateExpression({ response, variables }: ResponseToEvaluate, template: string, matcher: Matcher): Evaluation {
   const expression = fillExpression(template, variables);
   const json = jsonIn(response);
-  const expected = (): string => `${expression} ${describeMatcher(matcher)}`;
-  if (json === undefined) return mismatch(expected(), describeNonJson(response));
-  const projection = applyExpression(expression, json);
-  if ('value' in projection) return evaluateMatcher(expression, projection.value, matcher);
-  return mismatch(expected(), `a response that it does not apply to (${projection.error}): ${quote(toJson(json))}`);
+  if (json === undefined) return mismatch(describeExpected(expression, matcher), describeNonJson(response));
+  return evaluateSelected(expression, expression, toJson(json), matcher);
 }
 
-/** @param label names the value in the message, such as `a body` */
-export function evaluateSchema(label: string, value: unknown, schema: JsonSchema): Evaluation {
-  const [violation] = compileJsonSchema(schema)(value);
-  if (violation === undefined) return MET;
-  return mismatch(`${label} that fits the schema`, `${quote(toJson(value))} (${violation.path || 'it'} ${violation.message})`);
+const TTL = { eternal: -1, missing: -2 } as const;
+
+/** Redis reports a missing and an eternal key as negative times, which would be below every upper limit. */
+function evaluateTtl(value: Json, matcher: Matcher): Evaluation {
+  const exists = value !== TTL.missing;
+  const evaluation = evaluateMatcher('the ttl', { value, exists }, matcher);
+  if (exists && value !== TTL.eternal) return evaluation;
+  const received = exists
+    ? 'a key that never expires (if that is meant, write ttl: -1)'
+    : 'no such key (if that is meant, write exists: false)';
+  if (evaluation.kind === 'mismatch') return { ...evaluation, received };
+  if (!exists && statesExistence(matcher)) return evaluation;
+  const limits = levelsOf(matcher)
+    .flatMap(({ min, max }) => [min, max])
+    .filter((limit) => limit !== undefined);
+  if (limits.length > 0 && limits.every((limit) => limit >= 0)) return mismatch(describeExpected('the ttl', matcher), received);
+  return !exists && matcher.not !== undefined ? metWithWarning(`the ttl tests nothing, because there is ${received}`) : evaluation;
 }
 
 /** Validates the body against a schema that aisbf-check ships for the tested AISBF release. */
@@ -72,14 +85,21 @@ function evaluateReceivedPart(input: ResponseToEvaluate, expected: ExpectedOfBod
   switch (expected.kind) {
     case 'json':
       return evaluateExpression(input, expected.expression, fillMatcher(expected.matcher, variables));
-    case 'body':
-      return evaluateMatcher('the body', response.kind === 'http' ? response.body : null, fillMatcher(expected.matcher, variables));
+    case 'body': {
+      const value = response.kind === 'http' ? response.body : '';
+      return evaluateMatcher('the body', { value, exists: value !== '', isFreeText: true }, fillMatcher(expected.matcher, variables));
+    }
     case 'rows':
-    case 'keys':
+    case 'keys': {
+      const value = toJson(json);
+      return evaluateMatcher(`the ${expected.kind}`, { value, exists: lengthOf(value) !== 0 }, fillMatcher(expected.matcher, variables));
+    }
     case 'ttl':
-      return evaluateMatcher(`the ${expected.kind}`, toJson(json), fillMatcher(expected.matcher, variables));
+      return evaluateTtl(toJson(json), fillMatcher(expected.matcher, variables));
     case 'schema':
-      return json === undefined ? mismatch('a JSON body', describeNonJson(response)) : evaluateSchema('a body', json, expected.schema);
+      return json === undefined
+        ? mismatch('a JSON body', describeNonJson(response))
+        : evaluateSchema('a body', toJson(json), expected.schema);
     case 'shippedSchema':
       return json === undefined ? mismatch('a JSON body', describeNonJson(response)) : evaluateShippedSchema(input, expected.name);
   }

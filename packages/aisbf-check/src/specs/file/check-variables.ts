@@ -30,9 +30,9 @@ function variableProblem(name: string, { cluster, identities, captured, allCaptu
   if (name === 'cachePrefix' || name === 'responsePrefix') {
     return cluster.redis === undefined ? `{{${name}}} needs redis in the cluster file` : undefined;
   }
-  if (RUN_VARIABLES.includes(name)) return undefined;
+  if (RUN_VARIABLES.includes(name) || name === 'lbraces') return undefined;
   const availableNames = [...eachNames, ...captured, ...RUN_VARIABLES];
-  return `unknown variable {{${name}}}${didYouMean(name, availableNames) || `; use one of ${availableNames.join(', ')}`}`;
+  return `unknown variable {{${name}}}${didYouMean(name, availableNames) || `; use one of ${availableNames.join(', ')}, or write {{lbraces}}${name}}} for that text`}`;
 }
 
 /** Reports every variable that will have no value in the run. `field` is a YAML value, whose keys and nested values are checked too. */
@@ -45,7 +45,9 @@ export function checkVariables(field: Field, scope: VariableScope): void {
     if (variableWithField !== undefined && (scope.eachNames.includes(variableWithField) || scope.allCaptures.has(variableWithField))) {
       field.fail(`a variable has no fields: give each value of {{${variableWithField}}} a variable of its own`);
     }
-    const hasEnvironmentVariable = /\$\{[A-Z_][A-Z0-9_]*\}/.test(field.value);
+    // A response shows a secret of the cluster file under its name, so an expectation may look for that name.
+    const isExpectedSecret = (name: string): boolean => field.path.includes('expect') && JSON.stringify(scope.cluster).includes(name);
+    const hasEnvironmentVariable = field.value.match(/\$\{[A-Z_][A-Z0-9_]*\}/g)?.some((name) => !isExpectedSecret(name));
     if (hasEnvironmentVariable) field.warnAsUnclear('environment variables are not expanded in specs, so this text is used as it is');
   } else if (Array.isArray(field.value)) {
     for (const item of field.items) checkVariables(item, scope);

@@ -79,6 +79,11 @@ export class Field {
     return bindings.size === 0 ? this : new Field(this.source, this.path, fillValue(this.written, bindings), this.written, bindings);
   }
 
+  /** Returns a field at the same position that holds a text from elsewhere, with the variables of `each` filled in. */
+  withText(text: string): Field {
+    return new Field(this.source, this.path, fillText(text, this.bindings));
+  }
+
   /** Reports a mistake in the value. It returns undefined, so that a parser can give up with `return field.fail(...)`. */
   fail(message: string): undefined {
     this.source.errors.push({ path: this.path, at: 'value', message });

@@ -1,8 +1,13 @@
+import { zip } from 'es-toolkit';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { modelNameSchema as modelName } from '../../cluster-file/value-schemas.js';
+import { parseModel } from '../../contracts/model-grammar.js';
 import type { ChatAction } from '../../model/spec.js';
+import type { Json } from '../../model/test-result.js';
+import { checkVariables, type VariableScope } from './check-variables.js';
 import type { Field } from './field.js';
-import { chatSchema, stepSchema } from './spec-schema.js';
+import { readTextFile } from './referenced-files.js';
+import { chatSchema, stepSchema, textFileSchema } from './spec-schema.js';
 import { variablesIn } from './variables.js';
 
 const KNOWN_FIELDS = Object.keys(chatSchema.shape);
@@ -21,8 +26,36 @@ function reportUnknownField(field: Field, key: string): void {
     );
 }
 
+/** Some providers answer to any model name, so no response shows a typo. Names that differ in a version, such as 4 and 4o, are no typos. */
+function warnOfMisspeltModel(field: Field, model: string, declared: readonly string[]): void {
+  const target = parseModel(model);
+  if (target?.kind !== 'provider' || declared.includes(model)) return;
+  const wordsOf = (name: string): readonly string[] => name.split(/\W/);
+  const similar = declared
+    .filter((name) => name.startsWith(`${target.id}/`))
+    .find((name) => {
+      const [pair, ...otherPairs] = zip(wordsOf(model), wordsOf(name)).filter(([left, right]) => left !== right);
+      const [written = '', meant = ''] = pair ?? [];
+      return otherPairs.length === 0 && /^[a-z]{7,}$/i.test(written + meant) && didYouMean(written, [meant]) !== '';
+    });
+  if (similar !== undefined) field.warnAsUnclear(`did you mean ${similar}? If this is another model, list it under routes too`);
+}
+
+/** Replaces `{ file: PATH }` with the text of that file, which may use variables like any other text. */
+function readContent(field: Field, content: Json, scope: VariableScope): Json {
+  const path = textFileSchema.safeParse(content).data?.file;
+  if (path === undefined) {
+    if (typeof content === 'string' && /^file:\/\/\S+$/.test(content))
+      field.warnAsUnclear('this text is sent as it is: to send a file, write { file: PATH }');
+    return content;
+  }
+  const text = field.withText(readTextFile(field.get('file'), path) ?? '');
+  checkVariables(text, scope);
+  return String(text.value);
+}
+
 /** Reads the `chat` key of a step in a spec (a user's YAML test), and reports errors on the field. Returns undefined without a valid model. */
-export function readChat(chat: Field): ChatAction | undefined {
+export function readChat(chat: Field, scope: VariableScope): ChatAction | undefined {
   const written = chat.readValidKeys(chatSchema);
   if (written === undefined) return undefined;
   for (const key of chat.keys) if (!KNOWN_FIELDS.includes(key)) reportUnknownField(chat.get(key), key);
@@ -36,6 +69,22 @@ export function readChat(chat: Field): ChatAction | undefined {
   if (model === undefined) return undefined;
   // `read` reports a malformed model name. A name with a `{{variable}}` is not known before the run, so it cannot be checked here.
   if (variablesIn(model).length === 0) chat.get('model').read(modelName);
-  if (prompt === undefined) return { kind: 'chat', model, fields };
-  return { kind: 'chat', model, fields: { messages: [{ role: 'user', content: prompt }], ...fields } };
+  warnOfMisspeltModel(
+    chat.get('model'),
+    model,
+    scope.cluster.routes.map((route) => route.model),
+  );
+  if (prompt !== undefined)
+    return {
+      kind: 'chat',
+      model,
+      fields: { messages: [{ role: 'user', content: readContent(chat.get('prompt'), prompt, scope) }], ...fields },
+    };
+  const messages = fields.messages?.map((message, index) => {
+    const { content } = message;
+    return content === undefined
+      ? message
+      : { ...message, content: readContent(chat.get('messages').get(index).get('content'), content, scope) };
+  });
+  return { kind: 'chat', model, fields: { ...fields, ...(messages && { messages }) } };
 }

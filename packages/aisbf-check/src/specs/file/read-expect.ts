@@ -1,7 +1,9 @@
 import { headerName } from '../../cluster-file/value-schemas.js';
 import { judgedSchemaNames } from '../../contracts/schemas.js';
 import type { Assertion, Expected, Matcher, StatusPattern } from '../../model/spec.js';
+import type { Json } from '../../model/test-result.js';
 import type { Field } from './field.js';
+import { withDefaults } from './merge-defaults.js';
 import { checkExpression, readExpressionMatchers, readListMatcher, readMatcher } from './read-matcher.js';
 import { readJsonSchema } from './referenced-files.js';
 import { expectSchema } from './spec-schema.js';
@@ -12,7 +14,7 @@ import { expectSchema } from './spec-schema.js';
 export type StepKind = 'chat' | 'request' | 'sql' | 'redis scan' | 'redis ttl';
 
 const HTTP_KEYS = ['status', 'headers', 'json', 'body', 'schema', 'maxLatencyMs', 'sameOnAllNodes'];
-const COMPLETION_KEYS = ['content', 'contentSchema', 'toolCall', 'finishReason', 'servedBy', 'maxFirstTokenMs', 'maxTokens'];
+const COMPLETION_KEYS = ['content', 'contentSchema', 'toolCall', 'finishReason', 'servedBy', 'answeredBy', 'maxFirstTokenMs', 'maxTokens'];
 
 const KEYS_BY_KIND: Readonly<Record<StepKind, readonly string[]>> = {
   chat: [...HTTP_KEYS, ...COMPLETION_KEYS, 'refused'],
@@ -39,7 +41,10 @@ const WHOLE_BODY = '@';
  * text too: `content: 4` expects "4".
  */
 function readTextMatcher(field: Field): Matcher {
-  const asText = <T>(value: T): T | string => (typeof value === 'number' || typeof value === 'boolean' ? String(value) : value);
+  const asText = (value: Json): Json => {
+    if (Array.isArray(value)) return value.map(asText);
+    return typeof value === 'number' || typeof value === 'boolean' ? String(value) : value;
+  };
   const convert = ({ equals, contains, oneOf, not, ...otherConditions }: Matcher): Matcher => ({
     ...otherConditions,
     ...(equals === undefined ? {} : { equals: asText(equals) }),
@@ -92,25 +97,20 @@ export function readAssertions(expect: Field): readonly { readonly key: string; 
     checkExpression(expression, (message) => field.fail(message));
     add('sameOnAllNodes', { kind: 'sameOnAllNodes', expression }, field);
   }
-  const toolCallFields = written.toolCall === undefined ? [] : expect.get('toolCall').items;
+  if (written.toolCall === false) add('toolCall', { kind: 'noToolCall' });
+  const toolCallFields = written.toolCall ? expect.get('toolCall').items : [];
   for (const field of toolCallFields) {
     const entries = readExpressionMatchers(field.get('arguments')).map(({ expression, matcher }) => [expression, matcher] as const);
     // A tool call is written as `{ name, arguments }`, or as just the name.
     const name = String(field.get('name').or(field).value);
     add('toolCall', { kind: 'toolCall', name, ...(entries.length === 0 ? {} : { arguments: Object.fromEntries(entries) }) }, field);
   }
-  if (written.servedBy !== undefined) add('servedBy', { kind: 'servedBy', providers: listOf(written.servedBy) });
+  for (const kind of ['servedBy', 'answeredBy'] as const) if (kind in written) add(kind, { kind, providers: listOf(written[kind]) });
   for (const kind of ['maxLatencyMs', 'maxFirstTokenMs', 'maxTokens'] as const) {
     const limit = written[kind];
     if (limit !== undefined) add(kind, { kind, limit });
   }
   return assertions.sort((a, b) => a.assertion.at.line - b.assertion.at.line || a.assertion.at.column - b.assertion.at.column);
-}
-
-/** Returns an id such as `status` or `header etag`. A step's assertion replaces the default assertion that has the same id. */
-function overrideIdOf(assertion: Assertion, key: string): string {
-  if (assertion.kind === 'header') return `header ${assertion.name}`;
-  return assertion.kind === 'json' ? `json ${assertion.expression}` : key;
 }
 
 /** Reads the expectations of a step, and adds those of the file's defaults that fit the step. */
@@ -134,12 +134,18 @@ export function readExpect(step: Field, kind: StepKind | undefined, defaults: Fi
     const reason = whyNotApplicable(key);
     if (reason !== undefined) expect.get(key).failKey(reason);
   }
-  const overriddenIds = new Set(stepAssertions.map(({ assertion, key }) => overrideIdOf(assertion, key)));
-  // A chat that must be refused cannot have the default status.
-  if (expectsRefusal) overriddenIds.add('status');
+  if (expect.get('toolCall').value === false && kind === 'chat' && step.get('chat').get('tools').items.length === 0)
+    expect.get('toolCall').warnAsUnclear('the chat offers no tool, so none can be called: add tools');
+  const own = stepAssertions.map(({ assertion }) => assertion);
+  const expectsError =
+    expectsRefusal ||
+    own.some((assertion) => assertion.kind === 'status' && !assertion.accepted.some((status) => String(status).startsWith('2')));
+  // An error has no completion, and its own schema replaces that of a success.
+  const describesSuccess = (key: string): boolean => COMPLETION_KEYS.includes(key) || (key === 'schema' && expect.get(key).exists);
   const defaultAssertions = defaults === undefined ? [] : readAssertions(defaults);
-  const inherited = defaultAssertions.filter(
-    ({ assertion, key }) => whyNotApplicable(key) === undefined && !overriddenIds.has(overrideIdOf(assertion, key)),
+  const fitting = defaultAssertions.filter(({ key }) => whyNotApplicable(key) === undefined && !(expectsError && describesSuccess(key)));
+  return withDefaults(
+    own,
+    fitting.map(({ assertion }) => assertion),
   );
-  return [...stepAssertions, ...inherited].map(({ assertion }) => assertion);
 }

@@ -1,6 +1,8 @@
 import { compile } from '@jmespath-community/jmespath';
+import { omitBy, pickBy } from 'es-toolkit';
 import { z } from 'zod';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { patternSource } from '../../contracts/user-pattern.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { JsonType, Matcher } from '../../model/spec.js';
 import type { Field } from './field.js';
@@ -17,15 +19,18 @@ const FOREIGN_CONDITIONS = [
   /^(eq|ne|neq|[gl]te?|[gl]e|in|between)$/,
   /^((greater|less)\w*|at(least|most)|(min|max)(imum|length|items))$/,
   /^((starts|ends)_?with|regexp?|pattern|includes?)$/,
-  /^(is([A-Z]\w*)?|exists|empty|(any|all)of)$/,
+  /^(is([A-Z]\w*)?|exists?|ignore_?case|case_?(in)?sensitive|empty|(any|all)of)$/,
   /^not_?(equals?|contains?|empty|null)$/,
   /^to(be|equal|have|contain|match)\w*$/,
 ];
 
 const isForeignCondition = (key: string): boolean => FOREIGN_CONDITIONS.some((pattern) => pattern.test(key));
 
+/** Ordinary fields, such as `lists`, resemble `exists`. */
+const DISTINCTIVE_CONDITIONS = CONDITIONS.filter((name) => name !== 'exists');
+
 const looksLikeCondition = (key: string): boolean =>
-  didYouMean(key, CONDITIONS) !== '' || isForeignCondition(key) || isForeignCondition(key.toLowerCase());
+  didYouMean(key, DISTINCTIVE_CONDITIONS) !== '' || isForeignCondition(key) || isForeignCondition(key.toLowerCase());
 
 const anyJsonSchema = z.json();
 const reasonOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
@@ -45,13 +50,15 @@ export function checkExpression(expression: string, report: (message: string) =>
   if (!compiles) report(`invalid JMESPath expression: ${errors[0]}`);
 }
 
-function checkPattern(field: Field, pattern: string): void {
+export function checkPattern(field: Field, pattern: string): void {
   try {
-    new RegExp(withVariablePlaceholders(pattern));
+    new RegExp(patternSource(withVariablePlaceholders(pattern)));
   } catch (error) {
     // The engine's message repeats the pattern before the last colon. Only the cause after that colon is kept.
     const cause = reasonOf(error).replace(/^.*: /s, '');
-    const reason = pattern.startsWith('(?i)') ? 'JavaScript has no (?i); write [Pp]aris for either case' : cause;
+    const reason = pattern.startsWith('(?i)')
+      ? 'JavaScript has no (?i); write [Pp]aris for either case, or ignoreCase: true in a matcher'
+      : cause;
     field.fail(`invalid regular expression: ${reason}`);
   }
 }
@@ -64,7 +71,8 @@ function checkPattern(field: Field, pattern: string): void {
 export function readMatcher(field: Field, valueType?: JsonType): Matcher {
   const isConditions = isMap(field.value) && (valueType !== undefined || field.keys.some(looksLikeCondition));
   if (!isConditions) return { equals: field.read(anyJsonSchema) ?? null };
-  if (field.keys.length === 0) field.fail(`needs a condition: one of ${CONDITIONS.join(', ')}`);
+  if (field.keys.every((key) => key === 'ignoreCase'))
+    field.fail(`needs a condition: one of ${CONDITIONS.filter((name) => name !== 'ignoreCase').join(', ')}`);
   const unknownKeys = field.keys.filter((key) => !CONDITIONS.includes(key));
   const escapeHint = valueType === undefined ? '. To compare with a map, write { equals: MAP }' : '';
   for (const key of unknownKeys) {
@@ -77,6 +85,7 @@ export function readMatcher(field: Field, valueType?: JsonType): Matcher {
   const { length: _length, not: _not, type, ...simpleConditions } = field.readValidKeys(conditionsSchema) ?? {};
   const { matches, min = -Infinity, max = Infinity } = simpleConditions;
   if (matches !== undefined) checkPattern(field.get('matches'), matches);
+  if (matches === '') field.get('matches').warnAsUnclear('an empty pattern matches every text: write the part that is meant');
   if (min > max) field.get('min').fail('is greater than max, so no value can pass');
   const [length, not] = [field.get('length'), field.get('not')];
   return {
@@ -90,12 +99,15 @@ export function readMatcher(field: Field, valueType?: JsonType): Matcher {
 
 /** Moves the numeric conditions under `length`. For example, `{ min: 1 }` becomes `{ length: { min: 1 } }`. */
 function moveNumbersToLength({ min, max, not, ...conditions }: Matcher): Matcher {
-  const { equals, ...conditionsWithoutEquals } = conditions;
-  const exactLength = typeof equals === 'number' ? equals : undefined;
-  const lengthConditions = omitUndefined({ equals: exactLength, min, max });
+  const { equals, oneOf, ...otherConditions } = conditions;
+  // Rows and keys are never numbers, so a number can only be their count.
+  const isCount = (value: unknown): boolean =>
+    typeof value === 'number' || (Array.isArray(value) && value.length > 0 && value.every(isCount));
+  const values = omitUndefined({ equals, oneOf });
+  const lengthConditions = { ...pickBy(values, isCount), ...omitUndefined({ min, max }) };
   const hasLengthConditions = Object.keys(lengthConditions).length > 0;
   const length = hasLengthConditions ? { ...conditions.length, ...lengthConditions } : undefined;
-  const unmovedConditions = exactLength === undefined ? conditions : conditionsWithoutEquals;
+  const unmovedConditions = { ...otherConditions, ...omitBy(values, isCount) };
   const convertedNot = not === undefined ? undefined : moveNumbersToLength(not);
   return { ...unmovedConditions, ...omitUndefined({ length, not: convertedNot }) };
 }

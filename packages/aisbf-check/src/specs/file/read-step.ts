@@ -7,10 +7,10 @@ import type { Field } from './field.js';
 import { readChat } from './read-chat.js';
 import type { Defaults } from './read-defaults.js';
 import { readExpect, type StepKind } from './read-expect.js';
-import { checkExpression } from './read-matcher.js';
+import { checkExpression, checkPattern } from './read-matcher.js';
 import { BODY_KEYS, readRequest, type WrittenStep } from './read-request.js';
 import { checkFreezesUserConfig, checkMutation, checkStatementReads, effectOf } from './side-effects.js';
-import { RUN_VARIABLES, VARIABLE_NAME } from './variables.js';
+import { RUN_VARIABLES, VARIABLE_NAME, variablesIn } from './variables.js';
 
 // Reads one step of a spec (a test that the user writes in YAML). A step has one action: a chat, an HTTP request, an SQL query or a Redis read.
 
@@ -67,7 +67,7 @@ function readAction(step: Field, kind: Action['kind'], written: WrittenStep, sco
     case 'request':
       return readRequest(step, written, scope.defaults.headers);
     case 'chat': {
-      const chat = readChat(step.get('chat'));
+      const chat = readChat(step.get('chat'), scope);
       const allowsCache = written.cache === 'allow' || scope.allowsCache;
       return chat && { ...chat, ...(allowsCache ? { allowsCache } : {}), ...(written.forceStream ? { forceStream: true } : {}) };
     }
@@ -91,24 +91,35 @@ function readAction(step: Field, kind: Action['kind'], written: WrittenStep, sco
  * Reads `capture`: the values that the step takes from its response, as variables for later steps.
  * @param eachNames the variables of the spec's `each` table. A capture must not reuse their names.
  */
-function readCaptures(field: Field, written: WrittenStep['capture'], isHttp: boolean, eachNames: readonly string[]): readonly Capture[] {
+function readCaptures(
+  field: Field,
+  written: WrittenStep['capture'],
+  kind: Action['kind'] | undefined,
+  eachNames: readonly string[],
+): readonly Capture[] {
+  const isHttp = kind !== 'sql' && kind !== 'redis';
   return Object.entries(written ?? {}).flatMap(([name, value]): readonly Capture[] => {
     const entry = field.get(name);
     if (!VARIABLE_NAME.test(name)) entry.failKey('not a valid variable name: use letters, digits and _');
     if ([...RUN_VARIABLES, ...eachNames].includes(name)) entry.failKey(`{{${name}}} has a value already: choose another name`);
-    const { json, header, secret } = typeof value === 'string' ? { json: value, header: undefined, secret: false } : value;
+    const { json, header, matches, secret }: Exclude<typeof value, string> = typeof value === 'string' ? { json: value } : value;
+    if (matches !== undefined) checkPattern(entry.get('matches'), matches);
+    if (variablesIn(matches ?? '').length > 0) entry.get('matches').fail('the pattern of a capture can use only the variables of each');
+    const pattern = omitUndefined({ pattern: matches });
     const common = { name, ...(secret ? { isSecret: secret } : {}), at: entry.location };
     if (json !== undefined && header === undefined) {
       checkExpression(json, (message) => entry.get('json').or(entry).fail(message));
-      return [{ ...common, from: { kind: 'json', expression: json } }];
+      return [{ ...common, from: { kind: 'json', expression: json, ...pattern } }];
     }
+    if (header === undefined && matches !== undefined && isHttp)
+      return [{ ...common, from: { kind: kind === 'chat' ? 'content' : 'body', ...pattern } }];
     if (header === undefined || json !== undefined) {
       entry.fail('needs either json or header');
       return [];
     }
     if (!isHttp) entry.get('header').failKey('only a chat or a request has headers');
     entry.get('header').read(headerName);
-    return [{ ...common, from: { kind: 'header', name: header.toLowerCase() } }];
+    return [{ ...common, from: { kind: 'header', name: header.toLowerCase(), ...pattern } }];
   });
 }
 
@@ -124,8 +135,7 @@ export function readStep(step: Field, written: WrittenStep, scope: StepScope): O
   const action = kind === undefined ? undefined : readAction(step, kind, written, scope);
   const defaultExpect = scope.isCleanup ? undefined : scope.defaults.field.get('expect');
   const expect = readExpect(step, stepKindOf(step, kind), defaultExpect);
-  const isHttp = kind !== 'sql' && kind !== 'redis';
-  const captures = readCaptures(step.get('capture'), written.capture, isHttp, scope.eachNames);
+  const captures = readCaptures(step.get('capture'), written.capture, kind, scope.eachNames);
   const withinMs = written.within === undefined ? undefined : readDurationMs(step.get('within'));
   for (const key of [...ACTIONS, ...ACTION_OPTIONS, 'expect', 'capture']) checkVariables(step.get(key), scope);
   if (defaultExpect !== undefined) checkVariables(defaultExpect, scope);

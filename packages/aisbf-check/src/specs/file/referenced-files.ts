@@ -1,12 +1,13 @@
-import { dirname, resolve } from 'node:path';
+import { dirname, posix, resolve } from 'node:path';
 import { z } from 'zod';
-import { decodeText } from '../../cluster-file/decode-text.js';
+import { decodeText, REPLACEMENT_CHARACTER } from '../../cluster-file/decode-text.js';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { readAttachmentBytes, whyUnreadable } from '../../cluster-file/read-text.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
 import type { JsonSchema } from '../../model/spec.js';
 import { compileJsonSchema } from '../json-schema.js';
 import type { Field } from './field.js';
+import { withReferencedSchemas } from './schema-references.js';
 
 /** Reads a file that a spec (a user's YAML test) refers to. The path is relative to the folder of the spec file. */
 export function readReferencedFile(field: Field, path: string): Buffer | undefined {
@@ -15,6 +16,16 @@ export function readReferencedFile(field: Field, path: string): Buffer | undefin
   } catch (cause) {
     return field.fail(`cannot read ${path}: ${whyUnreadable(cause)}`);
   }
+}
+
+/** Reads a text without what an editor adds: a byte order mark, carriage returns, and the last line break. */
+export function readTextFile(field: Field, path: string): string | undefined {
+  const bytes = readReferencedFile(field, path);
+  if (bytes === undefined) return undefined;
+  const text = decodeText(bytes).replaceAll('\r\n', '\n').replace(/\n$/, '');
+  if (text.includes(REPLACEMENT_CHARACTER) || text.includes('\0'))
+    return field.fail(`${path} is not a text in UTF-8 or UTF-16: save it as UTF-8`);
+  return text.trim() === '' ? field.fail(`${path} is empty`) : text;
 }
 
 const schemaDocument = z.union([z.boolean(), z.record(z.string(), z.json())]);
@@ -33,6 +44,20 @@ function readSchemaFile(field: Field, path: string): JsonSchema | undefined {
   return schema;
 }
 
+/** @throws if the schema is invalid */
+function selfContained(field: Field, schema: JsonSchema, path: string): JsonSchema {
+  try {
+    compileJsonSchema(schema);
+    return schema;
+  } catch (error) {
+    // Only the validator knows whether a `$ref` names a file, or an `$id` within the schema.
+    if (!(error instanceof Error && 'missingRef' in error)) throw error;
+    const bundled = withReferencedSchemas(schema, path, (file) => readSchemaFile(field, file));
+    compileJsonSchema(bundled);
+    return bundled;
+  }
+}
+
 /**
  * Reads a JSON Schema that is inline or in a file, and checks that it compiles.
  * @param builtInNames the names of the built-in schemas, which the error message suggests
@@ -48,8 +73,7 @@ export function readJsonSchema(field: Field, written: string | JsonSchema, built
   const schema = typeof reference === 'string' ? readSchemaFile(field, reference) : reference;
   if (schema === undefined) return undefined;
   try {
-    compileJsonSchema(schema);
-    return schema;
+    return selfContained(field, schema, typeof reference === 'string' ? posix.normalize(reference.replaceAll('\\', '/')) : '');
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     // The validator (Ajv) writes messages such as `schema is invalid: data/type must be ..., data/type must ...`.

@@ -22,14 +22,18 @@ const matchers = z.record(z.string(), matcher);
 
 export const conditionsSchema = z.strictObject({
   equals: optional(z.json()).describe('The value equals this one. Use it for a map whose keys look like conditions.'),
-  matches: optional(z.string()).describe('The text matches this regular expression.'),
-  contains: optional(z.json()).describe('The text has this part, the list has this item, or the map has these fields.'),
+  matches: optional(z.string()).describe('The text, or every text of the list, matches this regular expression.'),
+  contains: optional(z.json()).describe(
+    'The text has this part, the list has this item, or the map has this key or these fields. A list names several.',
+  ),
   oneOf: optional(z.array(z.json()).min(1, 'must not be empty')).describe('The value equals one of these.'),
   min: optional(z.number()).describe('The number is at least this.'),
   max: optional(z.number()).describe('The number is at most this.'),
   length: optional(matcher).describe('The length of the text or list, or the number of keys: a number or conditions.'),
   type: optional(z.enum(['string', 'number', 'boolean', 'array', 'object', 'null']).nullable()).describe('The JSON type of the value.'),
-  not: optional(matcher).describe('The value does not equal this one, or does not meet these conditions.'),
+  not: optional(matcher).describe('The value does not equal this one or any of this list, or does not meet these conditions.'),
+  exists: optional(z.boolean()).describe('The field, header or key is there. false says that its absence is meant.'),
+  ignoreCase: optional(z.boolean()).describe('true: the other conditions ignore upper and lower case.'),
 });
 
 const STATUS_HELP = 'must be an HTTP status such as 200, or a class such as 4xx';
@@ -61,15 +65,20 @@ export const expectSchema = z.strictObject({
   ttl: optional(matcher).describe('The seconds that the key of a redis ttl step still lives; -1 is forever, and -2 is no such key.'),
   content: optional(matcher).describe('The text of the answer to a chat.'),
   contentSchema: optional(jsonSchema).describe('The answer to a chat is JSON that fits this JSON Schema, in place or in a file.'),
-  toolCall: optional(z.union([nonEmptyString, toolCall, z.array(toolCall).min(1, 'must not be empty')])).describe(
-    'The answer to a chat calls this tool, or each tool of a list.',
+  toolCall: optional(z.union([nonEmptyString, z.literal(false), toolCall, z.array(toolCall).min(1, 'must not be empty')])).describe(
+    'The answer to a chat calls this tool, or each tool of a list, with arguments that fit its parameters. false: it calls none.',
   ),
   finishReason: optional(matcher).describe('The finish_reason of a chat, such as stop or tool_calls.'),
   servedBy: optional(oneOrMore(idSchema)).describe('The only providers that may serve this chat, or be members of its route.'),
+  answeredBy: optional(oneOrMore(idSchema)).describe(
+    'The provider of this response, or a choice. If nothing tells, the test has no result.',
+  ),
   maxFirstTokenMs: optional(positiveInteger).describe('The longest time to the first token of a chat with stream: true, in milliseconds.'),
   maxTokens: optional(positiveInteger).describe('The most tokens that a chat may use (usage.total_tokens).'),
   refused: optional(z.literal(true)).describe('true: the node must refuse this chat.'),
 });
+
+export const textFileSchema = z.strictObject({ file: nonEmptyString.describe('The path of a text file, relative to the spec file.') });
 
 const message = z.object({ role: nonEmptyString.describe('Who speaks: system, user, assistant or tool.') }).catchall(z.json());
 
@@ -77,7 +86,9 @@ const message = z.object({ role: nonEmptyString.describe('Who speaks: system, us
 export const chatSchema = z
   .object({
     model: optional(z.string()).describe('The route: autoselect:ID, rotation:ID, user-provider:ID or PROVIDER/MODEL.'),
-    prompt: optional(nonEmptyString).describe('A short form of messages: one message of the user.'),
+    prompt: optional(z.union([nonEmptyString, textFileSchema])).describe(
+      'A short form of messages: one message of the user, or { file: PATH }.',
+    ),
     messages: optional(z.array(message).min(1, 'must not be empty')).describe('The messages, as in the OpenAI API.'),
     max_tokens: optional(positiveInteger).describe('The longest answer, in tokens.'),
     temperature: optional(z.number()).describe('The sampling temperature.'),
@@ -96,6 +107,9 @@ const uploadedFile = z.strictObject({
 const capture = z.strictObject({
   json: optional(nonEmptyString).describe('A JMESPath expression over the JSON body, the rows or the keys.'),
   header: optional(nonEmptyString).describe('The name of a response header.'),
+  matches: optional(nonEmptyString).describe(
+    'A regular expression: its first group, or its match, in json, header, or else the content of a chat or the body.',
+  ),
   secret: optional(z.boolean()).describe('true: the value appears in no output.'),
 });
 
@@ -121,7 +135,7 @@ export const stepSchema = z.strictObject({
   on: optional(oneOrMore(idSchema)).describe('Where this step is sent: same (the default), others, nodes, balancer, or ids of nodes.'),
   expect: optional(definedElsewhere('expect')).describe('What the response must be like.'),
   capture: optional(z.record(z.string(), z.union([nonEmptyString, capture]))).describe(
-    'Variables for later steps: a name with a JMESPath expression, or with { json | header, secret }.',
+    'Variables for later steps: a name with a JMESPath expression, or with { json | header, matches, secret }.',
   ),
   within: optional(z.union([z.string(), z.number()])).describe('Repeats the step until it passes, for at most this long: 500ms, 2s, 1m.'),
   timeoutMs: optional(positiveInteger).describe('How long to wait for one response, in milliseconds.'),

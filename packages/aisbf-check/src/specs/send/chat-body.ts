@@ -2,7 +2,7 @@ import { cacheMarker, MARKER_IN_JSON, MARKER_LENGTH, saltedSeed } from '../../mo
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import { destinationName } from '../../model/key.js';
 import type { Json } from '../../model/test-result.js';
-import { quote } from '../expect/matchers.js';
+import { quote } from '../expect/values.js';
 import type { StepCall } from '../step-call.js';
 
 // Adjusts the body of a chat request that a user's test sends: it gets a token limit and a unique prompt.

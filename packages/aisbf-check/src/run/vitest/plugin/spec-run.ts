@@ -112,7 +112,11 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const findingsByFile = groupBy(runTests, (finding) => fileFor(finding, selected, job));
   const useColor = false;
   const unlimitedWidth = Number.POSITIVE_INFINITY;
-  const headlines = result.document.findings.map((finding) => terminalText(findingHeadline(finding, styleOf(useColor), unlimitedWidth)));
+  const headlines = result.document.findings.map((finding) => {
+    // Vitest's default reporter does not print why a test was skipped.
+    const reasons = finding.id === 'spec-unclear' && finding.waived === null ? finding.evidence.facts : [];
+    return terminalText([findingHeadline(finding, styleOf(useColor), unlimitedWidth), ...reasons].join('\n  '));
+  });
 
   // Retries share the budget of the first run, so their spending is added up.
   let spent = addSpent(NOTHING_SPENT, result.view.record.ended?.spent);

@@ -1,0 +1,33 @@
+import { missingField } from '../../engine/missing-fields.js';
+import { isJsonList, isJsonObject } from '../../model/json-value.js';
+import type { JsonSchema } from '../../model/spec.js';
+import type { Json } from '../../model/test-result.js';
+import { compileJsonSchema } from '../json-schema.js';
+import { type Evaluation, metWithWarning, mismatch } from './mismatch.js';
+import { quote, typeNameOf } from './values.js';
+
+/** JSON Schema ignores a property that the value lacks, and the keywords of maps if the value is no map. */
+function ignoredPartOf(schema: Json | undefined, values: readonly Json[]): string | undefined {
+  const [first] = values;
+  if (!isJsonObject(schema) || first === undefined) return undefined;
+  const { properties, required, items, type } = schema;
+  const maps = values.filter(isJsonObject);
+  if (maps.length === 0 && type === undefined && (properties ?? required) !== undefined)
+    return `the schema describes fields, which it ignores for ${typeNameOf(first)}: add type: object`;
+  if (!isJsonObject(properties)) return ignoredPartOf(items, values.filter(isJsonList).flat());
+  const unnamedFields = [...new Set(maps.flatMap(Object.keys))].filter((name) => !Object.hasOwn(properties, name));
+  const ignoredParts = Object.entries(properties).map(([name, inner]) => {
+    const found = maps.map((map) => map[name]).filter((value) => value !== undefined);
+    if (found.length > 0) return ignoredPartOf(inner, found);
+    const { text, isMisspelt } = missingField(name, unnamedFields);
+    return isMisspelt ? `the schema finds ${text}: correct the name, or list both under properties` : undefined;
+  });
+  return ignoredParts.find(Boolean);
+}
+
+/** @param label names the value in the message, such as `a body` */
+export function evaluateSchema(label: string, value: Json, schema: JsonSchema): Evaluation {
+  const [violation] = compileJsonSchema(schema)(value);
+  if (violation === undefined) return metWithWarning(ignoredPartOf(schema, [value]));
+  return mismatch(`${label} that fits the schema`, `${quote(value)} (${violation.path || 'it'} ${violation.message})`);
+}

@@ -1,0 +1,64 @@
+import { posix } from 'node:path';
+import { mapValues, omit } from 'es-toolkit';
+import { get } from 'es-toolkit/compat';
+import { isJsonList, isJsonObject } from '../../model/json-value.js';
+import type { JsonSchema } from '../../model/spec.js';
+import type { Json } from '../../model/test-result.js';
+
+/** Below these keywords are values, in which `$ref` is an ordinary key. */
+const VALUE_KEYWORDS = ['const', 'enum', 'default', 'example', 'examples'];
+/** Below these keywords are names, which may equal a keyword. */
+const NAME_KEYWORDS = ['properties', 'patternProperties', 'dependentSchemas', 'definitions', '$defs'];
+
+const keysOf = (pointer: string): readonly string[] =>
+  pointer
+    .split('/')
+    .slice(1)
+    .map((key) => decodeURIComponent(key).replaceAll('~1', '/').replaceAll('~0', '~'));
+
+/**
+ * Copies every schema that a `$ref` names in another file into `$defs`, so that a run record can be judged without those files.
+ * @param rootPath the file of the schema, or an empty text for an inline schema. Paths start from the folder of the spec file.
+ * @param readFile returns undefined after it has reported why it cannot read a file
+ * @throws if a reference names an address, or a place that its file does not have
+ */
+export function withReferencedSchemas(root: JsonSchema, rootPath: string, readFile: (path: string) => JsonSchema | undefined): JsonSchema {
+  if (typeof root === 'boolean') return root;
+  const names = new Map<string, string>();
+  const copies: Record<string, Json> = {};
+
+  function localReference(reference: string, from: string): string {
+    if (/^[a-z][\w+.-]+:/i.test(reference)) throw new Error(`$ref ${reference} is not fetched: save that schema, and name its file`);
+    const [file = '', fragment = ''] = reference.split('#');
+    const path = file === '' ? from : posix.join(posix.dirname(from), decodeURIComponent(file));
+    if (path === rootPath) return `#${fragment}`;
+    const isAnchor = /^[^/]/.test(fragment);
+    const pointer = isAnchor ? '' : fragment;
+    const place = `${path}#${pointer}`;
+    if (!names.has(place)) {
+      const name = `referenced-${names.size + 1}`;
+      names.set(place, name);
+      const document = readFile(path);
+      const target: Json | undefined = pointer === '' || document === undefined ? (document ?? true) : get(document, keysOf(pointer));
+      if (target === undefined) throw new Error(`${path} has nothing at #${pointer}`);
+      copies[name] = rewrite(isJsonObject(target) ? omit(target, ['$id', '$schema']) : target, path);
+    }
+    return isAnchor ? `#${fragment}` : `#/$defs/${names.get(place)}`;
+  }
+
+  function rewrite(schema: Json, from: string): Json {
+    if (isJsonList(schema)) return schema.map((item) => rewrite(item, from));
+    return isJsonObject(schema) ? rewriteKeywords(schema, from) : schema;
+  }
+
+  function rewriteKeywords(schema: Readonly<Record<string, Json>>, from: string): Record<string, Json> {
+    return mapValues(schema, (value, keyword) => {
+      if (keyword === '$ref' && typeof value === 'string') return localReference(value, from);
+      if (NAME_KEYWORDS.includes(keyword) && isJsonObject(value)) return mapValues(value, (inner) => rewrite(inner, from));
+      return VALUE_KEYWORDS.includes(keyword) ? value : rewrite(value, from);
+    });
+  }
+
+  const { $defs, ...keywords } = rewriteKeywords(root, rootPath);
+  return { ...keywords, $defs: { ...(isJsonObject($defs) ? $defs : {}), ...copies } };
+}

@@ -1,0 +1,77 @@
+import { expect, test } from 'vitest';
+import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
+import { githubReporter } from '../../../packages/aisbf-check/src/report/github.js';
+import { findingTests } from '../../../packages/aisbf-check/src/run/vitest/finding-tests.js';
+import { completion, type Respond, runSpecs } from './scripted-cluster.js';
+
+const node: Respond = ({ url, headers, body }) => {
+  if (url === '/') return { json: { message: 'AI Proxy Server is running', providers: ['beta'], rotations: ['support'], autoselect: [] } };
+  if (url === '/api/v1/models') return { json: { data: [{ id: 'a' }] } };
+  if (headers.authorization === undefined) return { status: 401, json: { error: 'Missing or invalid Authorization header.' } };
+  if (url === '/health') return { json: { status: 'ok' } };
+  if (body.includes('beta/m')) return completion({ content: `${'a'.repeat(60)}!` });
+  return url.endsWith('completions')
+    ? { status: 400, json: { detail: "Rotation 'x' not found" } }
+    : { status: 404, json: { detail: 'Not found' } };
+};
+
+const refused = (identity: string, model: string): string =>
+  `as: ${identity}, chat: { model: "${model}", prompt: hi }, expect: { refused: true }`;
+const same = (expression: string): string => `request: GET /api/v1/models, expect: { sameOnAllNodes: "${expression}" }`;
+
+test.each([
+  [same('sort(data[].ID)'), 'fail', 'did you mean id?'],
+  [same('{a: dta}'), 'fail', 'did you mean data?'],
+  [same('data[].owner'), 'warn', 'no field owner'],
+  ['as: ops, request: GET /api/rotatoins, expect: { status: 4xx }', 'fail', 'did you mean /api/rotations?'],
+  ['as: ops, request: GET /nowhere, expect: { status: [403, 404] }', 'warn', 'write status: 404'],
+  ['as: ops, request: GET /api/rotatoins, expect: { status: 404 }', 'pass', ''],
+  ['request: GET /api/u/alice/rotatoins, expect: { status: 401 }', 'warn', 'did you mean /api/u/alice/rotations?'],
+  ['request: GET /api/u/alcie/rotations, expect: { status: 4xx }', 'warn', 'did you mean alice?'],
+  ['request: GET /api/u/alice/rotations, expect: { status: 4xx }', 'pass', ''],
+  [refused('probe', 'rotation:support'), 'pass', ''],
+  [refused('probe', 'rotation:suport'), 'fail', 'did you mean support?'],
+  [refused('alice', 'autoselect:other'), 'fail', 'no autoselect other on any node'],
+  [refused('probe', 'btea/m'), 'fail', 'did you mean beta?'],
+  [refused('probe', 'rotation:of-alice'), 'warn', 'its owner'],
+  [refused('nobody', 'rotation:suport'), 'warn', 'did you mean support?'],
+  ['as: ops, chat: { model: beta/m, prompt: hi }, expect: { answeredBy: beta, toolCall: false }', 'warn', 'offers no tool'],
+])('%s: %s', async (keys, verdict, text) => {
+  const { document } = await runSpecs(`- { name: a, ${keys} }`, node, { allow: ['spends'] });
+  const facts = document.findings.flatMap(({ evidence }) => evidence.facts).join();
+  expect({ verdict: document.verdict, facts }).toEqual({ verdict, facts: expect.stringContaining(text) });
+});
+
+test('an unclear default is one warning at its line, which fails the run only on request', async () => {
+  const file = 'specs: [{ name: a, request: GET / }, { name: b, request: GET / }]\ndefaults: { expect: { json: { error: { not: x } } } }';
+  const run = await runSpecs(file, node);
+  expect(run).toMatchObject({ exitCode: 0, findings: [{ id: 'spec-unclear', suspects: ['a', 'b'] }] });
+  expect(run.document.specs?.[0]).toMatchObject({ status: 'pass', warnings: [{ line: 2 }] });
+  expect(githubReporter.render(run)).toMatch(/^::warning file=.*app.yaml,line=2,.*no field error/);
+  expect(findingTests(run, 'warning')).toMatchObject([{ outcome: { state: 'failed', message: expect.stringContaining('app.yaml:2') } }]);
+  expect(await runSpecs(file, node, { failOn: 'warning' })).toMatchObject({ exitCode: 1 });
+});
+
+test('{{lbraces}} sends and expects two braces', async () => {
+  const file =
+    '- { name: a, request: POST /echo, effect: read, body: "{{lbraces}}node}}", expect: { body: { matches: "^{{lbraces}}node}}$" } } }';
+  const { exitCode, received } = await runSpecs(file, ({ body }) => ({ text: String(body) }));
+  expect(String(received.find(({ url }) => url === '/echo')?.body)).toBe('{{node}}');
+  expect(exitCode).toBe(0);
+});
+
+test.each([
+  [
+    'route-matrix',
+    'routes: [{ id: r, model: beta/m, identities: [ops], expect: { prompt: hi, content: "^(a+)+$" } }]',
+    2,
+    'Please simplify it',
+  ],
+  ['consistency', 'consistency: [{ id: c, request: GET /api/v1/models, project: "data[].ID", expect: agree }]', 1, 'did you mean id?'],
+])('a wrong short form of %s does not pass', async (check, clusterKeys, exitCode, reason) => {
+  const checks = allChecks.filter(({ id }) => id === check);
+  const run = await runSpecs('- { name: a, request: GET / }', node, { allow: ['spends'], clusterKeys, checks });
+  expect(run.results[0]?.reason).toContain(reason);
+  expect(run.findings.flatMap(({ suspects }) => suspects)).not.toContain('n1');
+  expect(run.exitCode).toBe(exitCode);
+});
