@@ -29,7 +29,9 @@ const isGlobalModel = (model: string): boolean => parseModel(model)?.kind.starts
  */
 function acceptedProviders(calls: readonly ModelCall[]): readonly string[] {
   const assertions = calls.flatMap(({ expect }) => expect);
-  const lists = assertions.filter((assertion) => assertion.kind === 'servedBy').map(({ providers }) => providers);
+  const lists = assertions
+    .filter((assertion) => assertion.kind === 'servedBy' || assertion.kind === 'answeredBy')
+    .map(({ providers }) => providers);
   const [first = []] = lists;
   const common = lists.reduce((left, right) => intersection(left, right), first);
   return common.length > 0 ? common : first;

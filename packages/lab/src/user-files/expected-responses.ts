@@ -1,8 +1,9 @@
 import type { Cluster } from 'aisbf-check';
 import { parseModel } from 'aisbf-check/runs';
-import { maxBy } from 'es-toolkit';
-import { set } from 'es-toolkit/compat';
+import { mapValues, maxBy, pick } from 'es-toolkit';
+import { get, set } from 'es-toolkit/compat';
 import { readCompletion, type ScriptRule, scriptSchema } from 'fake-aisbf/upstreams';
+import { z } from 'zod';
 import { type JsonValue, type Matcher, textMatching, valueMatching, valueOfSchema } from './samples.js';
 import { type Assertion, type ModelCall, modelCallsInSpecs } from './spec-calls.js';
 
@@ -13,21 +14,44 @@ const EMBEDDING_SIZE = /^length\(data\[\d+\]\.embedding\)$/;
 /** Matches a JSON query that only names a field, such as `address.lines[0]`. */
 const FIELD_PATH = /^\w+(\.\w+|\[\d{1,2}\])*$/;
 
+const toolSchema = z.object({
+  function: z.object({
+    name: z.string(),
+    parameters: z.looseObject({ properties: z.record(z.string(), z.unknown()), required: z.array(z.string()) }),
+  }),
+});
+
+/** Builds a sample of each argument that a tool requires and describes. */
+function requiredArguments(name: string, tools: readonly unknown[]): Record<string, JsonValue> {
+  const parameters = tools.map((tool) => toolSchema.safeParse(tool).data?.function).find((tool) => tool?.name === name)?.parameters;
+  return parameters === undefined
+    ? {}
+    : mapValues(pick(parameters.properties, parameters.required), (schema) => valueOfSchema(schema, parameters));
+}
+
 /** Builds the arguments of a tool call that satisfy the matchers, which are keyed by JSON query. */
-function argumentsMatching(matchers: Readonly<Record<string, Matcher>> = {}): Record<string, JsonValue> {
-  const values: Record<string, JsonValue> = {};
+function argumentsMatching(
+  required: Record<string, JsonValue>,
+  matchers: Readonly<Record<string, Matcher>> = {},
+): Record<string, JsonValue> {
+  const values = { ...required };
   for (const [expression, matcher] of Object.entries(matchers)) {
-    if (FIELD_PATH.test(expression)) set(values, expression, valueMatching(matcher) ?? null);
+    if (FIELD_PATH.test(expression) && matcher.exists !== false)
+      set(values, expression, valueMatching(matcher) ?? get(values, expression) ?? null);
   }
   return values;
 }
 
 /** Returns a provider response that satisfies the assertion, or undefined if the assertion implies none. */
-function responseFor(assertion: Assertion): ScriptRule | undefined {
-  if (assertion.kind === 'toolCall') return { toolCall: { name: assertion.name, arguments: argumentsMatching(assertion.arguments) } };
+function responseFor(assertion: Assertion, tools: readonly unknown[]): ScriptRule | undefined {
+  if (assertion.kind === 'toolCall')
+    return {
+      toolCall: { name: assertion.name, arguments: argumentsMatching(requiredArguments(assertion.name, tools), assertion.arguments) },
+    };
   if (assertion.kind === 'contentSchema') return { json: valueOfSchema(assertion.schema) };
   const value = 'matcher' in assertion ? valueMatching(assertion.matcher) : undefined;
   if (assertion.kind === 'content' && typeof value === 'string') return { text: value };
+  if (assertion.kind === 'content' && Array.isArray(value)) return { text: value.join(' ') };
   const isEmbeddingSize = assertion.kind === 'json' && EMBEDDING_SIZE.test(assertion.expression);
   return isEmbeddingSize && typeof value === 'number' ? { embedding: { size: value } } : undefined;
 }
@@ -42,12 +66,16 @@ function promptOf(messages: readonly unknown[]): string {
   return maxBy(text.split(/\{\{.*?\}\}/), (part) => part.trim().length)?.trim() ?? '';
 }
 
-function rulesFor({ model, messages, expect }: ModelCall): readonly ScriptRule[] {
+function rulesFor({ model, messages, tools, expect }: ModelCall): readonly ScriptRule[] {
   const target = parseModel(model);
   const providerCondition = target?.kind === 'provider' ? { provider: target.id, model: target.model } : {};
   const when = { ...providerCondition, contains: promptOf(messages) };
-  const responses = expect.map(responseFor).filter((response) => response !== undefined);
-  return responses.map((response) => ({ when, ...response }));
+  const responses = expect.map((assertion) => responseFor(assertion, tools)).filter((response) => response !== undefined);
+  // A spec and its defaults may each demand a part of the text.
+  const text = responses
+    .flatMap((response) => response.text ?? [])
+    .reduce((joined, part) => (joined.includes(part) ? joined : `${joined} ${part}`.trimStart()), '');
+  return responses.map((response) => ({ when, ...response, ...(response.text !== undefined && { text }) }));
 }
 
 /** Builds the rules that make the fake providers return what the user's specs and routes expect. Invalid rules are dropped. */

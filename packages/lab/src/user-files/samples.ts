@@ -1,3 +1,4 @@
+import { get } from 'es-toolkit/compat';
 import { z } from 'zod';
 import type { Assertion } from './spec-calls.js';
 
@@ -12,7 +13,9 @@ const SAMPLE_OF_ESCAPE: Readonly<Record<string, string>> = { b: '', d: '1', s: '
 const MAX_SAMPLE_ITEMS = 1000;
 
 /** Builds a text that matches a simple regular expression. Returns undefined if the expression is too complex for the steps below. */
-export function textMatching(pattern: string): string | undefined {
+export function textMatching(written: string): string | undefined {
+  // Specs read a backspace as the word boundary that was written in double quotes.
+  const pattern = written.replaceAll('\b', String.raw`\b`);
   const text = pattern
     // `(a|b)` becomes `a`.
     .replaceAll(/\((?:\?:)?([^()|]*)[^()]*\)/g, '$1')
@@ -39,6 +42,7 @@ export function valueMatching({ equals, oneOf, contains, matches, min, max, type
 
 /** The JSON Schema keywords that are supported. The defaults lead to an array with 1 item, and to the number 1. */
 const keywordsSchema = z.object({
+  $ref: z.string().optional(),
   const: z.json().optional(),
   enum: z.array(z.json()).optional(),
   examples: z.array(z.json()).optional(),
@@ -54,20 +58,23 @@ const keywordsSchema = z.object({
   pattern: z.string().optional(),
 });
 
-/** Builds a sample value from the common keywords of a JSON Schema. It ignores `$ref` and `format`. */
-export function valueOfSchema(schema: unknown): JsonValue {
+/** Builds a sample value from the common keywords of a JSON Schema. It ignores `format`. */
+export function valueOfSchema(schema: unknown, root = schema, followed: readonly string[] = []): JsonValue {
   const keywords = keywordsSchema.safeParse(schema).data;
   if (keywords === undefined) return null;
+  const { $ref } = keywords;
+  if ($ref !== undefined)
+    return followed.includes($ref) ? null : valueOfSchema(get(root, $ref.split('/').slice(1)), root, [...followed, $ref]);
   const listedValue = keywords.const ?? keywords.enum?.[0] ?? keywords.examples?.[0];
   if (listedValue !== undefined) return listedValue;
   const { properties = {}, required, items, minItems, minimum, maximum, pattern } = keywords;
   const keys = [...Object.keys(properties), ...required];
-  if (keys.length > 0) return Object.fromEntries(keys.map((key) => [key, valueOfSchema(properties[key])]));
+  if (keys.length > 0) return Object.fromEntries(keys.map((key) => [key, valueOfSchema(properties[key], root, followed)]));
   const alternative = (keywords.anyOf ?? keywords.oneOf)?.[0];
-  if (alternative !== undefined) return valueOfSchema(alternative);
+  if (alternative !== undefined) return valueOfSchema(alternative, root, followed);
   // `type` may be a list, of which the first item is used.
   const [type = ''] = [keywords.type ?? []].flat();
-  if (type === 'array') return Array.from({ length: Math.min(minItems, MAX_SAMPLE_ITEMS) }, () => valueOfSchema(items));
+  if (type === 'array') return Array.from({ length: Math.min(minItems, MAX_SAMPLE_ITEMS) }, () => valueOfSchema(items, root, followed));
   if (type === 'number' || type === 'integer') return minimum ?? Math.min(1, maximum);
   return sampleOfPattern(pattern) ?? SAMPLE_OF_TYPE[type] ?? null;
 }

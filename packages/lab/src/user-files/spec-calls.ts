@@ -14,12 +14,13 @@ export interface ModelCall {
   readonly identities: readonly string[];
   /** The messages of a chat. Other requests, such as embeddings, have none. */
   readonly messages: readonly unknown[];
+  readonly tools: readonly unknown[];
   readonly expect: readonly Assertion[];
   /** False if the spec expects a refusal or an error status. */
   readonly shouldSucceed: boolean;
 }
 
-const modelRequestSchema = z.object({ model: z.string(), messages: z.array(z.unknown()).catch([]) });
+const modelRequestSchema = z.object({ model: z.string(), messages: z.array(z.unknown()).catch([]), tools: z.array(z.unknown()).catch([]) });
 
 /** Returns the fields of the request body that a step sends, or undefined if the body has no fields. */
 function bodyOf({ action }: Step): unknown {
