@@ -131,7 +131,8 @@ function fillComparison(suite: TestSuite, comparison: Comparison): void {
         .stacktrace(cdataText(`Its entry for acceptedDifferences:\n${acceptLine(difference)}`));
     else skipWithReason(testCase, `${status}: ${reason}`);
   }
-  for (const topic of comparison.equal) add(topic, `${topic}: equal`);
+  const notSeen = `Not seen by the comparison: ${comparison.notSeen?.join(', ') ?? 'unknown'}`;
+  for (const topic of comparison.equal) add(topic, `${topic}: equal`).standardOutput(notSeen);
   for (const { topic, reason, effect } of comparison.notCompared) {
     const testCase = add(topic, `${topic}: ${reason}`);
     if (effect === 'inconclusive') testCase.error(reason, 'not-compared', cdataText(reason));

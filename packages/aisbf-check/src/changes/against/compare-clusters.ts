@@ -10,6 +10,8 @@ import { comparisonGapsOf } from './gaps.js';
 import { storeSharing } from './shared-stores.js';
 import { TOPIC_RULES } from './topic-rules.js';
 
+const UNSEEN_SETTINGS = ['keys of providers', 'selection models', 'rate limits', 'cooldowns', 'cache settings'];
+
 /** Chooses the names for reports. Blue and green clusters often have the same name, as do all cluster files without `name`. */
 const labelsOf = ({ candidate, reference }: ComparedClusters): ClusterLabels =>
   candidate.cluster === reference.cluster
@@ -65,6 +67,7 @@ export function compareClusters(clusters: ComparedClusters, cluster: Cluster): C
     source: clusters.source,
     readAt: clusters.reference.at,
     equal: fullyCompared.filter((topic) => topic.differences.length === 0).map(({ topic }) => topic),
+    notSeen: UNSEEN_SETTINGS,
     differences,
     notCompared: [...topics.flatMap(({ gaps }) => gaps), ...stores.gaps],
     shared: stores.shared,

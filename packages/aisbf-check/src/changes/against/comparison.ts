@@ -40,6 +40,8 @@ export interface Comparison {
   readonly readAt: string;
   /** The topics that were compared in full and have no difference. */
   readonly equal: readonly ComparedTopic[];
+  /** The settings that no comparison sees, so they may differ within an equal topic. Reports of earlier versions lack the field. */
+  readonly notSeen?: readonly string[];
   readonly differences: readonly ConfigurationDifference[];
   readonly notCompared: readonly ComparisonGap[];
   readonly shared: readonly SharedStore[];

@@ -9,7 +9,7 @@ import { plural } from '../words.js';
 /** One labelled line in the report of `gate --against`, which compares a cluster with a reference cluster. */
 export interface ComparisonRow {
   /** `shared` labels a database or Redis that both clusters use. `unused` labels a difference that the user accepted but that no longer occurs. */
-  readonly label: 'differs' | 'accepted' | 'expected' | 'shared' | 'equal' | 'not compared' | 'unused' | 'note';
+  readonly label: 'differs' | 'accepted' | 'expected' | 'shared' | 'equal' | 'not seen' | 'not compared' | 'unused' | 'note';
   readonly text: string;
 }
 
@@ -33,7 +33,7 @@ export function comparisonTitle(comparison: Comparison): string {
 
 /** Returns the rows that every report format shows for a comparison, failures first. */
 export function comparisonRows(comparison: Comparison): readonly ComparisonRow[] {
-  const { differences, shared, equal, notCompared, unusedAcceptances, notes } = comparison;
+  const { differences, shared, equal, notSeen = [], notCompared, unusedAcceptances, notes } = comparison;
   const labelled = (label: ComparisonRow['label'], texts: readonly string[]): readonly ComparisonRow[] =>
     texts.map((text) => ({ label, text: oneLine(text, MAX_ROW_LENGTH) }));
   const textsWithStatus = (wanted: 'unaccepted' | 'accepted' | 'expected'): readonly string[] =>
@@ -48,6 +48,7 @@ export function comparisonRows(comparison: Comparison): readonly ComparisonRow[]
       shared.map(({ text, isAllowed }) => (isAllowed ? `${text} (allowed: both cluster files have the same environment)` : text)),
     ),
     ...labelled('equal', equal.length === 0 ? [] : [equal.join(', ')]),
+    ...labelled('not seen', notSeen.length === 0 ? [] : [`${notSeen.join(', ')}: these may differ`]),
     ...labelled(
       'unused',
       unusedAcceptances.map(

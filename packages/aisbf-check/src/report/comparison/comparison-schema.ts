@@ -20,6 +20,7 @@ export const comparisonSchema = z.looseObject({
   source: z.string().describe('The value of --against.'),
   readAt: z.string().describe('When the reference was read, in ISO 8601.'),
   equal: z.array(topic).describe('Topics that were compared in full and have no difference.'),
+  notSeen: z.array(z.string()).exactOptional().describe('Settings that no comparison sees. They may differ within an equal topic.'),
   differences: z.array(
     z.looseObject({
       ...differenceKey,
