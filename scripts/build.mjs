@@ -162,6 +162,7 @@ const LAB_ENTRIES = [
   'by-hand/providers',
   'docker/docker-engine',
   'docker/labels',
+  'docker/relay-main',
   'engines',
   'real/install',
   'real/places',

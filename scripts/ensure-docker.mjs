@@ -55,7 +55,7 @@ function ours() {
 
 function install() {
   if (has('dockerd')) return;
-  if (process.platform === 'darwin') throw new NoDocker('the lab uses no Docker on macOS. Please run: brew install mariadb redis');
+  if (process.platform === 'darwin') throw new NoDocker('no engine responds. Please start Docker Desktop');
   const command = `apt-get install -y --no-install-recommends ${PACKAGES.join(' ')}`;
   if (process.getuid?.() !== 0 || !has('apt-get'))
     throw new NoDocker(`there is no dockerd here. Please install Docker, or as root run: ${command}`);

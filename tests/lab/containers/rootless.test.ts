@@ -6,11 +6,28 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { aFinding } from '../../../packages/aisbf-check/testing/report/a-view.js';
 import { writeReproduction } from '../../../packages/lab/src/reproduce/write-reproduction.js';
 import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
+import { drawSample } from '../../support/sample.js';
+import { scenarioSeed } from '../../support/scenario-seed.js';
 import { type RootlessDocker, startRootlessDocker, whyRootlessIsUnavailable } from './support/rootless-docker.js';
 
 const MINUTES = 60_000;
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const BIN = join(root, 'packages/aisbf-check/bin/aisbf-check.js');
+const SYMPTOMS = ['every-other-request-fails', 'dashboard-change-not-visible', 'cache-across-environments', 'token-works-here-not-there'];
+const RUN_SCENARIOS = `
+import { ScenarioRunner } from 'aisbf-check/lab/scenarios';
+const runner = new ScenarioRunner({ engine: 'auto' });
+async function describeLab(lab, fault) {
+  if (fault !== undefined) return;
+  const { docker, link } = lab.internals.docker;
+  const mounts = (await docker.listContainers()).flatMap(({ Mounts }) => Mounts);
+  console.log(lab.engine + ', direct: ' + link.isDirect + ', mounts: ' + mounts.length);
+  await lab.inject('node-disk-full').catch(({ message }) => console.log(message));
+}
+try {
+  for (const file of process.argv.slice(1)) await runner.run(file, describeLab);
+} finally {
+  await runner.stop();
+}`;
 const skipReason = await whyRootlessIsUnavailable();
 
 describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason === undefined ? '' : ` (${skipReason})`}`, () => {
@@ -20,14 +37,18 @@ describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason ==
   }, 5 * MINUTES);
   afterAll(() => engine?.[Symbol.asyncDispose](), MINUTES);
 
-  const lab = (...words: readonly string[]) =>
-    execa(process.execPath, [BIN, 'lab', '--nodes', '1', ...words, '--', 'true'], { env: { DOCKER_HOST: engine.host }, reject: false });
-
-  it('a lab runs as processes, and says why it cannot run in containers', { timeout: MINUTES }, async () => {
-    expect(await lab()).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('with the engine native') });
-    const { exitCode, stderr } = await lab('--engine', 'docker');
-    expect(exitCode).not.toBe(0);
-    expect(stderr).toMatch(/out of reach of this machine \(Docker Desktop or rootless\)\. Please use --engine native/);
+  it('the symptom scenarios run in containers to which this machine has no route', { timeout: 20 * MINUTES }, async () => {
+    const env = { DOCKER_HOST: engine.host };
+    await execa(process.execPath, [join(root, 'scripts/images.mjs'), 'mariadb', 'redis', 'nginx', 'node'], { env });
+    const files = drawSample(SYMPTOMS, 1, scenarioSeed()).map((name) => join(root, 'fixtures/scenarios', `${name}.yaml`));
+    // Testcontainers reads DOCKER_HOST once in each process.
+    const { stdout } = await execa(process.execPath, ['--input-type=module', '--eval', RUN_SCENARIOS, ...files], { cwd: root, env });
+    expect(new Set(stdout.split('\n'))).toEqual(
+      new Set([
+        'docker, direct: false, mounts: 0',
+        expect.stringMatching(/^Failed to inject node-disk-full: it needs a mounted home folder/),
+      ]),
+    );
   });
 
   it('the compose file of a reproduction runs the whole lab in one container', { timeout: 5 * MINUTES }, async () => {

@@ -1,12 +1,10 @@
-import { mkdir, rename, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LOOPBACK } from 'fake-aisbf/net';
 import { createEditableValue } from '../edits.js';
-import { acceptsConnections } from '../faults/observe/tcp.js';
 import type { LabBalancer } from '../lab-parts.js';
 import type { BalancerUpstream } from '../net/balancer.js';
-import type { Endpoint } from '../net/endpoint.js';
 import { startTcpFaultProxy } from '../net/wire.js';
 import { omitUndefined } from '../omit-undefined.js';
 import { type BalancerState, balancerPrograms } from './balancer-config.js';
@@ -36,8 +34,6 @@ const SIGNAL_INTERVAL_MS = 2000;
 const portOf = (generation: number): number => 10_000 + generation;
 const FIRST_GENERATION = 1;
 
-const isLoaded = (host: string, generation: number): Promise<boolean> => acceptsConnections({ host, port: portOf(generation) });
-
 /**
  * Starts nginx or HAProxy in a container, behind a TCP proxy with a stable port. The proxy holds requests during a reload, so a change
  * applies to every request that is sent after it.
@@ -58,6 +54,7 @@ export async function startBalancerContainer(context: ContainerContext, options:
     ownPort: portOf(FIRST_GENERATION),
     ...omitUndefined({ header: options.header }),
   };
+  const isLoaded = (host: string, version: number): Promise<boolean> => context.link.isListening({ host, port: portOf(version) });
   await mkdir(folder, { recursive: true });
   await writeFile(file, program.render(state));
   const container = await startContainer(labFolder, {
@@ -65,23 +62,21 @@ export async function startBalancerContainer(context: ContainerContext, options:
     image: options.image.image,
     networks: [sharedNetwork],
     command: program.command,
-    binds: [{ path: folder, at: program.folder }],
+    copies: [{ path: folder, at: program.folder }],
     ports: [80],
     user: 'root',
     readyTimeoutMs: READY_TIMEOUT_MS,
     ready: (starting) => isLoaded(starting.addressIn(sharedNetwork), FIRST_GENERATION),
   });
-  const endpointOf = (generation: number): Endpoint => ({ host: container.addressIn(sharedNetwork), port: portOf(generation) });
-  const proxy = await startTcpFaultProxy({ name: 'client->balancer', to: endpointOf(FIRST_GENERATION) });
-
   let generation = FIRST_GENERATION;
+  const currentEndpoint = await context.link.reach(() => ({ host: container.addressIn(sharedNetwork), port: portOf(generation) }));
+  const proxy = await startTcpFaultProxy({ name: 'client->balancer', to: currentEndpoint() });
+
   let pendingReloads = 0;
   let reloadFailed = false;
   let reloadQueue = Promise.resolve();
   async function reload(text: string, targetGeneration: number): Promise<void> {
-    // The rename is atomic, so the balancer never reads a partial file.
-    await writeFile(`${file}.new`, text);
-    await rename(`${file}.new`, file);
+    await container.writeFile(`${program.folder}/${program.file}`, text);
     const startMs = Date.now();
     // The signal is repeated, because a balancer that is still busy with the previous reload may miss it.
     let signalsSent = 0;
@@ -108,7 +103,7 @@ export async function startBalancerContainer(context: ContainerContext, options:
     // The proxy holds all traffic until `revert` is called.
     proxy.blackhole();
     // Open connections belong to the old configuration and are reset. New ones wait for the reload.
-    proxy.retarget(endpointOf(newGeneration));
+    proxy.retarget(currentEndpoint());
     reloadQueue = reloadQueue
       .then(() => reload(text, newGeneration))
       .catch((error: unknown) => {

@@ -1,4 +1,5 @@
 import type { LabWatchdog } from '../process/warden.js';
+import type { HostLink } from './host-link.js';
 import type { ChosenImage } from './images.js';
 import type { LabNetwork } from './networks.js';
 
@@ -8,6 +9,7 @@ export interface ContainerContext {
   readonly warden: LabWatchdog;
   /** The network that MySQL, Redis, the balancer and the nodes share. There, a node has a URL such as `http://aisbf-1.internal:8080`. */
   readonly front: LabNetwork;
+  readonly link: HostLink;
 }
 
 /** A component of the lab that runs from one image. */

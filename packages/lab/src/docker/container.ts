@@ -1,38 +1,13 @@
+import { stat } from 'node:fs/promises';
 import type { StartedTestContainer } from 'testcontainers';
 import { runtimeClient } from './connect.js';
+import type { ContainerPlan } from './container-plan.js';
 import { readExitInfo } from './exit-info.js';
 import { dockerLabelsFor, dockerNameFor } from './labels.js';
 import { LogTailBuffer } from './log-ring.js';
 import type { LabNetwork } from './networks.js';
-import { type ReadyCheck, toWaitStrategy } from './ready-when.js';
+import { toWaitStrategy } from './ready-when.js';
 import { untilReady } from './until-ready.js';
-
-/** Describes a container to start. */
-export interface ContainerPlan {
-  /** The component's name, which is unique in its lab: for example `mysql` or a node's id. */
-  readonly part: string;
-  readonly image: string;
-  /** At least 1 network. Ports are published through the first. */
-  readonly networks: readonly LabNetwork[];
-  /** The host name, which other containers can resolve too. The default is `part`. */
-  readonly hostname?: string;
-  readonly command: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
-  /** Host paths to mount. `at` is the path in the container, by default the same as on the host. Mounts are read-only by default. */
-  readonly binds?: readonly { readonly path: string; readonly at?: string; readonly writable?: boolean }[];
-  readonly user?: string;
-  /** The default comes from the image. */
-  readonly workingDir?: string;
-  readonly tmpfs?: Readonly<Record<string, string>>;
-  /** The memory limit in megabytes. */
-  readonly memory?: number;
-  /** The ports to publish, each on a loopback port that Docker chooses. */
-  readonly ports: readonly number[];
-  readonly ready: ReadyCheck;
-  /** Whether the container is expected to exit at once. It then publishes no port, and counts as ready when it has exited. */
-  readonly ends?: boolean;
-  readonly readyTimeoutMs: number;
-}
 
 /** A container of the lab. Addresses and published ports may change whenever it starts. */
 export interface LabContainer {
@@ -64,6 +39,7 @@ export interface LabContainer {
   /** Reloads the addresses and published ports from Docker. */
   refresh(): Promise<void>;
   remove(): Promise<void>;
+  writeFile(path: string, text: string): Promise<void>;
   exec(command: readonly string[]): Promise<{ readonly code: number; readonly output: string }>;
 }
 
@@ -147,6 +123,10 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   let createdId: string | undefined;
   /** Testcontainers attaches only one network, so this subclass joins the others between the container's creation and its start. */
   class NetworkedContainer extends GenericContainer {
+    protected override async beforeContainerCreated(): Promise<void> {
+      this.hostConfig.Sysctls = { ...plan.sysctls };
+    }
+
     protected override async containerCreated(id: string): Promise<void> {
       createdId = id;
       for (const network of otherNetworks) await joinNetwork(id, network);
@@ -177,6 +157,10 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
     // The lab removes containers by its own label. Testcontainers' reaper is not needed, and would miss the lab's networks.
     .withAutoCleanup(false)
     .withWaitStrategy(strategy);
+  for (const { path, at = path } of plan.copies ?? []) {
+    if ((await stat(path)).isDirectory()) builder.withCopyDirectoriesToContainer([{ source: path, target: at }]);
+    else builder.withCopyFilesToContainer([{ source: path, target: at }]);
+  }
   if (plan.user !== undefined) builder.withUser(plan.user);
   if (plan.workingDir !== undefined) builder.withWorkingDir(plan.workingDir);
   if (plan.memory !== undefined) builder.withResourcesQuota({ memory: plan.memory / MB_PER_GB });
@@ -241,6 +225,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
       state.alive = false;
       await container.remove({ force: true, v: true });
     },
+    writeFile: (path, text) => started.copyContentToContainer([{ content: text, target: path }]),
     async exec(command) {
       const { exitCode, output } = await client.container.exec(container, [...command]);
       return { code: exitCode, output };

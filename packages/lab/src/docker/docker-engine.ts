@@ -5,18 +5,19 @@ import { balancerUpstreams } from '../balancer-upstreams.js';
 import type { Engine, LabPlan, RunningLab } from '../engine.js';
 import { serverSeed } from '../files/seed-sql.js';
 import type { ContainerChoices } from '../lab-options.js';
-import { startTcpFaultProxy } from '../net/wire.js';
 import { adviceForRepositoryOrPackage } from '../process/package-files.js';
 import { type LabWatchdog, startLabWatchdog } from '../process/warden.js';
 import { startUpstreams } from '../upstreams/start-upstreams.js';
 import { upstreamNames } from '../upstreams/upstream-hosts.js';
 import { startBalancerContainer } from './balancer-container.js';
 import { connectDocker, type Docker } from './connect.js';
+import { directLink } from './host-link.js';
 import { chooseImages, ImageMissing, type LabImages } from './images.js';
 import { markLabAsUsingDocker, removeContainersOfAllDeadLabs, removeLabContainers } from './leftovers.js';
 import { startMysqlContainer } from './mysql-container.js';
 import { makeNetwork } from './networks.js';
 import { startRedisContainer } from './redis-container.js';
+import { startRelayLink } from './relay-link.js';
 import { hasRemoteBridge, isRemoteHost } from './remote-engine.js';
 import { setUpDockerNode } from './set-up-docker-node.js';
 
@@ -39,12 +40,10 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
     [SHARED_NETWORK, ...nodeSpecs.map(({ id }) => id)].map((networkName) => makeNetwork(docker, dir, networkName)),
   );
   if (sharedNetwork === undefined) throw new Error('Failed to start the lab: it has no network. Please report this.');
-  if (!(await canBind(sharedNetwork.gateway))) {
-    throw new Error(
-      `Failed to start the lab: this machine has no address in the networks of its container engine (${sharedNetwork.gateway}), as with Docker Desktop or a rootless engine. Please use --engine native.`,
-    );
-  }
-  const context = { warden, front: sharedNetwork };
+  const isDirect = !(await needsRelay(docker)) && (await canBind(sharedNetwork.gateway));
+  if (!isDirect && plan.nodeKind.name === 'real') throw new Error(`Failed to start the lab: ${RELEASED_NODES_REASON}.`);
+  const link = isDirect ? directLink : await startRelayLink(dir, images.node.image, [sharedNetwork, ...nodeNetworks]);
+  const context = { warden, front: sharedNetwork, link };
   const password = randomBytes(24).toString('hex');
   async function startSeededMysql() {
     const server = await startMysqlContainer(context, { name: 'mysql', image: images.database, reachedFrom: nodeNetworks }, password);
@@ -66,7 +65,7 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
     }),
   );
   if (staging === undefined) throw new Error('Failed to start the lab: it has no staging node. Please report this.');
-  const balancerTargets = balancerUpstreams(plan.spec, nodes, sharedNetwork.gateway);
+  const balancerTargets = balancerUpstreams(plan.spec, nodes, link.addressIn(sharedNetwork));
   const header = plan.upstreamHeader === undefined ? {} : { header: plan.upstreamHeader };
   const balancer = await startBalancerContainer(context, { image: images.balancer, upstreams: balancerTargets, ...header });
   const allNodes = [...nodes, staging];
@@ -83,18 +82,16 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
     staging,
     balancer,
     serversToClose: [balancer, mysql, redis],
-    removeContainers: () => removeLabContainers(docker, dir),
+    async removeContainers() {
+      await link.close();
+      await removeLabContainers(docker, dir);
+    },
     // A fault can start another database for one node, which reaches it through a TCP proxy.
     async secondMysql(node, name) {
       const network = nodeNetworks[nodeSpecs.findIndex(({ id }) => id === node.spec.id)];
       if (network === undefined) throw new Error(`Failed to start ${name}: ${node.spec.id} has no network. Please report this.`);
       const server = await startMysqlContainer(context, { name, image: images.database, reachedFrom: [network] }, password);
-      const proxy = await startTcpFaultProxy({
-        name: `${node.spec.id}->${name}`,
-        to: server.endpointIn(network),
-        from: network.gateway,
-        listen: network.gateway,
-      });
+      const proxy = await server.startProxyFor(node.spec.id, network);
       return {
         server,
         wire: proxy,
@@ -106,6 +103,7 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
     },
     docker: {
       docker,
+      link,
       mysql,
       redis,
       balancer,
@@ -121,14 +119,22 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
 const REMOTE_ENGINE_REASON =
   'it runs on another machine, where its networks are out of reach. Please use --engine native, or unset DOCKER_HOST';
 
+const RELEASED_NODES_REASON =
+  'released nodes need mounted files, which the lab does not use with Docker Desktop or a rootless engine. Please use --engine native';
+
+/** Whether the engine keeps its networks in a virtual machine or in a namespace, where this process has no route to them. */
+async function needsRelay(docker: Docker): Promise<boolean> {
+  if (process.platform !== 'linux' || process.env['AISBF_CHECK_DOCKER_RELAY'] === '1') return true;
+  const { OperatingSystem, SecurityOptions } = await docker.info();
+  return /Desktop/.test(OperatingSystem) || (SecurityOptions ?? []).some((option: string) => option.includes('rootless'));
+}
+
 /** Returns why a responding Docker engine cannot run a lab, or undefined if it can. */
-async function findEngineProblem(docker: Docker): Promise<string | undefined> {
-  if (process.platform !== 'linux') return 'its networks are out of reach on this system. Please use --engine native';
-  const { OperatingSystem, SecurityOptions, OSType } = await docker.info();
+async function findEngineProblem(docker: Docker, choices: ContainerChoices): Promise<string | undefined> {
+  if (process.platform === 'win32') return 'the lab does not run on Windows itself. Please run it in WSL';
+  const { OSType } = await docker.info();
   if (OSType !== 'linux') return `it runs ${OSType} containers. Please switch it to linux`;
-  const hasHiddenNetworks =
-    OperatingSystem === 'Docker Desktop' || (SecurityOptions ?? []).some((option: string) => option.includes('rootless'));
-  if (hasHiddenNetworks) return 'its networks are out of reach of this machine (Docker Desktop or rootless). Please use --engine native';
+  if (await needsRelay(docker)) return choices.node === 'aisbf' ? RELEASED_NODES_REASON : undefined;
   return (await hasRemoteBridge(docker)) ? REMOTE_ENGINE_REASON : undefined;
 }
 
@@ -149,7 +155,7 @@ export const dockerEngine: Engine = {
     if (await isRemoteHost(process.env['DOCKER_HOST'])) return REMOTE_ENGINE_REASON;
     const docker = await tryConnect();
     if (typeof docker === 'string') return docker;
-    const why = await findEngineProblem(docker);
+    const why = await findEngineProblem(docker, choices);
     if (why !== undefined) return why;
     try {
       await chooseImages(docker, choices);

@@ -6,6 +6,7 @@ import type { LabNode } from '../lab-parts.js';
 import type { Endpoint } from '../net/endpoint.js';
 import type { NodeKind } from '../nodes/node-kind.js';
 import { omitUndefined } from '../omit-undefined.js';
+import { fakeNodeFiles } from '../process/package-mounts.js';
 import { send } from '../send.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 import { type LabContainer, startContainer } from './container.js';
@@ -24,6 +25,8 @@ export interface DockerNodeOptions extends Pick<LabNode, 'home' | 'wires' | 'egr
   readonly kind: NodeKind;
   readonly spec: SpecNode;
   readonly image: string;
+  /** The URL at which the container reaches `egress`. */
+  readonly proxyUrl: string;
   /** The node's private network, which carries its traffic to MySQL and Redis and from clients. */
   readonly network: LabNetwork;
   /** The network that the node shares with the balancer. It is undefined for a node that is not behind the balancer. */
@@ -81,12 +84,14 @@ function proxyVariables(url: string): Readonly<Record<string, string>> {
 export function createDockerNode(context: ContainerContext, options: DockerNodeOptions): DockerNode {
   const { spec, home, wires, egress, network, front } = options;
   const setup = createEditableValue(options.setup);
+  const { isDirect } = context.link;
   const extras: NodeExtras = {};
   let container: LabContainer | undefined;
 
   /** Returns the node's address in a network, or a closed port if the container exited before its address could be read. */
   function endpointIn(labNetwork: LabNetwork): Endpoint {
     if (container === undefined) return CLOSED_ENDPOINT;
+    if (!isDirect) return container.alive() ? { host: LOOPBACK, port: container.published(NODE_PORT) } : CLOSED_ENDPOINT;
     if (!container.alive() && !container.hasAddressIn(labNetwork)) return CLOSED_ENDPOINT;
     return { host: container.addressIn(labNetwork), port: NODE_PORT };
   }
@@ -97,7 +102,7 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
     wires.balancer.retarget(endpointIn(front ?? network));
   }
 
-  const user = currentUser();
+  const user = isDirect ? currentUser() : 'root';
   const node: DockerNode = {
     spec,
     home,
@@ -131,11 +136,13 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
         image: options.image,
         networks: front === undefined ? [network] : [network, front],
         command: launch.command,
-        env: { HOME: home, ...proxyVariables(egress.url), ...launch.env, ...extras.env },
-        binds: [...launch.mounts.map((mount) => ({ path: mount })), { path: home, writable: extras.readOnlyHome !== true }],
+        env: { HOME: home, ...proxyVariables(options.proxyUrl), ...launch.env, ...extras.env },
+        ...(isDirect
+          ? { binds: [...launch.mounts.map((mount) => ({ path: mount })), { path: home, writable: extras.readOnlyHome !== true }] }
+          : { copies: [...fakeNodeFiles(), { path: home }] }),
         ports: [NODE_PORT],
         readyTimeoutMs: launch.readyTimeoutMs,
-        ready: async (starting) => (await send(`http://${starting.addressIn(network)}:${NODE_PORT}/`, { timeoutMs: 2000 })).status === 200,
+        ready: async (starting) => (await send(`http://${LOOPBACK}:${starting.published(NODE_PORT)}/`, { timeoutMs: 2000 })).status === 200,
         ...omitUndefined({ workingDir: launch.workingDir, user, tmpfs: extras.tmpfs, memory: extras.memory, ends: extras.ends }),
       });
       retargetProxies();

@@ -27,36 +27,25 @@ export interface DockerShared {
 /** A closed port, which is a proxy's target until its node has an address. */
 const CLOSED_ENDPOINT: Endpoint = { host: LOOPBACK, port: 1 };
 
-/**
- * Creates a node that runs in a container, with the node's TCP proxies and its outbound HTTP proxy. The proxies run in this process.
- * `network` is the node's private network. The host has a different address in each such network. The proxies to the stores (MySQL and
- * Redis) connect from that address, so the stores can tell the nodes apart.
- */
+/** Creates a node that runs in a container with the private `network`. The node's proxies run in this process. */
 export async function setUpDockerNode(node: SpecNode, network: LabNetwork, shared: DockerShared): Promise<DockerNode> {
   const { context, plan } = shared;
-  const hostAddress = network.gateway;
-  const startStoreProxy = async (name: string, store: StoreContainer) => {
-    const proxy = await startTcpFaultProxy({
-      name: `${node.id}->${name}`,
-      to: store.endpointIn(network),
-      from: hostAddress,
-      listen: hostAddress,
-    });
-    store.onMoved(() => proxy.retarget(store.endpointIn(network)));
-    return proxy;
-  };
+  const { link } = context;
+  const hostAddress = link.addressIn(network);
   const balancerNetwork = context.front;
   const [clientProxy, balancerProxy, mysqlProxy, redisProxy, outboundProxy] = await Promise.all([
     startTcpFaultProxy({ name: `client->${node.id}`, to: CLOSED_ENDPOINT }),
-    startTcpFaultProxy({ name: `balancer->${node.id}`, to: CLOSED_ENDPOINT, listen: balancerNetwork.gateway }),
-    startStoreProxy('mysql', shared.mysql),
-    startStoreProxy('redis', shared.redis),
+    startTcpFaultProxy({ name: `balancer->${node.id}`, to: CLOSED_ENDPOINT, listen: link.localAddressFor(balancerNetwork) }),
+    shared.mysql.startProxyFor(node.id, network),
+    shared.redis.startProxyFor(node.id, network),
     startOutboundProxy({
       node: node.id,
       hosts: fakeProvidersByHostName(node, { spec: plan.spec, upstreams: shared.upstreams }),
-      listen: hostAddress,
+      listen: link.localAddressFor(network),
     }),
   ]);
+  const outboundPort = Number(new URL(outboundProxy.url).port);
+  await Promise.all([link.expose(balancerProxy.port), link.expose(outboundPort)]);
   const { dir: labFolder } = context.warden;
   const home = dockerNodeHomeDir(labFolder, node);
   const setup = buildSetup(plan.spec, node, {
@@ -81,6 +70,7 @@ export async function setUpDockerNode(node: SpecNode, network: LabNetwork, share
     home,
     wires: { client: clientProxy, balancer: balancerProxy, mysql: mysqlProxy, redis: redisProxy },
     egress: outboundProxy,
+    proxyUrl: `http://${hostAddress}:${outboundPort}`,
     setup,
     sessionSecret: plan.secrets.session,
   });

@@ -1,8 +1,9 @@
 import { LOOPBACK } from 'fake-aisbf/net';
 import type { Endpoint } from '../net/endpoint.js';
-import { startTcpFaultProxy } from '../net/wire.js';
-import { type ContainerPlan, type LabContainer, startContainer } from './container.js';
+import { type StartedTcpFaultProxy, startTcpFaultProxy } from '../net/wire.js';
+import { type LabContainer, startContainer } from './container.js';
 import type { ContainerComponent, ContainerContext } from './container-context.js';
+import type { ContainerPlan } from './container-plan.js';
 import type { LabNetwork } from './networks.js';
 
 /** A store (MySQL or Redis) in a container. Clients reach it through a TCP proxy whose address stays the same across restarts. */
@@ -10,10 +11,8 @@ export interface StoreContainer {
   readonly container: LabContainer;
   /** The loopback address for clients. */
   readonly endpoint: Endpoint;
-  /** Returns the store's address in a node's network. */
-  endpointIn(network: LabNetwork): Endpoint;
-  /** Registers a listener that is called when the store's addresses may have changed. */
-  onMoved(listener: () => void): void;
+  /** Starts a node's proxy to the store. It connects within the node's network, so that the store can tell the nodes apart. */
+  startProxyFor(nodeId: string, network: LabNetwork): Promise<StartedTcpFaultProxy>;
   /** Points all proxies at the store's current addresses. Call it after changing the container's networks. */
   moved(): Promise<void>;
   stop(): Promise<void>;
@@ -39,18 +38,21 @@ export async function startStoreContainer(
 ): Promise<StoreContainer> {
   const { port, ready, ...containerOptions } = plan;
   const { dir: labFolder } = context.warden;
-  const { front: sharedNetwork } = context;
+  const { link } = context;
+  const sharedNetwork = context.front;
   const container = await startContainer(labFolder, {
     ...containerOptions,
     part: component.name,
     image: component.image.image,
     networks: [sharedNetwork, ...component.reachedFrom],
     ports: [port],
-    ready: (startingContainer) => ready({ host: startingContainer.addressIn(sharedNetwork), port }),
+    ready: (starting) =>
+      ready(link.isDirect ? { host: starting.addressIn(sharedNetwork), port } : { host: LOOPBACK, port: starting.published(port) }),
   });
+  const endpointIn = (network: LabNetwork): Endpoint => ({ host: container.addressIn(network), port });
   // The proxy connects to the container's address in the shared network. The published port may lead through a node's network, and the
   // store would then mistake clients for that node.
-  const currentEndpoint = (): Endpoint => ({ host: container.addressIn(sharedNetwork), port });
+  const currentEndpoint = await link.reach(() => endpointIn(sharedNetwork));
   const proxy = await startTcpFaultProxy({ name: `client->${component.name}`, to: currentEndpoint() });
   const listeners = new Set<() => void>();
   async function retargetProxies(): Promise<void> {
@@ -61,8 +63,14 @@ export async function startStoreContainer(
   return {
     container,
     endpoint: { host: LOOPBACK, port: proxy.port },
-    endpointIn: (network) => ({ host: container.addressIn(network), port }),
-    onMoved: (listener) => void listeners.add(listener),
+    async startProxyFor(nodeId, network) {
+      const target = await link.reach(() => endpointIn(network));
+      const address = link.localAddressFor(network);
+      const nodeProxy = await startTcpFaultProxy({ name: `${nodeId}->${component.name}`, to: target(), from: address, listen: address });
+      listeners.add(() => nodeProxy.retarget(target()));
+      await link.expose(nodeProxy.port);
+      return nodeProxy;
+    },
     moved: retargetProxies,
     async stop() {
       await container.stop();

@@ -21,3 +21,16 @@ export function packageMounts(): readonly string[] {
   const isInsideAnother = (folder: string): boolean => folders.some((other) => folder.startsWith(`${other}${path.sep}`));
   return folders.filter((folder) => !isInsideAnother(folder));
 }
+
+/** Returns the least that must be copied into a container to run a fake node. SQLite is its only dependency that is not bundled. */
+export function fakeNodeFiles(): readonly { readonly path: string; readonly at?: string }[] {
+  const packageFolder = fakeAisbfPackageFolder();
+  const manifest = path.join(packageFolder, 'package.json');
+  const sqliteFolder = path.dirname(createRequire(manifest).resolve('node-sqlite3-wasm/package.json'));
+  return [
+    { path: manifest },
+    { path: path.join(packageFolder, 'dist') },
+    { path: releasesFolder() },
+    { path: sqliteFolder, at: '/node_modules/node-sqlite3-wasm' },
+  ];
+}

@@ -1,3 +1,4 @@
+import { LabUsageError } from '../../errors.js';
 import type { Lab } from '../../lab.js';
 import type { NodeContainer } from '../docker-node.js';
 import type { DockerHandles } from '../handles.js';
@@ -7,6 +8,14 @@ export function labContainers(lab: Lab): DockerHandles {
   if (lab.internals.docker === undefined)
     throw new Error('Failed to reach the containers of the lab: it has none. Please use --engine docker.');
   return lab.internals.docker;
+}
+
+/** @throws LabUsageError if the lab has only mapped ports and copied files */
+export function assertDirectLink(lab: Lab, faultId: string, need: string): void {
+  if (labContainers(lab).link.isDirect) return;
+  throw new LabUsageError(
+    `Failed to inject ${faultId}: it needs ${need}, and this lab has only mapped ports and copied files. Please use a Docker engine that runs as root on this Linux machine.`,
+  );
 }
 
 /** Returns the controls for a node's container: the container itself, its networks and its settings. */

@@ -5,7 +5,7 @@ import { acceptsConnections, probeTcpPort } from '../../faults/observe/tcp.js';
 import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
 import type { Endpoint } from '../../net/endpoint.js';
 import { NODE_PORT } from '../docker-node.js';
-import { nodeContainerControls } from './lab-containers.js';
+import { assertDirectLink, nodeContainerControls } from './lab-containers.js';
 
 const MAX_WAIT_MS = 60_000;
 /** The kernel takes 3 s to report an unused address as unreachable, so this time-out must be longer. */
@@ -26,6 +26,7 @@ export const nodeCutFromBalancer = defineBuiltInFault({
   requiresLabEngine: 'docker',
   targetKind: 'node',
   async injectAfterNodesStart({ lab, target }) {
+    assertDirectLink(lab, 'node-cut-from-balancer', "a route to the node's container");
     const { front: balancerNetwork, container } = nodeContainerControls(lab, target);
     if (balancerNetwork === undefined) return;
     const endpoint = { host: container().addressIn(balancerNetwork), port: NODE_PORT };

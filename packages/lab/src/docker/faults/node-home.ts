@@ -6,7 +6,7 @@ import { directEndpoint } from '../../faults/lab-access.js';
 import { acceptsConnections } from '../../faults/observe/tcp.js';
 import type { LabNode } from '../../lab-parts.js';
 import type { NodeExtras } from '../docker-node.js';
-import { inspectNodeContainer, nodeContainerControls } from './lab-containers.js';
+import { assertDirectLink, inspectNodeContainer, nodeContainerControls } from './lab-containers.js';
 
 interface UnwritableHomeFault {
   readonly id: string;
@@ -29,6 +29,7 @@ function defineUnwritableHomeFault({ id, title, containerSettings, errorPattern 
     requiresLabEngine: 'docker',
     targetKind: 'node',
     async injectAfterNodesStart({ lab, target }) {
+      assertDirectLink(lab, id, 'a mounted home folder');
       const node = lab.node(target);
       // `extras` are the settings for the container's next start. `ends` tells the lab that the node is expected to exit while starting.
       Object.assign(nodeContainerControls(lab, target).extras, containerSettings(node), { ends: true });

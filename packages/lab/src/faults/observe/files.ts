@@ -1,6 +1,7 @@
 import { access, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
+import type { Lab } from '../../lab.js';
 import type { LabNode } from '../../lab-parts.js';
 
 const rotationsFileSchema = z.object({
@@ -18,7 +19,10 @@ export async function rotationsOnDisk(node: LabNode): Promise<readonly (readonly
   return Object.values(rotations).map(({ providers }) => providers.map((member) => member.provider_id));
 }
 
-export async function fileExists(file: string): Promise<boolean> {
+export async function nodeHasFile(lab: Lab, node: LabNode, file: string): Promise<boolean> {
+  // A container may have only a copy of the home folder.
+  const container = lab.internals.docker?.node(node.spec.id).docker.container();
+  if (container?.alive() === true) return (await container.exec(['ls', file])).code === 0;
   return access(file).then(
     () => true,
     () => false,

@@ -3,12 +3,12 @@ import type { Lab } from '../../lab.js';
 import type { LabNode } from '../../lab-parts.js';
 import type { FaultEvidence } from '../built-in-fault.js';
 import { mysqlAccountsUsedBy, sqliteFile } from './database.js';
-import { fileExists } from './files.js';
+import { nodeHasFile } from './files.js';
 
 /** Proves that a node uses SQLite: it sends nothing to MySQL during a token lookup, and its database file exists. */
 export async function proveUsesSqlite(lab: Lab, node: LabNode): Promise<FaultEvidence> {
   const accounts = await mysqlAccountsUsedBy(lab, node);
-  const hasFile = await fileExists(sqliteFile(node));
+  const hasFile = await nodeHasFile(lab, node, sqliteFile(node));
   return {
     isActive: accounts.length === 0 && hasFile,
     observed: `${node.spec.id}: MySQL ${accounts.length === 0 ? 'logs no statement from it' : `logs it as ${accounts.join(', ')}`}; aisbf.db ${hasFile ? 'is' : 'is not'} in its HOME`,
