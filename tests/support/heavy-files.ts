@@ -37,7 +37,7 @@ export const HEAVY_FILES: Readonly<Record<string, Group>> = {
       'lab/containers/grants': 50,
       'lab/containers/healthy': 80,
       'lab/containers/image': 40,
-      'lab/containers/rootless': 50,
+      'lab/containers/rootless': 150,
     },
   },
   labs: {
@@ -52,7 +52,9 @@ export const HEAVY_FILES: Readonly<Record<string, Group>> = {
       'docs/examples/cluster': 100,
       'integrations/github/action': 110,
       'probe/grants': 105,
+      'contract/outages': 70,
       'lab/command': 75,
+      'lab/reproduce-specs': 60,
       'lab/init': 45,
       'lab/init-files': 100,
       'integrations/nightly/fleet': 40,

@@ -4,6 +4,7 @@ import type { DiagnoseOptions, Diagnosis } from './api/diagnosis.js';
 import type { Fault } from './faults/define-fault.js';
 import type { FaultId } from './faults/fault-list.js';
 import type { DrawnParameters } from './faults/ranges.js';
+import type { NodeSetup } from './files/node-files.js';
 import type { LabInternals } from './lab-internals.js';
 import type { EngineName, LabContract, NodeKindName } from './lab-options.js';
 import type { LabBalancer, LabNode } from './lab-parts.js';
@@ -148,4 +149,6 @@ export interface TargetedFault {
   heal(): Promise<void>;
   /** The ids of the nodes that the fault breaks. The lab skips their readiness test. */
   readonly touches: readonly string[];
+  /** Returns the files that such a node would get, or undefined if only an injection can tell. */
+  readonly previewSetup?: (setup: NodeSetup) => NodeSetup | undefined;
 }

@@ -7,12 +7,12 @@ import { LabUsageError } from '../errors.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
 import { anonymise } from '../reproduce/anonymise.js';
 import { minimiseReproduction } from '../reproduce/minimise.js';
-import { labShapeFromRun } from '../reproduce/recorded-shape.js';
-import { type ReproductionTrial, type Search, searchFaults } from '../reproduce/search.js';
+import { describeNodeRoutes } from '../reproduce/node-routes.js';
+import { planReproduction } from '../reproduce/plan-reproduction.js';
+import { resultText, trialLine } from '../reproduce/result-text.js';
+import { searchFaults } from '../reproduce/search.js';
+import { findingsOfChecks } from '../reproduce/trial.js';
 import { writeReproduction } from '../reproduce/write-reproduction.js';
-
-// A run record holds the requests and responses of one run of the checker. `reproduce` rebuilds the recorded cluster as a lab and runs
-// trials in it. Each trial injects some faults and compares the lab's failures and findings (diagnosed problems) with the recorded ones.
 
 /** The options of `aisbf-check reproduce` as commander reads them. */
 export interface ReproduceCommandOptions {
@@ -29,46 +29,8 @@ export interface ReproduceCommandOptions {
   readonly json?: true;
 }
 
-/** Similarity to the record runs from 0 to 1. A trial counts as an alternative if it is within this distance of the best trial. */
-const SIMILARITY_TOLERANCE = 0.05;
-
-function describeMatch({ likeness }: ReproductionTrial): string {
-  const { same: reproduced, of: recorded, more: additional } = likeness;
-  return `${reproduced} of ${recorded} failures${additional === 0 ? '' : `, and ${additional} that the record does not have`}`;
-}
-
-function trialLine(trial: ReproductionTrial): string {
-  const faults = trial.faults.join(' with ');
-  if (trial.failed !== undefined) return `${faults}: not tried: ${trial.failed}`;
-  return `${faults}: ${describeMatch(trial)}${trial.findsTheSame ? '; the same finding' : ''}`;
-}
-
 const defaultFolder = (recordPath: string, cwd: string): string =>
   join(cwd, 'reports', `reproduce-${basename(recordPath).replace(/\.ndjson$/, '')}`);
-
-/** Returns the other trials that match the record almost as well as the best trial. Their faults could be the cause too. */
-function alternativesIn({ best, trials }: Search): readonly ReproductionTrial[] {
-  // `likeness.share` is a trial's similarity. `findsTheSame` means that the trial led to the findings of the record.
-  const minSimilarity = (best?.likeness.share ?? 1) - SIMILARITY_TOLERANCE;
-  return trials.filter((trial) => trial !== best && trial.findsTheSame && trial.likeness.share >= minSimilarity);
-}
-
-function formatResult(search: Search, folder: string): string {
-  const { best } = search;
-  if (best === undefined) {
-    return 'No fault of the lab fails as this record does. `aisbf-check lab --from RECORD` starts a healthy cluster of its shape.\n';
-  }
-  const [alternative] = alternativesIn(search);
-  return [
-    `FAULT  ${best.faults.join(' with ')}`,
-    `  reproduces   ${describeMatch(best)}`,
-    `  finding      ${best.findsTheSame ? 'the same as in the record' : `another one: ${best.found.join('; ') || 'none'}`}`,
-    ...(alternative === undefined ? [] : [`  or           ${trialLine(alternative)}`]),
-    `  start it     aisbf-check lab --from ${folder}`,
-    `  test it      npx vitest run ${join(folder, 'repro.test.ts')}`,
-    '',
-  ].join('\n');
-}
 
 /**
  * Evaluates the record. A record may merge runs from several network locations (vantages). A lab can imitate only one location, so the
@@ -99,9 +61,8 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
       `Failed to reproduce ${path}: ${why}. Please name the record of a run with a finding, or start a healthy lab of its shape with \`aisbf-check lab --from ${path}\`.`,
     );
   }
-  // The shape describes the cluster's nodes, identities and routes. Its `madeUp` lists what the lab had to invent.
-  const originalShape = labShapeFromRun(assessment.view);
-  const { recorded, shape } = options.anonymise ? anonymise(assessment, originalShape) : { recorded: assessment, shape: originalShape };
+  const plan = planReproduction(assessment);
+  const { recorded, shape, leftOut } = options.anonymise ? anonymise(plan.recorded, plan.shape, plan.leftOut) : plan;
   const { document } = recorded;
   const { nodes, identities, routes } = shape.spec;
   log(
@@ -110,27 +71,36 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
   if (shape.madeUp.length > 0) log(`not in the record, so the lab's own: ${shape.madeUp.join('; ')}`);
   const { engine, nodeKind, within, byComparison } = options;
   const searchOptions = { engine, nodeKind, withinMs: within * 60_000, byFinding: byComparison !== true };
-  const search = await searchFaults(recorded, shape, searchOptions, (trial) => log(trialLine(trial)));
+  const isReproducible = shape.spec.specs !== undefined || findingsOfChecks(document).length > 0;
+  const search = isReproducible ? await searchFaults(recorded, shape, searchOptions, (trial) => log(trialLine(trial))) : undefined;
   const folder = resolve(options.out ?? defaultFolder(path, process.cwd()));
-  const { best } = search;
-  const [finding] = document.findings;
-  const shouldMinimise = options.minimise === true && best?.findsTheSame === true && finding !== undefined;
-  const logReduction = (line: string): void => log(`still fails with ${line}`);
-  const minimal = shouldMinimise
-    ? await minimiseReproduction(shape, best.faults, finding, best.checks ?? finding.checks, searchOptions, logReduction)
-    : undefined;
-  if (best !== undefined) {
-    const finalShape = { ...shape, spec: minimal?.spec ?? shape.spec };
-    await writeReproduction(folder, finalShape, best, document, minimal?.checks ?? best.checks);
+  const { best, spec = shape.spec, trials = [], untried = 0 } = search ?? {};
+  const finding = best?.finding ?? findingsOfChecks(document)[0];
+  if (best !== undefined && finding !== undefined) {
+    const logReduction = (line: string): void => log(`still fails with ${line}`);
+    const minimal =
+      options.minimise === true && best.findsTheSame
+        ? await minimiseReproduction({ ...shape, spec }, best.faults, finding, best.checks ?? finding.checks, searchOptions, logReduction)
+        : undefined;
+    await writeReproduction(
+      folder,
+      { ...shape, spec: minimal?.spec ?? spec },
+      best,
+      { findings: [finding] },
+      minimal?.checks ?? best.checks,
+    );
   }
   const displayPath = shortPath(folder, process.cwd());
   const result = {
     version: 1,
     best: best ?? null,
-    trials: search.trials,
+    trials,
+    untried,
+    routes: describeNodeRoutes(spec),
+    leftOut,
     madeUp: shape.madeUp,
     folder: best === undefined ? null : displayPath,
   };
-  stdout.write(options.json ? `${JSON.stringify(result, null, 2)}\n` : formatResult(search, displayPath));
+  stdout.write(options.json ? `${JSON.stringify(result, null, 2)}\n` : resultText(search, leftOut, displayPath));
   return best?.findsTheSame === true ? 0 : 1;
 }

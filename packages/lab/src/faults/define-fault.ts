@@ -196,6 +196,14 @@ function bindFault<S>(definition: FaultRecord<S>, context: Site, parameterValues
     expected: definition.expect(lab.spec, target),
     // The ids of the nodes that the fault restarts.
     touches: nodes.map(({ spec }) => spec.id),
+    previewSetup(setup) {
+      try {
+        return definition.setup?.(setup, context, undefined);
+      } catch {
+        // The edit needs the state of an injection, such as the port of a second database.
+        return undefined;
+      }
+    },
     prepare,
     finish,
     async inject() {

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { Endpoint } from '../net/endpoint.js';
 import type { LabSpec, SpecAutoselect, SpecNode, SpecProvider, SpecRotation } from '../spec/spec.js';
+import { routesOfNode } from '../spec/spec.js';
 import type { AisbfJson, AutoselectJson, NodeSetup, ProviderJson, RotationJson, TeamFiles } from './node-files.js';
 
 /** The default username of the dashboard account in the nodes' configuration files. */
@@ -55,10 +56,16 @@ function autoselectJson(autoselect: SpecAutoselect): AutoselectJson {
     model_name: autoselect.id,
     description: `The apps' ${autoselect.id}`,
     selection_model: autoselect.selectionModel,
-    fallback: autoselect.choices[0] ?? '',
+    fallback: autoselect.fallback ?? autoselect.choices[0] ?? '',
     available_models: autoselect.choices.map((id, priority) => ({ model_id: id, description: `Requests fit for ${id}`, priority })),
   };
 }
+
+export const routeFiles = ({ providers, rotations, autoselects }: Pick<LabSpec, 'providers' | 'rotations' | 'autoselects'>) => ({
+  providers: byId(providers, providerJson),
+  rotations: byId(rotations, rotationJson),
+  autoselects: byId(autoselects, autoselectJson),
+});
 
 /** Returns the content of `aisbf.json`, the main configuration file. */
 function aisbfJson(spec: LabSpec, node: SpecNode, surroundings: NodeSurroundings): AisbfJson {
@@ -139,9 +146,7 @@ export function buildSetup(spec: LabSpec, node: SpecNode, surroundings: NodeSurr
   }
   return {
     aisbf: aisbfJson(spec, node, surroundings),
-    providers: byId(spec.providers, providerJson),
-    rotations: byId(spec.rotations, rotationJson),
-    autoselects: byId(spec.autoselects, autoselectJson),
+    ...routeFiles(routesOfNode(spec, node.id)),
     // A quirk is a switch that makes a fake node misbehave.
     quirks: [],
   };

@@ -70,6 +70,7 @@ export interface ClusterDocument {
   readonly convergence: { readonly withinSeconds: number; readonly inProduction: boolean };
   /** The side effects that checks may have: `spends` (provider tokens) and `mutates` (stored data). */
   readonly allow: readonly string[];
+  readonly specs?: LabSpec['specs'];
 }
 
 /** An API token, which is either global or belongs to a user. */
@@ -117,7 +118,7 @@ function tokenVariable(identity: SpecIdentity): string {
 }
 
 /** Returns the `${NAME}` variable that stands for the identity's token in a cluster file. */
-export const tokenReference = (identity: SpecIdentity): string => `\${${tokenVariable(identity)}}`;
+const tokenReference = (identity: SpecIdentity): string => `\${${tokenVariable(identity)}}`;
 
 function clusterIdentity(identity: SpecIdentity): ClusterIdentity {
   const token = tokenReference(identity);
@@ -146,12 +147,18 @@ const testUserAccount = (identity: SpecIdentity): ClusterAccount => ({
 const isTestUser = ({ harness }: SpecIdentity): boolean => harness === true;
 
 /** Returns the dashboard account that is defined in the nodes' configuration files. */
-export const nodeAccount = (spec: LabSpec): ClusterAccount => ({
+const nodeAccount = (spec: LabSpec): ClusterAccount => ({
   id: DASHBOARD_ACCOUNT,
   kind: 'dashboard',
   username: spec.dashboardUsername ?? DASHBOARD_ACCOUNT,
   password: `\${AISBF_DASHBOARD_PASSWORD}`,
 });
+
+/** A user's dashboard password is their token. An account that belongs to no user becomes the account of the nodes. */
+export function labAccountFor(spec: LabSpec, { id, username }: Pick<ClusterAccount, 'id' | 'username'>): ClusterAccount {
+  const user = spec.identities.find((identity) => identity.username === username);
+  return user === undefined ? { ...nodeAccount(spec), id } : { id, kind: 'dashboard', username, password: tokenReference(user) };
+}
 
 /** Sorts the items by the position of their ids in `order`. Without `order` they stay as they are. */
 function inOrder<T extends { readonly id: string }>(items: readonly T[], order: readonly string[] | undefined): readonly T[] {
@@ -186,8 +193,10 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
     nodes: inOrder(spec.nodes, spec.order?.nodes).map((node) => ({ id: node.name, url: nodeUrl(node.id), mysqlHost: node.host })),
     identities: [
       ...inOrder(spec.identities, spec.order?.identities).map(clusterIdentity),
-      nodeAccount(spec),
-      ...spec.identities.filter(isTestUser).map(testUserAccount),
+      ...(spec.dashboards?.map((account) => labAccountFor(spec, account)) ?? [
+        nodeAccount(spec),
+        ...spec.identities.filter(isTestUser).map(testUserAccount),
+      ]),
     ],
     mysql: { url: `\${AISBF_MYSQL_URL}`, writeUrl: `\${AISBF_MYSQL_WRITE_URL}`, nodesAccount: `\${AISBF_MYSQL_NODES_URL}` },
     redis: {
@@ -216,7 +225,8 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
     })),
     // The environment is named production, but writing to it is safe because it is a lab.
     convergence: { withinSeconds: 5, inProduction: true },
-    allow: ['spends', 'mutates'],
+    allow: ['spends', 'mutates', ...(spec.allowsHarm === true ? ['harm'] : [])],
+    ...omitUndefined({ specs: spec.specs }),
   };
 }
 

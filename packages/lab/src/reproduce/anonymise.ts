@@ -1,8 +1,10 @@
 /** Removes the user's names from a reproduction. A `LabSpec` describes the lab that imitates the user's cluster. */
 import { type Assessment, caseId, type TestCase } from 'aisbf-check';
 import { mapTexts } from 'aisbf-check/runs';
+import { scriptSchema } from 'fake-aisbf/upstreams';
 import { labSpecSchema } from '../spec/lab-spec-schema.js';
 import type { LabSpec } from '../spec/spec.js';
+import type { ReproductionPlan } from './plan-reproduction.js';
 import type { RecordedShape } from './recorded-shape.js';
 
 /** The keys of a lab spec whose values are never renamed, because they are enum values or come from the lab itself. */
@@ -24,7 +26,7 @@ function pseudonymsOf(spec: LabSpec): ReadonlyMap<string, string> {
     `${cachePrefix}:${responsePrefix}`.split(/[^\w-]+/),
   );
   const customPrefixParts = [...new Set(prefixParts)].filter((part) => part !== '' && !COMMON_PREFIX_PARTS.includes(part));
-  const userNames = spec.identities.flatMap(({ id, username }) => [id, username ?? id]);
+  const userNames = [...spec.identities, ...(spec.dashboards ?? [])].flatMap(({ id, username }) => [id, username ?? id]);
   const privateProviders = spec.identities.map(({ own: privateProvider }) => privateProvider).filter((provider) => provider !== undefined);
   return new Map([
     ...numbered('prefix', customPrefixParts),
@@ -64,7 +66,7 @@ function renameCase(testCase: TestCase, rename: (text: string) => string): TestC
  * @param recorded the results and findings of the recorded run
  * @param shape the lab that should reproduce the run
  */
-export function anonymise(recorded: Assessment, shape: RecordedShape): { readonly recorded: Assessment; readonly shape: RecordedShape } {
+export function anonymise(recorded: Assessment, shape: RecordedShape, leftOut: readonly string[] = []): ReproductionPlan {
   const rename = createRenamer(pseudonymsOf(shape.spec));
   const spec = mapTexts(shape.spec, (text, key) => (UNCHANGED_KEYS.has(key) ? text : rename(text)));
   // `view.cells` holds the result of each test case, and `document` holds the findings.
@@ -76,7 +78,13 @@ export function anonymise(recorded: Assessment, shape: RecordedShape): { readonl
     id: caseId(renameCase(testCase, rename)),
   }));
   return {
-    shape: { ...shape, spec: labSpecSchema.parse(spec), madeUp: notesForUser.map(rename) },
+    shape: {
+      ...shape,
+      spec: labSpecSchema.parse(spec),
+      madeUp: notesForUser.map(rename),
+      script: scriptSchema.parse(mapTexts(shape.script ?? [], rename)),
+    },
+    leftOut: leftOut.map(rename),
     recorded: {
       ...recorded,
       view: { ...view, cells: testResults },

@@ -5,6 +5,7 @@ import { knownFaults } from '../faults/registry.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
 import type { LabSpec } from '../spec/spec.js';
 import { faultTraces } from './fault-traces.js';
+import { SPECS_CHECK } from './spec-failures.js';
 
 /** The symptoms of a recorded run, which a fault should explain. */
 export interface RecordedSymptoms {
@@ -32,6 +33,9 @@ function jaccardIndex(left: readonly string[], right: readonly string[]): number
   return all.size === 0 ? 0 : common.length / all.size;
 }
 
+const isOfSpec = (failure: string): boolean => failure.startsWith(`${SPECS_CHECK} `);
+const codesOf = (failures: readonly string[]): readonly string[] => failures.map((failure) => failure.slice(failure.indexOf(' ') + 1));
+
 /** A matching finding and matching suspects count more than similar failures. */
 const WEIGHTS = { finding: 2, suspects: 2, failures: 1 } as const;
 
@@ -44,6 +48,12 @@ function weightOf(fault: Fault, target: string, spec: LabSpec, { findings = [], 
   const matchesSuspects = suspects.some((recorded) => suspectsName(recorded) === expectedName);
   const findingWeight = matchesFinding ? WEIGHTS.finding : 0;
   const suspectsWeight = matchesSuspects ? WEIGHTS.suspects : 0;
+  if (failures.length > 0 && failures.every(isOfSpec)) {
+    // The known effects come from labs without specs, so only their codes can be compared.
+    const similarity = jaccardIndex(codesOf(knownEffects.failures), codesOf(failures));
+    const mayBeCause = similarity > 0 && (matchesSuspects || fault.at !== 'node');
+    return findingWeight + suspectsWeight + (mayBeCause ? WEIGHTS.failures + similarity : 0);
+  }
   return findingWeight + suspectsWeight + WEIGHTS.failures * jaccardIndex(knownEffects.failures, failures);
 }
 
@@ -77,23 +87,24 @@ function possibleTargets(fault: Fault, spec: LabSpec): readonly string[] {
   return targetKind === 'none' ? [NO_TARGET] : [];
 }
 
+type PlacedFault = Pick<CandidateFault, 'fault' | 'target'>;
+type LabKind = { readonly engine: EngineName; readonly nodeKind: NodeKindName };
+
+export const faultName = ({ fault, target }: PlacedFault): string => (target === NO_TARGET ? fault.id : `${fault.id}:${target}`);
+
+export const possibleFaults = (spec: LabSpec, { engine, nodeKind }: LabKind): readonly PlacedFault[] =>
+  knownFaults
+    .filter((fault) => (fault.engine ?? engine) === engine && (nodeKind === 'fake' || fault.released))
+    .flatMap((fault) => possibleTargets(fault, spec).map((target) => ({ fault, target })));
+
 /** Lists the faults and targets that this lab supports and that resemble the recorded symptoms, the most likely first. */
-export function listCandidateFaults(
-  symptoms: RecordedSymptoms,
-  spec: LabSpec,
-  { engine, nodeKind }: { readonly engine: EngineName; readonly nodeKind: NodeKindName },
-): readonly CandidateFault[] {
-  const supportsEngine = (fault: Fault): boolean => fault.engine === undefined || fault.engine === engine;
-  const supportsNodeKind = ({ released: worksOnRealNodes }: Fault): boolean => nodeKind === 'fake' || worksOnRealNodes;
-  return knownFaults
-    .filter((fault) => supportsEngine(fault) && supportsNodeKind(fault))
-    .flatMap((fault) =>
-      possibleTargets(fault, spec).map((target) => {
-        const weight = weightOf(fault, target, spec, symptoms);
-        const similarity = expectationSimilarity(fault, target, spec, symptoms);
-        return { candidate: { fault, target, isLikely: weight >= LIKELY_WEIGHT }, weight, similarity };
-      }),
-    )
+export function listCandidateFaults(symptoms: RecordedSymptoms, spec: LabSpec, kind: LabKind): readonly CandidateFault[] {
+  return possibleFaults(spec, kind)
+    .map(({ fault, target }) => {
+      const weight = weightOf(fault, target, spec, symptoms);
+      const similarity = expectationSimilarity(fault, target, spec, symptoms);
+      return { candidate: { fault, target, isLikely: weight >= LIKELY_WEIGHT }, weight, similarity };
+    })
     .filter(({ weight }) => weight >= MIN_WEIGHT)
     .toSorted((a, b) => b.weight + b.similarity - a.weight - a.similarity)
     .map(({ candidate }) => candidate);

@@ -2,10 +2,12 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { allChecks, assess } from 'aisbf-check';
 import { readConfigurationText, readNamedRecord } from 'aisbf-check/runs';
+import { scriptSchema } from 'fake-aisbf/upstreams';
 import { z } from 'zod';
 import { LabUsageError } from '../errors.js';
 import type { LabOptions } from '../lab-options.js';
 import { labSpecSchema } from '../spec/lab-spec-schema.js';
+import type { WrittenSpec } from '../spec/spec.js';
 import { labShapeFromRun } from './recorded-shape.js';
 
 /** The name of the file in which `aisbf-check reproduce` stores a lab and its faults. */
@@ -21,14 +23,16 @@ const labFileSchema = z.strictObject({
   undeclared: z.array(z.enum(['entry', 'mysql', 'redis', 'neighbours'])),
   /** The cluster's nodes, identities, providers and routes. */
   spec: labSpecSchema,
+  script: scriptSchema.exactOptional(),
 });
 
 /** The content of a `lab.json`. */
 export type LabFile = z.infer<typeof labFileSchema>;
 
 /** Converts a `lab.json` to the options of `startLab`. */
-export const optionsOf = ({ spec, undeclared, upstreamHeader, faults }: LabFile): LabOptions => ({
-  shape: { spec, undeclared },
+export const optionsOf = ({ spec, undeclared, upstreamHeader, faults, script }: LabFile, specs = spec.specs): LabOptions => ({
+  shape: { spec: { ...spec, ...(specs && { specs }) }, undeclared },
+  ...(script && { script }),
   upstreamHeader,
   faults,
 });
@@ -45,9 +49,10 @@ async function resolveFile(path: string): Promise<string> {
 
 /**
  * Reads lab options from a `lab.json`, a folder that contains one, or a run record. A run record gives a lab without faults.
+ * @param specs replace those of a `lab.json`
  * @throws {LabUsageError} if the path is none of these
  */
-export async function labFrom(path: string): Promise<LabOptions> {
+export async function labFrom(path: string, specs?: readonly WrittenSpec[]): Promise<LabOptions> {
   const file = await resolveFile(path);
   const isRunRecord = !file.endsWith('.json');
   if (isRunRecord) {
@@ -58,7 +63,7 @@ export async function labFrom(path: string): Promise<LabOptions> {
     return { shape: { spec, undeclared }, upstreamHeader };
   }
   try {
-    return optionsOf(labFileSchema.parse(JSON.parse(await readConfigurationText(file))));
+    return optionsOf(labFileSchema.parse(JSON.parse(await readConfigurationText(file))), specs);
   } catch (cause) {
     const why = cause instanceof z.ZodError ? z.prettifyError(cause).replaceAll('\n', ' ') : String(cause);
     throw new LabUsageError(`Failed to read ${file}: ${why}. Please name a lab.json that reproduce wrote.`, { cause });

@@ -1,5 +1,6 @@
 /** Measures how closely a lab reproduces the failures of a recorded run. */
 import type { CaseId, RunView } from 'aisbf-check';
+import { specFailureOf } from './spec-failures.js';
 
 /** A test case that failed or was inconclusive (`unknown`). */
 export interface Difference {
@@ -7,13 +8,18 @@ export interface Difference {
   readonly status: 'fail' | 'unknown';
   /** A short identifier of the reason. */
   readonly code: string;
+  /** The expectation and the HTTP status at which a spec failed. Unrelated failures of specs share a code. */
+  readonly detail: string | undefined;
 }
 
 /** Returns the test cases of a run that failed or were inconclusive. */
-export function failedOrInconclusiveCases({ cells: testCases }: RunView): readonly Difference[] {
-  return testCases.flatMap(({ id, verdict: { status, code } }) =>
-    status === 'fail' || status === 'unknown' ? [{ id, status, code }] : [],
-  );
+export function failedOrInconclusiveCases(view: RunView): readonly Difference[] {
+  return view.cells.flatMap((testCase) => {
+    const { status, code, data } = testCase.verdict;
+    if (status !== 'fail' && status !== 'unknown') return [];
+    const failure = specFailureOf(view, testCase);
+    return [{ id: testCase.id, status, code, detail: failure && `${failure.assertion?.kind} ${data.status}` }];
+  });
 }
 
 /** How closely a lab's failures match those of a recorded cluster. */
@@ -37,9 +43,9 @@ export function compareFailures(recorded: RunView, lab: RunView): FailureSimilar
   // An inconclusive test case counts as a failure too, but only if the lab evaluated that test case.
   const recordedFailures = failedOrInconclusiveCases(recorded).filter(({ id, status }) => status === 'fail' || evaluatedInLab.has(id));
   const labFailures = new Map(failedOrInconclusiveCases(lab).map((failure) => [failure.id, failure]));
-  const reproducedFailures = recordedFailures.filter(({ id, status, code }) => {
+  const reproducedFailures = recordedFailures.filter(({ id, status, code, detail }) => {
     const labFailure = labFailures.get(id);
-    return labFailure?.status === status && labFailure.code === code;
+    return labFailure?.status === status && labFailure.code === code && labFailure.detail === detail;
   });
   const extraFailures = [...labFailures.values()].filter(({ id, status }) => status === 'fail' && passedInRecord.has(id));
   const total = recordedFailures.length + extraFailures.length;

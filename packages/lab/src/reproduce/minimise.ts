@@ -29,7 +29,7 @@ const filterByIds = <T extends { readonly id: string }>(items: readonly T[], ids
  * @param onStep is called after each step that removed something
  */
 export async function minimiseReproduction(
-  { spec, undeclared, upstreamHeader }: RecordedShape,
+  { spec, undeclared, upstreamHeader, script = [] }: RecordedShape,
   faults: readonly string[],
   finding: Finding,
   sufficientChecks: readonly string[],
@@ -41,7 +41,7 @@ export async function minimiseReproduction(
   const reproduces = async (buildSpec: () => LabSpec, checks: readonly string[]): Promise<boolean> => {
     if (performance.now() > endsAt || checks.length === 0) return false;
     try {
-      await using lab = await startLab({ shape: { spec: buildSpec(), undeclared }, upstreamHeader, engine, nodeKind, faults });
+      await using lab = await startLab({ shape: { spec: buildSpec(), undeclared }, upstreamHeader, script, engine, nodeKind, faults });
       const findings = await findingsOf(lab, checks);
       return findings.some((found) => fingerprintOf(found) === fingerprintOf(finding));
     } catch {

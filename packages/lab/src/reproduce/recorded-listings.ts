@@ -1,45 +1,83 @@
 import type { Contract, RunView } from 'aisbf-check';
+import { z } from 'zod';
 
-/**
- * The providers, rotations and autoselects that the nodes listed in a recorded run. These are the 3 kinds of models in AISBF.
- * A list is empty if the run did not request the list, or if the nodes rejected the request.
- */
+/** What the nodes listed in a recorded run. A list is empty if the run did not request it, or if the nodes rejected the request. */
 export interface RecordedListings {
   readonly providers: ReturnType<Contract['providersOf']>;
   readonly rotations: ReturnType<Contract['rotationsOf']>;
   readonly autoselects: ReturnType<Contract['autoselectsOf']>;
+  /** The fallback of each autoselect. */
+  readonly fallbacks?: ReadonlyMap<string, string | null | undefined>;
+  /** The members of rotations on any node, also on one that differs from the others. */
+  readonly members?: readonly { readonly provider: string; readonly model: string }[];
 }
 
-/** Returns the parsed body that most nodes returned for a path. A node that differs may be the faulty one. */
-function mostCommonBody({ record: { observations } }: RunView, path: string): unknown {
+export interface NodeListings extends RecordedListings {
+  /** A list is undefined if the record does not show it. */
+  readonly ids: Readonly<Record<'providers' | 'rotations' | 'autoselects', readonly string[] | undefined>>;
+}
+
+const names = z.array(z.string());
+const rootSchema = z.object({ providers: names, rotations: names, autoselect: names });
+const fallbacksSchema = z.record(z.string(), z.object({ fallback: z.string().nullish() }));
+
+/** Returns the parsed body that was returned most often for a path. In a tie the longer one wins, as a faulty node tends to lack things. */
+function mostCommonBody({ record }: RunView, path: string, node?: string): unknown {
   const countByBody = new Map<string, number>();
-  for (const { question: request, outcome } of observations) {
-    const isGetOfPath = request.kind === 'http' && request.method === 'GET' && request.path === path;
-    if (!isGetOfPath || outcome.kind !== 'answered') continue;
-    const { answer: response } = outcome;
-    if (response.kind !== 'http') continue;
-    const isCompleteSuccess = response.status === 200 && !response.truncated;
-    if (isCompleteSuccess) countByBody.set(response.body, (countByBody.get(response.body) ?? 0) + 1);
+  for (const { question, outcome } of record.observations) {
+    if (question.kind !== 'http' || question.method !== 'GET' || question.path !== path || outcome.kind !== 'answered') continue;
+    if (node !== undefined && (question.to.kind !== 'node' || question.to.id !== node)) continue;
+    const { answer } = outcome;
+    const isCompleteSuccess = answer.kind === 'http' && answer.status === 200 && !answer.truncated;
+    if (isCompleteSuccess) countByBody.set(answer.body, (countByBody.get(answer.body) ?? 0) + 1);
   }
-  const [mostCommon] = [...countByBody].toSorted(([, leftCount], [, rightCount]) => rightCount - leftCount);
+  const [mostCommon] = [...countByBody].toSorted(
+    ([left, leftCount], [right, rightCount]) => rightCount - leftCount || right.length - left.length,
+  );
   if (mostCommon === undefined) return undefined;
-  const [body] = mostCommon;
   try {
-    return JSON.parse(body);
+    return JSON.parse(mostCommon[0]);
   } catch {
     // The body is not JSON (an HTML page, for example), so it lists nothing.
     return undefined;
   }
 }
 
-/** Extracts the nodes' providers, rotations and autoselects from a recorded run. */
-export function recordedListings(view: RunView): RecordedListings {
-  // A `Contract` describes the API of an AISBF release: its paths, and how to parse its responses.
+/** Without a node, it returns what most nodes listed. */
+export function listingsOfNode(view: RunView, node?: string): NodeListings {
   const { contract } = view.ctx;
-  const { providers, rotations, autoselects } = contract.endpoints;
+  const read = <T>(endpoint: keyof NodeListings['ids'], parse: (json: unknown) => ReadonlyMap<string, T>) => {
+    const { path, schema } = contract.endpoints[endpoint];
+    const body = mostCommonBody(view, path, node);
+    const items = parse(body);
+    return { body, items, ids: schema.safeParse(body).success ? [...items.keys()] : undefined };
+  };
+  const providers = read('providers', contract.providersOf);
+  const rotations = read('rotations', contract.rotationsOf);
+  const autoselects = read('autoselects', contract.autoselectsOf);
+  const root = rootSchema.safeParse(mostCommonBody(view, '/', node)).data;
   return {
-    providers: contract.providersOf(mostCommonBody(view, providers.path)),
-    rotations: contract.rotationsOf(mostCommonBody(view, rotations.path)),
-    autoselects: contract.autoselectsOf(mostCommonBody(view, autoselects.path)),
+    providers: providers.items,
+    rotations: rotations.items,
+    autoselects: autoselects.items,
+    fallbacks: new Map(Object.entries(fallbacksSchema.safeParse(autoselects.body).data ?? {}).map(([id, { fallback }]) => [id, fallback])),
+    ids: {
+      providers: root?.providers ?? providers.ids,
+      rotations: rotations.ids ?? root?.rotations,
+      autoselects: autoselects.ids ?? root?.autoselect,
+    },
+  };
+}
+
+/** Returns every provider and route that some node listed, in the form that most nodes have. */
+export function recordedListings(view: RunView): RecordedListings {
+  const usual = listingsOfNode(view);
+  const all = [usual, ...view.ctx.cluster.nodes.map(({ id }) => listingsOfNode(view, id)), usual];
+  return {
+    providers: new Map(all.flatMap(({ providers }) => [...providers])),
+    rotations: new Map(all.flatMap(({ rotations }) => [...rotations])),
+    autoselects: new Map(all.flatMap(({ autoselects }) => [...autoselects])),
+    fallbacks: new Map(all.flatMap(({ fallbacks = [] }) => [...fallbacks])),
+    members: all.flatMap(({ rotations }) => [...rotations.values()].flat()),
   };
 }

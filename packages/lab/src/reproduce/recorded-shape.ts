@@ -4,6 +4,7 @@
  */
 import type { Cluster, Contract, Identity, Route, RunView } from 'aisbf-check';
 import { DEFAULT_RELEASE, RELEASES, releaseLike } from 'fake-aisbf/releases';
+import type { ScriptRule } from 'fake-aisbf/upstreams';
 import type { Undeclared } from '../lab-options.js';
 import { omitUndefined } from '../omit-undefined.js';
 import { labSpec } from '../spec/lab-spec.js';
@@ -16,6 +17,7 @@ export interface RecordedShape {
   readonly spec: LabSpec;
   /** The components that the user's cluster file omits. The lab's cluster file omits them too. */
   readonly undeclared: readonly Undeclared[];
+  readonly script?: readonly ScriptRule[];
   /** Whether the balancer names the node that responded. */
   readonly upstreamHeader: boolean;
   /** Notes for the user on what the lab had to invent or omit. */
@@ -49,13 +51,17 @@ export function createLabProvider(id: string, type: string | undefined, model: s
 }
 
 /** Returns every provider that appears in a route or a listing. A provider that appears with several models gets the first. */
-function providersOf({ routes }: Cluster, targetOf: TargetOf, { providers, rotations }: RecordedListings): readonly SpecProvider[] {
+function providersOf(
+  { routes }: Cluster,
+  targetOf: TargetOf,
+  { providers, rotations, members = [] }: RecordedListings,
+): readonly SpecProvider[] {
   const models = new Map<string, string>();
   const add = (id: string, model: string): void => {
     if (!models.has(id)) models.set(id, model);
   };
   for (const target of routes.map(targetOf)) if (target.kind === 'provider') add(target.id, target.model);
-  for (const { provider, model } of [...rotations.values()].flat()) add(provider, model);
+  for (const { provider, model } of [...rotations.values(), members].flat()) add(provider, model);
   for (const id of providers.keys()) add(id, DEFAULT_MODEL);
   if (models.size === 0) add(DEFAULT_PROVIDER_ID, DEFAULT_MODEL);
   return [...models].map(([id, model]) => createLabProvider(id, providers.get(id)?.type, model));
@@ -93,7 +99,7 @@ const inventRotation = (id: string, providers: readonly SpecProvider[]): SpecRot
 function autoselectsOf(
   { routes }: Cluster,
   targetOf: TargetOf,
-  { autoselects }: RecordedListings,
+  { autoselects, fallbacks }: RecordedListings,
   rotations: readonly SpecRotation[],
   selector: SpecProvider,
 ) {
@@ -104,7 +110,11 @@ function autoselectsOf(
   const ids = [...new Set([...autoselects.keys(), ...calledByRoutes.map(({ id }) => id)])];
   const inventedIds = ids.filter((id) => choicesOf(id).length === 0);
   const defaultChoices = rotations.slice(0, 2).map(({ id }) => id);
-  const all = ids.map((id): SpecAutoselect => ({ id, selectionModel, choices: inventedIds.includes(id) ? defaultChoices : choicesOf(id) }));
+  const all = ids.map((id): SpecAutoselect => {
+    const choices = inventedIds.includes(id) ? defaultChoices : choicesOf(id);
+    const fallback = fallbacks?.get(id);
+    return { id, selectionModel, choices, ...(fallback && fallback !== choices[0] && { fallback }) };
+  });
   return { inventedIds, all };
 }
 
@@ -167,14 +177,16 @@ function environmentsOf({ environment, redis, neighbours: [neighbour] }: Cluster
 const noteOn = (label: string, items: readonly string[], suffix = ''): readonly string[] =>
   items.length === 0 ? [] : [`${label} ${items.join(', ')}${suffix}`];
 
-/** Derives a lab from a recorded run. It needs no address or secret of the recorded cluster. */
-export function labShapeFromRun(view: RunView): RecordedShape {
-  // `started.cluster` is the cluster as its file declared it. `detection` has the AISBF release that the run detected.
-  const { started, decided: detection } = view.record;
-  const detected = detection === undefined ? {} : { contract: view.ctx.contract.id, release: detection.release };
-  const cluster = { ...started.cluster, ...detected, identities: withTestUser(view) };
-  return labShapeFromListings(cluster, recordedListings(view), view.ctx.contract.parseModel);
+/** Returns the cluster as its file declared it, with the release that the run detected. */
+export function recordedCluster(view: RunView): Cluster {
+  const { started, decided } = view.record;
+  const detected = decided === undefined ? {} : { contract: view.ctx.contract.id, release: decided.release };
+  return { ...started.cluster, ...detected, identities: withTestUser(view) };
 }
+
+/** Derives a healthy lab from a recorded run. It needs no address or secret of the recorded cluster. */
+export const labShapeFromRun = (view: RunView): RecordedShape =>
+  labShapeFromListings(recordedCluster(view), recordedListings(view), view.ctx.contract.parseModel);
 
 /** Derives a lab from a cluster and from the providers, rotations and autoselects that its nodes list. */
 export function labShapeFromListings(cluster: Cluster, listings: RecordedListings, parseModel: Contract['parseModel']): RecordedShape {

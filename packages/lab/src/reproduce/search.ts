@@ -1,121 +1,69 @@
-/**
- * Searches for the faults that make a lab fail as a user's cluster did in a recorded run ("the record"). An `Assessment` is an evaluated
- * run: its `view` has the result of each test case, and its `document` has the findings.
- */
-import { type Assessment, type Document, type Finding, fingerprintOf } from 'aisbf-check';
-import { checksThatShow } from 'aisbf-check/runs';
+/** Searches for what makes a lab fail as a user's cluster did in a recorded run. */
+import type { Assessment } from 'aisbf-check';
+import { isEqual, omit, uniq } from 'es-toolkit';
+import { routeFiles } from '../files/build-setup.js';
 import type { Lab } from '../lab.js';
-import type { EngineName, LabOptions, NodeKindName } from '../lab-options.js';
-import { omitUndefined } from '../omit-undefined.js';
-import { runChecksOnLab } from '../score/diagnose-lab.js';
+import type { EngineName, NodeKindName } from '../lab-options.js';
 import { ReusableLab } from '../score/reusable-lab.js';
-import { type CandidateFault, listCandidateFaults, type RecordedSymptoms } from './candidates.js';
-import { findingsOf } from './findings-of.js';
-import { compareFailures, type FailureSimilarity, failedOrInconclusiveCases } from './likeness.js';
+import type { LabSpec } from '../spec/spec.js';
+import { type CandidateFault, faultName, listCandidateFaults, possibleFaults, type RecordedSymptoms } from './candidates.js';
+import { failedOrInconclusiveCases } from './likeness.js';
 import type { RecordedShape } from './recorded-shape.js';
+import { findingsOfChecks, mainFindings, type ReproductionTrial, runTrial } from './trial.js';
 
 export interface SearchOptions {
   readonly engine: EngineName;
   readonly nodeKind: NodeKindName;
-  /** The time limit. No new trial starts after it. */
+  /** The time limit. No further fault is tried after it. */
   readonly withinMs: number;
   /** If false, faults are matched only by what fails and where, not by the ids of the findings. The default is true. */
   readonly byFinding?: boolean;
 }
 
-/** One attempt to reproduce the record: the faults that were injected together, and the result. */
-export interface ReproductionTrial {
-  /** Each fault has the form `ID[:TARGET]`. */
-  readonly faults: readonly string[];
-  /** How closely the failed test cases match. Its `share` runs from 0 to 1. */
-  readonly likeness: FailureSimilarity;
-  /** Whether the lab has exactly the findings of the record, with the same suspects. */
-  readonly findsTheSame: boolean;
-  /** The titles of the lab's findings. */
-  readonly found: readonly string[];
-  /** The ids of a few checks that produce the first finding on their own. It is set only if a rerun confirmed this. */
-  readonly checks?: readonly string[];
-  /** The error, if the trial could not be completed. */
-  readonly failed?: string;
-}
-
 export interface Search {
-  /** It is undefined if no fault resembles the record. */
+  /** It is undefined if no trial resembles the record. */
   readonly best: ReproductionTrial | undefined;
+  /** The lab into which the faults of `best` are injected. */
+  readonly spec: LabSpec;
   /** All trials, in the order in which they ran. */
   readonly trials: readonly ReproductionTrial[];
+  /** How many faults were still to be tried when the time ran out. */
+  readonly untried: number;
 }
 
-/** Returns the errors that the user has not waived, or all findings if there are none. Warnings depend on the machine. */
-function mainFindings({ findings }: Document): readonly Finding[] {
-  const errors = findings.filter(({ severity, waived }) => severity !== 'warning' && waived === null);
-  return errors.length > 0 ? errors : findings;
-}
-
-/** Returns a text that is equal for 2 runs with the same main findings. */
-const signatureOf = (document: Document): string => mainFindings(document).map(fingerprintOf).toSorted().join('\n');
+const FAILED_CONTROL_CHAT = ['specs internal-error', 'specs upstream-failed'];
 
 function symptomsOf({ view, document }: Assessment, byFinding: boolean): RecordedSymptoms {
   const findings = mainFindings(document);
+  // The finding of a spec may name the spec or its route beside the component that is at fault.
+  const singleSuspects = findings.filter(({ specs }) => specs !== undefined).flatMap(({ culprits }) => culprits.map((one) => [one]));
+  const failures = failedOrInconclusiveCases(view).map(({ id, code }) => `${id.split('/')[0]} ${code}`);
+  // A spec is not sent to a node on which a control chat has failed. The record may then have no failed test case at all.
+  const unsent = failures.length > 0 ? [] : view.cells.filter(({ verdict }) => verdict.data.because === 'would-trip-cooldown');
+  const [node, ...otherNodes] = uniq(unsent.flatMap(({ cell }) => cell.node ?? []));
+  const suspects = [...findings.flatMap(({ culprits, rivals }) => [culprits, ...rivals]), ...singleSuspects];
   return {
-    ...(byFinding ? { findings } : {}),
-    // Alternative suspects that the record could not rule out are tried too.
-    suspects: findings.flatMap(({ culprits: suspects, rivals: alternatives }) => [suspects, ...alternatives]),
-    failures: failedOrInconclusiveCases(view).map(({ id: testCaseId, code }) => {
-      const [checkId] = testCaseId.split('/');
-      return `${checkId} ${code}`;
-    }),
+    ...(byFinding ? { findings: findingsOfChecks(document) } : {}),
+    suspects:
+      node === undefined || otherNodes.length > 0
+        ? suspects
+        : [[{ factor: 'node', level: node }], ...suspects.map((group) => [...group, { factor: 'node' as const, level: node }])],
+    failures: unsent.length === 0 ? failures : FAILED_CONTROL_CHAT,
   };
 }
 
-/** Returns the fewest checks that produce the first finding. It reruns those checks, and returns undefined if the finding is then missing. */
-async function neededChecks(
-  lab: Lab,
-  { view, document }: Pick<Assessment, 'view' | 'document'>,
-  observeMs?: number,
-): Promise<readonly string[] | undefined> {
-  const [finding] = document.findings;
-  if (finding === undefined) return undefined;
-  const checks = checksThatShow(view, finding);
-  if (checks === undefined) return undefined;
-  const repeatedFindings = await findingsOf(lab, checks, observeMs);
-  return repeatedFindings.some((repeated) => fingerprintOf(repeated) === fingerprintOf(finding)) ? checks : undefined;
-}
-
-/** Whether a trial must watch the nodes for a while. A `node-health` test that did not pass hints at a node that fails intermittently. */
-const needsObservation = ({ view }: Assessment): boolean => failedOrInconclusiveCases(view).some(({ id }) => id.startsWith('node-health/'));
-
-const faultName = ({ fault, target }: CandidateFault): string => (target === '' ? fault.id : `${fault.id}:${target}`);
-
-/** Injects the faults in order, diagnoses the lab, and reverts them. */
-async function runTrial(lab: Lab, candidates: readonly CandidateFault[], recorded: Assessment): Promise<ReproductionTrial> {
-  const faults = candidates.map(faultName);
-  const targetedFaults = candidates.map(({ fault, target }) => fault.on(lab, target));
-  // The lab reproduces 0 of the recorded failures, and has 0 more.
-  const noMatch = { same: 0, of: failedOrInconclusiveCases(recorded.view).length, more: 0, share: 0 };
-  let trial: ReproductionTrial = { faults, likeness: noMatch, findsTheSame: false, found: [] };
-  try {
-    for (const fault of targetedFaults) await fault.inject();
-    // `undefined` keeps the default observation time, and 0 skips the extra observation.
-    const observeMs = needsObservation(recorded) ? undefined : 0;
-    const { view, document } = await runChecksOnLab(lab, { observeMs });
-    const findsTheSame = signatureOf(document) === signatureOf(recorded.document);
-    const checks = findsTheSame ? await neededChecks(lab, { view, document }, observeMs) : undefined;
-    trial = {
-      faults,
-      likeness: compareFailures(recorded.view, view),
-      findsTheSame,
-      found: document.findings.map(({ title }) => title),
-      ...omitUndefined({ checks }),
-    };
-  } catch (error) {
-    trial = { ...trial, failed: error instanceof Error ? error.message : String(error) };
-  }
-  for (const fault of targetedFaults.toReversed()) {
-    // If a revert fails and leaves the lab unhealthy, the lab is replaced before the next trial.
-    await fault.revert().catch(() => undefined);
-  }
-  return trial;
+/** Returns the fault that turns the files of a healthy lab into exactly those that the nodes have. */
+function faultBehindRoutes(lab: Lab): string | undefined {
+  if (lab.spec.nodeRoutes === undefined) return undefined;
+  const healthyFiles = routeFiles(lab.spec);
+  const match = possibleFaults(lab.spec, lab).find(({ fault, target }) => {
+    const { touches, previewSetup } = fault.on(lab, target);
+    return lab.nodes.every(({ spec, setup }) => {
+      const healthy = { ...setup.current(), ...healthyFiles };
+      return isEqual(touches.includes(spec.id) ? previewSetup?.(healthy) : healthy, setup.current());
+    });
+  });
+  return match && faultName(match);
 }
 
 /** Returns the trial that best matches the record: first by findings, then by failures. A tie goes to the earlier, likelier trial. */
@@ -131,48 +79,61 @@ const isConclusive = ({ findsTheSame, likeness }: ReproductionTrial): boolean =>
   findsTheSame && likeness.share >= MIN_CONCLUSIVE_SIMILARITY;
 
 /**
- * Tries single faults, the most likely first. If the record has several findings, the search then keeps the best fault and tries
- * adding another.
- *
- * @param onTrial is called after each trial
+ * Runs the recorded routes and specs first. For what they do not reproduce, it tries single faults, the most likely first.
+ * If the record has several findings, it then keeps the best fault and tries adding another.
  */
 export async function searchFaults(
   recorded: Assessment,
-  { spec, undeclared, upstreamHeader }: Omit<RecordedShape, 'madeUp'>,
-  options: SearchOptions,
+  { spec, undeclared, upstreamHeader, script = [] }: Omit<RecordedShape, 'madeUp'>,
+  { engine, nodeKind, withinMs, byFinding = true }: SearchOptions,
   onTrial: (trial: ReproductionTrial) => void,
 ): Promise<Search> {
-  const { engine, nodeKind, withinMs, byFinding = true } = options;
-  const candidates = listCandidateFaults(symptomsOf(recorded, byFinding), spec, { engine, nodeKind });
-  const labOptions: LabOptions = { shape: { spec, undeclared }, upstreamHeader, engine, nodeKind };
-  await using reusableLab = new ReusableLab(labOptions);
+  await using reusableLab = new ReusableLab({ shape: { spec, undeclared }, upstreamHeader, script, engine, nodeKind });
   const endsAt = performance.now() + withinMs;
-  const trials: ReproductionTrial[] = [];
-  const maxFaults = Math.max(1, mainFindings(recorded.document).length);
-  let keptFaults: readonly CandidateFault[] = [];
-  let best: ReproductionTrial | undefined;
-  // Each round tries to add one more fault to the faults that were kept from the previous rounds.
-  while (keptFaults.length < maxFaults) {
-    const round: { readonly trial: ReproductionTrial; readonly combination: readonly CandidateFault[] }[] = [];
-    for (const candidate of candidates) {
-      if (keptFaults.includes(candidate)) continue;
-      // Once a trial has the same findings, only the likely candidates are still worth comparing.
-      const hasMatch = round.some(({ trial }) => trial.findsTheSame);
-      const isWorthTrying = !hasMatch || candidate.isLikely;
-      if (!isWorthTrying || performance.now() > endsAt) break;
-      const combination = [...keptFaults, candidate];
-      const trial = await runTrial(await reusableLab.get(), combination, recorded);
-      onTrial(trial);
-      trials.push(trial);
-      round.push({ trial, combination });
-      if (isConclusive(trial)) return { best: trial, trials };
-    }
-    const bestOfRound = bestMatch(round.map(({ trial }) => trial));
-    const isBetter = bestOfRound !== undefined && (bestOfRound.findsTheSame || bestOfRound.likeness.share > (best?.likeness.share ?? 0));
-    if (!isBetter) break;
-    best = bestOfRound;
-    if (best.findsTheSame) break;
-    keptFaults = round.find(({ trial }) => trial === bestOfRound)?.combination ?? keptFaults;
+  const faultsByTrial = new Map<ReproductionTrial, readonly CandidateFault[]>();
+  const result = (untried = 0): Search => ({
+    best: bestMatch([...faultsByTrial.keys()]),
+    spec,
+    trials: [...faultsByTrial.keys()],
+    untried,
+  });
+  async function attempt(faults: readonly CandidateFault[]): Promise<ReproductionTrial> {
+    const trial = await runTrial(await reusableLab.get(), faults, recorded);
+    faultsByTrial.set(trial, faults);
+    onTrial(trial);
+    return trial;
   }
-  return { best, trials };
+
+  if (spec.specs !== undefined || spec.nodeRoutes !== undefined) {
+    const trial = await attempt([]);
+    const fault = trial.findsTheSame ? faultBehindRoutes(await reusableLab.get()) : undefined;
+    if (fault !== undefined) {
+      const best = { ...trial, faults: [fault] };
+      return { best, spec: omit(spec, ['nodeRoutes']), trials: [best], untried: 0 };
+    }
+    if (trial.failed !== undefined && spec.specs !== undefined && findingsOfChecks(recorded.document).length > 0) {
+      // The lab rejects a spec, such as one that names a drained node. The checks can still lead to the fault.
+      await reusableLab.drop();
+      const withoutSpecs = { spec: omit(spec, ['specs']), undeclared, upstreamHeader };
+      return searchFaults(recorded, withoutSpecs, { engine, nodeKind, withinMs, byFinding }, onTrial);
+    }
+    if (isConclusive(trial) || trial.failed !== undefined) return result();
+  }
+
+  const candidates = listCandidateFaults(symptomsOf(recorded, byFinding), spec, { engine, nodeKind });
+  let kept: readonly CandidateFault[] = [];
+  while (kept.length < Math.max(1, mainFindings(recorded.document).length)) {
+    const remaining = candidates.filter((candidate) => !kept.includes(candidate));
+    for (const [index, candidate] of remaining.entries()) {
+      // Once a trial has the same findings, only the likely candidates are still worth comparing.
+      if (result().best?.findsTheSame === true && !candidate.isLikely) break;
+      if (performance.now() > endsAt) return result(remaining.length - index);
+      if (isConclusive(await attempt([...kept, candidate]))) return result();
+    }
+    const { best } = result();
+    const bestFaults = (best && faultsByTrial.get(best)) ?? [];
+    if (best?.findsTheSame === true || bestFaults.length <= kept.length) break;
+    kept = bestFaults;
+  }
+  return result();
 }

@@ -1,31 +1,37 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import process from 'node:process';
+import { inspect } from 'node:util';
 import { allChecks, type Document, type Finding } from 'aisbf-check';
 import { findUpSync } from 'find-up-simple';
 import { withSuspects } from '../api/diagnose.js';
+import type { LabSpec } from '../spec/spec.js';
 import { LAB_FILE, type LabFile } from './lab-file.js';
 import type { RecordedShape } from './recorded-shape.js';
-import type { ReproductionTrial } from './search.js';
+import { trialName } from './result-text.js';
+import { SPECS_CHECK } from './spec-failures.js';
+import type { ReproductionTrial } from './trial.js';
 
 /** Returns a value as a literal for generated TypeScript or YAML. */
 const literal = (value: unknown): string => JSON.stringify(value);
 
 /** Generates a Vitest test that expects the finding. It runs in a project that has aisbf-check, its lab and Vitest installed. */
-function renderTest(finding: Finding, { faults }: ReproductionTrial, checks: readonly string[] = []): string {
+function renderTest(finding: Finding, trial: ReproductionTrial, { specs }: LabSpec, checks: readonly string[] = []): string {
   const { id, title, suspects } = withSuspects(finding);
   // The recorded run may have included custom checks of the user. The lab has only the built-in checks.
   const builtIn = checks.filter((name) => allChecks.some((check) => check.id === name));
-  return `// ${faults.join(' with ')}, as \`aisbf-check reproduce\` found it. ${LAB_FILE} holds the cluster and the fault.
+  const source = inspect(specs, { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: 120 });
+  const failedSpecs = builtIn.length === 0 || builtIn.includes(SPECS_CHECK) ? finding.specs : undefined;
+  return `// ${trialName(trial)}, as \`aisbf-check reproduce\` found it. ${LAB_FILE} holds the cluster and the fault.
 import { labFrom } from 'aisbf-check/lab/reproduce';
 import { testWithLab } from 'aisbf-check/lab/vitest';
 import { expect } from 'vitest';
-
-const test = testWithLab(await labFrom(import.meta.dirname));
+${specs === undefined ? '' : `\nconst specs = ${source};\n`}
+const test = testWithLab(await labFrom(import.meta.dirname${specs === undefined ? '' : ', specs'}));
 
 test(${literal(title)}, async ({ lab }) => {
   const { findings } = await lab.diagnose(${builtIn.length === 0 ? '' : `{ checks: ${literal(builtIn)} }`});
-  expect(findings).toContainEqual(expect.objectContaining(${literal({ id, suspects })}));
+  expect(findings).toContainEqual(expect.objectContaining(${literal({ id, suspects, specs: specs && failedSpecs })}));
 });
 `;
 }
@@ -60,17 +66,18 @@ services:
 }
 
 /** Generates the README, which says how to run the reproduction and what the lab had to invent (`madeUp`). */
-function renderReadme({ title, firstCheck }: Finding, { faults, likeness }: ReproductionTrial, { madeUp }: RecordedShape): string {
+function renderReadme({ title, firstCheck }: Finding, trial: ReproductionTrial, { madeUp }: RecordedShape): string {
+  const { likeness } = trial;
   return `# ${title}
 
-A lab that fails as a recorded cluster did: \`${faults.join('` with `')}\`. It has ${likeness.same} of ${likeness.of} failures of the record.
+A lab that fails as a recorded cluster did: ${trialName(trial)}. It has ${likeness.same} of ${likeness.of} failures of the record.
 
     npx --no-install aisbf-check lab --from . -- aisbf-check diagnose    # shows it
     npx --no-install aisbf-check lab --from .                            # starts it and keeps it up
     npx vitest run repro.test.ts                                         # green as long as the fault is there
     docker compose up -d                                                 # the same in a container: see compose.yaml
 
-It needs \`vitest\`, and aisbf-check with its lab (\`aisbf-check explain install\`). To see a healthy cluster of this shape, remove the fault from \`${LAB_FILE}\`.
+It needs \`vitest\`, and aisbf-check with its lab (\`aisbf-check explain install\`). To see a healthy cluster of this shape, remove the fault and any \`nodeRoutes\` from \`${LAB_FILE}\`.
 
 First check on the real cluster: ${firstCheck}
 ${madeUp.length === 0 ? '' : `\nNot in the record, so the lab's own: ${madeUp.join('; ')}.\n`}`;
@@ -93,11 +100,18 @@ export async function writeReproduction(
 ): Promise<void> {
   const [first] = findings;
   if (first === undefined) return;
-  const { spec, undeclared, upstreamHeader } = shape;
-  const lab: LabFile = { version: 1, faults: [...trial.faults], upstreamHeader, undeclared: [...undeclared], spec };
+  const { spec, undeclared, upstreamHeader, script = [] } = shape;
+  const lab: LabFile = {
+    version: 1,
+    faults: [...trial.faults],
+    upstreamHeader,
+    undeclared: [...undeclared],
+    spec,
+    ...(script.length > 0 && { script: [...script] }),
+  };
   await mkdir(folder, { recursive: true });
   await writeFile(join(folder, LAB_FILE), `${JSON.stringify(lab, null, 2)}\n`);
-  await writeFile(join(folder, 'repro.test.ts'), renderTest(first, trial, checks));
+  await writeFile(join(folder, 'repro.test.ts'), renderTest(first, trial, spec, checks));
   await writeFile(join(folder, 'compose.yaml'), renderCompose(folder, projectFolder(process.cwd())));
   await writeFile(join(folder, 'README.md'), renderReadme(first, trial, shape));
 }

@@ -18,6 +18,11 @@ const provider = z.strictObject({
   endpoint: z.string(),
   model: z.string(),
 });
+const member = z.strictObject({ provider: z.string(), model: z.string(), weight: z.number() });
+const rotations = z.array(z.strictObject({ id: z.string(), members: z.array(member) }));
+const autoselects = z.array(
+  z.strictObject({ id: z.string(), selectionModel: z.string(), choices: z.array(z.string()), fallback: z.string().exactOptional() }),
+);
 const identity = z.strictObject({
   id: z.string(),
   name: z.string(),
@@ -41,13 +46,21 @@ export const labSpecSchema: z.ZodType<LabSpec> = z.strictObject({
   staging: node,
   environments: z.strictObject({ production: environment, staging: environment }),
   providers: z.array(provider).min(1),
-  rotations: z.array(
-    z.strictObject({
-      id: z.string(),
-      members: z.array(z.strictObject({ provider: z.string(), model: z.string(), weight: z.number() })),
-    }),
-  ),
-  autoselects: z.array(z.strictObject({ id: z.string(), selectionModel: z.string(), choices: z.array(z.string()) })),
+  rotations,
+  autoselects,
+  nodeRoutes: z
+    .array(
+      z.strictObject({
+        node: z.string(),
+        providers: z.array(provider).exactOptional(),
+        rotations: rotations.exactOptional(),
+        autoselects: autoselects.exactOptional(),
+      }),
+    )
+    .exactOptional(),
+  specs: z.array(z.record(z.string(), z.unknown())).exactOptional(),
+  allowsHarm: z.boolean().exactOptional(),
+  dashboards: z.array(z.strictObject({ id: z.string(), username: z.string() })).exactOptional(),
   identities: z.array(identity),
   stagingIdentity: identity,
   routes: z.array(z.strictObject({ id: z.string(), name: z.string(), model: z.string(), identities: z.array(z.string()) })),

@@ -57,9 +57,21 @@ export interface SpecAutoselect {
   readonly id: string;
   /** The model that makes the choice, as `provider/model`. */
   readonly selectionModel: string;
-  /** The ids of the rotations to choose from. The first is also the fallback. */
+  /** The ids of the rotations to choose from. */
   readonly choices: readonly string[];
+  /** The default is the first choice. */
+  readonly fallback?: string;
 }
+
+type Routes = Pick<LabSpec, 'providers' | 'rotations' | 'autoselects'>;
+
+/** The lists that one node has in place of the cluster's. */
+export interface NodeRoutes extends Partial<Routes> {
+  readonly node: string;
+}
+
+/** A user's spec, with the keys of a spec file. */
+export type WrittenSpec = Readonly<Record<string, unknown>>;
 
 /** A caller with an API token, which is either global or belongs to a user. */
 export interface SpecIdentity {
@@ -110,6 +122,13 @@ export interface LabSpec {
   /** The identity that holds the staging node's global token. */
   readonly stagingIdentity: SpecIdentity;
   readonly routes: readonly SpecRoute[];
+  readonly nodeRoutes?: readonly NodeRoutes[];
+  /** The specs of the lab's cluster file. */
+  readonly specs?: readonly WrittenSpec[];
+  /** Whether the cluster file lets specs call a provider that has already failed. */
+  readonly allowsHarm?: boolean;
+  /** The dashboard accounts of the cluster file. By default they are those of the nodes and of the test user. */
+  readonly dashboards?: readonly { readonly id: string; readonly username: string }[];
   /** The lifetime of a response-cache entry, in seconds. */
   readonly responseTtl: number;
   /** The longest lifetime that the cluster file allows, in seconds. */
@@ -123,6 +142,8 @@ export interface LabSpec {
   /** The order of the lists in the cluster file, as ids. By default it is the order of the lists above. */
   readonly order?: { readonly nodes: readonly string[]; readonly identities: readonly string[]; readonly routes: readonly string[] };
 }
+
+export const routesOfNode = (spec: LabSpec, id: string): Routes => ({ ...spec, ...spec.nodeRoutes?.find(({ node }) => node === id) });
 
 /** Returns the provider with that id, or throws. */
 export function providerOf(spec: LabSpec, id: string): SpecProvider {

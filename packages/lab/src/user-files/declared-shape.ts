@@ -75,7 +75,7 @@ function listingsFor(calls: readonly ModelCall[], routes: readonly Route[]): Rec
 }
 
 /** Adds the user's role to an identity. If the cluster file states no role, it is inferred: only administrators can call global models. */
-function withRole(identity: Identity, { routes, identities }: Cluster, calls: readonly ModelCall[]): Identity {
+export function withRole(identity: Identity, { routes, identities }: Cluster, calls: readonly ModelCall[]): Identity {
   if (identity.kind === 'global') return identity;
   const identitiesOfUser = identities.filter(({ username }) => username === identity.username);
   const isGlobalCallByUser = ({ model, identities: callers }: Route | ModelCall) =>
@@ -100,7 +100,7 @@ function withAllModels(provider: SpecProvider, routes: readonly Route[]): SpecPr
 }
 
 /** Adds an unused autoselect if the routes have none, because a real AISBF node refuses to start without one. */
-function withAutoselect(routes: readonly Route[]): readonly Route[] {
+export function withAutoselect(routes: readonly Route[]): readonly Route[] {
   if (routes.some(({ model }) => parseModel(model)?.kind === 'autoselect')) return routes;
   return [...routes, { id: SPARE_AUTOSELECT, model: SPARE_AUTOSELECT, identities: [], expect: { status: 200 } }];
 }

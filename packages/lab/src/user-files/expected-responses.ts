@@ -60,7 +60,7 @@ function responseFor(assertion: Assertion, tools: readonly unknown[]): ScriptRul
  * Returns a text by which a provider can recognise the request: the longest part of the last message without a `{{variable}}`.
  * Rules search for this text instead of comparing whole messages, because the test harness may add a marker to any message.
  */
-function promptOf(messages: readonly unknown[]): string {
+export function promptOf(messages: readonly unknown[]): string {
   // `readCompletion` parses the body of a chat request, and extracts the text of its messages.
   const { text } = readCompletion({ messages: messages.slice(-1) });
   return maxBy(text.split(/\{\{.*?\}\}/), (part) => part.trim().length)?.trim() ?? '';

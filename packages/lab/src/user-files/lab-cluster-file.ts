@@ -6,7 +6,7 @@ import type { ClusterWithoutSecrets } from 'aisbf-check/runs';
 import { pick } from 'es-toolkit';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
-import { type ClusterAccount, nodeAccount, tokenReference } from '../files/cluster-document.js';
+import { labAccountFor } from '../files/cluster-document.js';
 import type { Lab } from '../lab.js';
 
 // Rewrites a user's cluster file so that it points at the lab. The user's specs (test scenarios) and custom checks can then run there.
@@ -25,17 +25,6 @@ const CUSTOM_CHECKS_FOLDER = 'checks';
 
 /** Parses the user's file as it was written. Each item of `specs` is a path, a glob or an inline spec. */
 const userFileSchema = z.looseObject({ specs: z.array(z.unknown()).optional() });
-
-/**
- * Maps the user's dashboard accounts to accounts in the lab. If the lab has a user of that name, the password is that user's token.
- * Otherwise the account is replaced by the built-in account of the nodes.
- */
-function accountsOf({ dashboards = [] }: Cluster, { spec }: Lab): readonly ClusterAccount[] {
-  return dashboards.map(({ id, username }) => {
-    const user = spec.identities.find((identity) => identity.username === username);
-    return user === undefined ? { ...nodeAccount(spec), id } : { id, kind: 'dashboard', username, password: tokenReference(user) };
-  });
-}
 
 /** Makes a path or glob in `specs` absolute, so that failures name the user's own files. A leading `!` excludes files. */
 function absoluteEntry(entry: unknown, folder: string): unknown {
@@ -56,7 +45,10 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): 
     ...pick(userSettings, KEPT_KEYS),
     ...parse(lab.clusterFile),
     ...(lab.spec.config === undefined && { madeUpRoutes: true }),
-    identities: [...identities.filter(({ kind }) => kind !== 'dashboard'), ...accountsOf(cluster, lab)],
+    identities: [
+      ...identities.filter(({ kind }) => kind !== 'dashboard'),
+      ...(cluster.dashboards ?? []).map((account) => labAccountFor(lab.spec, account)),
+    ],
     // A route keeps its identities only if the user listed them.
     routes: cluster.routes
       .filter(({ id }) => lab.spec.routes.some((route) => route.id === id))

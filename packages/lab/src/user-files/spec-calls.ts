@@ -2,8 +2,8 @@ import type { Cluster } from 'aisbf-check';
 import { z } from 'zod';
 
 /** A test scenario that the user wrote: a list of steps, each with an action and assertions. */
-type Spec = NonNullable<Cluster['specs']>[number];
-type Step = Spec['steps'][number];
+export type Spec = NonNullable<Cluster['specs']>[number];
+export type Step = Spec['steps'][number];
 export type Assertion = Step['expect'][number];
 
 /** A request for a model that a spec makes. */

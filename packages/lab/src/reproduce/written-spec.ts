@@ -1,0 +1,99 @@
+import { omitUndefined } from '../omit-undefined.js';
+import type { WrittenSpec } from '../spec/spec.js';
+import type { Assertion, Spec, Step } from '../user-files/spec-calls.js';
+
+type Body = NonNullable<Extract<Step['action'], { kind: 'request' }>['body']>;
+
+function writtenBody(body: Body): WrittenSpec {
+  if (body.kind === 'json') return { json: body.value };
+  if (body.kind === 'form') return { form: body.fields };
+  if (body.kind === 'text') return { body: body.text };
+  return { multipart: Object.fromEntries(body.fields.map(({ name, value }) => [name, value])) };
+}
+
+function writtenAction({ action, effect }: Step): WrittenSpec {
+  switch (action.kind) {
+    case 'chat':
+      return { chat: { model: action.model, ...action.fields }, cache: action.allowsCache && 'allow', forceStream: action.forceStream };
+    case 'request': {
+      const { method, path, headers, query, body } = action;
+      return { request: `${method} ${path}`, headers, query, ...(body && writtenBody(body)), effect };
+    }
+    case 'sql':
+      return { sql: action.statement };
+    case 'redis':
+      return { redis: { [action.command]: action.key } };
+  }
+}
+
+/** Returns the key under `expect` and its value. Assertions that share a key are collected from `all`. */
+function writtenAssertion(assertion: Assertion, all: readonly Assertion[]): readonly [string, unknown] {
+  switch (assertion.kind) {
+    case 'status':
+      return ['status', assertion.accepted];
+    case 'header':
+      return ['headers', Object.fromEntries(all.filter((one) => one.kind === 'header').map(({ name, matcher }) => [name, matcher]))];
+    case 'json':
+      return ['json', Object.fromEntries(all.filter((one) => one.kind === 'json').map(({ expression, matcher }) => [expression, matcher]))];
+    case 'sameOnAllNodes':
+      return ['sameOnAllNodes', all.filter((one) => one.kind === 'sameOnAllNodes').map(({ expression }) => expression)];
+    case 'toolCall':
+      return [
+        'toolCall',
+        all.filter((one) => one.kind === 'toolCall').map((call) => omitUndefined({ name: call.name, arguments: call.arguments })),
+      ];
+    case 'shippedSchema':
+      return ['schema', assertion.name];
+    case 'schema':
+    case 'contentSchema':
+      return [assertion.kind, assertion.schema];
+    case 'servedBy':
+      return ['servedBy', assertion.providers];
+    case 'refused':
+      return ['refused', true];
+    default:
+      return [assertion.kind, 'limit' in assertion ? assertion.limit : assertion.matcher];
+  }
+}
+
+function writtenStep(step: Step, failed: readonly Assertion[]): WrittenSpec {
+  // A file's defaults can give a step two assertions for one key. The later one is written, so the failed one comes last.
+  const assertions = step.expect.toSorted((left, right) => Number(failed.includes(left)) - Number(failed.includes(right)));
+  const captures = step.captures.map(({ name, from, isSecret }) => [
+    name,
+    { ...(from.kind === 'json' ? { json: from.expression } : { header: from.name }), ...(isSecret && { secret: true }) },
+  ]);
+  return omitUndefined({
+    as: step.as,
+    on: step.on === 'same' ? undefined : step.on,
+    ...writtenAction(step),
+    expect: assertions.length === 0 ? undefined : Object.fromEntries(assertions.map((one) => writtenAssertion(one, assertions))),
+    capture: captures.length === 0 ? undefined : Object.fromEntries(captures),
+    within: step.withinMs === undefined ? undefined : `${step.withinMs}ms`,
+    timeoutMs: step.timeoutMs,
+  });
+}
+
+/** Turns the spec of a run record back into the keys of a spec file. */
+export function writtenSpec(spec: Spec, failed: readonly Assertion[] = []): WrittenSpec {
+  const { name, identities, on, steps, cleanup, severity, passes, mayFreezeConfig } = spec;
+  const callsNodes = [...steps, ...cleanup].some(({ action }) => action.kind === 'chat' || action.kind === 'request');
+  return omitUndefined({
+    name,
+    as: identities,
+    on: on === 'all' || !callsNodes ? undefined : on,
+    severity: severity === 'error' ? undefined : severity,
+    passes: passes && `${passes.needed} of ${passes.attempts}`,
+    mayFreezeConfig,
+    steps: steps.map((step) => writtenStep(step, failed)),
+    cleanup: cleanup.length === 0 ? undefined : cleanup.map((step) => writtenStep(step, failed)),
+  });
+}
+
+/** Returns why the record does not hold enough of a spec to run it. */
+export function whyNotRunnable({ at, steps, cleanup }: Spec): string | undefined {
+  if (at.text === '') return 'an export holds no text of it';
+  const uploadsFile = ({ action }: Step): boolean =>
+    action.kind === 'request' && action.body?.kind === 'multipart' && action.body.fields.some(({ file }) => file !== undefined);
+  return [...steps, ...cleanup].some(uploadsFile) ? 'it uploads a file' : undefined;
+}

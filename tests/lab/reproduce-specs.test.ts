@@ -1,0 +1,80 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { stringify } from 'yaml';
+import type { Lab } from '../../packages/lab/src/lab.js';
+import { labFrom } from '../../packages/lab/src/reproduce/lab-file.js';
+import { startLab } from '../../packages/lab/src/start-lab.js';
+import { aWorkspace } from '../cli/command-line.js';
+
+const chatSpec = (name: string, rotation: string, expected: object) => ({
+  name,
+  as: 'admin',
+  chat: { model: `rotation:${rotation}`, prompt: `Is it true that ${name}?` },
+  expect: expected,
+});
+
+const SPECS = [
+  chatSpec('support answers', 'support-private-rotation', { servedBy: ['alpha', 'beta'] }),
+  chatSpec('data stays with us', 'chat-quick', { servedBy: ['alpha', 'gamma'] }),
+  chatSpec('alpha greets', 'chat-quick', { content: { contains: 'alpha' } }),
+  chatSpec('it knows Paris', 'coding-quick', { content: { contains: 'Paris' } }),
+];
+
+let lab: Lab;
+let workspace: Awaited<ReturnType<typeof aWorkspace>>;
+
+beforeAll(async () => {
+  [lab, workspace] = await Promise.all([startLab({ nodes: 3, engine: 'native' }), aWorkspace()]);
+  await workspace.write('aisbf-check.yaml', lab.clusterFile + stringify({ specs: SPECS }));
+});
+afterAll(() => Promise.all([lab?.stop(), workspace?.[Symbol.asyncDispose]()]));
+
+async function recordFailure(...specs: readonly string[]): Promise<void> {
+  const words = specs.flatMap((name) => ['--spec', name]);
+  const { exitCode, stdout, stderr } = await workspace.runWith(lab.env, 'gate', ...words, '--record', 'run.ndjson');
+  expect(exitCode, stdout + stderr).toBe(1);
+}
+
+const reproduce = (...words: readonly string[]) => workspace.run('reproduce', 'run.ndjson', '--out', 'repro', ...words);
+
+test('names the fault whose routes the record shows, and writes a test with the spec', async () => {
+  await using _fault = await lab.inject('node-lacks-rotation', { on: 'aisbf-2' });
+  await recordFailure('support answers');
+  const { exitCode, stdout, stderr } = await reproduce('--json');
+  expect(exitCode, stderr).toBe(0);
+  expect(JSON.parse(stdout).trials).toMatchObject([{ faults: ['node-lacks-rotation:aisbf-2'], findsTheSame: true }]);
+  expect(await readFile(join(workspace.folder, 'repro/repro.test.ts'), 'utf8')).toContain('Is it true that support answers?');
+});
+
+test("says that a model's words failed a spec, and tries no fault", async () => {
+  await recordFailure('it knows Paris');
+  const { exitCode, stdout } = await reproduce('--json');
+  expect(exitCode).toBe(1);
+  expect(JSON.parse(stdout)).toMatchObject({ trials: [], leftOut: [expect.stringContaining('words failed spec "it knows Paris"')] });
+});
+
+test('searches for a fault if the routes do not explain the failure, and says if the time ran out', async () => {
+  await using _fault = await lab.inject('node-errors', { on: 'aisbf-3' });
+  await recordFailure('support answers');
+  const hurried = await reproduce('--within', '0.00001');
+  expect(hurried, hurried.stderr).toMatchObject({ exitCode: 1, stdout: expect.stringMatching(/^The time ran out/) });
+  const { stdout, stderr } = await reproduce();
+  expect(stdout, stderr).toContain('FAULT  node-errors:aisbf-3');
+});
+
+test('gives a node its recorded route, which no fault of the lab has', async () => {
+  const drifted = { model_name: 'chat-quick', providers: [{ provider_id: 'beta', models: [{ name: 'fast', weight: 1 }] }] };
+  lab.node('aisbf-2').setup.put('drift', (setup) => ({ ...setup, rotations: { ...setup.rotations, 'chat-quick': drifted } }));
+  await lab.node('aisbf-2').restart();
+  await recordFailure('data stays with us', 'alpha greets');
+  const { exitCode, stdout, stderr } = await reproduce();
+  expect(exitCode, stderr).toBe(0);
+  expect(stdout).toContain('aisbf-2 has rotation chat-quick with beta/fast');
+  expect(stdout).toContain('2 of 2 failures');
+
+  await using written = await startLab({ ...(await labFrom(join(workspace.folder, 'repro'))), engine: 'native' });
+  const { findings } = await written.diagnose({ checks: ['specs'] });
+  const onNode = findings.filter(({ suspects }) => suspects.node?.includes('aisbf-2'));
+  expect(onNode.flatMap(({ specs = [] }) => specs)).toContain('data stays with us');
+});
