@@ -56,7 +56,8 @@ afterAll(async () => {
 
 test('a new release with the same configuration passes, against a cluster file and against a record', async () => {
   for (const against of ['blue.yaml', 'blue.ndjson']) {
-    const { exitCode, document } = await gate('green.yaml', against, ...ONE_CHECK);
+    const { exitCode, stdout, document } = await gate('green.yaml', against, ...ONE_CHECK);
+    expect(stdout).toMatch(/not seen +keys of providers, selection models, rate limits/);
     expect({ exitCode, ...document.comparison }).toMatchObject({ exitCode: 0, notCompared: [], shared: [], acceptLines: [] });
     expect(document.comparison?.differences[0]).toMatchObject({ text: 'release: 0.99.92 in green, 0.99.87 in blue', status: 'expected' });
   }
