@@ -78,6 +78,8 @@ export class RedisWatch {
   #canariesLost = 0;
   #lostConnections = 0;
   readonly #connectionErrors = new Set<string>();
+  /** Each period between reports has its own room for samples, so that a long load leaves some for the confirmation. */
+  #periods = 1;
   #lastReportMs = 0;
   #firstInfo: Readonly<Record<string, string>> | undefined;
   #client: Redis | undefined;
@@ -115,6 +117,7 @@ export class RedisWatch {
     const waitMs = this.#lastReportMs + afterMs - this.#elapsedMs();
     if (waitMs > 0) await sleep(waitMs, undefined, { signal }).catch(() => undefined);
     this.#lastReportMs = this.#elapsedMs();
+    this.#periods += 1;
     const currentInfo = this.#firstInfo === undefined ? undefined : await this.#readInfo();
     const sortedLatenciesMs = this.#latenciesMs.toSorted((a, b) => a - b);
     const hasTrouble = this.#lateReplies.length > 0 || this.#samples.some(hasFailed);
@@ -163,7 +166,9 @@ export class RedisWatch {
   async #keepSampling(): Promise<void> {
     const { signal } = this.#stop;
     while (!signal.aborted) {
-      const intervalMs = Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, this.#elapsedMs() / INTERVAL_DIVISOR));
+      // The window and each confirmation begin with a report, and need frequent polls however long the load took.
+      const sinceReportMs = this.#elapsedMs() - this.#lastReportMs;
+      const intervalMs = Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, sinceReportMs / INTERVAL_DIVISOR));
       this.#wake = new AbortController();
       await sleep(intervalMs, undefined, { signal: this.#wake.signal }).catch(() => undefined);
       if (signal.aborted) return;
@@ -202,7 +207,8 @@ export class RedisWatch {
   /** Records a sample. Missing permissions and failures of this machine do not count as failures of Redis. */
   #recordSample(sentMs: number, kind: SampleKind, errors: readonly unknown[]): void {
     const failed = errors.some((error) => !NOT_FAILURES_OF_REDIS.includes(classifyStoreError(error)));
-    if (this.#samples.length < MAX_SAMPLES) this.#samples.push([Math.round(sentMs), Math.round(this.#elapsedMs() - sentMs), kind, failed]);
+    if (this.#samples.length < this.#periods * MAX_SAMPLES)
+      this.#samples.push([Math.round(sentMs), Math.round(this.#elapsedMs() - sentMs), kind, failed]);
   }
 
   /** Records a sample without a reply. A time-out counts as a late reply, and a failure of this machine is ignored. */
@@ -247,7 +253,7 @@ export class RedisWatch {
   /** @param blockedMs the longest stall of this process during the round trip */
   #recordLatency(sentMs: number, tookMs: number, blockedMs: number): void {
     this.#latenciesMs.push(tookMs);
-    if (tookMs < MIN_RECORDED_REPLY_MS || this.#lateReplies.length >= MAX_LATE_REPLIES) return;
+    if (tookMs < MIN_RECORDED_REPLY_MS || this.#lateReplies.length >= this.#periods * MAX_LATE_REPLIES) return;
     this.#lateReplies.push({ sentMs: Math.round(sentMs), tookMs: Math.round(tookMs), blockedMs: Math.round(blockedMs) });
   }
 
