@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { resetSocket } from './reset-socket.js';
 import type { NetworkFaults } from './toxics.js';
 
 /** An event of the source socket that has not yet been forwarded. `at` is the time at which it arrived. */
@@ -79,7 +80,7 @@ export function forwardWithNetworkFaults(
         continue;
       }
       queue.shift();
-      if (event.kind === 'reset') to.resetAndDestroy();
+      if (event.kind === 'reset') resetSocket(to);
       else if (event.kind === 'end') to.end();
       else writeSlice(event);
       if (event.kind === 'end') return;

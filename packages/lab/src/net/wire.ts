@@ -4,6 +4,7 @@ import { canBind, holdPort, LOOPBACK, type PortHold, portOf } from 'fake-aisbf/n
 import { omitUndefined } from '../omit-undefined.js';
 import type { Endpoint } from './endpoint.js';
 import { forwardWithNetworkFaults } from './pump.js';
+import { resetSocket } from './reset-socket.js';
 import { NetworkFaults } from './toxics.js';
 
 /** A TCP proxy between 2 components of the lab. Its methods inject network faults, which last until {@link revert}. */
@@ -174,7 +175,7 @@ class FaultProxyServer implements StartedTcpFaultProxy {
   }
 
   #resetAll(): void {
-    for (const socket of this.#sockets) socket.resetAndDestroy();
+    for (const socket of this.#sockets) resetSocket(socket);
     this.#toxics.wake();
   }
 
