@@ -17,7 +17,7 @@ import { withFailurePattern } from './facts/failure-patterns.js';
 import { withoutCases } from './facts/without-cases.js';
 import { isAttributed } from './locate/cases/attributed-claim.js';
 import { attributionsOf } from './locate/cases/remainder.js';
-import { mustHaveResult, withSeverityOfRoutes } from './policy/declared-routes.js';
+import { mustHaveResult, wasSpared, withSeverityOfRoutes, withSparedTargets } from './policy/declared-routes.js';
 import { applyWaivers } from './policy/waivers.js';
 import { withCasesBlockedByChats } from './resolve/aspects.js';
 import { claimsAcrossVantages } from './resolve/claims-across.js';
@@ -111,7 +111,8 @@ function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
  */
 function casesCountingAsExplained(view: RunView, { finding, cells: caseIds }: Cause): readonly CaseId[] {
   if (finding.severity !== 'warning' || finding.waived !== null) return caseIds;
-  const needsStrongerFinding = (testCase: JudgedCase): boolean => mustHaveResult(view, testCase) && didNotPass(testCase);
+  const needsStrongerFinding = (testCase: JudgedCase): boolean =>
+    mustHaveResult(view, testCase) && didNotPass(testCase) && !wasSpared(view, testCase);
   return casesWithIds(view, caseIds)
     .filter((testCase) => !needsStrongerFinding(testCase))
     .map(({ id }) => id);
@@ -153,7 +154,7 @@ export function diagnoseFully(
   const builtInView = withoutSpecs(view);
   const describeClaim = (claim: Claim): Finding => {
     const detailed = isSpecClaim(claim) ? claim : withFailurePattern(builtInView, withQuotedError(builtInView, claim));
-    return findingOf(view, withTimeouts(view, detailed));
+    return findingOf(view, withSparedTargets(view, withTimeouts(view, detailed)));
   };
   const beforeWaivers = [...claims.map(describeClaim), ...coverageFindingsOf(view), ...findingsOfUnclearSpecs(view)];
   const isPartialRun =

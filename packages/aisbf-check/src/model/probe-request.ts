@@ -51,6 +51,8 @@ export interface ChatHarm {
    * failure, it skips the rest of the group.
    */
   readonly sentinel?: string;
+  /** Set on the call of a declared route or a spec. `call` is equal for the same test on all targets. */
+  readonly declared?: { readonly route: string; readonly call: string };
   /** The latency limit of the chat's routes, if they have one. A provider that exceeds the limit gets no further chats. */
   readonly lateAfterMs?: number;
   /** The same chat with another prompt. It is sent right after a slow response, because one slow response may be chance. */

@@ -1,6 +1,21 @@
-import { casesWithIds, dataString, directChats, isChat, isFailedCase, isOfCheck, providersOf, unique } from '../../judge/result-queries.js';
+import { interpretResponse } from '../../contracts/reading.js';
+import { observationsOf } from '../../judge/observer/timing-failures.js';
+import {
+  casesWithIds,
+  dataString,
+  directChats,
+  groupedBy,
+  isChat,
+  isFailedCase,
+  isOfCheck,
+  isPassedCase,
+  providersOf,
+  unique,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Observation } from '../../model/observation.js';
 import { specOf } from '../../specs/spec-of.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import type { Claim } from '../rule.js';
 
 // A declared route is a model that the user lists in the cluster file because applications call it. A run must show that these routes work,
@@ -19,6 +34,38 @@ export const mustHaveResult = (view: RunView, testCase: JudgedCase): boolean =>
 /** True if the chat was not sent because its provider had already failed, and another failure could make the nodes suspend that provider. */
 export const isSkippedForProvider = (testCase: JudgedCase): boolean =>
   testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
+
+const isRouteCall = ({ question }: Observation): boolean =>
+  question.kind === 'http' && question.chat?.declared !== undefined && question.chat.kind !== 'direct';
+
+/** True if a route was not called on this target to protect a member, and the same test passed on another target. */
+export function wasSpared(view: RunView, testCase: JudgedCase): boolean {
+  if (!isSkippedForProvider(testCase)) return false;
+  const { check, route, identity, part } = testCase.cell;
+  const isSameTest = ({ cell }: JudgedCase): boolean =>
+    cell.check === check && cell.route === route && cell.identity === identity && cell.part === part;
+  return observationsOf(testCase, view.seen).some(isRouteCall) && view.cells.filter(isSameTest).some(isPassedCase);
+}
+
+/** A broken member of a route that works on its spare fails no test. Its claim is reported all the same, as a warning. */
+export function asWarningIfSpareServes(view: RunView, claim: Claim): Claim {
+  const completedOverSuspect = ({ question, outcome }: Observation): boolean =>
+    claim.finding.culprits.some(({ factor, level }) => factor === 'provider' && question.factors.candidates?.includes(level)) &&
+    interpretResponse(question, outcome).meaning.code === 'completed';
+  const failsNothing = casesWithIds(view, claim.explains).every((testCase) => wasSpared(view, testCase));
+  if (!failsNothing || ![...view.seen.all()].filter(isRouteCall).some(completedOverSuspect)) return claim;
+  return { ...claim, standsAlone: true, finding: { ...claim.finding, severity: 'warning' } };
+}
+
+/** Adds to a claim the targets on which its routes were not called. */
+export function withSparedTargets(view: RunView, claim: Claim): Claim {
+  const spared = casesWithIds(view, claim.explains).filter((testCase) => wasSpared(view, testCase));
+  const facts = [...groupedBy(spared, ({ cell }) => specOf(view.ctx.cluster, cell)?.name ?? cell.route)].map(([name, cases]) => {
+    const targets = unique(cases.map(({ cell }) => cell.node ?? 'the balancer'));
+    return `${name} passed where it was sent; to avoid a cooldown, it was not sent to ${joinAllNames(targets)}`;
+  });
+  return facts.length === 0 ? claim : { ...claim, finding: { ...claim.finding, facts: [...claim.finding.facts, ...facts] } };
+}
 
 /** Returns the ids of the declared routes whose chats may reach one of these providers. */
 export function routesReachingProviders(view: RunView, providers: readonly string[]): readonly string[] {

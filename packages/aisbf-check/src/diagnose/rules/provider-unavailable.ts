@@ -1,5 +1,5 @@
 import { saysDisabled, whyDisabled } from '../../engine/chat/disabled-providers.js';
-import { dataString, failedWith, isFailedCase, isPassedCase, plural, sameChatOnEachNode } from '../../judge/result-queries.js';
+import { dataString, dataStrings, directChats, failedWith, isFailedCase, isPassedCase, plural, sameChatOnEachNode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { uncachedChatCommand } from '../describe/follow-up.js';
 import { quoteResponses } from '../describe/quote-responses.js';
@@ -8,6 +8,7 @@ import { directCallsToProvider } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesCallingDirectly, routesSurviveWithout } from '../facts/rotations.js';
 import { makeClaim } from '../make-claim.js';
+import { asWarningIfSpareServes } from '../policy/declared-routes.js';
 import type { Claim, Rule } from '../rule.js';
 
 // This rule returns a claim (a proposed finding) for a provider that is disabled or in cooldown on every node.
@@ -24,8 +25,7 @@ function claimFor(view: RunView, { provider, cooling: refusingNodes }: ProviderS
   const wasSkippedForOtherProvider = (testCase: JudgedCase): boolean =>
     dataString(testCase, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, testCase).some(isPassedCase);
   const affectedCases = casesExplainedByProvider(view, provider).filter((testCase) => !wasSkippedForOtherProvider(testCase));
-  return [
-    makeClaim('provider-unavailable', {
+  const claim = makeClaim('provider-unavailable', {
       finding: { id: 'provider-unavailable', variant: disabledBy },
       isHarmless: routesSurviveWithout(view, provider, broken),
       suspects: [{ factor: 'provider', level: provider }],
@@ -36,17 +36,18 @@ function claimFor(view: RunView, { provider, cooling: refusingNodes }: ProviderS
       ],
       next: uncachedChatCommand(view, first.request),
       explains: affectedCases.filter((testCase) => !isFailedCase(testCase) || failedWith(testCase, 'all-providers-failed')),
-    }),
-  ];
+    });
+  return [disabledBy === 'hand' ? claim : asWarningIfSpareServes(view, claim)];
 }
 
-/** Proposes a finding for a provider that every node refuses to call, although no request of this run put it into cooldown. */
+/** Proposes a finding for a provider that every node refuses to call, unless a response of this run shows how it failed. */
 export const providerUnavailable: Rule = {
   id: 'provider-unavailable',
   propose(view) {
     const neverWorking = providerStatuses(providerControlsOf(view)).filter(({ working }) => working.length === 0);
     const broken = new Set(neverWorking.map(({ provider }) => provider));
-    const neverCalled = neverWorking.filter(({ failing }) => failing.length === 0);
+    const failedInRoutes = new Set(directChats(view).flatMap((chat) => dataStrings(chat, 'failedProviders')));
+    const neverCalled = neverWorking.filter(({ provider, failing }) => failing.length === 0 && !failedInRoutes.has(provider));
     return neverCalled.flatMap((status) => claimFor(view, status, broken));
   },
 };

@@ -7,6 +7,7 @@ import { isOwnError } from '../facts/own-error.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
+import { asWarningIfSpareServes } from '../policy/declared-routes.js';
 import type { Claim, Rule } from '../rule.js';
 import { failingProvidersClaim, groupsByCause } from './provider-failures.js';
 
@@ -67,7 +68,7 @@ export const provider: Rule = {
     const streamStatuses = providerStatuses(streamControlsOf(view).filter((control) => !neverWorking.has(control.provider)));
     return [
       ...streamStatuses.filter(failsEverywhere).map((status) => streamClaim(view, status)),
-      ...groupsByCause(view, down, statuses).map((group) => failingProvidersClaim(view, group, neverWorking)),
+      ...groupsByCause(view, down, statuses).map((group) => asWarningIfSpareServes(view, failingProvidersClaim(view, group, neverWorking))),
       ...providerStatuses(overpriced).map((status) => overpricedClaim(view, failingProvidersClaim(view, [status], neverWorking))),
       ...statuses.filter(failsOnSomeNodes).flatMap((status) => {
         // An error that the node itself caused says nothing about its link to the provider.

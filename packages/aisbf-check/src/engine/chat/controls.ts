@@ -1,13 +1,15 @@
-import { groupBy, partition } from 'es-toolkit';
+import { groupBy, partition, uniq } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { Member, ModelRef } from '../../contracts/contract.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
-import { type Judging, together } from '../judging.js';
-import { identityOf, routesExpectedToSucceed } from '../nodes.js';
+import { attempt, type Judging, observeAll, together } from '../judging.js';
+import { identityOf, nodesReachedThrough, routesExpectedToSucceed } from '../nodes.js';
 import { chatRequest } from '../probes/chat.js';
+import { toNode } from '../probes/http.js';
 import { isIdentityRejected } from './identity-rejected.js';
+import { fetchRouteProviders } from './members.js';
 
 // A rotation is a group of models (its members) from which a node chooses. A control chat calls the provider of one member directly, to show
 // whether that provider works.
@@ -73,4 +75,22 @@ export function* controlChatsFor(ctx: CheckContext, to: Destination, members: re
   const firstMemberPerProvider = [...memberByProvider.values()].toReversed();
   const chats = yield* together(firstMemberPerProvider.map((member) => controlChatOf(ctx, to, member)));
   return chats.flat();
+}
+
+/** Hands a declared call to the scheduler together with the control chats of its members, so that the scheduler can send the call first. */
+export function* callWithControls(
+  ctx: CheckContext,
+  to: Destination,
+  { identity, model }: Caller,
+  call: (providers: readonly string[]) => Judging<unknown>,
+): Judging<void> {
+  const listings = yield* together(
+    nodesReachedThrough(ctx, to).map(function* (node) {
+      const listing = yield* attempt(fetchRouteProviders(ctx, toNode(node), model, identity));
+      if (listing.kind === 'ended') return [];
+      return [{ ...listing.value, controls: yield* controlChatsFor(ctx, toNode(node), listing.value.members) }];
+    }),
+  );
+  const providers = uniq(listings.flat().flatMap((listing) => listing.providers));
+  if (providers.length > 0) yield* together([call(providers), observeAll(listings.flat().flatMap(({ controls }) => controls))]);
 }

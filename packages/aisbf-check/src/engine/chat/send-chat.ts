@@ -6,13 +6,13 @@ import type { ProbeResult } from '../../model/test-result.js';
 import type { CheckContext } from '../check.js';
 import { attempt, end, type Judging, observe, observeAll, together } from '../judging.js';
 import { identityOf, probedNodes } from '../nodes.js';
-import { chatRequest, modelName, routesByModel } from '../probes/chat.js';
+import { chatRequest, declaredRouteOf, modelName } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
 import { needMissing, skippedForMissingSetting } from '../results.js';
 import { sharedAcrossCases } from '../shared.js';
 import { soleCallerKey } from '../sole-callers.js';
 import { type ChatAttempt, type ChatRequestBuilder, tryChatTargets } from './chat-targets.js';
-import { controlChatsFor } from './controls.js';
+import { callWithControls, controlChatsFor } from './controls.js';
 import { reachableProviders } from './disabled-providers.js';
 import type { Chat } from './identity-chat.js';
 import { isIdentityRejected } from './identity-rejected.js';
@@ -27,11 +27,7 @@ import { withStreamEnding } from './streamable.js';
 function withAssignedCaller(ctx: CheckContext, node: string, chat: Chat): Chat {
   const { cluster, soleCallers } = ctx;
   if (soleCallers === undefined) return chat;
-  const isStream = (streaming?: boolean): boolean => streaming === true;
-  const route = routesByModel(ctx)[modelName(chat.model)]?.find(
-    ({ identities, expect }) =>
-      identities.includes(chat.identity.id) && isStream(expect.streaming) === isStream(chat.stream) && expect.prompt === chat.routePrompt,
-  );
+  const route = declaredRouteOf(ctx, chat);
   const assignedId = soleCallers.get(soleCallerKey(node, route?.id ?? ''));
   const caller = identityOf(cluster, assignedId ?? '');
   return caller === undefined ? chat : { ...chat, identity: caller };
@@ -112,6 +108,14 @@ function* providersReached(ctx: CheckContext, { to, chat }: AddressedChat): Judg
   return providers;
 }
 
+function* sendIfDeclared(ctx: CheckContext, { to, chat }: AddressedChat): Judging<void> {
+  if (isDirect(chat) || to.kind !== 'node' || declaredRouteOf(ctx, chat) === undefined) return;
+  yield* callWithControls(ctx, to, chat, function* (providers) {
+    if (yield* isIdentityRejected(ctx, to, chat.identity)) return;
+    yield* tryChatTargets(to, targetsOf(ctx, chat), requestBuilder(ctx, yield* withStreamEnding(ctx, to, chat), providers));
+  });
+}
+
 /** A chat that is safe to send. */
 export interface PreparedChat {
   readonly buildRequest: ChatRequestBuilder;
@@ -121,13 +125,14 @@ export interface PreparedChat {
 
 /**
  * Prepares a chat so that it cannot put a failing provider into cooldown. Ends the test case if the chat cannot or must not be sent.
- * - Before a rotation, an autoselect or a stream, each of its providers is tested with a control chat on the same node.
+ * - Each provider of a rotation, an autoselect or a stream gets a control chat on the same node. Only a declared call precedes them.
  * - If the providers are unknown, a single node gets the chat before all other nodes.
  */
 export const prepareChat = sharedAcrossCases(addressedChatCacheKey, function* (ctx, sending: AddressedChat): Judging<PreparedChat> {
   const { to, chat } = sending;
   const impossibleResult = whyChatIsImpossible(ctx, chat);
   if (impossibleResult !== undefined) end(impossibleResult);
+  yield* sendIfDeclared(ctx, sending);
   const providers = yield* providersReached(ctx, sending);
   const mustWait = providers === undefined && to.kind === 'node';
   const workingTarget = mustWait ? yield* waitForTurn(ctx, sending) : undefined;

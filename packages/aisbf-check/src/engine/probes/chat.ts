@@ -98,6 +98,16 @@ function latencyLimitMs(ctx: CheckContext, { identity, model }: Pick<ChatOptions
   return limits.length > 0 && limits.length === routes.length ? Math.max(...limits) : undefined;
 }
 
+/** Returns the route of the cluster file that declares exactly this chat. */
+export const declaredRouteOf = (
+  ctx: CheckContext,
+  chat: Pick<ChatOptions, 'identity' | 'model' | 'stream' | 'routePrompt'>,
+): Route | undefined =>
+  routesByModel(ctx)[modelName(chat.model)]?.find(
+    ({ identities, expect }) =>
+      identities.includes(chat.identity.id) && (expect.streaming === true) === (chat.stream === true) && expect.prompt === chat.routePrompt,
+  );
+
 /**
  * Builds the chat request for a destination, identity and model. Every check uses this function, so that they all share one completion.
  * Returns undefined if the AISBF release has no endpoint where that identity can request that model. The temperature keeps its default.
@@ -122,6 +132,8 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
       : undefined;
   const providerFactor = model.kind === 'provider' || model.kind === 'user-provider' ? { provider: model.id } : {};
   const sentinel = options.providers === undefined ? options.sentinel : undefined;
+  const route = variant === '' && to.kind !== 'neighbour' ? declaredRouteOf(ctx, options) : undefined;
+  const declared = route && { route: modelName(model), call: `route ${route.id} as ${identity.id}` };
   const again = repetition === undefined ? undefined : { key: repetition.key, body: repetition.body };
   return {
     kind: 'http',
@@ -133,7 +145,7 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
     chat: {
       kind: providerRoutingKind(model),
       providers: options.providers,
-      ...omitUndefined({ sentinel, lateAfterMs, again }),
+      ...omitUndefined({ sentinel, declared, lateAfterMs, again }),
       ...(stream ? { stream } : {}),
       ...(options.mayEndEarly ? { mayEndEarly: true } : {}),
       ...(variant === '' ? {} : { variant }),

@@ -5,6 +5,7 @@ import type { ProbeRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
 import { type PlannedCase, startTestCases } from './collect-probes.js';
 import { Constraints } from './constraints.js';
+import { declaredCallsFirst } from './declared-calls.js';
 import { PendingProbes } from './pending-probes.js';
 import { StageOrder } from './stage-order.js';
 
@@ -48,7 +49,7 @@ export async function sendAll(
   const startable = (wanted: readonly ProbeRequest[]): readonly ProbeRequest[] => {
     if (wanted.length === 0 || session.signal.aborted) return wanted;
     const activity = pending.activity();
-    return constraints.startable(stages.due(wanted, activity.awaited), activity);
+    return constraints.startable(declaredCallsFirst(session, stages.due(wanted, activity.awaited), activity), activity);
   };
   // False while every probe that was collected so far has been started.
   let mustCollectAll = false;

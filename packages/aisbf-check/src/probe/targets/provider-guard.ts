@@ -1,3 +1,4 @@
+import { destinationName } from '../../model/key.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -25,6 +26,12 @@ const isBalancerError = ({ to }: HttpRequest, result: ChatResult): boolean =>
   to.kind === 'balancer' && result.kind === 'meaning' && result.code === 'gateway-error';
 
 const isCompletion = (result: ChatResult): boolean => result.kind === 'meaning' && result.code === 'completed';
+
+function troubleOf(result: ChatResult): 'cooldown' | 'slow' | 'error' {
+  if (result.kind === 'unanswered') return isTimeout(result.class) ? 'slow' : 'error';
+  if (result.code === 'in-cooldown') return 'cooldown';
+  return isLateCompletion(result) ? 'slow' : 'error';
+}
 
 /** Names the kind of chat for a message. */
 function describeChat({ kind, stream }: NonNullable<HttpRequest['chat']>, throughBalancer: boolean): string {
@@ -57,6 +64,8 @@ interface ProviderState {
   readonly why?: string;
   /** Set if the provider is blocked only because of a late chat. */
   readonly lateChat?: LateChat;
+  /** A route does not call a provider in `cooldown`, and blocks its node while it waits for a `slow` one. */
+  readonly trouble?: 'cooldown' | 'slow' | 'error' | 'earlier-run';
 }
 
 /**
@@ -70,6 +79,9 @@ export class ProviderGuard {
   readonly #unknownProviders = new UnknownProviderGuard();
   /** Targets on which a request that needs Redis timed out. */
   readonly #hungTargets = new Set<string>();
+  /** The target that first served each declared route, and each declared call. */
+  readonly #firstTargets = new Map<string, string>();
+  readonly #failedRoutes = new Set<string>();
   #cacheGone: Outcome | undefined;
 
   /** @param harmAllowed true if the user accepts cooldowns; the guard then forbids nothing */
@@ -78,7 +90,7 @@ export class ProviderGuard {
   /** Takes over a failure from an earlier run, so that this run does not add a second one. */
   failedEarlier({ node, provider }: FailedCall): void {
     const why = 'a call failed there in an earlier attempt';
-    this.#setState(provider, node, { isHealthy: false, why });
+    this.#setState(provider, node, { isHealthy: false, why, trouble: 'earlier-run' });
     this.#unknownProviders.stop(provider, why);
   }
 
@@ -114,6 +126,7 @@ export class ProviderGuard {
     if (chat?.sentinel !== undefined) this.#unknownProviders.record(chat.sentinel, request.key, result);
     if (!chat?.providers || isBalancerError(request, result)) return;
     const failed = countsAgainstProvider(result);
+    if (failed || isCompletion(result)) this.#recordDeclaredCall(request, result);
     // `confirms` is set if this chat repeats a late chat, and holds the request key of that late chat.
     if (chat.confirms !== undefined && isCompletion(result) && !failed) this.#clear(chat.confirms);
     // Only a direct chat on a known node shows that a provider works. A rotation may have failed over to another provider.
@@ -127,9 +140,43 @@ export class ProviderGuard {
     }
   }
 
+  #recordDeclaredCall({ chat, to }: HttpRequest, result: ChatResult): void {
+    if (chat?.declared === undefined) return;
+    const { route, call } = chat.declared;
+    for (const name of [route, call]) if (!this.wasServed(name)) this.#firstTargets.set(name, destinationName(to));
+    if (!isCompletion(result)) this.#failedRoutes.add(stateKey(route, destinationName(to)));
+  }
+
+  /** Whether this declared route or call has had a real answer on any target. */
+  wasServed(name: string): boolean {
+    return this.#firstTargets.has(name);
+  }
+
+  isTested(provider: string, target: string): boolean {
+    return this.#stateOf(provider, target) !== undefined;
+  }
+
+  /** Returns what is known against the members that a route would call. */
+  failedMembers({ chat }: HttpRequest, targets: readonly string[]): readonly ProviderState[] {
+    const states = targets.flatMap((target) => (chat?.providers ?? []).flatMap((provider) => this.#stateOf(provider, target) ?? []));
+    return states.filter(({ isHealthy, trouble }) => !isHealthy && trouble !== 'cooldown');
+  }
+
+  /** A declared route is what applications call anyway. So one target gets each of its calls even if a member has failed. */
+  #allowsDeclaredRoute(request: HttpRequest, targets: readonly string[]): boolean {
+    const { declared, kind, providers = [] } = request.chat ?? {};
+    if (declared === undefined || kind === 'direct') return false;
+    const troubles = this.failedMembers(request, targets).map(({ trouble }) => trouble);
+    if (troubles.length === 0) return true;
+    const target = destinationName(request.to);
+    const failedEarlier = troubles.filter((trouble) => trouble === 'earlier-run').length === providers.length * targets.length;
+    if (failedEarlier || troubles.includes('slow') || this.#failedRoutes.has(stateKey(declared.route, target))) return false;
+    return (this.#firstTargets.get(declared.call) ?? target) === target;
+  }
+
   #recordFailure(provider: string, target: string, requestKey: string, result: ChatResult): void {
     const previousState = this.#stateOf(provider, target);
-    const blocked: ProviderState = { isHealthy: false, why: `${describeResult(result)} to ${requestKey}` };
+    const blocked: ProviderState = { isHealthy: false, why: `${describeResult(result)} to ${requestKey}`, trouble: troubleOf(result) };
     const lateChat: LateChat = { requestKey, previousState, isFirst: previousState?.lateChat === undefined };
     this.#setState(provider, target, isLateCompletion(result) ? { ...blocked, lateChat } : blocked);
   }
@@ -151,6 +198,7 @@ export class ProviderGuard {
     if (!chat) return undefined;
     if (chat.sentinel !== undefined) return this.#unknownProviders.forbids(chat.sentinel);
     if (!chat.providers) return `skipped to protect providers: which of them ${request.key} may reach is unknown`;
+    if (this.#allowsDeclaredRoute(request, targets)) return undefined;
     const throughBalancer = request.to.kind === 'balancer';
     // These chats are allowed only after the provider has completed a plain direct chat on the target.
     const needsDirectSuccess = chat.kind !== 'direct' || throughBalancer || chat.stream === true;

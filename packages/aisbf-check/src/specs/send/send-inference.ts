@@ -1,10 +1,11 @@
 import type { ModelRef } from '../../contracts/contract.js';
 import { sendAndClassifyChat } from '../../engine/chat/chat-targets.js';
+import { callWithControls } from '../../engine/chat/controls.js';
 import { providerGroupNameOf } from '../../engine/chat/send-chat.js';
 import { whyNoStream, withStreamEnding } from '../../engine/chat/streamable.js';
 import { attempt, end, type Judging, observe, together } from '../../engine/judging.js';
 import { nodesReachedThrough } from '../../engine/nodes.js';
-import { providerRoutingKind } from '../../engine/probes/chat.js';
+import { modelName, providerRoutingKind } from '../../engine/probes/chat.js';
 import { toNode } from '../../engine/probes/http.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
@@ -82,6 +83,12 @@ function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm:
   const kind = providerRoutingKind(model);
   let stream: Pick<ChatHarm, 'stream' | 'mayEndEarly'> = {};
   if (isStream) stream = yield* streamFlags(call, model, inference);
+  if (kind !== 'direct' && call.options.mayFailProvider !== true) {
+    const declared = { route: modelName(model), call: `spec ${call.spec.name} as ${call.identity}` };
+    yield* callWithControls(call.ctx, call.to, { identity: callerOf(call), model }, (providers) =>
+      observe(inferenceRequest(call, inference.partsFor(call), { kind, providers, declared, ...stream })),
+    );
+  }
   const { reachable, listed } = yield* routeMembers(call, model, isStream);
   let isHarmless = false;
   if (call.to.kind === 'balancer' && kind === 'direct') isHarmless = yield* isRejectedByAllNodes(call, inference);
