@@ -16,7 +16,7 @@ const modelOf = ({ body }: Received): string => JSON.parse(String(body)).model;
 
 async function runWith(repliesByModel: Readonly<Record<string, Reply>>, options: (typeof FORMS)[number][1]) {
   const respond = (request: Received): Reply => {
-    if (request.method === 'GET') return { json: request.url === '/api/rotations' ? ROTATIONS : {} };
+    if (request.method === 'GET') return { json: request.url === '/api/rotations' ? ROTATIONS : { status: 'ok' } };
     return repliesByModel[modelOf(request)] ?? completion({ content: 'ok' }, { object: 'chat.completion', created: 1, model: 'm' });
   };
   const run = await runSpecs(SPEC, respond, { allow: ['spends'], ...options });

@@ -21,6 +21,7 @@ import { mustHaveResult, wasSpared, withSeverityOfRoutes, withSparedTargets } fr
 import { applyWaivers } from './policy/waivers.js';
 import { withCasesBlockedByChats } from './resolve/aspects.js';
 import { claimsAcrossVantages } from './resolve/claims-across.js';
+import { withCommonSlowness } from './resolve/common-slowness.js';
 import { locatedClaims } from './resolve/located-claims.js';
 import { missingResults } from './resolve/missing-results.js';
 import { resolveClaims } from './resolve/resolve.js';
@@ -98,7 +99,9 @@ function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
   const byRules = claimsByRules(builtInView, rules);
   const all = once(() => {
     const byFailureRates = locatedClaims(builtInView, attributionsOf(builtInView, explainedBy(byRules)));
-    const builtInClaims = [...byRules, ...byFailureRates].map((claim) => withSeverityOfRoutes(builtInView, claim));
+    const builtInClaims = withCommonSlowness(builtInView, [...byRules, ...byFailureRates]).map((claim) =>
+      withSeverityOfRoutes(builtInView, claim),
+    );
     const claims = attachSpecsToClaims(view, builtInClaims);
     return withHiddenFailures(view, [...claims, ...claimsForSpecs(view, explainedBy(claims))]);
   });

@@ -1,3 +1,4 @@
+import type { Exchange } from '../contracts/exchange.js';
 import type { Observation } from '../model/observation.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from './slow-thresholds.js';
 
@@ -24,4 +25,13 @@ export function severalNodesStoodStill(observations: readonly Observation[]): bo
   // `factors` labels a request with its node, identity and route.
   const blockedNodes = observations.filter(showsStandstill).map(({ question: request }) => request.factors.node);
   return new Set(blockedNodes).size > 1;
+}
+
+/** Returns the plain chats that nodes completed over a single provider, quickest first, if every one of them was slow. */
+export function chatsIfAllAreSlow(exchanges: readonly Exchange[]): readonly Exchange[] {
+  const chats = exchanges.filter(({ request: { chat, to, step }, http }) => {
+    const isPlain = chat?.kind === 'direct' && (chat.stream ?? chat.variant ?? step) === undefined;
+    return isPlain && to.kind === 'node' && http?.status === 200;
+  });
+  return chats.every(({ tookMs }) => isSlow(tookMs, 'chat')) ? chats.toSorted((a, b) => a.tookMs - b.tookMs) : [];
 }

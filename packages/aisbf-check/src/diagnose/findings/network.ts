@@ -175,6 +175,15 @@ export const everyChatFails = {
       firstCheck:
         "From a node's machine, open a connection to the Redis of its aisbf.json (name, port, firewall), then to a provider's endpoint: which of the two does not respond?",
     },
+    slow: {
+      title: 'Chats are slow alike on every node and provider',
+      severity: 'error',
+      likely: [
+        { cause: 'The nodes wait for a store, or lack CPU', check: "curl to a provider is fast on a node's machine" },
+        { cause: 'Their outbound network or all models are slow', check: 'it is slow there too' },
+      ],
+      firstCheck: "From a node's machine, time one request to the endpoint of a provider, and compare it with a chat through that node.",
+    },
     'server-error': {
       title: 'Every chat fails with a server error on every node and provider',
       layer: 'node',

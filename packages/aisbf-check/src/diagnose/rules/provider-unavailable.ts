@@ -1,5 +1,14 @@
 import { saysDisabled, whyDisabled } from '../../engine/chat/disabled-providers.js';
-import { dataString, dataStrings, directChats, failedWith, isFailedCase, isPassedCase, plural, sameChatOnEachNode } from '../../judge/result-queries.js';
+import {
+  dataString,
+  dataStrings,
+  directChats,
+  failedWith,
+  isFailedCase,
+  isPassedCase,
+  plural,
+  sameChatOnEachNode,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { uncachedChatCommand } from '../describe/follow-up.js';
 import { quoteResponses } from '../describe/quote-responses.js';
@@ -26,17 +35,17 @@ function claimFor(view: RunView, { provider, cooling: refusingNodes }: ProviderS
     dataString(testCase, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, testCase).some(isPassedCase);
   const affectedCases = casesExplainedByProvider(view, provider).filter((testCase) => !wasSkippedForOtherProvider(testCase));
   const claim = makeClaim('provider-unavailable', {
-      finding: { id: 'provider-unavailable', variant: disabledBy },
-      isHarmless: routesSurviveWithout(view, provider, broken),
-      suspects: [{ factor: 'provider', level: provider }],
-      facts: [
-        `${plural(refusingNodes.length, 'node')} refused ${provider} without calling it: ${quoteResponses(refusals)}`,
-        ...facts,
-        ...(routes.length > 0 ? [`declared routes that call it directly: ${routes.join(', ')}`] : []),
-      ],
-      next: uncachedChatCommand(view, first.request),
-      explains: affectedCases.filter((testCase) => !isFailedCase(testCase) || failedWith(testCase, 'all-providers-failed')),
-    });
+    finding: { id: 'provider-unavailable', variant: disabledBy },
+    isHarmless: routesSurviveWithout(view, provider, broken),
+    suspects: [{ factor: 'provider', level: provider }],
+    facts: [
+      `${plural(refusingNodes.length, 'node')} refused ${provider} without calling it: ${quoteResponses(refusals)}`,
+      ...facts,
+      ...(routes.length > 0 ? [`declared routes that call it directly: ${routes.join(', ')}`] : []),
+    ],
+    next: uncachedChatCommand(view, first.request),
+    explains: affectedCases.filter((testCase) => !isFailedCase(testCase) || failedWith(testCase, 'all-providers-failed')),
+  });
   return [disabledBy === 'hand' ? claim : asWarningIfSpareServes(view, claim)];
 }
 

@@ -15,7 +15,9 @@ const failedMembersOf = (testCase: JudgedCase): readonly string[] => dataStrings
 
 /** Returns the chats over rotations whose response names the failed members, if none of those members was probed directly. */
 function exhaustedRotations(view: RunView): readonly JudgedCase[] {
-  const directlyProbedProviders = new Set(providerControlsOf(view).flatMap(({ provider, outcome }) => (outcome === 'cooldown' ? [] : provider)));
+  const directlyProbedProviders = new Set(
+    providerControlsOf(view).flatMap(({ provider, outcome }) => (outcome === 'cooldown' ? [] : provider)),
+  );
   return directChats(view).filter(
     (testCase) =>
       failedWith(testCase, 'all-providers-failed') &&

@@ -4,10 +4,10 @@ import type { ObserverHealth } from '../../model/observer-health.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { TestResult } from '../../model/test-result.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
-import { dataNumber, hasCode } from '../result-queries.js';
+import { dataNumber, hasCode, isOfCheck } from '../result-queries.js';
 import type { JudgedCase } from '../run-view.js';
 import { involvesAnyComponent, outlierComponents } from './outlier-components.js';
-import { isTimingFailure, observationsOf } from './timing-failures.js';
+import { failedOnlyByTiming, isTimingFailure, observationsOf } from './timing-failures.js';
 
 // The observer is the machine that runs this tool. When it is overloaded, this process pauses, and responses seem late.
 // This file withdraws the failures that such an overload may have caused.
@@ -106,5 +106,11 @@ export function withoutOwnDelays(
   const outliers = outlierComponents(late, inTime, responses);
   // All other late test cases are withdrawn together. If only some of them remained, the diagnosis would infer a wrong cause from them.
   const doubtful = new Set(late.filter((testCase) => !involvesAnyComponent(testCase, outliers, responses)));
-  return cases.map((testCase) => (doubtful.has(testCase) ? withdrawFailure(testCase, observer) : testCase));
+  // A report that calls this machine too busy to test latency must not accuse anybody of it.
+  const isTooBusy = [...doubtful].some((testCase) => isOfCheck(testCase, 'latency') && isExplainedByLoad(testCase, observer));
+  return cases.map((testCase) =>
+    doubtful.has(testCase) || (isTooBusy && failedOnlyByTiming(testCase) && !hasCode(testCase, 'buffered'))
+      ? withdrawFailure(testCase, observer)
+      : testCase,
+  );
 }

@@ -28,7 +28,7 @@ interface SlowChat {
 export type SendSideProbe = (node: string, confirmStart: () => boolean) => Promise<boolean>;
 
 /** A model may serve one call at a time. If fewer than this many calls fit into the limit of a chat, the nodes take turns to call it. */
-const MIN_CALLS_WITHIN_LIMIT = 4;
+const MIN_CALLS_WITHIN_LIMIT = 3;
 
 /** Chats of one kind take the same code path in a node. A stream may leave a node responsive while a plain chat blocks it. */
 const kindOf = ({ chat, factors }: HttpRequest): string =>
@@ -98,8 +98,9 @@ export class SlowChats implements ChatLoad {
   #learnFromDuration({ request, sentMs, limitMs }: SlowChat, hadProviderAlone: boolean): void {
     const tookMs = this.now() - sentMs;
     const allowedMs = request.chat?.lateAfterMs ?? request.step?.lateAfterMs ?? limitMs;
-    if (tookMs < Math.max(SLOW_CHAT_MS, allowedMs / MIN_CALLS_WITHIN_LIMIT) || this.#needsProviderAlone.get(kindOf(request)) === false)
-      return;
+    // A late chat of a route is repeated, so that route needs no margin.
+    const safeMs = request.chat?.lateAfterMs ?? allowedMs / MIN_CALLS_WITHIN_LIMIT;
+    if (request.chat?.atOnce || tookMs < Math.max(SLOW_CHAT_MS, safeMs) || this.#needsProviderAlone.get(kindOf(request)) === false) return;
     // Taking turns does not help a provider that is late even alone.
     this.#needsProviderAlone.set(kindOf(request), !(hadProviderAlone && tookMs > allowedMs));
   }

@@ -1,5 +1,7 @@
 import { type Check, defineCheck } from '../../../engine/check.js';
 import { missingSettingReason } from '../../../engine/declare.js';
+import { isEffectAllowed } from '../../../engine/nodes.js';
+import { SLOW_WRITE_CHATS } from '../../watch/database-state/slow-writes.js';
 import { judgeSpeed, MAX_LOGINS, MAX_READINGS } from '../../watch/database-state/speed.js';
 import { STALL_REQUESTS } from '../../watch/database-state/stalls.js';
 import { judgeConnections } from './connections.js';
@@ -37,6 +39,8 @@ export const databaseState: Check<DatabaseStateKind> = defineCheck({
   // Lists the test cases.
   cells: () => Object.keys(MAX_REQUESTS_BY_PART).map((part) => ({ check: CHECK, part })),
   worstCase({ part }, ctx) {
+    if (part === 'speed' && isEffectAllowed(ctx, 'spends'))
+      return { requests: MAX_REQUESTS_BY_PART[part] + 2 * SLOW_WRITE_CHATS, completions: SLOW_WRITE_CHATS };
     if (part !== 'writable') return { requests: isPart(part) ? MAX_REQUESTS_BY_PART[part] : 0, completions: 0 };
     const completions = maxUsageChats(ctx);
     // Each chat takes 3 requests: a count of the usage rows, the chat, and another count. One final count may follow the last chat.

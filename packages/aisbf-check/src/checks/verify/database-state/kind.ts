@@ -15,6 +15,7 @@ export interface DatabaseStateKind {
     | 'row-malformed'
     | 'usage-lost'
     | 'lock-released'
+    | 'slow-writes'
     | 'slow';
   readonly data: {
     /** The error message from MySQL. */

@@ -15,6 +15,7 @@ import type { TestResult } from '../../../model/test-result.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
 import type { DatabaseStateKind } from '../../verify/database-state/kind.js';
 import { loginRequest, speedRequest } from '../../verify/database-state/requests.js';
+import { judgeSlowWrites } from './slow-writes.js';
 import { judgeStalls } from './stalls.js';
 
 /** The maximum number of timed statements. With several samples, one slow moment of MySQL or this machine cannot decide the result. */
@@ -96,7 +97,11 @@ export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseState
   const statementMs = median(statementDurations) ?? 0;
   const ms = Math.max(statementMs, newConnectionMs);
   if (!isSlow(statementMs, 'response') && !isSlow(newConnectionMs, 'mysqlLogin'))
-    return (yield* judgeStalls(ctx, responses)) ?? pass(`MySQL responds within ${ms} ms`, evidence, { ms });
+    return (
+      (yield* judgeStalls(ctx, responses)) ??
+      (yield* judgeSlowWrites(ctx, responses)) ??
+      pass(`MySQL responds within ${ms} ms`, evidence, { ms })
+    );
   const { lookUpMs, otherMs } = fastestNodeResponses(ctx, responses);
   const data = {
     ms,
@@ -111,7 +116,11 @@ export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseState
     const reason = `MySQL takes ${ms} ms from here, and nothing shows that nodes wait for it: the network is slow, or this machine is busy`;
     // The slow logins may have coincided with stalls.
     const stalls = isSlow(statementMs, 'response') ? undefined : yield* judgeStalls(ctx, responses);
-    return stalls ?? notApplicable('inconclusive', reason, evidence, { ...data, because: 'slow-from-here' });
+    return (
+      stalls ??
+      (yield* judgeSlowWrites(ctx, responses)) ??
+      notApplicable('inconclusive', reason, evidence, { ...data, because: 'slow-from-here' })
+    );
   }
   return fail(
     'slow',

@@ -52,7 +52,7 @@ function effectsOfSlowDatabase(match: Match): readonly JudgedCase[] {
   // A node writes the usage of every chat to its database, so any request can be late. A slow database explains no errors, though.
   const lateCases = cases.filter(isSlowOrTimedOut);
   const blocked = lateCases.length > 0 ? blockedCases(match) : [];
-  const databaseStalls = cases.some((testCase) => dataFlag(testCase, 'stalls'));
+  const databaseStalls = cases.some((testCase) => dataFlag(testCase, 'stalls') || hasCode(testCase, 'slow-writes'));
   const pausesOfNodes = databaseStalls ? casesOfCheck(view, 'node-health').filter(failsWith('pauses')) : [];
   return [...lateCases, ...blocked, ...pausesOfNodes];
 }
@@ -224,7 +224,7 @@ export const databaseSlow = {
   firstCheck: 'Look at the load of the MySQL server: CPU, disk, long statements in SHOW FULL PROCESSLIST.',
   detect: {
     component: 'mysql',
-    codes: ['slow'],
+    codes: ['slow', 'slow-writes'],
     where: isDatabaseStateCase,
     explains: effectsOfSlowDatabase,
     facts: ({ view, failures }) => [
@@ -236,6 +236,14 @@ export const databaseSlow = {
   },
   values: { ms: listFromFailures('ms') },
   variants: {
+    writes: {
+      when: someFailureHasCode('slow-writes'),
+      facts: ({ failures }) => failures.map(({ verdict }) => verdict.reason),
+      title: 'The shared MySQL is slow to write, and every chat is slow',
+      severity: 'warning',
+      firstCheck:
+        'Run SHOW FULL PROCESSLIST during a chat, or read the slow query log. Each chat adds a row to token_usage: look at its size, indexes and triggers.',
+    },
     stalls: {
       when: someFailureHasData('stalls', true),
       facts({ view, failures }) {

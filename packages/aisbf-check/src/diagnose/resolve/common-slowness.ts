@@ -1,0 +1,33 @@
+import { partition, uniqBy } from 'es-toolkit';
+import { casesWithIds, failsWith, isFailedCase, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import { chatsIfAllAreSlow } from '../../patterns/standstills.js';
+import { sentExchanges } from '../describe/expectation.js';
+import { wholeClusterSuspect } from '../facts/suspects.js';
+import { makeClaim } from '../make-claim.js';
+import type { Claim } from '../rule.js';
+
+/** The quickest chats of all providers on all nodes are alike if they differ by at most this factor. */
+const MAX_SPREAD = 2;
+
+/** If all chats are slow alike, chance decides which of them exceed a limit. The claims about those chats are then one observation. */
+export function withCommonSlowness(view: RunView, claims: readonly Claim[]): readonly Claim[] {
+  const [aboutLateChats, others] = partition(claims, ({ explains }) => {
+    const failures = casesWithIds(view, explains).filter(isFailedCase);
+    return failures.length > 0 && failures.every((testCase) => testCase.cell.route !== undefined && failsWith('too-slow')(testCase));
+  });
+  // A single route may simply have too tight a limit.
+  if (aboutLateChats.length < 2 && aboutLateChats.every(({ rule }) => rule === 'exceeded-limits')) return claims;
+  const quickest = uniqBy(chatsIfAllAreSlow(sentExchanges(view)), ({ request: { factors } }) => `${factors.node} ${factors.provider}`);
+  const providers = unique(quickest.flatMap(({ request }) => request.factors.provider ?? [])).toSorted();
+  const [minMs = 0, maxMs = 0] = [quickest[0]?.tookMs, quickest.at(-1)?.tookMs];
+  if (providers.length < 2 || maxMs > MAX_SPREAD * minMs) return claims;
+  const claim = makeClaim('every-chat-fails', {
+    finding: { id: 'every-chat-fails', variant: 'slow' },
+    suspects: [wholeClusterSuspect],
+    facts: [`the quickest chats over ${providers.join(', ')} took ${minMs} to ${maxMs} ms, whatever the node`],
+    explains: aboutLateChats.flatMap(({ explains }) => casesWithIds(view, explains)),
+    comparedWith: 'same-checks',
+  });
+  return [...others, claim];
+}
