@@ -131,13 +131,12 @@ describe('a provider that fails', () => {
     expect({ exitCode, findings }).toMatchObject({ exitCode: 1, findings: [{ id: 'release-defect' }] });
   });
 
-  test('beside a healthy member leaves the skipped rotation inconclusive, also if require omits it', async () => {
+  test('beside a healthy member passes with a warning that names it', async () => {
     const nodes = await twoNodes();
     for (const node of nodes) node.behave({ kind: 'status', status: 500 }, 'alpha');
     const { exitCode, findings, inconclusive } = await diagnose(nodes, { routes: [route('rotation:chat')], require: ['node-health'] });
-    expect(findings).toMatchObject([{ id: 'provider-down-covered', severity: 'warning' }]);
-    expect(inconclusive).toMatchObject([{ check: 'route-matrix', hint: expect.stringContaining('--allow harm') }]);
-    expect(exitCode).toBe(2);
+    expect(findings).toMatchObject([{ id: 'provider-down-covered', severity: 'warning', culprits: [{ level: 'alpha' }] }]);
+    expect({ exitCode, inconclusive }).toEqual({ exitCode: 0, inconclusive: [] });
   });
 
   test('as the only member of an autoselect fails the run, although another provider may be its selection model', async () => {

@@ -53,7 +53,7 @@ export function asWarningIfSpareServes(view: RunView, claim: Claim): Claim {
     claim.finding.culprits.some(({ factor, level }) => factor === 'provider' && question.factors.candidates?.includes(level)) &&
     interpretResponse(question, outcome).meaning.code === 'completed';
   const failsNothing = casesWithIds(view, claim.explains).every((testCase) => wasSpared(view, testCase));
-  if (!failsNothing || ![...view.seen.all()].filter(isRouteCall).some(completedOverSuspect)) return claim;
+  if (!failsNothing || !view.record.observations.filter(isRouteCall).some(completedOverSuspect)) return claim;
   return { ...claim, standsAlone: true, finding: { ...claim.finding, severity: 'warning' } };
 }
 
