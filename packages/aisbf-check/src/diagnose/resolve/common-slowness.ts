@@ -4,6 +4,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { chatsIfAllAreSlow } from '../../patterns/standstills.js';
 import { sentExchanges } from '../describe/expectation.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
+import { isAttributed } from '../locate/cases/attributed-claim.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
@@ -12,8 +13,10 @@ const MAX_SPREAD = 2;
 
 /** If all chats are slow alike, chance decides which of them exceed a limit. The claims about those chats are then one observation. */
 export function withCommonSlowness(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const [aboutLateChats, others] = partition(claims, ({ explains }) => {
-    const failures = casesWithIds(view, explains).filter(isFailedCase);
+  const [aboutLateChats, others] = partition(claims, (claim) => {
+    // A rule names a store only on that store's own evidence.
+    if (!isAttributed(claim) && claim.finding.culprits.some(({ factor }) => factor === 'store')) return false;
+    const failures = casesWithIds(view, claim.explains).filter(isFailedCase);
     return failures.length > 0 && failures.every((testCase) => testCase.cell.route !== undefined && failsWith('too-slow')(testCase));
   });
   // A single route may simply have too tight a limit.

@@ -106,11 +106,9 @@ export function withoutOwnDelays(
   const outliers = outlierComponents(late, inTime, responses);
   // All other late test cases are withdrawn together. If only some of them remained, the diagnosis would infer a wrong cause from them.
   const doubtful = new Set(late.filter((testCase) => !involvesAnyComponent(testCase, outliers, responses)));
-  // A report that calls this machine too busy to test latency must not accuse anybody of it.
-  const isTooBusy = [...doubtful].some((testCase) => isOfCheck(testCase, 'latency') && isExplainedByLoad(testCase, observer));
-  return cases.map((testCase) =>
-    doubtful.has(testCase) || (isTooBusy && failedOnlyByTiming(testCase) && !hasCode(testCase, 'buffered'))
-      ? withdrawFailure(testCase, observer)
-      : testCase,
-  );
+  // A report that calls this machine too busy to test latency must not accuse an outlier that was merely slow.
+  const isLatencyUntested = [...doubtful].some((testCase) => isOfCheck(testCase, 'latency') && isExplainedByLoad(testCase, observer));
+  const areOutliersMerelySlow = late.every((testCase) => doubtful.has(testCase) || failedOnlyByTiming(testCase));
+  const withdrawn = isLatencyUntested && areOutliersMerelySlow ? new Set(late) : doubtful;
+  return cases.map((testCase) => (withdrawn.has(testCase) ? withdrawFailure(testCase, observer) : testCase));
 }
