@@ -18,9 +18,12 @@ interface Work {
   toMs: number;
 }
 
+const overlapMs = (work: Work, other: Work): number =>
+  other !== work && mayShareNode(work.request, other.request) ? Math.min(work.toMs, other.toMs) - Math.max(work.fromMs, other.fromMs) : 0;
+
 /** Tracks the work that this run has given to each node, so that nobody else is accused of the delays that it causes. */
 export class OwnLoad {
-  /** The expensive requests that are in flight or were given up, and all requests that a node took long to serve. */
+  /** The requests in flight, the expensive ones that were given up, and those that a node took long to serve. */
   readonly #work = new Set<Work>();
   readonly #targetsThatFailedAlone = new Set<string>();
   readonly #responsiveTargets = new Set<string>();
@@ -35,12 +38,16 @@ export class OwnLoad {
   /** Call the result when the request has ended. It returns true if other requests of this run may have made this one fail. */
   begin(request: HttpRequest): (outcome: Outcome) => boolean {
     const work: Work = { request, fromMs: this.now(), toMs: Number.POSITIVE_INFINITY };
-    if (isExpensive(request)) this.#work.add(work);
+    this.#work.add(work);
     return (outcome) => {
       work.toMs = this.now();
-      if (!wasGivenUp(outcome)) this.#work.delete(work);
+      if (!wasGivenUp(outcome) || !isExpensive(request)) this.#work.delete(work);
       if (wasGivenUp(outcome)) return this.#giveUp(work);
-      if (outcome.kind !== 'answered') return false;
+      if (outcome.kind !== 'answered') {
+        // A node that was blocked closes a kept-alive connection as idle, although a request is waiting on it.
+        const wasClosed = outcome.kind === 'unanswered' && ['closed', 'reset'].includes(outcome.class) && request.fresh !== true;
+        return wasClosed && [...this.#work].some((other) => overlapMs(work, other) > SLOW_CHAT_MS);
+      }
       this.#responsiveTargets.add(destinationName(request.to));
       if (work.toMs - work.fromMs >= SLOW_CHAT_MS) this.#work.add(work);
       return false;
@@ -61,10 +68,9 @@ export class OwnLoad {
       if (this.#responsiveTargets.delete(node)) this.#recoveries.set(node, recover);
     }
     const minOverlapMs = (other: Work): number => (isExpensive(other.request) && tookMs < 2 * SLOW_CHAT_MS ? 0 : SLOW_CHAT_MS);
+    // Cheap requests that hang together do not explain each other.
     const delayedIt = (other: Work): boolean =>
-      other !== work &&
-      mayShareNode(other.request, request) &&
-      Math.min(other.toMs, toMs) - Math.max(other.fromMs, fromMs) > minOverlapMs(other);
+      (isExpensive(other.request) || Number.isFinite(other.toMs)) && overlapMs(work, other) > minOverlapMs(other);
     const target = destinationName(request.to);
     if (![...this.#work].some(delayedIt)) this.#targetsThatFailedAlone.add(target);
     return !this.#targetsThatFailedAlone.has(target);
