@@ -1,6 +1,6 @@
 import { isPlainObject } from 'es-toolkit';
 import type { Exchange, ExchangeWithResponse } from '../../contracts/exchange.js';
-import { groupedBy, probedNodesOf, unique } from '../../judge/result-queries.js';
+import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { quotedStatusIn } from './error-classes.js';
@@ -19,7 +19,7 @@ function isDirectCall(call: ExchangeWithResponse): boolean {
 }
 
 const callsByProvider = memoizePerObject((view: RunView) => {
-  const workingNodes = probedNodesOf(view).filter((node) => !brokenNodes(view).has(node));
+  const workingNodes = view.ctx.cluster.nodes.map(({ id }) => id).filter((node) => !brokenNodes(view).has(node));
   const exchanges = workingNodes.flatMap((node) => exchangesWith(view, node));
   return groupedBy(exchanges.filter(isDirectCall), (call) => call.request.factors.provider);
 });

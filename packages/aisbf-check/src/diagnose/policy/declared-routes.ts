@@ -1,3 +1,4 @@
+import { partition } from 'es-toolkit';
 import { interpretResponse } from '../../contracts/reading.js';
 import { observationsOf } from '../../judge/observer/timing-failures.js';
 import {
@@ -49,12 +50,18 @@ export function wasSpared(view: RunView, testCase: JudgedCase): boolean {
 
 /** A broken member of a route that works on its spare fails no test. Its claim is reported all the same, as a warning. */
 export function asWarningIfSpareServes(view: RunView, claim: Claim): Claim {
-  const completedOverSuspect = ({ question, outcome }: Observation): boolean =>
-    claim.finding.culprits.some(({ factor, level }) => factor === 'provider' && question.factors.candidates?.includes(level)) &&
-    interpretResponse(question, outcome).meaning.code === 'completed';
-  const failsNothing = casesWithIds(view, claim.explains).every((testCase) => wasSpared(view, testCase));
-  if (!failsNothing || !view.record.observations.filter(isRouteCall).some(completedOverSuspect)) return claim;
-  return { ...claim, standsAlone: true, finding: { ...claim.finding, severity: 'warning' } };
+  if (!casesWithIds(view, claim.explains).every((testCase) => wasSpared(view, testCase))) return claim;
+  const suspects = claim.finding.culprits.map(({ level }) => level);
+  const served = view.record.observations.filter(isRouteCall).flatMap(({ question, outcome }) => {
+    const { code, servedBy } = interpretResponse(question, outcome).meaning;
+    const [broken, spares] = partition(question.factors.candidates ?? [], (provider) => suspects.includes(provider));
+    if (question.kind !== 'http' || code !== 'completed' || broken.length === 0 || spares.length === 0) return [];
+    const server = servedBy === undefined ? `can still use ${joinAllNames(spares)}` : `was served by ${servedBy}`;
+    return `${question.chat?.declared?.route} responded, and ${server}`;
+  });
+  if (served.length === 0) return claim;
+  const facts = [...claim.finding.facts, ...unique(served)];
+  return { ...claim, standsAlone: true, finding: { ...claim.finding, severity: 'warning', facts } };
 }
 
 /** Adds to a claim the targets on which its routes were not called. */
