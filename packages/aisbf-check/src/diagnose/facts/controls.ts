@@ -17,7 +17,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import { memoizePerObject } from '../../model/once.js';
-import { classifyError, errorTextOf, quotedStatusIn } from './error-classes.js';
+import { classifyError, errorTextOf, quotedStatusIn } from '../errors/error-classes.js';
 import { decisiveExchange } from './gateway-responses.js';
 
 /**

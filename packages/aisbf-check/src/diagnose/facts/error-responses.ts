@@ -3,7 +3,7 @@ import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { groupedBy, hasCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { shortenInMiddle } from '../../model/shortened.js';
-import { errorTextOf, majorityErrorClass } from './error-classes.js';
+import { errorTextOf, majorityErrorClass } from '../errors/error-classes.js';
 import { decisiveExchange } from './gateway-responses.js';
 
 // Selects and shortens the error responses that findings quote.

@@ -3,7 +3,7 @@ import type { Exchange, ExchangeWithResponse } from '../../contracts/exchange.js
 import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import { quotedStatusIn } from './error-classes.js';
+import { quotedStatusIn } from '../errors/error-classes.js';
 import { exchangesWith } from './gateway-responses.js';
 import { brokenNodes } from './node-states.js';
 

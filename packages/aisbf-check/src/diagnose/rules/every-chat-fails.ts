@@ -1,8 +1,8 @@
 import { directChats, failedWith, hasCode, isPassedCase, plural, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { errorResponseFacts } from '../describe/quote-responses.js';
+import { majorityErrorClass } from '../errors/error-classes.js';
 import { balancerReadsExplainedBy, isBlockedByOtherFailure } from '../facts/consequences.js';
-import { majorityErrorClass } from '../facts/error-classes.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
 import { brokenNodes, timedOut } from '../facts/node-states.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';

@@ -1,11 +1,11 @@
 import { isFailedCase, plural, probedNodesOf, type ResultCode, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { ERROR_ADVICE } from '../describe/error-advice.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { errorResponseFacts, quoteResponses } from '../describe/quote-responses.js';
 import { joinAllNames } from '../describe/suspect-names.js';
+import { ERROR_ADVICE } from '../errors/error-advice.js';
+import { majorityErrorClass } from '../errors/error-classes.js';
 import type { ProviderStatus } from '../facts/controls.js';
-import { majorityErrorClass } from '../facts/error-classes.js';
 import { commonPermanentCause, commonStatusOf, failedCallsTo, isUsersProvider, modelsOf } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { isCoveredByRotations, routesCallingDirectly, routesSurviveWithout, routesWithoutProvider } from '../facts/rotations.js';

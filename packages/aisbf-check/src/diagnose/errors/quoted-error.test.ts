@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { checksNamed } from '../../../testing/stored/checks-named.js';
 import { diagnosedRerun } from '../../../testing/stored/diagnosed.js';
 import { http, patched } from '../../../testing/stored/edits.js';
-import { classifyError } from '../facts/error-classes.js';
+import { classifyError } from './error-classes.js';
 
 it.each([
   ['[Errno -2] Name or service not known', 'name-resolution'],

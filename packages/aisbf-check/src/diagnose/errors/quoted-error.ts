@@ -3,13 +3,13 @@ import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { FactorName } from '../../model/finding.js';
-import { errorTextOf, majorityErrorClass, type QuotedErrorClass, quotedStatusIn } from '../facts/error-classes.js';
+import { quoteResponses } from '../describe/quote-responses.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
 import { definitionOf } from '../findings/catalogue.js';
 import type { Claim } from '../rule.js';
 import { ERROR_ADVICE, type Parties } from './error-advice.js';
-import { quoteResponses } from './quote-responses.js';
+import { errorTextOf, majorityErrorClass, type QuotedErrorClass, quotedStatusIn } from './error-classes.js';
 
 // Adds a quoted error message, and advice that fits it, to a claim (a proposed finding).
 
