@@ -62,6 +62,8 @@ export interface ChatMeaning {
   readonly skippedProviders?: readonly string[];
   /** The error of the rotation's last attempt. */
   readonly lastError?: string;
+  /** The error that ended a stream after its status was sent. */
+  readonly streamError?: string;
   readonly completionId?: string;
   readonly text?: string;
   readonly totalTokens?: number;

@@ -168,7 +168,10 @@ export function classifyStreamResponse(response: ResponseView, mayEndEarly = fal
   const fields = { text: stream.text, ...omitUndefined({ completionId: stream.id }) };
   if (stream.error !== undefined) {
     // The headers were already sent. Without streaming, the same error text would have come with status 500.
-    return meaning(meaningOfDetail(500, stream.error)?.code ?? 'upstream-failed', PROVIDER_CALLED, firstLine(stream.error), fields);
+    return meaning(meaningOfDetail(500, stream.error)?.code ?? 'upstream-failed', PROVIDER_CALLED, firstLine(stream.error), {
+      ...fields,
+      streamError: stream.error,
+    });
   }
   if (stream.id?.startsWith('error-') && stream.text.startsWith('All providers in rotation ')) {
     const hasAttempted = / failed after [1-9]\d* attempts/.test(stream.text);

@@ -12,6 +12,7 @@ import { observedSymptom } from './describe/observed-symptom.js';
 import { narrowedTo, selectionFor } from './describe/selection-for.js';
 import { withTimeouts } from './describe/timeout-facts.js';
 import type { Cause, Diagnosis } from './diagnosis.js';
+import { withBothResponses } from './errors/both-responses.js';
 import { withQuotedError } from './errors/quoted-error.js';
 import { withFailurePattern } from './facts/failure-patterns.js';
 import { withoutCases } from './facts/without-cases.js';
@@ -51,11 +52,13 @@ function findingOf(view: RunView, claim: Claim): Finding {
     get next() {
       return next();
     },
-    evidence: evidenceOf(view, claim),
+    evidence: { ...evidenceOf(view, claim), ...(claim.quote !== undefined && { quote: claim.quote }) },
     checks: unique(casesWithIds(view, claim.explains).map((testCase) => testCase.cell.check)),
     waived: null,
   };
 }
+
+const withErrors = (view: RunView, claim: Claim): Claim => withBothResponses(view, withQuotedError(view, claim));
 
 const explainedBy = (claims: readonly Claim[]): ReadonlySet<CaseId> => new Set(claims.flatMap(({ explains }) => explains));
 
@@ -156,7 +159,7 @@ export function diagnoseFully(
   const claims = claimsIn(view, rules).all();
   const builtInView = withoutSpecs(view);
   const describeClaim = (claim: Claim): Finding => {
-    const detailed = isSpecClaim(claim) ? claim : withFailurePattern(builtInView, withQuotedError(builtInView, claim));
+    const detailed = isSpecClaim(claim) ? withErrors(view, claim) : withFailurePattern(builtInView, withErrors(builtInView, claim));
     return findingOf(view, withSparedTargets(view, withTimeouts(view, detailed)));
   };
   const beforeWaivers = [...claims.map(describeClaim), ...coverageFindingsOf(view), ...findingsOfUnclearSpecs(view)];

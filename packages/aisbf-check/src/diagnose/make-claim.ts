@@ -1,6 +1,6 @@
 import type { JudgedCase } from '../judge/run-view.js';
 import type { Finding, Suspect } from '../model/finding.js';
-import { describeFinding } from './describe/describe-finding.js';
+import { adviceFitsOf, describeFinding } from './describe/describe-finding.js';
 import type { MatchedFinding, NamedFinding } from './describe/named-finding.js';
 import type { Claim } from './rule.js';
 
@@ -45,5 +45,6 @@ export function makeClaim(rule: string, parts: ClaimParts): Claim {
     },
     explains: [...new Set(explains.map((testCase) => testCase.id))],
     comparedWith,
+    adviceFits: adviceFitsOf(finding),
   };
 }

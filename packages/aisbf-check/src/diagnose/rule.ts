@@ -1,6 +1,7 @@
 import type { RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
+import type { QuotedErrorClass } from './errors/error-classes.js';
 
 // The diagnosis turns test results into findings, the problems that it reports. Rules propose findings, and a later step picks among them.
 
@@ -19,6 +20,9 @@ export interface Claim {
   readonly explains: readonly CaseId[];
   /** The part of `explains` that shows the cause itself. The other test cases are only effects. Default: all of `explains`. */
   readonly restsOn?: readonly CaseId[];
+  readonly adviceFits?: readonly QuotedErrorClass[] | 'any' | undefined;
+  /** The fact that quotes the failing component. */
+  readonly quote?: string;
   /** Reports the finding even if no test case failed. It is set if the evidence is what nodes report about themselves. */
   readonly standsAlone?: true;
   /**

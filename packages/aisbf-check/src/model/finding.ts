@@ -52,6 +52,8 @@ export interface Evidence {
   readonly inside: { readonly failed: number; readonly of: number };
   readonly outside: { readonly failed: number; readonly of: number };
   readonly facts: readonly string[];
+  /** The one of `facts` in which the failing component says why it fails. Reports show it first. */
+  readonly quote?: string;
 }
 
 /** Why a finding is tolerated, and for how long. */

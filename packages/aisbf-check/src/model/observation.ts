@@ -234,6 +234,7 @@ export type Outcome =
       readonly message: string;
       /** The error number that MySQL returned. */
       readonly errorNumber?: number;
+      readonly sqlState?: string;
       /** For a store: the key of the cluster file that holds its URL, such as `mysql.writeUrl`. */
       readonly setting?: string;
       /** For the class `proxy`: the URL of the proxy without credentials, and what failed. */

@@ -37,6 +37,14 @@ const STATED_PATTERNS: readonly { readonly error: RegExp; readonly detected: Det
 const DOWN_ERRORS = [NO_UPSTREAM, /no response \(refused\)|ECONNREFUSED|LOADING|shutdown in progress/];
 const TIME_PATTERNS: readonly PatternName[] = ['stopped', 'outages', 'every-nth'];
 
+/** A run sends its kinds of request in a fixed order. These patterns would only mirror that order, unless an equal request passed. */
+const ORDER_PATTERNS: readonly PatternName[] = ['stopped', 'outages', 'after-idling'];
+
+function formOf({ exchange, kinds }: Sample): string {
+  const chat = exchange?.request.chat;
+  return `${kinds.join()} ${chat?.kind} ${chat?.stream}`;
+}
+
 /**
  * Finds the pattern in a component's failed requests. If the errors do not reveal it, the statistically most convincing pattern wins.
  * Returns undefined if no request failed.
@@ -52,12 +60,17 @@ export function failurePatternOf(samples: readonly Sample[]): DetectedPattern | 
   if (stated !== undefined) return stated.detected;
 
   const isDown = DOWN_ERRORS.some(mostErrorsMatch);
-  const matches = DETECTORS.map((detect) => detect(samples)).filter((match) => match !== undefined);
+  const failedForms = new Set(failures.map(formOf));
+  const mayHaveChanged = isDown || samples.some((sample) => !sample.failed && failedForms.has(formOf(sample)));
+  const matches = DETECTORS.flatMap((detect) => detect(samples) ?? []).filter(
+    ({ pattern }) => mayHaveChanged || !ORDER_PATTERNS.includes(pattern),
+  );
   // `logChance` is the logarithm of the probability that random failures would match the pattern equally well.
   const significant = matches.filter(({ logChance }) => logChance <= Math.log(SIGNIFICANCE_LEVEL));
   const plausible = isDown ? significant.filter(({ pattern }) => TIME_PATTERNS.includes(pattern)) : significant;
   const best = minBy(plausible, ({ logChance }) => logChance);
   if (best !== undefined) return best;
+  if (!mayHaveChanged) return { pattern: 'some', detail: 'and no request of the same kind passed' };
 
   // A component that never recovered has stopped, however few requests failed. Otherwise it fails intermittently (`some`).
   return detectPermanentStop(samples) ?? { pattern: 'some', detail: 'with no pattern in time, size, load or kind of request' };

@@ -2,7 +2,6 @@ import type { Exchange } from '../contracts/exchange.js';
 import { pathRoot } from '../model/path-root.js';
 import type { PatternName } from '../model/pattern-name.js';
 import type { HttpRequest } from '../model/probe-request.js';
-import { shortenInMiddle } from '../model/shortened.js';
 import type { TimeSpan } from './moments.js';
 
 /** One request to a component, reduced to what the detectors of failure patterns need. */
@@ -43,8 +42,6 @@ export type FailurePattern = (samples: readonly Sample[]) => Fit | undefined;
 
 export const failuresIn = (samples: readonly Sample[]): readonly Sample[] => samples.filter(({ failed }) => failed);
 
-const MAX_ERROR_LENGTH = 120;
-
 const kindsOf = ({ method, path }: HttpRequest): readonly string[] => [
   method === 'POST' ? 'POST requests' : 'requests without a body',
   `requests below ${pathRoot(path)}`,
@@ -52,8 +49,7 @@ const kindsOf = ({ method, path }: HttpRequest): readonly string[] => [
 
 function describeFailure({ lost: networkError, reading: response }: Exchange): string {
   if (networkError !== undefined) return `no response (${networkError})`;
-  const { status, words: errorText } = response;
-  return `HTTP ${status} "${shortenInMiddle(errorText, MAX_ERROR_LENGTH)}"`;
+  return `HTTP ${response.status} "${response.words}"`;
 }
 
 /** Reduces an HTTP request and its response to a sample. The caller decides whether it counts as failed. */

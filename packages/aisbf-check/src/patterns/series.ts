@@ -82,9 +82,10 @@ function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSampl
   const clientSample = sampleOf(exchange, failsBeforeHandling(exchange));
   const node = path.find(({ kind }) => kind === 'node');
   if (node === undefined) return [{ site: [BALANCER], sample: clientSample }];
+  const chatKinds = request.chat?.stream === true ? ['streams'] : [];
   const dependencySamples = dependenciesUsed(exchange, cluster).flatMap(({ component, failed }): readonly SiteSample[] => {
     const { key, fromMs, toMs, said: errorText = '' } = failed ? sampleOf(exchange, failed) : clientSample;
-    const sample = { key, fromMs, toMs, failed, said: errorText, exchange, kinds: component === MYSQL ? ['reads'] : [] };
+    const sample = { key, fromMs, toMs, failed, said: errorText, exchange, kinds: component === MYSQL ? ['reads'] : chatKinds };
     return [
       { site: [component], sample },
       { site: [node, component], sample },

@@ -24,7 +24,7 @@ const isAboutWatch = (request: ReadRequest, { kind }: Outcome): boolean =>
 const MYSQL_WRITE_IN_READ_ONLY_SESSION = 1792;
 
 /** Whether MySQL rejected a write that was sent as a read. The read-only session is meant to do that. */
-const isRefusedOnPurpose = (request: ReadRequest, outcome: Outcome): boolean =>
+export const isRefusedOnPurpose = (request: ReadRequest, outcome: Outcome): boolean =>
   request.effect === 'read' && outcome.kind === 'unanswered' && outcome.errorNumber === MYSQL_WRITE_IN_READ_ONLY_SESSION;
 
 interface Step {
@@ -39,7 +39,7 @@ interface Step {
  * - A `convergence` probe makes several changes. `make` is the request for a change, and `made` is its outcome.
  * - A `bracket` probe writes test data first (`setup`), and reads the store at its end (`after`).
  */
-function stepsOf({ question: request, outcome }: Observation): readonly Step[] {
+export function stepsOf({ question: request, outcome }: Observation): readonly Step[] {
   const response = outcome.kind === 'answered' ? outcome.answer : undefined;
   if (request.kind === 'convergence') {
     const outcomes = response?.kind === 'convergence' ? response.changes.map((change) => change.made) : [outcome];
@@ -70,7 +70,7 @@ function samplesOf(observation: Observation): readonly StoreSample[] {
   return samples;
 }
 
-const watchIn = ({ outcome }: Observation): StoreWatch | undefined =>
+export const watchIn = ({ outcome }: Observation): StoreWatch | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch : undefined;
 
 /** Returns one sample for each poll of the watch. */

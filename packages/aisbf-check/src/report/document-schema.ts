@@ -56,7 +56,12 @@ const finding = z.looseObject({
   failedChecks: z.array(z.string()).exactOptional().describe('Only for unattributed: the checks whose failures the title counts.'),
   pattern: z.enum(PATTERN_NAMES).exactOptional().describe('Which requests of the suspects fail or are slow.'),
   // `inside` counts the test cases that involve the suspects, and `outside` counts the others.
-  evidence: z.looseObject({ inside: failureCount, outside: failureCount, facts: z.array(z.string()) }),
+  evidence: z.looseObject({
+    inside: failureCount,
+    outside: failureCount,
+    facts: z.array(z.string()),
+    quote: z.string().exactOptional().describe('The fact in which the failing component says why it fails.'),
+  }),
   likely: z
     .array(z.looseObject({ cause: z.string(), check: z.string().describe('The command or log line that confirms this cause.') }))
     .exactOptional()

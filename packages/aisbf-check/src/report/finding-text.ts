@@ -28,14 +28,15 @@ export function findingHeadline(finding: Finding, style: Style, width: number): 
   return `${paint(style.bold(severity.toUpperCase()))}  ${style.bold(wrap(finding.title, width, severity.length + 2))}`;
 }
 
-/** Returns the lines of a finding's evidence: how many test cases failed, followed by the facts that the run observed. */
+/** Returns the lines of a finding's evidence: the quoted error, how many test cases failed, and the other facts. */
 export function evidenceLines(finding: Finding): readonly string[] {
-  const { inside: casesOfSuspects, facts } = finding.evidence;
+  const { inside: casesOfSuspects, facts, quote } = finding.evidence;
   const { of: testCaseCount } = casesOfSuspects;
   const counts = formatFailureCounts(finding);
   const shownFacts = facts.slice(0, MAX_FACTS);
   const factsBeginWithCounts = facts[0] === counts;
-  return testCaseCount === 0 || factsBeginWithCounts ? shownFacts : [counts, ...shownFacts];
+  const lines = testCaseCount === 0 || factsBeginWithCounts ? shownFacts : [counts, ...shownFacts];
+  return quote === undefined ? lines : [quote, ...lines.filter((line) => line !== quote)];
 }
 
 /** Returns the names of the specs (the user's own tests) whose failure a finding explains, one per line and at most `limit` lines. */
@@ -99,7 +100,7 @@ export function renderFinding(finding: Finding, { style, width, record, brief = 
   if (formatOtherSuspects(finding) !== '') add('alternative', formatOtherSuspects(finding));
   if (!brief) add('likely', ...likelyCauseLines(finding));
   add('first check', finding.firstCheck);
-  addCommand('next', style.cyan(finding.next));
+  if (finding.next !== '') addCommand('next', style.cyan(finding.next));
   addCommand('explain', `aisbf-check explain ${finding.id}`);
   const reproduce = reproduceCommand(finding, record);
   if (reproduce !== undefined) addCommand('reproduce', reproduce);

@@ -14,9 +14,10 @@ const MAX_KINDS = 2;
 
 /** Describes the kind of a probe's failure, such as `HTTP 502 for GET /health on aisbf-1`. */
 function describeFailure({ question: request, outcome }: Observation): string {
-  const result = outcome.kind === 'unanswered' ? outcome.class : `HTTP ${interpretResponse(request, outcome).status}`;
+  const { author, status, words } = interpretResponse(request, outcome);
+  const result = outcome.kind === 'unanswered' ? outcome.class : `HTTP ${status}`;
   // Only requests to the stores have no destination.
-  if (!('to' in request)) return `${result} from ${request.kind === 'redis' ? 'Redis' : 'MySQL'}`;
+  if (!('to' in request)) return `${author === 'store' ? `"${words}"` : result} from ${request.kind === 'redis' ? 'Redis' : 'MySQL'}`;
   const target = destinationName(request.to);
   if (request.kind === 'tls') return `${result} for a TLS handshake with ${target}`;
   const { provider } = request.factors;

@@ -18,7 +18,10 @@ const withoutPlaceholders = (text: string): string =>
   text.replace(PLACEHOLDER, (_placeholder, name: string) => PLACEHOLDER_NAMES[name] ?? name.toUpperCase());
 
 /** Returns the distinct values of a field across the variants of a finding, with the default value first. */
-function valuesOf<Field extends Exclude<keyof Wording, 'likely'>>(entry: CatalogueEntry, field: Field): readonly Wording[Field][] {
+function valuesOf<Field extends Exclude<keyof Wording, 'likely' | 'adviceFits'>>(
+  entry: CatalogueEntry,
+  field: Field,
+): readonly Wording[Field][] {
   const variants = Object.values<Partial<Wording>>(entry.variants ?? {});
   const overrides = variants.flatMap((variant) => variant[field] ?? []);
   return [...new Set([entry[field], ...overrides])];

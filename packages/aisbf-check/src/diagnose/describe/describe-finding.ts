@@ -1,7 +1,7 @@
 import { compact } from 'es-toolkit';
 import type { Finding, Suspect } from '../../model/finding.js';
 import { definitionOf } from '../findings/catalogue.js';
-import { PLACEHOLDER, type Text, type Wording } from '../findings/definition.js';
+import { PLACEHOLDER, type Text, type Variant, type Wording } from '../findings/definition.js';
 import type { MatchedFinding, NamedFinding } from './named-finding.js';
 import { joinAllNames, joinNamesShort, suspectNames } from './suspect-names.js';
 
@@ -22,6 +22,15 @@ function formFor(text: Text, suspects: readonly Suspect[]): string {
 const fill = (text: string, values: Values): string =>
   text.replace(PLACEHOLDER, (placeholder, name: string) => String(values[name] ?? placeholder));
 
+/** A later variant overrides an earlier variant. */
+function variantsOf(named: NamedFinding | MatchedFinding): readonly (Variant | undefined)[] {
+  const names = 'variants' in named ? named.variants : [named.variant, named.refinement];
+  return names.map((name) => (name === undefined ? undefined : definitionOf(named.id).variants?.[name]));
+}
+
+export const adviceFitsOf = (named: NamedFinding | MatchedFinding): Wording['adviceFits'] =>
+  [definitionOf(named.id), ...variantsOf(named)].findLast((wording) => wording?.adviceFits !== undefined)?.adviceFits;
+
 /**
  * Builds the texts of a finding from its definition and the chosen variants, which override parts of that definition.
  * The title names at most 2 suspects (components that may be at fault). The first troubleshooting step, `firstCheck`, names all.
@@ -29,9 +38,7 @@ const fill = (text: string, values: Values): string =>
 export function describeFinding(named: NamedFinding | MatchedFinding, suspects: readonly Suspect[]): Description {
   const { id, values } = named;
   const definition = definitionOf(id);
-  // A later variant overrides an earlier variant. A `refinement` is the name of a second variant.
-  const variantNames = 'variants' in named ? named.variants : [named.variant, named.refinement];
-  const variants = variantNames.map((name) => (name === undefined ? undefined : definition.variants?.[name]));
+  const variants = variantsOf(named);
   const { title, severity, symptom, layer, fix, firstCheck }: Wording = Object.assign({}, definition, ...variants);
   // Likely causes belong to one title, so a variant that changes the title does not inherit them.
   const { likely } = variants.findLast((variant) => variant?.title !== undefined || variant?.likely !== undefined) ?? definition;

@@ -14,11 +14,12 @@ const WITHOUT_TEXT = {
 export function quoteResponses(exchanges: readonly ExchangeWithResponse[]): string {
   const response = mostFrequentResponse(exchanges);
   if (response === undefined) return '';
-  const { count, status, body, quotation, server } = response;
+  const { count, status, body, quotation, server, challenge } = response;
   const otherCount = exchanges.length - count;
   return [
     `${count} x HTTP ${status}`,
     body === 'text' ? `"${quotation}"` : WITHOUT_TEXT[body],
+    ...(challenge === undefined ? [] : [`with ${challenge}`]),
     ...(server === undefined ? [] : [`(server: ${server})`]),
     ...(otherCount === 0 ? [] : [`and ${plural(otherCount, 'other')}`]),
   ].join(' ');

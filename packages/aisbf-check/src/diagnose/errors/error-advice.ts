@@ -9,6 +9,10 @@ export interface Parties {
   readonly target: string;
   /** The component that produced the error message. */
   readonly reporter: string;
+  /** The reporter is the balancer or a proxy, which stands between applications and nodes. */
+  readonly isGateway?: true;
+  /** The parameter of the request that the error names. */
+  readonly param?: string | undefined;
 }
 
 interface Advice {
@@ -16,6 +20,8 @@ interface Advice {
   readonly name: string;
   /** True if the error points to the node itself, or to its link to a provider that may be healthy. */
   readonly isInfrastructure?: true;
+  /** True if the request may be what is wrong, so that a change of route policy does not follow. */
+  readonly isAboutRequest?: true;
   /** Returns the first thing that the user should try. */
   readonly firstCheck: (parties: Parties) => string;
   /** Returns the possible causes, each with a way to confirm it. */
@@ -24,11 +30,17 @@ interface Advice {
 
 /** The first troubleshooting step for each class of error message that a finding may quote. */
 export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
+  tokenizer: {
+    name: 'a tokenizer error',
+    isInfrastructure: true,
+    firstCheck: ({ reporter }) =>
+      `Look for the tokenizer's file in TIKTOKEN_CACHE_DIR of ${reporter}, and compare its image with the one before the last deployment. A node downloads a missing file before it calls a provider.`,
+  },
   proxy: {
     name: 'a proxy error',
     isInfrastructure: true,
-    firstCheck: ({ caller }) =>
-      `Check the outbound proxy of ${caller} (HTTP_PROXY, HTTPS_PROXY, NO_PROXY): its address and its account. Status 407 means that it rejects the login.`,
+    firstCheck: ({ caller, isGateway }) =>
+      `Check the outbound proxy of ${isGateway ? 'this machine and ' : ''}${caller} (HTTP_PROXY, HTTPS_PROXY, NO_PROXY): its address and its account. Status 407 means that it rejects the login.`,
   },
   certificate: {
     name: 'a certificate error',
@@ -52,7 +64,7 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
     name: 'a disk error',
     isInfrastructure: true,
     firstCheck: ({ reporter }) =>
-      `Run \`df -h\` and \`df -i\` on the machine of ${reporter}, and look for a volume that is full or read-only.`,
+      `Run \`df -h\` and \`df -i\` on the machine of ${reporter}, and look for a volume that is read-only or has no free space.`,
   },
   memory: {
     name: 'a lack of memory',
@@ -79,13 +91,124 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
     firstCheck: ({ reporter }) =>
       `Read the traceback in the log of ${reporter}. Then compare its image and packages (\`pip freeze\`) with those before the last deployment.`,
   },
-  'api-key': {
+  credentials: {
     name: 'a rejected API key',
-    firstCheck: ({ caller, target }) => `Compare the API key that ${caller} sends to ${target} with a valid key of that account.`,
+    firstCheck: ({ caller, target, reporter, isGateway }) =>
+      isGateway
+        ? `Find the rule by which ${reporter} asks for its own login (nginx: \`auth_basic\`, \`auth_request\`), and exempt the API: applications send only their AISBF token.`
+        : `Compare the API key that ${caller} sends to ${target} with a valid key of that account.`,
   },
   login: {
     name: 'a rejected login',
     firstCheck: ({ caller }) => `Compare user and password in the configuration of ${caller} with the account that the error names.`,
+  },
+  privilege: {
+    name: 'a missing privilege',
+    firstCheck: () => "Compare the account's privileges (MySQL: `SHOW GRANTS`, Redis: `ACL GETUSER`) with what the error names.",
+  },
+  'read-only': {
+    name: 'a refused write',
+    firstCheck: ({ reporter }) =>
+      `Find out why ${reporter} is read-only: is the address that of a replica, or was the server or table set so?`,
+  },
+  lock: {
+    name: 'a lock conflict',
+    firstCheck: () => 'Run `SHOW ENGINE INNODB STATUS` and `SHOW FULL PROCESSLIST`: which other transaction uses the same rows?',
+  },
+  'damaged-table': {
+    name: 'a damaged table',
+    firstCheck: () => 'Run `CHECK TABLE` for the table in the error, and read the error log of MySQL.',
+  },
+  schema: {
+    name: 'a schema error',
+    firstCheck: () =>
+      "Compare the table (`SHOW CREATE TABLE`) with what the error names, and look for a failed migration in the nodes' start logs.",
+  },
+  constraint: {
+    name: 'a violated constraint',
+    firstCheck: () => 'Run `SHOW CREATE TABLE`, and look at the key or constraint that the error names, and at AUTO_INCREMENT.',
+  },
+  'column-value': {
+    name: 'a rejected value',
+    firstCheck: () => 'Run `SHOW CREATE TABLE`, and compare type, size and character set of the column with the rejected value.',
+  },
+  interrupted: {
+    name: 'an aborted statement',
+    firstCheck: () =>
+      'Find what ends statements in MySQL: a time limit (`max_statement_time`, `max_execution_time`), or a tool that sends KILL.',
+  },
+  trigger: {
+    name: 'an error of a trigger',
+    firstCheck: () => 'Run `SHOW TRIGGERS`: a trigger or stored routine raises this error.',
+  },
+  restarting: {
+    name: 'a restart',
+    firstCheck: ({ reporter }) => `Read in the log of ${reporter} why it stopped or reloads its data, and run again when it is ready.`,
+  },
+  replication: {
+    name: 'a replication error',
+    firstCheck: () => 'Run `redis-cli INFO replication`: which link between primary and replicas is down?',
+  },
+  'redis-cluster': {
+    name: 'a Redis Cluster error',
+    firstCheck: () => 'Run `redis-cli CLUSTER INFO`. AISBF needs a Redis without cluster mode.',
+  },
+  'busy-script': {
+    name: 'a busy Redis',
+    firstCheck: () =>
+      'Find the script or function that blocks Redis in its log. `SCRIPT KILL` or `FUNCTION KILL` ends one that has not written.',
+  },
+  'key-type': {
+    name: 'a key of another type',
+    firstCheck: () => 'Find the other application that writes keys below the same prefix (`redis-cli MONITOR`).',
+  },
+  quota: {
+    name: 'a used-up quota',
+    firstCheck: ({ reporter }) => `Look at the plan and billing of the account at ${reporter}: waiting or sending less does not help.`,
+  },
+  'too-large': {
+    name: 'a size limit',
+    isAboutRequest: true,
+    firstCheck: ({ reporter }) => `Compare the size of the request with the limit of ${reporter} that the error names.`,
+  },
+  'content-policy': {
+    name: 'a content filter',
+    isAboutRequest: true,
+    firstCheck: ({ reporter }) => `Compare the prompt with the content filter of the account at ${reporter}.`,
+  },
+  model: {
+    name: 'an unknown model',
+    firstCheck: ({ reporter }) => `List the models of ${reporter}, and compare them with the requested one.`,
+  },
+  forbidden: {
+    name: 'a denial',
+    firstCheck: ({ reporter }) =>
+      `Find the rule or permission by which ${reporter} denies the request: it may go by account, address, region, path or content.`,
+  },
+  'bad-request': {
+    name: 'a rejected request',
+    isAboutRequest: true,
+    firstCheck: ({ reporter, param, isGateway }) =>
+      `Compare ${param === undefined ? 'the request' : `the parameter ${param}`} with what the quoted error asks for. If the same request used to work, find what changed at ${reporter}: ${isGateway ? 'a rule or filter' : 'the model or its API'}.`,
+  },
+  'not-found': {
+    name: 'an unknown path',
+    isAboutRequest: true,
+    firstCheck: ({ reporter }) => `Compare the path of the request with the paths that ${reporter} serves.`,
+  },
+  protocol: {
+    name: 'a protocol error',
+    isAboutRequest: true,
+    firstCheck: ({ reporter }) => `Compare method, host, HTTP version and headers of the request with what ${reporter} accepts.`,
+  },
+  redirect: {
+    name: 'a redirect',
+    isAboutRequest: true,
+    firstCheck: ({ reporter }) => `Read where ${reporter} redirects to (\`curl -i\`), and compare that with the configured address.`,
+  },
+  'server-error': {
+    name: 'a server error',
+    firstCheck: ({ reporter }) => `Look for the quoted error in the log or on the status page of ${reporter}.`,
   },
   'rate-limit': {
     name: 'a rate limit',

@@ -3,6 +3,7 @@ import { checksNamed } from '../../../testing/stored/checks-named.js';
 import { diagnosedRerun } from '../../../testing/stored/diagnosed.js';
 import { http, patched } from '../../../testing/stored/edits.js';
 import { classifyError } from './error-classes.js';
+import { fieldsInText } from './stated-error.js';
 
 it.each([
   ['[Errno -2] Name or service not known', 'name-resolution'],
@@ -15,9 +16,9 @@ it.each([
   ["Client.__init__() got an unexpected keyword argument 'proxies'", 'software'],
   ['All connection attempts failed', 'no-connection'],
   ['Connection error.', undefined],
-  ['Error code: 500 - 407 tokens', undefined],
+  ['Error code: 500 - 407 tokens', 'server-error'],
 ])('%s has the class %s', (words, errorClass) => {
-  expect(classifyError(words)).toBe(errorClass);
+  expect(classifyError(fieldsInText(words))).toBe(errorClass);
 });
 
 const checks = checksNamed('node-health', 'route-matrix');
@@ -52,4 +53,46 @@ it('all shared providers that reject their keys are one finding, and no identity
   expect(findingsWith('Error code: 401 - no', ['alpha', 'beta', 'gamma'])).toMatchObject([
     { id: 'provider-rejects-calls', fix: 'credentials', culprits: [{ level: 'alpha' }, { level: 'beta' }, { level: 'gamma' }] },
   ]);
+});
+
+it.each([
+  ["1114 (HY000): The table 't' is full", 'disk'],
+  ['1586 (23000): a number without a class', 'constraint'],
+  ["1105 (HY000): Column 'model' not found", undefined],
+  ["2003 (HY000): Can't connect to MySQL server (111 Connection refused)", 'no-connection'],
+  ['LOADING Redis is loading the dataset in memory', 'restarting'],
+  ["Error code: 429 - {'error': {'message': 'no', 'code': 'insufficient_quota'}}", 'quota'],
+  ['Error code: 400 - {"error":{"code":"context_length_exceeded"}}', 'too-large'],
+  ['Error code: 418 - tea', undefined],
+])('the codes of %s give the class %s', (text, errorClass) => {
+  expect(classifyError(fieldsInText(text))).toBe(errorClass);
+});
+
+it('a rejected parameter leads to the request, and not to an outage', () => {
+  const [finding] = findingsWith("Error code: 400 - {'error': {'message': 'No.', 'param': 'max_tokens'}}", ['alice-home']);
+  expect(finding).toMatchObject({ id: 'provider-rejects-calls', fix: null, firstCheck: expect.stringContaining('parameter max_tokens') });
+  expect(finding).not.toHaveProperty('likely');
+});
+
+it('an unknown error gets its quote and the log to read, and nothing else', () => {
+  const [finding] = findingsWith('Error code: 418 - short and stout', ['alice-home']);
+  expect(finding).toMatchObject({
+    fix: null,
+    firstCheck: expect.stringMatching(/^Look for the quoted error in the log of [\w -]+\.$/),
+    evidence: { quote: expect.stringContaining('short and stout') },
+  });
+  expect(finding).not.toHaveProperty('likely');
+});
+
+it('a login of the balancer is shown with its challenge, beside the response of a node', () => {
+  const headers = { 'content-type': 'text/html', server: 'nginx', 'www-authenticate': 'Basic realm="staff"' };
+  const login = patched(http({ balancer: true }), () => ({ status: 401, headers, body: '<title>401</title>' }));
+  const { findings } = diagnosedRerun({ checks, edits: [login] });
+  expect(findings).toMatchObject([
+    {
+      title: 'The balancer asks for a login of its own',
+      evidence: { quote: expect.stringContaining('WWW-Authenticate: Basic realm="staff"') },
+    },
+  ]);
+  expect(findings[0]?.evidence.facts.join()).toMatch(/HTTP 401 \S+ from the balancer or a proxy; on aisbf-\d: HTTP 200/);
 });

@@ -1,26 +1,45 @@
-import { omit, partition } from 'es-toolkit';
+import { maxBy, omit } from 'es-toolkit';
+import type { Author } from '../../contracts/author.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
-import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
+import { casesWithIds, didNotPass, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import type { FactorName } from '../../model/finding.js';
+import type { FactorName, Fix } from '../../model/finding.js';
 import { quoteResponses } from '../describe/quote-responses.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
-import { definitionOf } from '../findings/catalogue.js';
 import type { Claim } from '../rule.js';
+import { hasError } from '../specs/spec-cases.js';
+import { isSpecClaim } from '../specs/spec-claims.js';
 import { ERROR_ADVICE, type Parties } from './error-advice.js';
-import { errorTextOf, majorityErrorClass, type QuotedErrorClass, quotedStatusIn } from './error-classes.js';
+import { classifyError, type QuotedErrorClass } from './error-classes.js';
+import { errorTextOf, fieldsOf, majorityErrorClass, quotedStatusIn } from './stated-error.js';
+import { storeRepliesOf } from './store-replies.js';
 
-// Adds a quoted error message, and advice that fits it, to a claim (a proposed finding).
+/** The error that stands for the failures of a claim. */
+interface QuotedError {
+  readonly errorClass: QuotedErrorClass | 'unknown';
+  readonly words: string;
+  /** The line of evidence, for a claim that does not quote the words yet. */
+  readonly fact: string;
+  readonly parties: Parties;
+  readonly isRelayed: boolean;
+}
+
+const STORE_NAMES = { mysql: 'MySQL', redis: 'Redis' } as const;
 
 /**
  * Returns the error responses of the failed test cases that support a claim. There may be none, because the run skips the test cases of a
  * provider whose first chats fail. The errors of those first chats are then returned instead.
  */
-function errorsOf(view: RunView, { restsOn, explains, finding }: Claim): readonly ExchangeWithResponse[] {
-  // `restsOn` and `explains` both list ids of test cases: the evidence of the claim, and the failures that it explains.
-  const errorsOfCases = errorResponsesOf(view, casesWithIds(view, restsOn ?? explains).filter(isFailedCase));
-  if (errorsOfCases.length > 0) return errorsOfCases;
+function errorsOf(view: RunView, claim: Claim): readonly ExchangeWithResponse[] {
+  const { restsOn, explains, finding } = claim;
+  const errorsOfCases = errorResponsesOf(
+    view,
+    casesWithIds(view, restsOn ?? explains)
+      .filter(isFailedCase)
+      .filter(hasError),
+  );
+  if (errorsOfCases.length > 0 || isSpecClaim(claim)) return errorsOfCases;
   const suspected = (kind: FactorName): readonly string[] =>
     finding.culprits.filter((suspect) => suspect.factor === kind).map(({ level: name }) => name);
   const nodes = suspected('node');
@@ -39,59 +58,108 @@ function commonName(names: readonly (string | undefined)[]): string | undefined 
  * True if the nodes only relay a provider's error, which shows in an HTTP status quoted in the error text. In a proxy error, the quoted
  * status comes from the nodes' own outbound proxy instead.
  */
-const areRelayed = (errorClass: QuotedErrorClass, errors: readonly ExchangeWithResponse[]): boolean =>
+const areRelayed = (errorClass: QuotedError['errorClass'], errors: readonly ExchangeWithResponse[]): boolean =>
   errorClass !== 'proxy' && errors.every((error) => quotedStatusIn(errorTextOf(error)) > 0);
 
 /** Names who called whom, and who wrote the error message, for use in the advice. */
-function partiesOf(errorClass: QuotedErrorClass, errors: readonly ExchangeWithResponse[]): Parties {
+function partiesOf(errorClass: QuotedError['errorClass'], errors: readonly ExchangeWithResponse[]): Parties {
   const node = commonName(errors.map(({ request, http }) => request.factors.node ?? http.servedBy?.node)) ?? 'a node';
   const provider = commonName(errors.map(({ request }) => request.factors.provider));
   const target = 'the host in the error';
+  const fields = errors.map(fieldsOf);
   const authors = errors.map(({ reading }) => reading.author);
   const mainAuthor = authors.includes('provider') ? 'provider' : commonName(authors);
   switch (mainAuthor) {
     case 'provider': {
       const name = provider === undefined ? 'a provider' : `provider ${provider}`;
-      return { caller: node, target: `the endpoint of ${name}`, reporter: areRelayed(errorClass, errors) ? name : node };
+      return {
+        caller: node,
+        target: `the endpoint of ${name}`,
+        reporter: areRelayed(errorClass, errors) ? name : node,
+        param: commonName(fields.map(({ param }) => param)),
+      };
     }
     case 'store':
-      return { caller: node, target, reporter: 'MySQL or Redis' };
+      return { caller: node, target, reporter: commonName(fields.map(({ store }) => store && STORE_NAMES[store])) ?? node };
     case 'balancer':
-      return { caller: 'the balancer', target: 'a node', reporter: 'the balancer' };
+      return { caller: 'the balancer', target: 'a node', reporter: 'the balancer', isGateway: true };
     case 'proxy':
-      return { caller: `the proxy in front of ${node}`, target: node, reporter: `the proxy in front of ${node}` };
+      return { caller: `the proxy in front of ${node}`, target: node, reporter: `the proxy in front of ${node}`, isGateway: true };
     default:
       return { caller: node, target, reporter: node };
   }
 }
 
-/** Moves the facts that quote the error to the front, or adds such a fact. Reports show only the first few facts. */
-function withQuotationFirst(facts: readonly string[], errors: readonly ExchangeWithResponse[]): readonly string[] {
-  const quotation = mostFrequentResponse(errors)?.quotation ?? '';
-  const [quotingFacts, otherFacts] = partition(facts, (line) => line.includes(quotation));
-  return [...(quotingFacts.length > 0 ? quotingFacts : [`responses: ${quoteResponses(errors)}`]), ...otherFacts];
+const FACTOR_OF_AUTHOR: Readonly<Partial<Record<Author, FactorName>>> = {
+  provider: 'provider',
+  balancer: 'entry',
+  store: 'store',
+  node: 'node',
+};
+
+function errorOfResponses(view: RunView, claim: Claim): QuotedError | undefined {
+  const { adviceFits = 'any', finding } = claim;
+  // Where the cause is proven, the errors of other components are only its effects.
+  const isRelevant = ({ reading }: ExchangeWithResponse): boolean =>
+    (adviceFits !== 'any' && !finding.culprits.some(({ factor }) => factor === 'store')) ||
+    finding.culprits.some(({ factor }) => factor === FACTOR_OF_AUTHOR[reading.author]);
+  const responses = errorsOf(view, claim).filter(isRelevant);
+  const majority = majorityErrorClass(responses);
+  if (majority === undefined) return undefined;
+  const { id, errors } = majority;
+  const response = mostFrequentResponse(errors);
+  return {
+    errorClass: id,
+    words: response?.challenge ?? response?.quotation ?? `HTTP ${response?.status}`,
+    fact: `responses: ${quoteResponses(responses)}`,
+    parties: partiesOf(id, errors),
+    isRelayed: areRelayed(id, errors),
+  };
 }
 
-/**
- * Adds a quoted error response to a finding whose definition asks for that. The most common class of the errors, such as DNS or TLS, then
- * chooses the finding's likely causes and its first troubleshooting step (`firstCheck`).
- */
+function errorOfStore(view: RunView, { finding, restsOn, explains }: Claim): QuotedError | undefined {
+  const mayBeSuspected = (store: string | undefined): boolean =>
+    finding.culprits.every(({ factor, level }) => (factor === 'store' ? level === store : factor === 'setting' || factor === 'everything'));
+  const replies = storeRepliesOf(view, casesWithIds(view, restsOn ?? explains).filter(didNotPass)).filter(({ store }) =>
+    mayBeSuspected(store),
+  );
+  const [reply] = maxBy([...groupedBy(replies, ({ text }) => text).values()], (group) => group.length) ?? [];
+  if (reply?.store === undefined) return undefined;
+  const name = STORE_NAMES[reply.store];
+  return {
+    errorClass: classifyError(reply) ?? 'unknown',
+    words: reply.text,
+    fact: `${name} said: ${reply.text}`,
+    parties: { caller: 'this run', target: name, reporter: name },
+    isRelayed: false,
+  };
+}
+
+function adviceFor(
+  { errorClass, parties, isRelayed }: QuotedError,
+  fix: Fix | null,
+): Pick<Claim['finding'], 'firstCheck' | 'likely' | 'fix'> {
+  // That the infrastructure needs the fix follows from where requests fail. Every other fix is a statement about why.
+  const fixByPlace = fix === 'infrastructure' ? fix : null;
+  if (errorClass === 'unknown')
+    return { firstCheck: `Look for the quoted error in the log of ${isRelayed ? parties.caller : parties.reporter}.`, fix: fixByPlace };
+  const { firstCheck, likely, isInfrastructure, isAboutRequest } = ERROR_ADVICE[errorClass];
+  const advice = { ...(likely && { likely: likely(parties) }), firstCheck: firstCheck(parties) };
+  if (isInfrastructure && !isRelayed) return { ...advice, fix: 'infrastructure' };
+  return { ...advice, fix: isAboutRequest ? fixByPlace : fix };
+}
+
+/** Puts the failing component's own words first, and replaces advice that was not written for their class. */
 export function withQuotedError(view: RunView, claim: Claim): Claim {
-  if (definitionOf(claim.finding.id).followsQuotedError !== true) return claim;
-  const allErrors = errorsOf(view, claim);
-  const prevailing = majorityErrorClass(allErrors);
-  if (prevailing === undefined) return claim;
-  const { id: errorClass, errors } = prevailing;
-  const { firstCheck, likely, isInfrastructure } = ERROR_ADVICE[errorClass];
-  const parties = partiesOf(errorClass, errors);
+  const error = errorOfStore(view, claim) ?? errorOfResponses(view, claim);
+  if (error === undefined) return claim;
+  const { finding, adviceFits = 'any' } = claim;
+  const quote = finding.facts.find((fact) => fact.includes(error.words)) ?? error.fact;
+  const facts = [quote, ...finding.facts.filter((fact) => fact !== quote)];
+  const isFitting = adviceFits === 'any' || adviceFits.some((errorClass) => errorClass === error.errorClass);
   return {
     ...claim,
-    finding: {
-      ...omit(claim.finding, ['likely']),
-      ...(likely && { likely: likely(parties) }),
-      ...(isInfrastructure && !areRelayed(errorClass, errors) && { fix: 'infrastructure' }),
-      facts: withQuotationFirst(claim.finding.facts, allErrors),
-      firstCheck: firstCheck(parties),
-    },
+    quote,
+    finding: isFitting ? { ...finding, facts } : { ...omit(finding, ['likely']), ...adviceFor(error, finding.fix), facts },
   };
 }

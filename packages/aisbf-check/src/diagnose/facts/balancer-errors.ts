@@ -35,6 +35,7 @@ export const classifyNoUpstream = (errors: readonly ExchangeWithResponse[]): 'no
 /** The kind of error that the balancer returns. It decides what a finding tells the user to check first. */
 export type BalancerError =
   | 'unknown-path' // HTTP 404.
+  | 'own-login' // The balancer asks for credentials of its own.
   | 'no-upstream' // The balancer says that it has no node for the request.
   | 'no-upstream-after-wait' // The balancer says so after a constant delay.
   | 'own-page' // The balancer serves a page of its own in place of the API.
@@ -53,6 +54,7 @@ export function classifyBalancerErrors(
   const response = mostFrequentResponse(errors);
   const quotation = response?.quotation;
   if (response?.status === 404) return 'unknown-path';
+  if (response?.challenge !== undefined) return 'own-login';
   if (quotation !== undefined && NO_UPSTREAM.test(quotation)) return classifyNoUpstream(errors);
   const isNonJsonPage = response?.status === 200 && quotation !== undefined && !quotation.startsWith('{');
   if (isNonJsonPage) return 'own-page';

@@ -17,7 +17,8 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import { memoizePerObject } from '../../model/once.js';
-import { classifyError, errorTextOf, quotedStatusIn } from '../errors/error-classes.js';
+import { classifyError } from '../errors/error-classes.js';
+import { errorTextOf, quotedStatusIn } from '../errors/stated-error.js';
 import { decisiveExchange } from './gateway-responses.js';
 
 /**
@@ -94,7 +95,7 @@ function quotesProvider(view: RunView, chat: JudgedCase): boolean {
   const exchange = decisiveExchange(view, chat);
   if (exchange?.reading.author !== 'provider') return false;
   const message = errorTextOf(exchange);
-  return quotedStatusIn(message) > 0 || classifyError(message) !== undefined || message === 'Connection error.';
+  return quotedStatusIn(message) > 0 || classifyError({ text: message }) !== undefined || message === 'Connection error.';
 }
 
 /**

@@ -3,7 +3,8 @@ import type { Exchange, ExchangeWithResponse } from '../../contracts/exchange.js
 import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import { quotedStatusIn } from '../errors/error-classes.js';
+import { classifyError } from '../errors/error-classes.js';
+import { fieldsOf, quotedStatusIn } from '../errors/stated-error.js';
 import { exchangesWith } from './gateway-responses.js';
 import { brokenNodes } from './node-states.js';
 
@@ -43,26 +44,13 @@ export function commonStatusOf(failures: readonly Exchange[]): number | undefine
   return status !== 0 && others.length === 0 ? status : undefined;
 }
 
-/** These permanent causes are recognized by the provider's status or message. Retrying does not help with them. */
-const PERMANENT_CAUSES = [
-  { id: 'quota', status: 402, words: /insufficient[_ ](quota|balance|credits?|funds)|exceeded your current quota|credit balance/i },
-  { id: 'model', words: /model_not_found|model\b.{0,80}\b(not found|does not exist|decommissioned|deprecated|retired)/i },
-  // A wrong path gets the same status as an unknown model.
-  { id: 'not-found', status: 404 },
-  { id: 'key', status: 401, words: /(invalid|incorrect|expired)[_ ](x-)?api[_ -]key/i },
-  {
-    id: 'forbidden',
-    status: 403,
-    words: /unsupported_country|location is not supported|(account|organization).{0,20}(deactivated|suspended|disabled)/i,
-  },
-] as const;
+/** Retrying does not help with these errors. */
+const PERMANENT_CAUSES = ['quota', 'model', 'not-found', 'credentials', 'forbidden', 'bad-request', 'too-large', 'content-policy'] as const;
 
 /** Returns the permanent cause that all these failures name, if there is one. */
-export function commonPermanentCause(failures: readonly Exchange[]): (typeof PERMANENT_CAUSES)[number]['id'] | undefined {
-  if (failures.length === 0) return undefined;
-  const namesCause = (call: Exchange, cause: (typeof PERMANENT_CAUSES)[number]): boolean =>
-    ('status' in cause && providerStatusOf(call) === cause.status) || ('words' in cause && cause.words.test(call.reading.words));
-  return PERMANENT_CAUSES.find((cause) => failures.every((call) => namesCause(call, cause)))?.id;
+export function commonPermanentCause(failures: readonly Exchange[]): (typeof PERMANENT_CAUSES)[number] | undefined {
+  const [errorClass, ...others] = unique(failures.map((call) => classifyError(fieldsOf(call))));
+  return others.length === 0 ? PERMANENT_CAUSES.find((cause) => cause === errorClass) : undefined;
 }
 
 export const modelsOf = (calls: readonly ExchangeWithResponse[]): readonly string[] =>

@@ -56,8 +56,7 @@ export const failuresCorrelateWithEntry = {
         'Send a request with {suspect} that does not involve {rival}: if it fails, the problem is {suspect}; if it works, it is {rival}.',
     },
   },
-  // The kind of error in the responses may replace `firstCheck` with a more specific first step.
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithIdentity = {
@@ -72,7 +71,7 @@ export const failuresCorrelateWithIdentity = {
     'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error for requests of {suspect}' },
     tied: tiedWithRival('identity', 'identities'),
   },
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithNode = {
@@ -90,7 +89,7 @@ export const failuresCorrelateWithNode = {
     },
     tied: tiedWithRival('node', 'nodes'),
   },
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 /** Requests fail only for a combination of 2 components, such as one identity on one node. */
@@ -115,7 +114,7 @@ export const failuresCorrelateWithPair = {
     vantage: { layer: 'network', symptom: null },
     'vantage-tied': { ...TIED_PAIR, layer: 'network', symptom: null },
   },
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithProvider = {
@@ -130,7 +129,7 @@ export const failuresCorrelateWithProvider = {
     'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error in chats over {suspect}' },
     tied: tiedWithRival('provider', 'providers'),
   },
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 export const failuresCorrelateWithRoute = {
@@ -145,7 +144,7 @@ export const failuresCorrelateWithRoute = {
     'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error on route {suspect}' },
     tied: tiedWithRival('route', 'routes'),
   },
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 /** A store is the shared MySQL or Redis. */
@@ -162,7 +161,7 @@ export const failuresCorrelateWithStore = {
     redis: { layer: 'cache' },
     'redis-tied': { title: 'Failures correlate with {suspect} (or {rivals})', layer: 'cache' },
   },
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 /** A vantage point is a machine from which the cluster was probed. */
@@ -198,7 +197,7 @@ export const everythingFails = {
     'no-response': { layer: 'network', fix: 'infrastructure' },
     'server-error': SERVER_ERROR,
   },
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 export const unattributed = {
@@ -212,7 +211,7 @@ export const unattributed = {
   variants: {
     'one-failure': { title: '1 failure in {checks} does not correlate with any component' },
   },
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 export const requestsFail = {
@@ -241,5 +240,5 @@ export const requestsFail = {
     'by-rate': { firstCheck: 'Look for a rate limit at {suspect}, or in a firewall on the link to it.' },
     'after-idling': { firstCheck: 'Compare the idle timeouts at both ends of the link to {suspect}.' },
   },
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;

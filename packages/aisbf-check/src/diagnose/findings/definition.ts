@@ -2,6 +2,7 @@ import type { ResultCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { AttributionKind, Fix, Suspect, Symptom } from '../../model/finding.js';
 import type { Layer, Severity } from '../../model/test-case.js';
+import type { QuotedErrorClass } from '../errors/error-classes.js';
 import type { Claim } from '../rule.js';
 
 // The types with which findings are defined. A finding is a problem that the diagnosis reports. Its suspects are the blamed components.
@@ -37,6 +38,11 @@ export interface Wording {
   readonly firstCheck: Text;
   /** Two or three possible causes, the most likely first. A variant with its own title does not inherit the causes of its finding. */
   readonly likely?: readonly [PossibleCause, PossibleCause, PossibleCause?];
+  /**
+   * The classes of error for which `firstCheck` and `likely` are written. Any other error replaces them with the advice of its class.
+   * Default: `any`, for a finding whose cause is proven.
+   */
+  readonly adviceFits?: readonly QuotedErrorClass[] | 'any';
 }
 
 /** The kinds of component by which failures can be grouped. */
@@ -131,8 +137,6 @@ export interface FindingDefinition extends Wording {
   /** The values of the placeholders, for findings that `detect` makes. Rules pass their own values. */
   readonly values?: Readonly<Record<string, (match: Match) => string | undefined>>;
   readonly variants?: Readonly<Record<string, Variant>>;
-  /** True if the finding proves no cause. The kind of error in the responses, such as DNS or TLS, may then replace `firstCheck`. */
-  readonly followsQuotedError?: true;
   /** This finding is preferred to the findings with these ids, if they explain the same failures. */
   readonly outranks?: readonly string[];
 }

@@ -191,8 +191,7 @@ export const everyChatFails = {
       firstCheck: "Read a node's log for the error of one such chat; compare what was deployed or migrated last.",
     },
   },
-  // The kind of error that the chats got may replace `firstCheck` with a more specific one.
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 /** A vantage point, {from}, is one of several machines from which the cluster was tested. */

@@ -1,7 +1,7 @@
 import { directChats, failedWith, hasCode, isPassedCase, plural, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { errorResponseFacts } from '../describe/quote-responses.js';
-import { majorityErrorClass } from '../errors/error-classes.js';
+import { majorityErrorClass } from '../errors/stated-error.js';
 import { balancerReadsExplainedBy, isBlockedByOtherFailure } from '../facts/consequences.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
 import { brokenNodes, timedOut } from '../facts/node-states.js';
@@ -33,7 +33,8 @@ function variantFor(view: RunView, failures: readonly JudgedCase[]): 'server-err
   if (failures.every((testCase) => failedWith(testCase, 'internal-error'))) return 'server-error';
   if (failures.every(isSlowOrTimedOut)) return 'hangs';
   const errorClass = majorityErrorClass(errorResponsesOf(view, failures))?.id;
-  return errorClass === 'no-connection' || errorClass === 'api-key' ? errorClass : undefined;
+  if (errorClass === 'credentials') return 'api-key';
+  return errorClass === 'no-connection' ? errorClass : undefined;
 }
 
 /** All providers may have failed at once, so they are equally likely suspects (`aliased`). Internal errors of nodes rule that out. */

@@ -4,7 +4,7 @@ import type { NamedFinding } from '../describe/named-finding.js';
 import { errorResponseFacts, quoteResponses } from '../describe/quote-responses.js';
 import { joinAllNames } from '../describe/suspect-names.js';
 import { ERROR_ADVICE } from '../errors/error-advice.js';
-import { majorityErrorClass } from '../errors/error-classes.js';
+import { majorityErrorClass } from '../errors/stated-error.js';
 import type { ProviderStatus } from '../facts/controls.js';
 import { commonPermanentCause, commonStatusOf, failedCallsTo, isUsersProvider, modelsOf } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
@@ -37,7 +37,8 @@ function failureOf(view: RunView, group: readonly ProviderStatus[]) {
   const status = commonStatusOf(calls);
   const errorClass = majorityErrorClass(calls)?.id;
   // A failed connection is the usual failure of a provider, so the title does not name it.
-  const className = errorClass === undefined || errorClass === 'no-connection' ? undefined : ERROR_ADVICE[errorClass].name;
+  const className =
+    errorClass === undefined || errorClass === 'unknown' || errorClass === 'no-connection' ? undefined : ERROR_ADVICE[errorClass].name;
   const kind = {
     id: findingIdFor(group.flatMap(({ codes }) => codes)),
     cause: commonPermanentCause(calls),
@@ -65,10 +66,12 @@ function rejectionFinding({ error = 'an error', isUserOwned }: FailureKind, caus
       return { id, variant: 'model' };
     case 'not-found':
       return { id, variant: 'not-found', values: { configuration: isUserOwned ? 'the table user_providers' : 'providers.json' } };
-    case 'key':
+    case 'credentials':
       return { id, variant: isUserOwned ? 'stored-key' : 'key' };
     case 'forbidden':
       return { id, variant: 'forbidden', values: { error } };
+    default:
+      return { id, variant: 'request', values: { error } };
   }
 }
 

@@ -4,7 +4,7 @@ import { failedWith, isFailedCase, probedNodesOf, unique } from '../../judge/res
 import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { uncachedChatCommand } from '../describe/follow-up.js';
-import { providerControlsOf } from '../facts/controls.js';
+import { providerControlsOf, providerStatuses, streamControlsOf } from '../facts/controls.js';
 import { patternOfSeries, requestSeriesOfComponent } from '../facts/failure-patterns.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
 import { brokenNodes } from '../facts/node-states.js';
@@ -57,6 +57,9 @@ function mayBeRetried(failure: Exchange, later: readonly Exchange[]): boolean {
   return failure.request.chat?.stream === true && slowCompletions > 1;
 }
 
+const failsEveryStream = (view: RunView, provider: string): boolean =>
+  providerStatuses(streamControlsOf(view)).some((status) => status.provider === provider && status.working.length === 0);
+
 function claimFor(view: RunView, provider: string): readonly Claim[] {
   // The series holds all requests to the provider, in order.
   const series = requestSeriesOfComponent(view, 'provider', provider);
@@ -72,6 +75,9 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   const failingNodes = unique([...nodesIn(failures), ...nodesWithFailover(view, provider)]);
   const alsoCompletesOnFailingNode = failingNodes.some((node) => nodesIn(completed).includes(node));
   const providerReturnedErrors = failures.every((call) => providerStatusOf(call) >= 500 || providerStatusOf(call) === 429);
+  // If no stream completed, the failures follow the kind of request and not time. One server error may still be chance.
+  const failsOnlyStreams = failures.every(({ request }) => request.chat?.stream === true) && failsEveryStream(view, provider);
+  if (failsOnlyStreams && (failures.length > 1 || !providerReturnedErrors)) return [];
   const isOverloaded = failures.every(({ reading }) => OVERLOADED.test(reading.words));
   // Each sign points to the provider. A single one also fits a fault in one node's link or key, so two are needed.
   const signs = [failingNodes.length > 1, alsoCompletesOnFailingNode, providerReturnedErrors, isOverloaded];

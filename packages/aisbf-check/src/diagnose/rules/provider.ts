@@ -4,6 +4,7 @@ import { errorResponseFacts } from '../describe/quote-responses.js';
 import { type ProviderStatus, providerControlsOf, providerStatuses, separateOverpriced, streamControlsOf } from '../facts/controls.js';
 import { brokenNodes } from '../facts/node-states.js';
 import { isOwnError } from '../facts/own-error.js';
+import { failedCallsTo } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
@@ -27,8 +28,9 @@ function overpricedClaim(view: RunView, claim: Claim): Claim {
 
 /** Builds the claim for a provider whose plain chats complete, but whose streams fail through every probed node. */
 function streamClaim(view: RunView, status: ProviderStatus): Claim {
+  const isRejected = failedCallsTo(view, status.provider).some(({ request }) => request.chat?.stream === true);
   return makeClaim('provider', {
-    finding: { id: 'provider-malformed-responses', variant: 'streams' },
+    finding: { id: 'provider-malformed-responses', variant: 'streams', refinement: isRejected ? 'rejected-streams' : undefined },
     suspects: [providerSuspect(status.provider)],
     facts: [
       `streams of ${status.provider} fail through ${plural(status.failing.length, 'node')} and complete through none (${codeList(status.codes)}); its plain chats complete`,

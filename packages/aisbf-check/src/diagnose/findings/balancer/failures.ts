@@ -28,7 +28,7 @@ import { showsWhetherNodeResponds } from '../../facts/node-states.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
 import { suggestResendingChat } from '../next-commands.js';
-import { failingStreamsWording, noUpstreamAfterWaitWording, noUpstreamWording } from './likely-causes.js';
+import { failingStreamsWording, noUpstreamAfterWaitWording, noUpstreamWording, UPSTREAM_ERRORS } from './likely-causes.js';
 
 // Defines the findings for a balancer that is unreachable, or that fails requests which the nodes serve.
 // `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
@@ -88,6 +88,7 @@ export const balancerFails = {
   layer: 'balancer',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
+  adviceFits: UPSTREAM_ERRORS,
   firstCheck: "Read the balancer's error log at one failing request: which upstream did it choose?",
   detect: {
     component: 'balancer',
@@ -126,9 +127,9 @@ export const balancerFails = {
     rejects: {
       title: "Every request from here is rejected at the balancer's address",
       symptom: null,
-
+      adviceFits: ['forbidden'],
       firstCheck:
-        "Send one of the requests from an application's machine: if it passes there, a rule (allowed addresses, web application firewall) blocks this machine or its requests. If not, the balancer demands a login of its own.",
+        "Send one of the requests from an application's machine: if it passes there, a rule (allowed addresses, web application firewall) blocks this machine or its requests. If not, the rule blocks applications too.",
     },
     'changes-requests': {
       when: (match) => !someTrafficPasses(match) && shareOfNodeErrors(match.view) > MIN_SHARE_OF_NODE_ERRORS,
@@ -156,16 +157,20 @@ export const balancerFails = {
     redirects: {
       when: ({ view }) => balancerRedirect(view)?.isMoved === true,
       title: 'The balancer redirects requests to another address',
+      adviceFits: 'any',
       firstCheck: 'Set `entry.url` to {address}, and let applications use it: after a redirect most clients send a POST as a GET.',
     },
     'unknown-path': {
       refinesWhen: (match) => errorKindOf(match) === 'unknown-path',
+      adviceFits: 'any',
       firstCheck:
         "Compare the path in `entry.url` with the one that applications use, then the balancer's rules that match or rewrite paths.",
     },
+    'own-login': { refinesWhen: (match) => errorKindOf(match) === 'own-login', title: 'The balancer asks for a login of its own' },
     login: {
       when: ({ view }) => balancerRedirect(view)?.isMoved === false,
       title: 'The balancer redirects API requests to a login or another page',
+      adviceFits: 'any',
       firstCheck: 'Open {address}. If it is a login, exempt the API from it: applications send a token, not a session.',
     },
     'no-upstream': { refinesWhen: (match) => errorKindOf(match) === 'no-upstream', ...noUpstreamWording },
@@ -178,6 +183,7 @@ export const balancerFails = {
     'one-path': {
       refinesWhen: (match) => errorKindOf(match) === 'one-path',
       title: 'Requests below one path fail through the balancer only',
+      adviceFits: [...UPSTREAM_ERRORS, 'forbidden', 'redirect'],
       firstCheck: "List the balancer's rules for the quoted path: which one wins, and to which upstream does it lead?",
     },
     streams: { refinesWhen: (match) => errorKindOf(match) === 'streams', ...failingStreamsWording },

@@ -5,6 +5,7 @@ import {
   noUpstreamAfterWaitWording,
   noUpstreamWording,
   PROXY_BEHIND_BALANCER,
+  UPSTREAM_ERRORS,
 } from './likely-causes.js';
 
 // Defines the findings for errors that the balancer generates itself: gateway errors, rate limits and time-outs.
@@ -26,6 +27,7 @@ export const balancerReturnsErrors = {
   layer: 'balancer',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
+  adviceFits: UPSTREAM_ERRORS,
   firstCheck: "Read the balancer's error log at one of these errors: which upstream did it choose, and what went wrong there?",
   outranks: ['balancer-fails'],
   variants: {
@@ -48,6 +50,7 @@ export const balancerReturnsErrors = {
         PROXY_BEHIND_BALANCER,
       ],
       symptom: null,
+      adviceFits: ['forbidden', 'not-found'],
       firstCheck:
         'Look for a rule of the balancer that matches the rejected requests: allowed paths and methods, addresses, a web application firewall.',
     },

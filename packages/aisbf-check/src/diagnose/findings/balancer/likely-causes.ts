@@ -28,6 +28,9 @@ const NO_ROUTE: PossibleCause = {
   check: "send GET / from the balancer's machine to the upstream addresses in its configuration",
 };
 
+/** A gateway reports these errors if its upstream fails. */
+export const UPSTREAM_ERRORS = ['server-error', 'timeout', 'no-connection', 'broken-connection'] as const;
+
 const NO_UPSTREAM_CHECK =
   "Read the balancer's statistics: has it ejected nodes, or is its queue full? A health check of /health without a token gets 401.";
 
@@ -40,6 +43,7 @@ export const noUpstreamAfterWaitWording: Variant = { firstCheck: NO_UPSTREAM_CHE
 export const failingStreamsWording = {
   title: 'Every stream fails through the balancer, and other chats pass',
   symptom: null,
+  adviceFits: [...UPSTREAM_ERRORS, 'protocol', 'forbidden'],
   firstCheck:
     'Check whether the balancer passes chunked responses and `text/event-stream` (nginx: `proxy_http_version 1.1`), and whether a filter needs the whole body.',
 } as const satisfies Variant;

@@ -78,6 +78,7 @@ export const cacheUnreachable = {
   layer: 'cache',
   symptom: null,
   fix: 'infrastructure',
+  adviceFits: [],
   firstCheck: "Check whether Redis runs and accepts connections from the nodes' machines and from here.",
   detect: {
     component: 'redis',
@@ -130,12 +131,14 @@ export const cacheUnreachable = {
       when: ({ failures }) => failures.some(isRedisClusterError),
       next: suggestRedisCli('CLUSTER INFO'),
       title: 'The shared Redis is a Redis Cluster and rejects commands',
+      adviceFits: 'any',
       firstCheck:
         'Run `redis-cli CLUSTER INFO`. AISBF cannot use a Redis Cluster: move the nodes and redis.url to a Redis without cluster mode.',
     },
     'connection-limit': {
       when: ({ failures }) => failures.some((testCase) => storeErrorMatches(testCase, /max number of clients/)),
       title: 'The shared Redis accepts no more connections',
+      adviceFits: 'any',
       firstCheck: 'See who holds the connections (`CLIENT LIST`), and compare their number with `maxclients`.',
     },
     'in-part': {
@@ -147,6 +150,7 @@ export const cacheUnreachable = {
     },
     'rejects-everybody': {
       title: 'The shared Redis rejects this run, and probably the nodes too',
+      adviceFits: 'any',
       firstCheck:
         "Did Redis get a new password, ACL or TLS? Compare it with both `redis_password` settings in the nodes' aisbf.json, then with redis.url.",
       detect: {

@@ -30,6 +30,7 @@ export const cacheRefusesWrites = {
   layer: 'cache',
   symptom: null,
   fix: 'infrastructure',
+  adviceFits: [],
   firstCheck: 'Run `redis-cli INFO`: role, used_memory against maxmemory, and the state of the last save.',
   detect: {
     component: 'redis',
@@ -49,24 +50,28 @@ export const cacheRefusesWrites = {
       when: someFailureHasData('cause', 'full'),
       next: suggestRedisCli('INFO memory'),
       title: 'The shared Redis is full and refuses writes',
+      adviceFits: 'any',
       firstCheck: 'Run `redis-cli INFO memory`: used_memory has reached maxmemory, and maxmemory_policy is noeviction.',
     },
     'read-only': {
       when: someFailureHasData('cause', 'read-only'),
       next: suggestRedisCli('INFO replication'),
       title: 'The shared Redis is a read-only replica',
+      adviceFits: 'any',
       firstCheck: 'Run `redis-cli INFO replication`: which server is the primary now, and do the nodes write to that one?',
     },
     'cannot-save': {
       when: someFailureHasData('cause', 'cannot-save'),
       next: suggestRedisCli('INFO persistence'),
       title: 'The shared Redis refuses writes because it cannot save to disk',
+      adviceFits: 'any',
       firstCheck: 'Run `redis-cli INFO persistence`, and check space and permissions of the folder of its dump file.',
     },
     cluster: {
       when: someFailureHasData('cause', 'cluster'),
       next: suggestRedisCli('CLUSTER INFO'),
       title: 'The shared Redis is a Redis Cluster, which AISBF cannot use',
+      adviceFits: 'any',
       firstCheck:
         'Run `redis-cli CLUSTER INFO`. AISBF needs one server that holds all keys: move the nodes and redis.url to a Redis without cluster mode.',
     },

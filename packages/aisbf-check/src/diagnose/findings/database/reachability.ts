@@ -131,6 +131,7 @@ export const databaseUnreachable = {
   layer: 'database',
   symptom: null,
   fix: 'infrastructure',
+  adviceFits: [],
   firstCheck: "Check whether MySQL runs and accepts connections from the nodes' machines and from here.",
   detect: {
     component: 'mysql',
@@ -169,19 +170,23 @@ export const databaseUnreachable = {
     // A variant with `refinesWhen` is applied last, after the variants with `when`.
     galera: {
       refinesWhen: serverSaid(/WSREP/),
+      adviceFits: 'any',
       firstCheck: "Run `SHOW STATUS LIKE 'wsrep%'` on this Galera node: is it ready, and part of the primary component?",
     },
     'no-backend': {
       refinesWhen: serverSaid(/reaching hostgroup/),
+      adviceFits: 'any',
       firstCheck: 'In the admin interface of ProxySQL, read `runtime_mysql_servers`: is any server of this hostgroup online?',
     },
     'host-blocked': {
       refinesWhen: serverSaid(/many connection errors/),
+      adviceFits: 'any',
       firstCheck: 'Find what breaks off connections from this host (often a TCP health check), then run `mysqladmin flush-hosts`.',
     },
     intermittent: {
       when: ({ view }) => isMysqlIntermittent(view),
       title: 'The shared MySQL fails intermittently',
+      adviceFits: ['interrupted', 'restarting'],
       firstCheck:
         'Look for the quoted error in the log of MySQL, or of the proxy in front of it: does it restart, fail over, or end connections?',
     },
@@ -196,6 +201,7 @@ export const nodeCannotReachDatabase = {
   layer: 'node',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
+  adviceFits: ['no-connection', 'timeout'],
   firstCheck: 'From the machine of {suspect}, open a connection to the database host of its aisbf.json: name, port, firewall, account.',
   detect: {
     component: 'node',
@@ -232,6 +238,7 @@ export const noNodeReachesDatabase = {
   layer: 'network',
   symptom: null,
   fix: 'infrastructure',
+  adviceFits: ['no-connection', 'timeout'],
   firstCheck:
     'From the machine of {node}, open a connection to the database host of its aisbf.json: name, port, firewall, account, connections in use.',
   detect: {

@@ -162,6 +162,7 @@ export const databaseReadOnly = {
   layer: 'database',
   symptom: 'change-not-visible',
   fix: 'infrastructure',
+  adviceFits: ['read-only'],
   firstCheck:
     "Compare the host in the nodes' aisbf.json with the server that is the primary now. After a failover the former primary stays read-only.",
   outranks: ['no-node-uses-the-database'],

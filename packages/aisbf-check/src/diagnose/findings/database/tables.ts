@@ -43,6 +43,7 @@ export const databaseTableUnusable = {
   layer: 'database',
   symptom: null,
   fix: 'infrastructure',
+  adviceFits: ['damaged-table'],
   firstCheck: 'Run `CHECK TABLE {tables}`, and look for the quoted error in the log of MySQL.',
   detect: {
     component: 'mysql',

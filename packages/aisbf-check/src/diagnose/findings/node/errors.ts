@@ -11,6 +11,7 @@ import { failsRepeatedly, passesOnSomeNode } from '../../facts/node-comparisons.
 import { hasOneNode, isOnNodeWithoutAuth } from '../../facts/node-of-case.js';
 import { nodesFailingEveryChat, showsWhetherNodeResponds } from '../../facts/node-states.js';
 import { providerSuspect } from '../../facts/suspects.js';
+import { UPSTREAM_ERRORS } from '../balancer/likely-causes.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import {
   affectedBalancerReads,
@@ -139,8 +140,7 @@ export const nodeCompletionsFail = {
       rivals: ({ failures, suspects }) => [[...suspects, ...distinctValues(failures, providerOf).map(providerSuspect)]],
     },
   },
-  // The kind of error that the chats got may replace `firstCheck` with a more specific one.
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 export const nodeListingFails = {
@@ -173,7 +173,7 @@ export const nodeListingFails = {
     },
   },
   values: { listing: (match) => requestPaths(match)[0] },
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 export const nodeMisdeliversResponses = {
@@ -219,6 +219,7 @@ export const nodeProxyReturnsErrors = {
   layer: 'node',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
+  adviceFits: [...UPSTREAM_ERRORS, 'forbidden', 'not-found'],
   firstCheck: 'Read the error log of the proxy in front of {suspect} (sidecar, nginx on its machine) at one of these errors.',
   variants: {
     'replaces-pages': {
@@ -226,6 +227,7 @@ export const nodeProxyReturnsErrors = {
         one: 'A proxy in front of {suspect} replaces its error responses',
         several: 'Proxies in front of {suspects} replace their error responses',
       },
+      adviceFits: 'any',
       firstCheck:
         "Switch the proxy's own error pages off for the API (nginx: `proxy_intercept_errors off`): clients need the JSON of the node.",
     },
@@ -235,6 +237,7 @@ export const nodeProxyReturnsErrors = {
       layer: null,
       symptom: null,
       fix: 'harness',
+      adviceFits: 'any',
       firstCheck: "Chats reach every node. To test the rest, declare the nodes' own ports, or open these paths to this machine: {paths}.",
     },
     'every-node': {
@@ -256,6 +259,7 @@ export const nodeProxyReturnsErrors = {
         one: '{suspect} requires a client certificate that this run lacks',
         all: 'The nodes require a client certificate that this run lacks',
       },
+      adviceFits: 'any',
       firstCheck: 'Compare the client certificate under `tls` in the cluster file with the one that the balancer presents to the nodes.',
     },
   },

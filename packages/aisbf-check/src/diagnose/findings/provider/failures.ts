@@ -47,8 +47,7 @@ export const providerDown = {
       },
     },
   },
-  // The kind of error in the responses may replace `firstCheck` with a more specific first step.
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 /** A provider fails, but its rotations still work. A rotation is a route that spreads chats over several providers, its members. */
@@ -71,7 +70,7 @@ export const providerDownCovered = {
     },
     'called-directly-with-error': { ...NAMED_ERROR_VARIANT, severity: 'error' },
   },
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 const CAUSES_OF_SOME_FAILED_CALLS = [
@@ -108,7 +107,7 @@ export const providerIntermittent = {
       firstCheck: LINK_ADVICE,
     },
   },
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 export const providerMalformedResponses = {
@@ -134,9 +133,11 @@ export const providerMalformedResponses = {
         "Send one request to the provider's endpoint itself and read the raw response. A rotation does not move on from an empty completion.",
     },
     streams: {
-      title: 'Streams of provider {suspect} are truncated on every node',
+      title: 'Streams of provider {suspect} end early; its plain chats complete',
+      adviceFits: ['broken-connection', 'timeout', 'server-error'],
       firstCheck: "Request a stream from the provider's endpoint itself and read the raw response to its end.",
     },
+    'rejected-streams': { title: 'Streams of provider {suspect} fail; its plain chats complete' },
   },
 } as const satisfies FindingDefinition;
 
@@ -148,5 +149,5 @@ export const providerProbeFails = {
   symptom: null,
   fix: null,
   firstCheck: "Read a node's log for one such chat. It shows whether the node or {suspect} made the error.",
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;

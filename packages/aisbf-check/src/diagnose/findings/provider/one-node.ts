@@ -24,8 +24,7 @@ export const nodeCannotReachProvider = {
         "Time the same request to the endpoint of {provider} with curl, from {node}'s machine and from another node's. If only {node} is slow, compare their DNS, proxies and routes.",
     },
   },
-  // The kind of error that the calls got may replace `firstCheck` with a more specific one.
-  followsQuotedError: true,
+  adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
 export const nodeDisabledProvider = {

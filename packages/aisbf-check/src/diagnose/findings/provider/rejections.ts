@@ -73,6 +73,12 @@ export const providerRejectsCalls = {
           'Look at the stored keys of {suspects} in the table user_providers: did a migration, a restore or a new encryption key spoil all of them?',
       },
     },
+    request: {
+      title: { one: 'Provider {suspect} rejects the request with {error}', several: '{suspects} reject the request with {error}' },
+      fix: null,
+      firstCheck: 'Compare the request with what the quoted error of {suspects} asks for.',
+      adviceFits: [],
+    },
     forbidden: {
       title: providerCallsTitle('are denied with {error}'),
       likely: [

@@ -7,7 +7,7 @@ import { suspectsLocationPhrase } from '../../describe/counts-sentence.js';
 import type { NamedFinding } from '../../describe/named-finding.js';
 import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { joinNamesShort } from '../../describe/suspect-names.js';
-import { isBareServerError } from '../../errors/error-classes.js';
+import { isBareServerError } from '../../errors/stated-error.js';
 import { errorResponsesOf } from '../../facts/error-responses.js';
 import { countedFactors } from '../../facts/factors.js';
 import { providerSuspect } from '../../facts/suspects.js';

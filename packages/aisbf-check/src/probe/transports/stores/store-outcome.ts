@@ -133,5 +133,6 @@ export const outcomeOfStoreError = (thrown: unknown, setting: string): Outcome =
   message: describeThrown(thrown),
   // Only MySQL's error numbers are recorded. The operating system's error numbers are negative.
   ...(errnoOf(thrown) > 0 ? { errorNumber: errnoOf(thrown) } : {}),
+  ...(thrown instanceof Error && 'sqlState' in thrown && typeof thrown.sqlState === 'string' && { sqlState: thrown.sqlState }),
   setting,
 });

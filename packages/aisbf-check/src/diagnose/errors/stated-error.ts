@@ -1,0 +1,74 @@
+import type { Exchange } from '../../contracts/exchange.js';
+import { storeReplyIn } from '../../contracts/store-errors.js';
+import { unique } from '../../judge/result-queries.js';
+import { classifyError, type ErrorFields, type QuotedErrorClass } from './error-classes.js';
+
+/** Matches a provider's status as a node quotes it: `Error code: 404 - ...`, `Client error '404 Not Found' for url ...`, `... error (404)`. */
+const QUOTED_STATUS = /(?:Error code: |(?:(?:Client|Server) error|Redirect response) '|error \()(\d{3})/;
+
+/** The client library httpx appends this link to every status that it reports. */
+const HELP_LINK = /\s*For more information check: \S+$/;
+
+/** Nodes return these messages for many different causes, so such a message neither supports nor contradicts a class. */
+const VAGUE_MESSAGES = [
+  /^$/,
+  /^(Internal Server Error|Connection error\.|Provider temporarily unavailable|All autoselect models failed)$/,
+  /\(char \d+\)$/, // Python ends the message of a JSON syntax error with its position.
+  /^No valid JSON/,
+  /:$/, // The reason after the colon is empty.
+];
+
+/** Returns the error message of a response. If a node tried several providers in turn, this is the error of the last attempt. */
+export function errorTextOf({ reading }: Exchange): string {
+  const { lastError, streamError } = reading.meaning;
+  return (lastError ?? streamError ?? reading.words).replace(HELP_LINK, '');
+}
+
+/** Returns the provider's HTTP status that a node's error message quotes, or 0 if it quotes none. */
+export const quotedStatusIn = (text: string): number => Number(QUOTED_STATUS.exec(text)?.[1] ?? 0);
+
+/** A node quotes an OpenAI error object as JSON or as a Python dictionary, and may cut it off. */
+const quotedField = (text: string, name: string): string | undefined => new RegExp(`["']${name}["']: ?["']([^"']+)["']`).exec(text)?.[1];
+
+/** Reads the fields of an error that a node passes on as text. */
+export function fieldsInText(text: string): ErrorFields {
+  const codes = ['code', 'type'].flatMap((name) => quotedField(text, name) ?? []);
+  return { text, status: quotedStatusIn(text), codes, param: quotedField(text, 'param'), ...storeReplyIn(text) };
+}
+
+export function fieldsOf(exchange: Exchange): ErrorFields {
+  const fields = fieldsInText(errorTextOf(exchange));
+  return exchange.reading.isFromGateway ? { ...fields, status: exchange.reading.status } : fields;
+}
+
+/**
+ * What a response says about the reason of a failure.
+ * - `unknown`: it gives a reason that has no class
+ * - `vague`: it gives none
+ * - `no-error`: it is a page or a regular rejection of a node, which the finding interprets itself
+ */
+type Reason = QuotedErrorClass | 'unknown' | 'vague' | 'no-error';
+
+function reasonOf(exchange: Exchange): Reason {
+  const { isFromGateway, status = 0, author, meaning } = exchange.reading;
+  const fields = fieldsOf(exchange);
+  // A node's response looks like a gateway's once it is cut off.
+  if (isFromGateway) return status < 300 || exchange.http?.incomplete === true ? 'no-error' : (classifyError(fields) ?? 'unknown');
+  const isSummary = meaning.code === 'all-providers-failed' && meaning.lastError === undefined;
+  if (isSummary || VAGUE_MESSAGES.some((pattern) => pattern.test(fields.text))) return 'vague';
+  const isError = status === 500 || (author === 'provider' && status >= 400) || (meaning.lastError ?? meaning.streamError) !== undefined;
+  return isError ? (classifyError(fields) ?? 'unknown') : 'no-error';
+}
+
+/** Returns the class that most errors with a reason have, with those errors. Returns undefined if no class has a majority. */
+export function majorityErrorClass<Error extends Exchange>(
+  errors: readonly Error[],
+): { readonly id: QuotedErrorClass | 'unknown'; readonly errors: readonly Error[] } | undefined {
+  const reasons = errors.map(reasonOf);
+  const specific = reasons.filter((reason) => reason !== 'vague');
+  const id = unique(specific).find((candidate) => specific.filter((reason) => reason === candidate).length > specific.length / 2);
+  return id === undefined || id === 'no-error' ? undefined : { id, errors: errors.filter((_, index) => reasons[index] === id) };
+}
+
+/** True for the response that a node sends after an uncaught exception. The reason is only in the node's log. */
+export const isBareServerError = ({ http }: Exchange): boolean => http?.status === 500 && http.body.trim() === 'Internal Server Error';
