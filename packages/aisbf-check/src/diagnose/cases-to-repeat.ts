@@ -3,6 +3,7 @@ import { isFailedCase, providersOf } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Allowance } from '../model/effect.js';
+import { SPECS_CHECK } from '../model/spec.js';
 import { claimsByRules } from './diagnose.js';
 import { isProviderCode } from './facts/controls.js';
 import { neededStores } from './facts/needed-stores.js';
@@ -11,6 +12,7 @@ import { observationsOf } from './locate/cases/observations.js';
 import { attributionsOf, unexplainedCasesOf } from './locate/cases/remainder.js';
 import { informativeRequests } from './locate/next-requests.js';
 import { withoutSpecs } from './specs/spec-cases.js';
+import { testsToCompareOnMembers } from './specs/tests-to-compare.js';
 
 // Chooses test cases to run again, so that the diagnosis can decide between possible causes.
 
@@ -47,7 +49,9 @@ function hadRepeatWithoutResult({ record: { repeated = [] } }: RunView, { id, at
  * cause and fail under another. The list is empty if every cause is known, or if no repeat would add information.
  */
 export function casesToRepeat(run: RunView, checks: readonly Check[], { most: maxRequests, allow }: RepeatLimits): readonly CaseId[] {
-  // Specs, the user-defined tests, are never repeated.
+  const specsCheck = allow.includes('spends') ? checks.find(({ id }) => id === SPECS_CHECK) : undefined;
+  const specTests = specsCheck === undefined ? [] : testsToCompareOnMembers(run, specsCheck, maxRequests);
+  if (specTests.length > 0) return specTests;
   const view = withoutSpecs(run);
   const noneExplained = new Set<CaseId>();
   const hasFailuresToExplain = unexplainedCasesOf(view, noneExplained).length > 0;

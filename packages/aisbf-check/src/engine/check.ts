@@ -25,6 +25,8 @@ export interface CheckContext {
    * That version wrote rows for any declared user, and protected an environment only if its name was exactly `production`.
    */
   readonly legacyWrites?: true;
+  /** Set while a test case runs again, to tell the possible causes of a failure apart. */
+  readonly isRepetition?: true;
 }
 
 /** How many requests a test case sends, and how many of them are chat completions. */

@@ -18,7 +18,11 @@ const REPEAT_SUFFIX = / again-\d+$/;
 export const isRepeat = (key: string): boolean => REPEAT_SUFFIX.test(key);
 
 /** Returns the context for the nth repetition. Its new seed changes prompts and names, so no node has a cached response for them. */
-export const contextForRepetition = (ctx: CheckContext, nth: number): CheckContext => ({ ...ctx, seed: `${ctx.seed}-${nth}` });
+export const contextForRepetition = (ctx: CheckContext, nth: number): CheckContext => ({
+  ...ctx,
+  seed: `${ctx.seed}-${nth}`,
+  isRepetition: true,
+});
 
 /** Reads and chats may be repeated. A login form counts as a read but must not be repeated, because a node locks an account after 10 failures. */
 function isRepeatable(request: ProbeRequest): boolean {

@@ -43,6 +43,10 @@ export function repeatsOf(
 /** Combines a result with its repetitions. The test case passes only if every attempt passed. */
 export function withRepeats(testCase: JudgedCase, repeats: readonly TestResult[]): JudgedCase {
   if (repeats.length === 0 || !isConclusive(testCase.verdict)) return testCase;
+  // The repetition of a spec goes to the members of its route, so it is no further attempt.
+  const onMembers = repeats.find(({ data }) => 'passingMembers' in data);
+  if (onMembers !== undefined)
+    return { ...testCase, verdict: { ...testCase.verdict, data: { ...testCase.verdict.data, ...onMembers.data } } };
   const attemptResults = [testCase.verdict, ...repeats];
   const failures = attemptResults.filter(({ status }) => status === 'fail');
   return { ...testCase, verdict: failures[0] ?? testCase.verdict, attempts: { failed: failures.length, of: attemptResults.length } };

@@ -1,10 +1,11 @@
 import { mapValues, omit, pick } from 'es-toolkit';
 import { contractOf } from '../../contracts/registry.js';
+import { withoutRoute } from '../../diagnose/specs/equal-requests.js';
 import { warningsIn } from '../../diagnose/specs/unclear-specs.js';
 import type { Check } from '../../engine/check.js';
 import { judgeRecord } from '../../judge/judge.js';
 import { caseId } from '../../model/case-id.js';
-import { type SourceLocation, SPECS_CHECK, type Spec, type SpecStep, type SpecWarning } from '../../model/spec.js';
+import { type Action, type SourceLocation, SPECS_CHECK, type Spec, type SpecStep, type SpecWarning } from '../../model/spec.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Judged, RunRecord } from '../../record/events.js';
@@ -29,6 +30,7 @@ function createAliasGenerator(noun: string): (text: string) => string {
 /** Creates the aliases of one export. All runs of a merged record share them, so that a spec has the same number in each run. */
 const newAliases = () => ({
   spec: createAliasGenerator('spec'),
+  step: createAliasGenerator('step'),
   file: createAliasGenerator('file'),
   request: createAliasGenerator('request'),
   value: createAliasGenerator('value'),
@@ -40,14 +42,21 @@ const withoutText = ({ line, column }: SourceLocation): SourceLocation => ({ lin
 
 const withoutMessage = (warning: SpecWarning): SpecWarning => ({ ...warning, message: REMOVED });
 
-/** Anonymises one step of a spec. A chat keeps only its model, and any other action becomes `GET /`. */
-const anonymousStep = ({ action, at: location, ...step }: SpecStep): SpecStep => ({
+/** A chat keeps only its model, and any other action becomes `GET /`. The alias shows the diagnosis which steps are equal. */
+function anonymousAction({ action, expect }: SpecStep, alias: Aliases): Action {
+  const step = alias.step(JSON.stringify([withoutRoute(action), expect.map((assertion) => omit(assertion, ['at']))]));
+  return action.kind === 'chat'
+    ? { kind: 'chat', model: action.model, fields: { step } }
+    : { kind: 'request', method: 'GET', path: '/', query: { step } };
+}
+
+const anonymousStep = (step: SpecStep, alias: Aliases): SpecStep => ({
   // `as` is the identity that runs the step, and `on` is its target.
   ...pick(step, ['effect', 'as', 'on', 'withinMs', 'timeoutMs']),
-  action: action.kind === 'chat' ? { kind: 'chat', model: action.model, fields: {} } : { kind: 'request', method: 'GET', path: '/' },
+  action: anonymousAction(step, alias),
   expect: [],
   captures: [],
-  at: withoutText(location),
+  at: withoutText(step.at),
 });
 
 const anonymousSpec = (spec: Spec, alias: Aliases): Spec => ({
@@ -55,8 +64,8 @@ const anonymousSpec = (spec: Spec, alias: Aliases): Spec => ({
   name: alias.spec(spec.name),
   file: alias.file(spec.file),
   at: withoutText(spec.at),
-  steps: spec.steps.map(anonymousStep),
-  cleanup: spec.cleanup.map(anonymousStep),
+  steps: spec.steps.map((step) => anonymousStep(step, alias)),
+  cleanup: spec.cleanup.map((step) => anonymousStep(step, alias)),
   tags: [],
   ...(spec.skip === undefined ? {} : { skip: REMOVED }),
   ...(spec.warnings && { warnings: spec.warnings.map(withoutMessage) }),

@@ -1,8 +1,11 @@
 import type { FindingDefinition } from './definition.js';
 
-// Defines the findings for failed specs. A spec is a test that the user wrote: a request and the response that it expects.
-// This file holds only their texts and classification. Code elsewhere detects the problem, fills in the {placeholders}, and may pick one of the
-// `variants`, which overrides some fields. `firstCheck` is the first step for the user, and `fix` says which kind of change is needed.
+const droppedForOllama = <const Part extends string>(part: Part) =>
+  ({
+    firstCheck: `Nodes drop ${part} for the provider type ollama. Give {answerers} an OpenAI-compatible type and endpoint, or change the members of the route.`,
+  }) as const;
+
+const RELEASE_LIMITS = { tools: droppedForOllama('tools'), images: droppedForOllama('images') } as const;
 
 export const specFails = {
   id: 'spec-fails',
@@ -11,7 +14,9 @@ export const specFails = {
   layer: null,
   symptom: null,
   fix: null,
+  adviceFits: [],
   firstCheck: 'Compare the received response with that line of the spec. Either may be wrong.',
+  variants: RELEASE_LIMITS,
 } as const satisfies FindingDefinition;
 
 export const specUnclear = {
@@ -32,8 +37,29 @@ export const specFailsOnComponent = {
   layer: 'node',
   symptom: null,
   fix: 'infrastructure',
+  adviceFits: [],
   firstCheck: 'Compare the configuration, release and database of {suspects} with a node on which the spec passes.',
   variants: {
+    ...RELEASE_LIMITS,
+    cache: {
+      title: '{specsFail} with a cached response',
+      layer: 'cache',
+      symptom: 'stale-or-cross-environment-cache',
+      fix: null,
+      firstCheck:
+        'Find the cache whose key ignores how the two requests differ. If the spec still fails with `response_cache` switched off in aisbf.json, it is a proxy or the provider.',
+    },
+    'cache-key': {
+      firstCheck:
+        "The key of the nodes' response cache holds only the text of messages, and ignores images. Switch `response_cache` off in aisbf.json, or name each image in the text.",
+    },
+    'balancer-cache': {
+      title: "{specsFail} with the balancer's cache",
+      layer: 'balancer',
+      symptom: 'stale-or-cross-environment-cache',
+      firstCheck:
+        'Switch caching off for chats in the balancer, and in any gateway or CDN at its address. The nodes give each request its own answer.',
+    },
     differently: {
       title: '{specsFail} in another way on {suspects}',
       firstCheck: 'Compare the configuration, release and database of {suspects} with a node that accepts the request.',
@@ -59,16 +85,17 @@ export const specFailsOnComponent = {
       firstCheck: 'Compare the role, scope and own configuration of {suspects} with an identity for which the spec passes.',
     },
     provider: {
-      title: '{specsFail} with provider {suspects}',
+      title: { one: '{specsFail} with provider {suspects}', several: '{specsFail} with providers {suspects}' },
       layer: 'provider',
       fix: null,
-      firstCheck: 'Send the chat directly to {suspects}. If it fails there too, take that provider out of the route, or loosen the spec.',
+      firstCheck:
+        'Send the request to the endpoint of {suspects} itself. If it fails there too, change the model or the route. If not, the request is altered on its way.',
     },
     'provider-error': {
       title: '{specsFail} with an error of {suspects}',
       layer: 'provider',
       fix: null,
-      firstCheck: 'Read the quoted error. It shows whether {suspects} is down or rejects this request.',
+      firstCheck: "Look for the error of {suspects} in a node's log.",
     },
     'no-response': {
       title: '{specsFail}: no response from {suspects}',

@@ -13,7 +13,7 @@ import {
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { isTimeout } from '../../model/lost-connection.js';
-import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
+import { balancerSuspect, nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { isOnUnknownNode, nodesOfFailedStep } from './spec-cases.js';
 
 // A spec is a test that the user wrote. It consists of steps, and runs once for each identity and target. This file finds out which
@@ -26,7 +26,17 @@ export interface FailureScope {
    * - `differently`: the spec fails everywhere, but only these nodes reject the request
    * - `may-vary`: the spec fails only on these nodes, but that may be chance
    */
-  readonly kind: 'node' | 'differently' | 'may-vary' | 'identity' | 'provider' | 'provider-error' | 'balancer' | 'no-response';
+  readonly kind:
+    | 'node'
+    | 'differently'
+    | 'may-vary'
+    | 'identity'
+    | 'provider'
+    | 'provider-error'
+    | 'balancer'
+    | 'no-response'
+    | 'cache'
+    | 'balancer-cache';
   readonly suspects: readonly Suspect[];
   /** Other components that separate the failures from the passed tests just as well. */
   readonly rivals?: readonly (readonly Suspect[])[];
@@ -37,8 +47,6 @@ export interface ScopedFailures {
   readonly failures: readonly JudgedCase[];
   readonly scope: FailureScope | undefined;
 }
-
-const providerSuspect = (level: string): Suspect => ({ factor: 'provider', level });
 
 /**
  * Each failed step involves a pair of nodes: the node where its test began, and the node where the step ran.

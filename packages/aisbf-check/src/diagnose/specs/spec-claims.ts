@@ -5,16 +5,20 @@ import type { CaseId } from '../../model/case-id.js';
 import { suspectsName } from '../../model/fingerprint.js';
 import { repeatRequestCommand } from '../describe/failed-request.js';
 import { rerunDiagnoseCommand } from '../describe/follow-up.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
-import { type FailureScope, type ScopedFailures, scopesOf } from './failure-scope.js';
+import { answerFacts, cacheFacts, droppedPartOf } from './answer-facts.js';
+import { cachedResponseOf } from './cached-responses.js';
+import { possibleAnswerers } from './equal-requests.js';
+import type { FailureScope, ScopedFailures } from './failure-scope.js';
+import { scopesAcrossSpecs } from './scope-across-specs.js';
 import { casesBySpec, specOfCase } from './spec-cases.js';
-
-// A spec is a test that the user wrote. A scope names the components on which the failures of a spec depend.
-// `testCase.cell.part` is the name of a test case's spec.
 
 const RULE = 'specs';
 const MAX_FACTS = 4;
+/** A longer curl command, as for a long prompt, would fill the screen. */
+export const MAX_COMMAND_LENGTH = 800;
 /** The longest spec name that keeps a title within 70 characters, for titles without and with the name of a component. */
 const MAX_NAME_LENGTH = { alone: 57, withComponent: 26 } as const;
 
@@ -28,12 +32,15 @@ export const isSpecClaim = ({ rule }: Claim): boolean => rule === RULE;
 
 const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => unique(failures.flatMap(({ cell }) => cell.part ?? []));
 
+const locationOf = (testCase: JudgedCase): string => `${dataString(testCase, 'file')}:${dataNumber(testCase, 'line')}`;
+
+export const failureFact = (testCase: JudgedCase): string => `${locationOf(testCase)}: ${testCase.verdict.reason}`;
+
 /** Each failed line of a spec file gets one fact, with the first response as its example. */
 function factsOf(failures: readonly JudgedCase[]): readonly string[] {
-  const locationOf = (testCase: JudgedCase): string => `${dataString(testCase, 'file')}:${dataNumber(testCase, 'line')}`;
   const examples = uniqBy(failures, (testCase) => `${testCase.cell.part} ${locationOf(testCase)} ${testCase.verdict.code}`);
-  const facts = unique(examples.map((testCase) => `${locationOf(testCase)}: ${testCase.verdict.reason}`));
-  return facts.length <= MAX_FACTS ? facts : [...facts.slice(0, MAX_FACTS), `and ${facts.length - MAX_FACTS} more`];
+  const facts = unique(examples.map(failureFact));
+  return facts.length <= MAX_FACTS ? facts : [...facts.slice(0, MAX_FACTS), `${facts.length} expectations fail in all`];
 }
 
 /** Suggests a command that repeats the failed request if that is possible, and otherwise one that runs the whole spec again. */
@@ -46,19 +53,36 @@ function nextCommand(view: RunView, failures: readonly JudgedCase[]): string {
   const isRepeatable = request?.kind === 'http' && steps.length === 1 && request.effect !== 'mutates' && request.jar === undefined;
   const ranOnOneMachine = view.vantages === undefined;
   const command = isRepeatable && ranOnOneMachine ? repeatRequestCommand(view, request) : undefined;
-  return command ?? rerunDiagnoseCommand(view, { spec: testCase?.cell.part ?? '' });
+  return command !== undefined && command.length <= MAX_COMMAND_LENGTH
+    ? command
+    : rerunDiagnoseCommand(view, { spec: testCase?.cell.part ?? '' });
+}
+
+const isCache = (scope: FailureScope | undefined): boolean => scope?.kind === 'cache' || scope?.kind === 'balancer-cache';
+
+function factsOfScope(view: RunView, failures: readonly JudgedCase[], scope: FailureScope | undefined): readonly string[] {
+  if (isCache(scope)) return cacheFacts(view, failures);
+  return scope === undefined || scope.kind === 'provider' ? answerFacts(view, failures) : [];
+}
+
+/** Returns the variant for a limit of the release that explains all these failures. */
+function knownLimitOf(view: RunView, failures: readonly JudgedCase[], scope: FailureScope | undefined) {
+  if (scope?.kind === 'cache') return failures.every((failure) => cachedResponseOf(view, failure)?.isKnownLimit) ? 'cache-key' : undefined;
+  return scope === undefined || scope.kind === 'provider' ? droppedPartOf(view, failures) : undefined;
 }
 
 function claimFor(view: RunView, failures: readonly JudgedCase[], scope: FailureScope | undefined): Claim {
   const [name = '', ...otherNames] = specNamesOf(failures);
+  const limit = knownLimitOf(view, failures, scope);
+  const answerers = joinAllNames(unique(failures.flatMap(possibleAnswerers)));
   const commonFields = {
-    facts: factsOf(failures),
+    facts: [...factsOfScope(view, failures, scope), ...factsOf(failures)],
     next: nextCommand(view, failures),
     explains: failures,
     isHarmless: failures.every((testCase) => specOfCase(view, testCase)?.severity === 'warning'),
   };
   if (scope === undefined) {
-    const finding = { id: 'spec-fails', values: { name: shortened(name, MAX_NAME_LENGTH.alone) } } as const;
+    const finding = { id: 'spec-fails', variants: [limit], values: { name: shortened(name, MAX_NAME_LENGTH.alone), answerers } } as const;
     return makeClaim(RULE, { ...commonFields, finding, suspects: [{ factor: 'spec', level: name }] });
   }
   const titleStart =
@@ -66,15 +90,15 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
   const { kind, suspects, rivals = [] } = scope;
   const finding = {
     id: 'spec-fails-on-component',
-    variant: kind === 'node' ? undefined : kind,
-    values: { specsFail: titleStart },
+    variants: [kind, limit],
+    values: { specsFail: titleStart, answerers },
   } as const;
   // `aliased` means that the alternative suspects (`rivals`) fit the failures equally well.
   return makeClaim(RULE, { ...commonFields, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });
 }
 
 const groupKeyOf = ({ failures, scope }: ScopedFailures): string =>
-  scope === undefined ? `spec ${failures[0]?.cell.part}` : suspectsName(scope.suspects);
+  scope === undefined ? `spec ${failures[0]?.cell.part}` : `${isCache(scope)} ${suspectsName(scope.suspects)}`;
 
 /**
  * Returns claims (proposed findings) for the failures of the user's specs that no built-in rule explains. There is one claim for each
@@ -83,7 +107,7 @@ const groupKeyOf = ({ failures, scope }: ScopedFailures): string =>
 export function claimsForSpecs(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
   const scoped = [...casesBySpec(view).values()].flatMap((tests) => {
     const failures = tests.filter((testCase) => isFailedCase(testCase) && !explained.has(testCase.id));
-    return failures.length === 0 ? [] : scopesOf(failures, tests);
+    return failures.length === 0 ? [] : scopesAcrossSpecs(view, failures, tests);
   });
   return [...groupedBy(scoped, groupKeyOf).values()].map((group) => {
     const scopes = group.flatMap(({ scope }) => scope ?? []);

@@ -8,6 +8,7 @@ import type { TestCase } from '../../../model/test-case.js';
 import type { SpecResultKind } from '../../../specs/call-result.js';
 import { maxCostParts, usualCostParts } from '../../../specs/cost.js';
 import { whyNotRun } from '../../../specs/permissions.js';
+import { maxCostOnMembers, runOnMembers } from '../../../specs/run-on-members.js';
 import { runTest } from '../../../specs/run-test.js';
 import { specOf } from '../../../specs/spec-of.js';
 import type { SpecTest } from '../../../specs/step-call.js';
@@ -35,7 +36,8 @@ function runnableTest(ctx: CheckContext, testCase: TestCase): SpecTest | undefin
 /** Returns an upper bound of what a test case sends, in parts that test cases may share. */
 function worstCaseParts(testCase: TestCase, ctx: CheckContext): readonly CostPart[] {
   const test = runnableTest(ctx, testCase);
-  return test === undefined ? [] : maxCostParts(test);
+  if (test === undefined) return [];
+  return ctx.isRepetition ? [maxCostOnMembers(test)] : maxCostParts(test);
 }
 
 export function usualSpecCost(testCase: TestCase, ctx: CheckContext): readonly CostPart[] {
@@ -65,6 +67,6 @@ export const specs: Check<SpecResultKind> = defineCheck({
   *judge(testCase, ctx) {
     const test = testOf(ctx, testCase);
     if (test === undefined) return notEvaluated('withheld', `the record has no spec ${testCase.part}`, [], { because: 'not-asked' });
-    return whyNotRun(ctx, test.spec, test.identity) ?? (yield* runTest(test));
+    return whyNotRun(ctx, test.spec, test.identity) ?? (yield* ctx.isRepetition ? runOnMembers(test) : runTest(test));
   },
 });

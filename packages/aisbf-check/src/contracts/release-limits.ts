@@ -1,0 +1,34 @@
+import { isEqual } from 'es-toolkit';
+import { z } from 'zod';
+import type { ChatMeaning, Contract } from './contract.js';
+import { AS_DESIGNED } from './quirks.js';
+
+// Every release from 0.99.82 to 0.99.92 has these limits (aisbf/providers/ollama.py, aisbf/cache.py).
+
+type Release = Pick<Contract, 'release'>;
+
+const chatBody = z.looseObject({
+  messages: z.array(z.looseObject({ content: z.union([z.array(z.looseObject({ type: z.string() })), z.string()]).nullish() })),
+  tools: z.array(z.unknown()).optional(),
+});
+
+const withoutAttachments = (body: z.infer<typeof chatBody>): unknown => ({
+  ...body,
+  messages: body.messages.map((message) =>
+    Array.isArray(message.content) ? { ...message, content: message.content.filter(({ type }) => type === 'text') } : message,
+  ),
+});
+
+/** The key of the response cache holds only the text parts of a message. */
+export function differOnlyInAttachments({ release }: Release, a: unknown, b: unknown): boolean {
+  const [first, second] = [chatBody.safeParse(a).data, chatBody.safeParse(b).data];
+  if (release === AS_DESIGNED || first === undefined || second === undefined) return false;
+  return isEqual(withoutAttachments(first), withoutAttachments(second));
+}
+
+/** Returns the parts of a chat that the node did not pass on, because a provider of the type `ollama` answered it. */
+export function droppedForOllama({ release }: Release, body: unknown, { completionId }: ChatMeaning): readonly ('tools' | 'images')[] {
+  const chat = chatBody.safeParse(body).data;
+  if (release === AS_DESIGNED || chat === undefined || completionId?.startsWith('ollama-') !== true) return [];
+  return [...(chat.tools?.length ? (['tools'] as const) : []), ...(isEqual(withoutAttachments(chat), chat) ? [] : (['images'] as const))];
+}

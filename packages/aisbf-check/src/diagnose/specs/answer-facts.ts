@@ -1,0 +1,57 @@
+import { droppedForOllama } from '../../contracts/release-limits.js';
+import { dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { joinNamesShort } from '../describe/suspect-names.js';
+import { decisiveExchange } from '../facts/gateway-responses.js';
+import { cachedResponseOf } from './cached-responses.js';
+import { answersTo, areOfOneEach, failedAssertionOf, hasWrongAnswer, possibleAnswerers } from './equal-requests.js';
+import { casesBySpec, specOfCase } from './spec-cases.js';
+
+/** Returns what the nodes dropped from all these chats, if that fits what the tests missed. */
+export function droppedPartOf(view: RunView, failures: readonly JudgedCase[]): 'tools' | 'images' | undefined {
+  const parts = failures.map((failure) => {
+    const exchange = failure.verdict.code === 'unmet-expectation' && hasWrongAnswer(view, failure) && decisiveExchange(view, failure);
+    if (!exchange) return undefined;
+    const dropped = droppedForOllama(view.ctx.contract, exchange.request.body, exchange.reading.meaning);
+    const kind = failedAssertionOf(view, failure)?.kind;
+    const isAboutText = kind === 'content' || kind === 'contentSchema';
+    return dropped.find((part) => (part === 'images' ? isAboutText : kind === 'toolCall' || kind === 'finishReason' || kind === 'json'));
+  });
+  return unique(parts).length === 1 ? parts[0] : undefined;
+}
+
+/** Returns `alpha, beta`. A choice such as `beta or gamma` is named only if no response of either is known. */
+function providerList(choices: readonly (readonly string[])[]): string {
+  const known = unique(choices.filter(({ length }) => length === 1).flat());
+  const open = choices.filter((providers) => !providers.some((provider) => known.includes(provider)));
+  return [...known, ...unique(open.map((providers) => providers.join(' or ')))].join(', ');
+}
+
+function passingSiblings(view: RunView, failure: JudgedCase): readonly string[] {
+  const spec = specOfCase(view, failure);
+  return [...casesBySpec(view).values()].flatMap((tests) => {
+    const other = tests[0] && specOfCase(view, tests[0]);
+    return spec && other && areOfOneEach(spec, other) && tests.every(isPassedCase) ? `"${other.name}"` : [];
+  });
+}
+
+/** Says who gave the wrong answers, and which controls passed. */
+export function answerFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
+  const wrong = failures.filter((failure) => hasWrongAnswer(view, failure));
+  const passes = unique(wrong.map((failure) => answersTo(view, failure))).flatMap((answers) => answers.passes);
+  const control = passes.length === 0 ? '' : `; the same request passes with ${providerList(passes)}`;
+  const siblings = passes.length === 0 && failures[0] !== undefined ? passingSiblings(view, failures[0]) : [];
+  const failingMembers = unique(wrong.flatMap((failure) => dataStrings(failure, 'failingMembers')));
+  return [
+    ...(wrong.length === 0 ? [] : [`answered by ${providerList(wrong.map(possibleAnswerers))}${control}`]),
+    ...(failingMembers.length === 0 ? [] : [`sent to each member by itself, it fails with ${failingMembers.join(', ')}`]),
+    ...(siblings.length === 0 ? [] : [`passed in the same each: ${joinNamesShort(siblings)}`]),
+  ];
+}
+
+export function cacheFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
+  const id = failures[0] && cachedResponseOf(view, failures[0])?.id;
+  const nodes = unique(failures.flatMap((failure) => dataStrings(failure, 'failedOn'))).filter((target) => target !== 'balancer');
+  const where = nodes.length === 0 ? 'seen only through the balancer' : `also without the balancer, on ${joinNamesShort(nodes)}`;
+  return [`the response repeats the id (${id}) and the answer of another request's response, ${where}`];
+}

@@ -1,0 +1,40 @@
+import { partition } from 'es-toolkit';
+import { dataStrings, groupedBy, isPassedCase } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { balancerSuspect, providerSuspect, wholeClusterSuspect } from '../facts/suspects.js';
+import { cachedResponseOf } from './cached-responses.js';
+import { providersAtFault } from './equal-requests.js';
+import { type FailureScope, type ScopedFailures, scopesOf } from './failure-scope.js';
+
+function cacheScope(failures: readonly JudgedCase[], tests: readonly JudgedCase[]): FailureScope {
+  const isOnlyThroughBalancer =
+    failures.flatMap((failure) => dataStrings(failure, 'failedOn')).every((target) => target === 'balancer') &&
+    tests.some((test) => isPassedCase(test) && test.cell.entry === 'direct');
+  if (isOnlyThroughBalancer) return { kind: 'balancer-cache', suspects: [balancerSuspect] };
+  const nodes = scopesOf(failures, tests)[0]?.scope?.suspects.filter(({ factor }) => factor === 'node') ?? [];
+  return { kind: 'cache', suspects: nodes.length > 0 ? nodes : [wholeClusterSuspect] };
+}
+
+/** A route chooses a member for each chat, so the wrong answers of one member may seem to follow a node or the balancer. */
+const mayFollowProvider = (scope: FailureScope | undefined): boolean =>
+  scope === undefined || scope.kind === 'may-vary' || scope.kind === 'balancer';
+
+function byProvider(view: RunView, { failures, scope }: ScopedFailures): readonly ScopedFailures[] {
+  if (!mayFollowProvider(scope)) return [{ failures, scope }];
+  return [...groupedBy(failures, (failure) => providersAtFault(view, failure).join()).values()].map((group) => {
+    const providers = group[0] === undefined ? [] : providersAtFault(view, group[0]);
+    return { failures: group, scope: providers.length === 0 ? scope : { kind: 'provider', suspects: providers.map(providerSuspect) } };
+  });
+}
+
+/**
+ * Groups the failures of one spec by what they follow: a cache, what its own tests show, or a provider that other specs single out.
+ * @param tests all tests of the spec
+ */
+export function scopesAcrossSpecs(view: RunView, failures: readonly JudgedCase[], tests: readonly JudgedCase[]): readonly ScopedFailures[] {
+  const [cached, fresh] = partition(failures, (failure) => cachedResponseOf(view, failure) !== undefined);
+  return [
+    ...(cached.length === 0 ? [] : [{ failures: cached, scope: cacheScope(cached, tests) }]),
+    ...scopesOf(fresh, tests).flatMap((scoped) => byProvider(view, scoped)),
+  ];
+}
