@@ -20,11 +20,16 @@ function search(expression: ReturnType<typeof compile>, json: PlainJson): unknow
   return Array.isArray(list) && list.every(isTextWithoutSurrogates) ? list.toSorted() : TreeInterpreter.search(expression, json);
 }
 
+/** The library has no error classes. It reads the hyphen in `a.my-name` as a minus. */
+const NOT_A_NUMBER = /^not-a-number(: undefined)?$/;
+const ARITHMETIC_HINT = 'it calculates with a value that is not a number; a name with a hyphen needs double quotes, as in a."my-name"';
+
 /** Applies a JMESPath expression to JSON. Returns an error if a function gets a value of the wrong type, such as `length` of a missing field. */
 export function applyExpression(expression: string, json: unknown): Projection {
   try {
     return { value: toJson(search(compile(expression), toJson(json))) };
   } catch (error) {
-    return { error: messageOf(error) };
+    const message = messageOf(error);
+    return { error: NOT_A_NUMBER.test(message) ? ARITHMETIC_HINT : message };
   }
 }

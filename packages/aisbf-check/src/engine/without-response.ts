@@ -67,7 +67,7 @@ export function withoutResponse(request: ProbeRequest, outcome: Outcome | undefi
   if (outcome.kind === 'withheld') {
     // `need-missing` means that a prerequisite is missing. `detail` names the prerequisite.
     if (outcome.because === 'need-missing') return needMissing(outcome.detail, `skipped: ${outcome.detail}`, evidence);
-    return notEvaluated('withheld', `skipped (${outcome.because}): ${outcome.detail}`, evidence, { because: outcome.because });
+    return notEvaluated('withheld', `skipped: ${outcome.detail}`, evidence, { because: outcome.because });
   }
   if (outcome.kind === 'answered') return undefined;
   // The observer is the machine that runs this tool.

@@ -8,6 +8,7 @@ import type { HttpRequest } from '../model/probe-request.js';
 import { isFilteredOrShard } from '../record/gaps.js';
 import type { NotCovered } from './coverage-summary.js';
 import { needsSetting } from './remedies.js';
+import { specOf } from './specs/spec-cases.js';
 
 // Finds the kinds of request that a run never sent, so that the report can list them as not covered.
 
@@ -46,6 +47,12 @@ function testedCustomPrompt({ view, entry }: Traffic): boolean {
   return casesWithResult.some(({ cell: testCase }) => testCase.entry === entry && routes.has(testCase.route));
 }
 
+/** Whether the chat of a spec, which always has the user's own prompt, was evaluated through this entry. */
+const testedSpecPrompt = ({ view, entry }: Traffic): boolean =>
+  view.cells.some(
+    (test) => test.cell.entry === entry && isConclusive(test) && specOf(test, view)?.steps.some(({ action }) => action.kind === 'chat'),
+  );
+
 /** Whether the run sent chats through this entry, and counted the usage rows that they added to MySQL. */
 const countsUsage = ({ view, entry }: Traffic): boolean =>
   view.record.observations.some(({ question: request, outcome }) => {
@@ -80,7 +87,7 @@ const REQUEST_FORMS: readonly RequestForm[] = [
   },
   {
     name: 'chat contents',
-    isTested: testedCustomPrompt,
+    isTested: (traffic) => testedCustomPrompt(traffic) || testedSpecPrompt(traffic),
     applies: hasChats,
     missingSetting: (view) => routesWithPrompt(view).length === 0 && 'prompt',
   },

@@ -10,7 +10,8 @@ import { renderFoldedGrid, renderGrid } from './grid.js';
 import { headlineOf } from './headline.js';
 import type { Reporter } from './reporter.js';
 import { singleNodeWarningOf } from './single-node.js';
-import { renderSpecFailures, renderSpecList } from './specs/spec-terminal.js';
+import { isSpecCase } from './specs/spec-cases.js';
+import { renderSpecFailures, renderSpecList, withoutShownFailures } from './specs/spec-terminal.js';
 import { type Style, styleOf } from './style.js';
 import {
   renderChecksWithoutResult,
@@ -67,10 +68,12 @@ interface Detail {
   readonly examples: number;
   /** The number of lines that suggest settings or permissions to add. */
   readonly additions: number;
+  /** The number of rows in the list of specs. */
+  readonly specRows: number;
 }
 
 const UNLIMITED = Number.POSITIVE_INFINITY;
-const MAX_DETAIL: Detail = { fullFindings: UNLIMITED, briefFindings: UNLIMITED, gridRows: 12, examples: 2, additions: 6 };
+const MAX_DETAIL: Detail = { fullFindings: UNLIMITED, briefFindings: UNLIMITED, gridRows: 12, examples: 2, additions: 6, specRows: 50 };
 
 /** These reductions are applied in order until the report fits on a screen. The titles of findings are always shown. */
 const REDUCTIONS: readonly Partial<Detail>[] = [
@@ -127,7 +130,7 @@ function renderResult(report: Report, { fullFindings, briefFindings }: Detail): 
     renderProxy(document, style, width),
     ...findings.slice(0, briefFindings).map((finding, index) => {
       const recordPath = finding === reproducible ? document.record : null;
-      return renderFinding(finding, { style, width, record: recordPath, brief: index >= fullFindings });
+      return renderFinding(withoutShownFailures(finding, view), { style, width, record: recordPath, brief: index >= fullFindings });
     }),
     joinLines(...findings.slice(briefFindings).map((finding) => findingHeadline(finding, style, width))),
   );
@@ -159,22 +162,26 @@ const renderFindingTitles = ({ document, style, width }: Report): string =>
   joinLines(...document.findings.filter(({ waived }) => waived === null).map((finding) => findingHeadline(finding, style, width)));
 
 /** Renders the results of the specs, which are the tests that the user wrote in YAML. */
-const renderSpecs = (report: Report, { showAll }: { readonly showAll: boolean }): string =>
-  joinBlocks(renderSpecFailures(report.view, report, showAll), renderSpecList(report.document, report, showAll));
+const renderSpecs = (report: Report, specRows: number): string =>
+  joinBlocks(renderSpecFailures(report.view, report, specRows === UNLIMITED), renderSpecList(report.document, report, specRows));
+
+const hasFailedSpec = ({ cells }: RunView): boolean => cells.some((test) => isSpecCase(test) && test.verdict.status === 'fail');
+
+/** Whoever selects specs, or has a failed one, is not looking for more checks. */
+const isAboutSpecs = (view: RunView): boolean => view.record.started.selection?.spec !== undefined || hasFailedSpec(view);
 
 /** Renders the short report at one level of detail. `extraSections` is inserted below the findings. */
-function renderScreen(report: Report, detail: Detail, extraSections = ''): string {
+function renderScreen(report: Report, detail: Detail, extraSections = '', repeatsTitles = false): string {
   const { view, document, additions, style, width } = report;
   const results = joinLines(renderFoldedGrid(view, style, width, detail.gridRows), renderFailureSummary(view, detail.examples, report));
   const joinSections = document.findings.length === 0 && extraSections === '' ? joinLines : joinBlocks;
-  const repeatsTitles = countScreenRows(extraSections, width) > MAX_ROWS / 2;
   return joinBlocks(
     joinSections(renderResult(report, detail), extraSections, results),
     repeatsTitles ? renderFindingTitles(report) : '',
     joinLines(
       renderSkipped(view, document, style, width),
       renderNotes(report),
-      ...additionLines(additions, detail.additions, width),
+      ...(isAboutSpecs(view) ? [] : additionLines(additions, detail.additions, width)),
       renderEnd(report),
     ),
   );
@@ -191,18 +198,27 @@ function renderFitting(report: Report, detail = MAX_DETAIL, [reduction, ...later
   const text = renderScreen(report, detail);
   if (reduction !== undefined && countScreenRows(text, report.width) > MAX_ROWS)
     return renderFitting(report, { ...detail, ...reduction }, laterReductions);
-  // The comparison with a reference cluster and the specs need not fit on the screen, so they are added last.
-  const extraSections = joinBlocks(
-    renderComparison(report),
-    report.document.specs === undefined ? '' : renderSpecs(report, { showAll: false }),
-  );
-  return extraSections === '' ? text : renderScreen(report, detail, extraSections);
+  return report.document.specs === undefined && renderComparison(report) === '' ? text : renderWithSpecs(report, detail);
+}
+
+/** Adds the specs and the comparison with a reference cluster. The list of specs shrinks if that lets a failure fit on the screen. */
+function renderWithSpecs(report: Report, detail: Detail): string {
+  const { view, document, width } = report;
+  const sectionsWith = (specRows: number): string =>
+    joinBlocks(renderComparison(report), document.specs === undefined ? '' : renderSpecs(report, specRows));
+  const notPassed = Math.min(detail.specRows, document.specs?.filter(({ status }) => status !== 'pass').length ?? 0);
+  for (const specRows of hasFailedSpec(view) ? [detail.specRows, notPassed, 0] : []) {
+    const text = renderScreen(report, detail, sectionsWith(specRows));
+    if (countScreenRows(text, width) <= MAX_ROWS) return text;
+  }
+  const sections = sectionsWith(hasFailedSpec(view) ? notPassed : detail.specRows);
+  return renderScreen(report, detail, sections, countScreenRows(sections, width) > MAX_ROWS / 2);
 }
 
 function renderAll(report: Report): string {
   const { view, document, additions, style, width } = report;
   const failing = renderFailingCases(view, report);
-  const specs = renderSpecs(report, { showAll: true });
+  const specs = renderSpecs(report, UNLIMITED);
   return joinBlocks(
     renderResult(report, MAX_DETAIL),
     renderComparison(report),

@@ -12,7 +12,7 @@ import { UnknownProviderGuard } from './unknown-provider-guard.js';
 const describeResult = (result: ChatResult): string =>
   result.kind === 'unanswered'
     ? `no response (${result.class})`
-    : `${result.code}${result.late ? ' too late' : ''}, status ${result.status}`;
+    : `${result.code === 'completed' ? 'completed' : 'no completion'}${result.late ? ' too late' : ''}, status ${result.status}`;
 
 /** Whether the chat failed or was late in a way that its provider may have caused. */
 export function countsAgainstProvider(result: ChatResult): boolean {

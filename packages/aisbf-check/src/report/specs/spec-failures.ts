@@ -1,5 +1,7 @@
+import { rerunDiagnoseCommand } from '../../diagnose/describe/follow-up.js';
+import { MAX_COMMAND_LENGTH } from '../../diagnose/specs/spec-claims.js';
 import { toJson } from '../../engine/json.js';
-import { groupedBy } from '../../judge/result-queries.js';
+import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { ShortForm, SourceLocation, Spec } from '../../model/spec.js';
 import { describeMarkedPrompt } from '../../specs/send/chat-body.js';
@@ -58,8 +60,15 @@ export function specFailures(view: RunView, separately = false): readonly SpecFa
 }
 
 function targetsOf(cases: readonly JudgedCase[]): string {
-  const shown = cases.slice(0, MAX_TARGETS).map(({ cell: testCase }) => targetText(testCase));
-  return `${shown.join(', ')}${cases.length > shown.length ? ` and ${cases.length - shown.length} more` : ''}`;
+  const targets = unique(cases.map(({ cell }) => targetText(cell)));
+  const shown = targets.slice(0, MAX_TARGETS);
+  return `${shown.join(', ')}${targets.length > shown.length ? ` and ${targets.length - shown.length} more` : ''}`;
+}
+
+/** A curl command with a long prompt gives way to the command that runs the spec and prints it. */
+function commandOf({ spec, first }: SpecFailure, view: RunView, maxLength: number): string | undefined {
+  const command = repeatCommand(first, view);
+  return command === undefined || command.length <= maxLength ? command : `${rerunDiagnoseCommand(view, { spec: spec.name })} --all`;
 }
 
 /** Returns a `received` field for each distinct value, because nodes that fail at the same line may have returned different values. */
@@ -80,11 +89,12 @@ function sentField({ verdict }: JudgedCase, { seen }: RunView): FailureDetails['
 }
 
 /** Builds the texts that describe a group of failed tests. */
-export function failureDetails({ spec, first, cases }: SpecFailure, view: RunView): FailureDetails {
+export function failureDetails(failure: SpecFailure, view: RunView, maxCommandLength = MAX_COMMAND_LENGTH): FailureDetails {
+  const { spec, first, cases } = failure;
   const { file = spec.file, expected, received } = specDataOf(first.verdict);
   const at = failureLocationOf(spec, first);
   const { reason } = first.verdict;
-  const isReasonRedundant = reason === `expected ${expected}, got ${received}`;
+  const comparison = `expected ${expected}, got ${received}`;
   return {
     file,
     at,
@@ -92,12 +102,12 @@ export function failureDetails({ spec, first, cases }: SpecFailure, view: RunVie
     targets: targetsOf(cases),
     frame: codeFrame(spec, at),
     fields: [
-      ...(isReasonRedundant ? [] : [['reason', oneLine(reason, MAX_TEXT_LENGTH)] as const]),
+      ...(reason === comparison ? [] : [['reason', oneLine(reason.replace(comparison, 'not as expected'), MAX_TEXT_LENGTH)] as const]),
       ...(expected === undefined ? [] : [['expected', oneLine(expected, MAX_TEXT_LENGTH)] as const]),
       ...receivedFields(cases),
       ...sentField(first, view),
     ],
-    command: repeatCommand(first, view),
+    command: commandOf(failure, view, maxCommandLength),
   };
 }
 

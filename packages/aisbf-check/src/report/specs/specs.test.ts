@@ -109,7 +109,7 @@ test('hundreds of specs are cut to a list that keeps the failing one', async () 
   );
   const text = await render('text', run);
   expect(text).toMatch(/✗ spec 299 +1 of 1 failed/);
-  expect(text).toContain('… and 250 more specs (250 passed)');
+  expect(text).toContain('… and 299 more specs (299 passed)');
   expect(await render('text', run, { all: true })).toContain('✓ spec 298');
 });
 

@@ -1,0 +1,103 @@
+import { randomUUID } from 'node:crypto';
+import { expect, test } from 'vitest';
+import { renderTerminal } from '../../../packages/aisbf-check/src/report/terminal.js';
+import { completion, type Received, type Reply, runSpecs } from './scripted-cluster.js';
+
+const allow = ['spends'] as const;
+const MEMBERS = ['alpha', 'beta', 'gamma'];
+const ROTATIONS = { r: { model_name: 'r', models: MEMBERS.map((id) => ({ name: 'm', provider_id: id, weight: 1, rate_limit: null })) } };
+
+const modelOf = ({ body }: Received): string => JSON.parse(body.toString()).model;
+
+/** Nodes with the rotation `r`, whose chats get these replies. */
+const nodes =
+  (answer: (model: string, request: Received) => Reply) =>
+  (request: Received): Reply => {
+    if (request.method === 'POST') return answer(modelOf(request), request);
+    return request.url.startsWith('/api/rotations') ? { json: ROTATIONS } : { json: { status: 'ok' } };
+  };
+
+const wrongFrom = (pattern: RegExp) => nodes((model) => completion({ content: pattern.test(model) ? 'no idea' : 'heron' }));
+
+const chat = (name: string, model: string, { prompt = 'which bird?', expects = 'content: heron', more = '' } = {}) =>
+  `- { name: "${name}", as: ops, chat: { model: "${model}", prompt: "${prompt}" }, expect: { ${expects} }${more} }\n`;
+
+const EACH = chat('{{m}}', '{{m}}', { more: ', each: { m: [alpha/m, beta/m, "rotation:r"] }' });
+
+test.each([
+  ['one each', EACH],
+  ['equal requests', ['alpha/m', 'beta/m', 'rotation:r'].map((model) => chat(model, model)).join('')],
+])('the specs of %s give one finding about the provider with the wrong answers', async (_, specs) => {
+  const { document } = await runSpecs(specs, wrongFrom(/beta|rotation/), { allow });
+  expect(document.findings).toMatchObject([{ title: '2 specs fail with provider beta', specs: ['beta/m', 'rotation:r'] }]);
+  expect(document.findings[0]?.evidence.facts).toContain('answered by beta; the same request passes with alpha');
+});
+
+test.each([
+  ['another prompt', chat('a', 'alpha/m', { prompt: 'hello' })],
+  ['another expectation', chat('a', 'alpha/m', { expects: 'finishReason: stop' })],
+  ['a route that may reach the same provider', chat('a', 'rotation:r')],
+])('a spec with %s is no control, so the provider is named and not blamed', async (_, other) => {
+  const { document } = await runSpecs(other + chat('b', 'beta/m'), wrongFrom(/beta/), { allow });
+  expect(document.findings).toMatchObject([{ id: 'spec-fails', layer: null }]);
+  expect(document.findings[0]?.evidence.facts.join()).toContain('answered by beta');
+});
+
+test.each([
+  ['sends the chat once to each member', { disambiguate: true }, '', ['alpha/m', 'beta/m', 'gamma/m'], ['beta']],
+  ['keeps to servedBy', { disambiguate: true }, ', servedBy: [alpha, beta]', ['alpha/m', 'beta/m'], ['beta']],
+  ['is off by default', {}, '', [], ['a']],
+])('--disambiguate %s', async (_, options, servedBy, models, suspects) => {
+  const spec = chat('a', 'rotation:r', { expects: `content: heron${servedBy}` });
+  const { findings, received } = await runSpecs(spec, wrongFrom(/beta|rotation/), { allow, ...options });
+  const sent = received.filter(({ body }) => body.includes('which bird?')).map(modelOf);
+  expect(sent.filter((model) => model !== 'rotation/r')).toEqual(models);
+  expect(findings).toMatchObject([{ suspects }]);
+});
+
+test('--disambiguate keeps to the budget', async () => {
+  const options = { allow, disambiguate: true, clusterKeys: 'budget: { completions: 13 }' };
+  const { received, exitCode } = await runSpecs(chat('a', 'rotation:r'), wrongFrom(/beta|rotation/), options);
+  expect(received.filter(({ method }) => method === 'POST')).toHaveLength(13);
+  expect(exitCode).toBe(1);
+});
+
+const TWO_QUESTIONS = `- name: a
+  as: ops
+  steps:
+    - { chat: { model: beta/m, prompt: France }, expect: { content: Paris } }
+    - { chat: { model: beta/m, prompt: Spain }, expect: { content: Madrid } }`;
+
+test.each([
+  ['a repeated id', () => 'chatcmpl-4f9a07c2d1', 'Spec "a" fails with a cached response'],
+  ['a new id', () => `chatcmpl-${randomUUID()}`, 'Spec "a" fails'],
+  ['an id that is always the same', () => 'chatcmpl-0', 'Spec "a" fails'],
+])('a repeated answer with %s', async (_, id, title) => {
+  const { findings } = await runSpecs(
+    TWO_QUESTIONS,
+    nodes(() => completion({ content: 'Paris' }, { id: id() })),
+    { allow },
+  );
+  expect(findings).toMatchObject([{ title }]);
+});
+
+test('a missing tool call of an Ollama provider is explained by its type', async () => {
+  const tools = 'tools: [{ type: function, function: { name: f } }]';
+  const spec = `- { name: a, as: ops, chat: { model: "rotation:r", prompt: hi, ${tools} }, expect: { toolCall: { name: f } } }`;
+  const { document } = await runSpecs(
+    spec,
+    nodes(() => completion({ content: 'no' }, { id: 'ollama-m-1', model: 'gamma/m' })),
+    { allow },
+  );
+  expect(document.findings).toMatchObject([{ firstCheck: expect.stringMatching(/drop tools for the provider type ollama. Give gamma/) }]);
+});
+
+test('the report of failed specs with a long prompt fits a screen, and shows the answer once', async () => {
+  const specs = EACH.replace('which bird?', 'many words '.repeat(2000)).replace('as: ops', 'as: ops, passes: 2 of 3');
+  const { view, document } = await runSpecs(specs, wrongFrom(/beta|rotation/), { allow });
+  const text = renderTerminal(view, document, { color: false });
+  expect(text.split('no idea')).toHaveLength(2);
+  expect(text.split('\n').length).toBeLessThan(40);
+  expect(text.length).toBeLessThan(4000);
+  expect(document.coverage.notCovered.map(({ area }) => area)).not.toContain('chat contents');
+});
