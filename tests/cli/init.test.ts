@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { clusterText } from '../../packages/aisbf-check/src/cli/init/cluster-text.js';
@@ -103,6 +103,20 @@ test('--suite writes a Vitest configuration for that cluster file, and does not 
   expect(await place.runWith(ONE_NODE, 'init', '--from-env', '--suite')).toMatchObject({ exitCode: 64 });
   expect(readFileSync(join(place.folder, 'vitest.config.ts'), 'utf8')).toContain('aisbfCheck({ cluster: "shop.yaml", ');
   expect(readFileSync(join(place.folder, 'shop.yaml'), 'utf8')).toMatch(/\nspecs: \[specs\/]\n.*\nrequire: \[specs]\n/s);
+});
+
+test('--suite offers the ready-made specs for each route, and they run once they are renamed', async () => {
+  await using place = await aWorkspace();
+  const env = { ...ONE_NODE, AISBF_CHECK_TOKEN: 'a-global-token', AISBF_CHECK_ROUTES: 'rotation:quick,alpha/m' };
+  expect(await place.runWith(env, 'init', '--from-env', '--suite')).toMatchObject({ exitCode: 0 });
+  const loadSpecs = async () => (await loadCluster(join(place.folder, 'aisbf-check.yaml'), env)).specs ?? [];
+  expect(await loadSpecs()).toHaveLength(1);
+  const file = join(place.folder, 'specs', 'applications.yaml');
+  renameSync(`${file}.example`, file);
+  const specs = await loadSpecs();
+  expect(specs).toHaveLength(15);
+  expect(specs.map(({ name }) => name)).toContain('alpha/m: the system message arrives');
+  expect(specs.flatMap(({ warnings = [] }) => warnings)).toEqual([]);
 });
 
 test("a project's Vitest configuration and its other use of specs/ are left alone, even with --force", async () => {

@@ -11,7 +11,7 @@ import { clusterText } from './cluster-text.js';
 import { parseDraft } from './draft-cluster.js';
 import { previousAnswers } from './previous-answers.js';
 import { relativeSchemaPath } from './schema-path.js';
-import { specsFolderFor, writeFirstSpec } from './write-specs.js';
+import { offerApplicationSpecs, specsFolderFor, writeFirstSpec } from './write-specs.js';
 
 const messageOf = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
 
@@ -49,6 +49,7 @@ export async function writeClusterFile(
   // Parsing throws if the text is invalid.
   parseDraft(text, answers, io.env, path);
   if (specsFolder !== undefined) await writeFirstSpec(join(dirname(path), specsFolder), answers, io);
+  if (specsFolder !== undefined && suite) await offerApplicationSpecs(join(dirname(path), specsFolder), answers, io);
   try {
     await writeFile(path, text, { flag: force ? 'w' : 'wx' });
   } catch (cause) {

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { docsFolder } from '../../model/package-info.js';
 import { runnable } from '../../model/runnable.js';
 import { messageOf } from '../../record/record-error.js';
 import { filesOfEntry } from '../../specs/file/find-spec-files.js';
@@ -50,15 +51,41 @@ function firstSpecText(answers: InitAnswers, schema: string): string {
 `;
 }
 
+async function writeNewFile(path: string, text: string, io: Io): Promise<void> {
+  try {
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, text, { flag: 'wx' });
+  } catch (cause) {
+    throw new UsageError(`Failed to write ${shortPath(path, io.cwd)}: ${messageOf(cause)}. Please make its folder writable.`, { cause });
+  }
+}
+
 /** Writes a first spec into the folder, unless it has specs already. @throws {UsageError} */
 export async function writeFirstSpec(folder: string, answers: InitAnswers, io: Io): Promise<void> {
   if (specCandidatesIn(folder).length > 0) return;
   const path = join(folder, 'cluster.yaml');
-  try {
-    await mkdir(folder, { recursive: true });
-    await writeFile(path, runnable(firstSpecText(answers, relativeSchemaPath(folder, 'specs'))), { flag: 'wx' });
-  } catch (cause) {
-    throw new UsageError(`Failed to write ${shortPath(path, io.cwd)}: ${messageOf(cause)}. Please make its folder writable.`, { cause });
-  }
+  await writeNewFile(path, runnable(firstSpecText(answers, relativeSchemaPath(folder, 'specs'))), io);
   io.stderr.write(`Wrote ${shortPath(path, io.cwd)}, with a first spec.\n`);
+}
+
+const EXAMPLE_ROUTE_LINE = /^ {2}- \{ route: .*$/m;
+
+/** Copies the ready-made specs for the user's routes. They cost tokens, so no run reads the copy until the user renames it. */
+export async function offerApplicationSpecs(folder: string, answers: InitAnswers, io: Io): Promise<void> {
+  const routeLines = answers.routes.flatMap((route) => {
+    const caller = callerOf(route, answers);
+    return caller === undefined ? [] : `  - { route: ${JSON.stringify(route)}, caller: ${JSON.stringify(caller)}, words: *words }`;
+  });
+  const activePath = join(folder, 'applications.yaml');
+  const path = `${activePath}.example`;
+  if (routeLines.length === 0 || existsSync(activePath) || existsSync(path)) return;
+  const example = await readFile(join(docsFolder(), '..', 'examples', 'specs', 'applications.yaml'), 'utf8');
+  await writeNewFile(
+    path,
+    example.replace(EXAMPLE_ROUTE_LINE, () => routeLines.join('\n')),
+    io,
+  );
+  io.stderr.write(
+    `Wrote ${shortPath(path, io.cwd)}: specs for system messages, long prompts, tools and more. Remove .example to run them (about 6,000 tokens for each route and node).\n`,
+  );
 }
