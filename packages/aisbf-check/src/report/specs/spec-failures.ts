@@ -68,7 +68,7 @@ function targetsOf(cases: readonly JudgedCase[]): string {
 /** A curl command with a long prompt gives way to the command that runs the spec and prints it. */
 function commandOf({ spec, first }: SpecFailure, view: RunView, maxLength: number): string | undefined {
   const command = repeatCommand(first, view);
-  return command === undefined || command.length <= maxLength ? command : `${rerunDiagnoseCommand(view, { spec: spec.name })} --all`;
+  return command === undefined || command.length <= maxLength ? command : rerunDiagnoseCommand(view, { spec: spec.name });
 }
 
 /** Returns a `received` field for each distinct value, because nodes that fail at the same line may have returned different values. */
