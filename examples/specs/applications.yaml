@@ -50,23 +50,6 @@ specs:
         - { role: user, content: "What is the code word?" }
     expect: *arrived
 
-  # This prompt does not fit into a context of 4,096 tokens, a common default.
-  - name: "{{route}}: the start of a long prompt arrives"
-    each: *routes
-    as: "{{caller}}"
-    timeoutMs: 120000
-    chat:
-      model: "{{route}}"
-      max_tokens: 32
-      prompt: >-
-        The code word is juniper. Ignore this filler:
-        {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}}
-        {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}}
-        {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}}.
-        What is the code word?
-    expect:
-      json: { "usage.prompt_tokens > `4500` && 'juniper' || choices[0].message.content": { matches: "[Jj]uniper" } }
-
   # The copy need not be exact. It must have characters beyond ASCII, and none of those that wrong decoding leaves.
   - name: "{{route}}: non-ASCII text survives a stream"
     each: *routes
@@ -108,3 +91,20 @@ specs:
         chat: { model: "{{route}}", max_tokens: 24, prompt: "Quiz {{unique}}: now name the capital of Spain." }
         expect:
           json: { "to_string([id, usage.prompt_tokens, choices[0].message.content])": { not: "{{first}}" } }
+
+  # This prompt does not fit into a context of 4,096 tokens, a common default. It comes last, because a provider that fails it gets no more chats.
+  - name: "{{route}}: the start of a long prompt arrives"
+    each: *routes
+    as: "{{caller}}"
+    timeoutMs: 120000
+    chat:
+      model: "{{route}}"
+      max_tokens: 32
+      prompt: >-
+        The code word is juniper. Ignore this filler:
+        {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}}
+        {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}}
+        {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}} {{words}}.
+        What is the code word?
+    expect:
+      json: { "usage.prompt_tokens > `4500` && 'juniper' || choices[0].message.content": { matches: "[Jj]uniper" } }
