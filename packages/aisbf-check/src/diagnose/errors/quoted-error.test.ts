@@ -90,7 +90,7 @@ it('a login of the balancer is shown with its challenge, beside the response of 
   const { findings } = diagnosedRerun({ checks, edits: [login] });
   expect(findings).toMatchObject([
     {
-      title: 'The balancer asks for a login of its own',
+      title: 'The balancer demands a login of its own',
       evidence: { quote: expect.stringContaining('WWW-Authenticate: Basic realm="staff"') },
     },
   ]);

@@ -58,7 +58,7 @@ export const specFailsOnComponent = {
       layer: 'balancer',
       symptom: 'stale-or-cross-environment-cache',
       firstCheck:
-        'Switch caching off for chats in the balancer, and in any gateway or CDN at its address. The nodes give each request its own answer.',
+        'Switch caching off for chats in the balancer, and in any gateway or CDN at its address. The nodes give each request its own response.',
     },
     differently: {
       title: '{specsFail} in another way on {suspects}',

@@ -166,7 +166,7 @@ export const balancerFails = {
       firstCheck:
         "Compare the path in `entry.url` with the one that applications use, then the balancer's rules that match or rewrite paths.",
     },
-    'own-login': { refinesWhen: (match) => errorKindOf(match) === 'own-login', title: 'The balancer asks for a login of its own' },
+    'own-login': { refinesWhen: (match) => errorKindOf(match) === 'own-login', title: 'The balancer demands a login of its own' },
     login: {
       when: ({ view }) => balancerRedirect(view)?.isMoved === false,
       title: 'The balancer redirects API requests to a login or another page',

@@ -76,7 +76,7 @@ export const providerRejectsCalls = {
     request: {
       title: { one: 'Provider {suspect} rejects the request with {error}', several: '{suspects} reject the request with {error}' },
       fix: null,
-      firstCheck: 'Compare the request with what the quoted error of {suspects} asks for.',
+      firstCheck: 'Compare the request with what the quoted error of {suspects} demands.',
       adviceFits: [],
     },
     forbidden: {
