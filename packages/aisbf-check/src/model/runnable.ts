@@ -31,6 +31,7 @@ const SUBCOMMANDS = [
   'contract',
   'diagnose',
   'doctor',
+  'drill',
   'explain',
   'export',
   'fleet',

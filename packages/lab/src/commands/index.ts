@@ -1,12 +1,18 @@
 import type { CommandKit, Complaint } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import { allEngines } from '../engines.js';
+import { drillCommand } from './drill.js';
 import { labCommand } from './lab.js';
 import { reproduceCommand } from './reproduce.js';
 import { scoreCommand } from './score.js';
 
 /** The commands that this package adds to `aisbf-check`. */
-export const commands = (kit: CommandKit): readonly Command[] => [labCommand(kit), reproduceCommand(kit), scoreCommand(kit)];
+export const commands = (kit: CommandKit): readonly Command[] => [
+  labCommand(kit),
+  drillCommand(kit),
+  reproduceCommand(kit),
+  scoreCommand(kit),
+];
 
 /**
  * Reports to `aisbf-check doctor` whether each lab engine (local processes or Docker) is available on this machine.

@@ -2,13 +2,14 @@ import process from 'node:process';
 import type { CommandKit } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import { DEFAULT_RELEASE, releasesWith } from 'fake-aisbf/releases';
+import { outageFaults } from '../faults/outages.js';
 import { knownFaults } from '../faults/registry.js';
 import { MAX_NODES } from '../spec/lab-spec.js';
 import type { LabCommandOptions } from './lab-run.js';
 
 const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
 
-const configOption = ({ Option }: Pick<CommandKit, 'Option'>) =>
+export const configOption = ({ Option }: Pick<CommandKit, 'Option'>) =>
   new Option(
     '--config <[node=]dir>',
     'folder with your providers.json, rotations.json, autoselect.json and aisbf.json (repeatable)',
@@ -16,7 +17,7 @@ const configOption = ({ Option }: Pick<CommandKit, 'Option'>) =>
 
 /** Formats the list of faults for the help text, each as `ID` or `ID:TARGET` with its title. */
 function faultList(): string {
-  const lines = knownFaults.map(({ id, at: targetKind, title }) => {
+  const lines = [...knownFaults, ...outageFaults].map(({ id, at: targetKind, title }) => {
     const placeholder = targetKind === 'user' ? 'IDENTITY' : targetKind.toUpperCase();
     const usage = targetKind === 'none' ? id : `${id}:${placeholder}`;
     return `  ${usage.padEnd(40)} ${title}`;

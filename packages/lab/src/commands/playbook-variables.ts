@@ -4,6 +4,7 @@ import type { Lab } from '../lab.js';
 export function playbookVariables(lab: Lab): Readonly<Record<string, string>> {
   return {
     NODES: lab.nodes.map(({ url }) => url).join(' '),
+    BALANCER: lab.internals.cluster.current().entry.url,
     STAGING: lab.staging.url,
     API_USER: 'admin',
     TOKEN: lab.env['AISBF_TOKEN_ADMIN'] ?? '',

@@ -3,6 +3,7 @@ import { LabUsageError } from '../errors.js';
 import type { EngineName, FaultRequest, NodeKindName } from '../lab-options.js';
 import type { LabSpec } from '../spec/spec.js';
 import type { Fault } from './define-fault.js';
+import { outageFaults } from './outages.js';
 import { knownFaults } from './registry.js';
 
 /** A fault together with its target: the component to inject it into, such as the node `aisbf-2`. */
@@ -25,7 +26,7 @@ export function parseRequest(request: FaultRequest | string): FaultRequest {
  */
 export function findFault(request: FaultRequest | string, spec: LabSpec): FoundFault {
   const { id, place: target } = parseRequest(request);
-  const fault = chooseById('fault', id, knownFaults);
+  const fault = chooseById('fault', id, [...knownFaults, ...outageFaults]);
   return findTarget(fault, target, spec);
 }
 

@@ -37,7 +37,7 @@ export async function planScenarioLab(scenario: Scenario): Promise<ScenarioLab> 
 }
 
 /** Writes a cluster file for the running lab, and returns its path. */
-async function writeClusterFile(lab: Lab, userFile: UserClusterFile | undefined): Promise<string> {
+export async function writeClusterFile(lab: Lab, userFile: UserClusterFile | undefined): Promise<string> {
   if (userFile !== undefined) return writeLabClusterFile(lab, userFile);
   const { dir: labFolder } = lab.internals.warden;
   const file = join(labFolder, 'scenario.yaml');

@@ -4,6 +4,9 @@ import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
 import { SharedLab } from './shared-lab.js';
 
+export type { DrillOptions } from '../drill/plan.js';
+export { drillTests } from './drill-tests.js';
+
 export interface LabTestOptions extends LabOptions {
   /** The time limit of the tests and hooks in this file, in milliseconds. It includes the start of the lab. The default is 5 minutes. */
   readonly timeoutMs?: number;

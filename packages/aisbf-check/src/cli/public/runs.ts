@@ -25,6 +25,7 @@ export { headlineOf } from '../../report/headline.js';
 export { escapeControls } from '../../report/html/escape-controls.js';
 export { colourLegend } from '../../report/html/legend.js';
 export { STYLE as PAGE_STYLE } from '../../report/html/style.js';
+export { newJUnit } from '../../report/junit-builder.js';
 export {
   causeAndAdvice,
   causeOf,

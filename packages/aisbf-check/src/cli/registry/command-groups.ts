@@ -5,7 +5,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Commands to start with:': ['init', 'doctor', 'diagnose'],
   'Commands for pipelines and monitoring:': ['gate', 'nightly', 'watch', 'history', 'fleet'],
   'Commands for run records:': ['judge', 'changes', 'compare', 'replay', 'merge', 'export'],
-  'Commands for a cluster on this machine:': ['lab', 'reproduce', 'score'],
+  'Commands for a cluster on this machine:': ['lab', 'drill', 'reproduce', 'score'],
 };
 
 /** The heading for all commands that are in no group. */

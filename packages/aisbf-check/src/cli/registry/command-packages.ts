@@ -11,6 +11,7 @@ import { NotInstalled, resolveFrom } from './not-installed.js';
 const PACKAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'aisbf-check-lab': {
     lab: 'start a cluster on this machine, with faults; run a command in it (needs the package aisbf-check-lab)',
+    drill: 'rehearse outages in a lab of your AISBF files: which routes survive (needs aisbf-check-lab)',
     reproduce: 'rebuild a recorded cluster on this machine, find the fault, write a test of it (needs aisbf-check-lab)',
     score:
       'inject every fault at every target, run the diagnosis, revert the fault, report detection and false positives (needs aisbf-check-lab)',

@@ -1,0 +1,3 @@
+import { drillTests } from 'aisbf-check/lab/vitest';
+
+await drillTests({ config: 'aisbf' });

@@ -1,0 +1,45 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { checkWritable, type Io, onInterrupt, terminalText } from 'aisbf-check/commands';
+import { scriptSchema } from 'fake-aisbf/upstreams';
+import { type DrillOptions, planDrill } from '../drill/plan.js';
+import { renderJUnit, renderMarkdown, renderText } from '../drill/render.js';
+import type { DrillReport } from '../drill/report.js';
+import { runDrill } from '../drill/run-drill.js';
+import { omitUndefined } from '../omit-undefined.js';
+import { readDataFile } from '../user-files/read-data-file.js';
+
+export interface DrillCommandOptions
+  extends Pick<DrillOptions, 'config' | 'cluster' | 'engine' | 'nodeKind' | 'release' | 'repair' | 'only'> {
+  readonly script?: string;
+  readonly tag?: readonly string[];
+  readonly hang?: number;
+  readonly out: string;
+  readonly json?: boolean;
+}
+
+const EXIT_INTERRUPTED = 130;
+
+const renderJson = (report: DrillReport): string => `${JSON.stringify(report, null, 2)}\n`;
+const FILES = { 'drill.json': renderJson, 'drill.xml': renderJUnit, 'drill.md': renderMarkdown };
+
+/** Implements `aisbf-check drill`, and returns its exit code. */
+export async function drill({ script, tag, hang, out, json, ...options }: DrillCommandOptions, io: Io): Promise<number> {
+  const log = (line: string): void => void io.stderr.write(terminalText(`drill: ${line}\n`));
+  using interrupt = onInterrupt(io.stderr);
+  const { signal } = interrupt;
+  const rules = script === undefined ? [] : await readDataFile(script, 'script', scriptSchema);
+  const plan = await planDrill({ ...options, ...omitUndefined({ tags: tag, hangMs: hang }), script: rules, log, signal });
+  const files = Object.entries(FILES).map(([name, render]) => ({ path: join(out, name), render }));
+  for (const { path } of files) checkWritable('report', '--out DIR', path);
+  try {
+    const report = await runDrill(plan);
+    for (const { path, render } of files) await writeFile(path, render(report));
+    log(`Wrote ${files.map(({ path }) => path).join(', ')}.`);
+    io.stdout.write(json === true ? renderJson(report) : renderText(report, io.stdout.columns));
+    return report.exitCode;
+  } catch (error) {
+    if (signal.aborted) return EXIT_INTERRUPTED;
+    throw error;
+  }
+}

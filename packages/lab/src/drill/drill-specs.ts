@@ -1,0 +1,107 @@
+/** Turns a team's routes and specs into the specs that a drill sends. */
+import type { Cluster, Route } from 'aisbf-check';
+import { parseModel } from 'aisbf-check/runs';
+import { uniq } from 'es-toolkit';
+import { omitUndefined } from '../omit-undefined.js';
+import type { LabSpec } from '../spec/spec.js';
+import { type Assertion, modelCallsInSpecs } from '../user-files/spec-calls.js';
+
+export type Spec = NonNullable<Cluster['specs']>[number];
+type Step = Spec['steps'][number];
+
+/** A released node without Redis needs minutes for one autoselect. */
+const STEP_TIMEOUT_MS = 600_000;
+const GENERATED = { line: 1, column: 1, text: '' };
+/** Times in a lab depend on this machine, and say nothing about the team's providers. */
+const TIME_LIMITS: readonly Assertion['kind'][] = ['maxLatencyMs', 'maxFirstTokenMs'];
+/** These read the listings of all nodes, so they are tested without an outage only. */
+const LISTING_ASSERTIONS: readonly Assertion['kind'][] = ['servedBy', 'answeredBy', 'sameOnAllNodes'];
+const VALID_IN_BOTH_MODES: readonly Assertion['kind'][] = [
+  'status',
+  'content',
+  'contentSchema',
+  'toolCall',
+  'noToolCall',
+  'finishReason',
+  'refused',
+];
+
+/** If a route lists no identities, it is enough that one can call it. */
+function callersOf({ identities, listsIdentities, model }: Route, lab: LabSpec): readonly string[] {
+  if (listsIdentities) return identities;
+  const isOwn = parseModel(model)?.kind === 'user-provider';
+  const able = lab.identities.filter(
+    ({ kind, role, own, scope }) => scope !== 'mcp' && (isOwn ? own !== undefined : kind === 'global' || role === 'admin'),
+  );
+  return [...able.map(({ id }) => id).filter((id) => identities.includes(id)), ...identities].slice(0, 1);
+}
+
+export const routeName = ({ id }: Pick<Route, 'id'>): string => `route ${id}`;
+
+export function specOfRoute(route: Route, lab: LabSpec): Spec {
+  const { status, prompt = 'ping', content, streaming } = route.expect;
+  const expect: Assertion[] = [{ kind: 'status', accepted: [status], at: GENERATED }];
+  if (content !== undefined) expect.push({ kind: 'content', matcher: { matches: content }, at: GENERATED });
+  const fields = { messages: [{ role: 'user', content: prompt }], ...(streaming && { stream: true }) };
+  return {
+    name: routeName(route),
+    file: 'routes',
+    at: GENERATED,
+    identities: callersOf(route, lab),
+    on: 'all',
+    steps: [{ action: { kind: 'chat', model: route.model, fields }, effect: 'spends', on: 'same', expect, captures: [], at: GENERATED }],
+    cleanup: [],
+    tags: [],
+    severity: 'error',
+    ...omitUndefined({ survives: route.survives }),
+  };
+}
+
+export const modelsOf = (spec: Spec): readonly string[] => uniq(modelCallsInSpecs([spec]).map(({ model }) => model));
+
+export const isStreamed = ({ steps }: Spec): boolean =>
+  steps.some(({ action }) => action.kind === 'chat' && action.fields['stream'] === true);
+
+const expectsAnswer = (spec: Spec): boolean => modelCallsInSpecs([spec]).every(({ shouldSucceed }) => shouldSucceed);
+
+export const hasChat = (spec: Spec): boolean => spec.steps.some(({ action }) => action.kind === 'chat') && expectsAnswer(spec);
+
+/** Specs with equal keys are single chats with the same route. */
+export function routeKeyOf(spec: Spec): string {
+  const [model] = modelsOf(spec);
+  return JSON.stringify(spec.steps.length === 1 && hasChat(spec) && model !== undefined ? (parseModel(model) ?? model) : [spec.name]);
+}
+
+const without = (step: Step, kinds: readonly Assertion['kind'][]): Step => ({
+  ...step,
+  expect: step.expect.filter(({ kind }) => !kinds.includes(kind)),
+});
+
+/** The spec on its own targets, without its time limits. */
+export function asWritten(spec: Spec): Spec {
+  const needsListings = spec.steps.some(({ expect }) => expect.some(({ kind }) => kind === 'servedBy' || kind === 'answeredBy'));
+  const steps = spec.steps.map((step): Step => {
+    const action = step.action.kind === 'chat' ? { ...step.action, forceStream: true as const } : step.action;
+    return { ...without(step, TIME_LIMITS), action, timeoutMs: STEP_TIMEOUT_MS };
+  });
+  return { ...spec, steps, ...(!needsListings && { isUnguarded: true }) };
+}
+
+function inMode(step: Step, stream: boolean): Step {
+  if (step.action.kind !== 'chat') return step;
+  // A cached response would hide the outage, so `cache: allow` is dropped.
+  const { kind, model, fields } = step.action;
+  if ((fields['stream'] === true) === stream || step.captures.length > 0) return { ...step, action: { kind, model, fields } };
+  const expect = step.expect.filter((assertion) => VALID_IN_BOTH_MODES.includes(assertion.kind));
+  return { ...step, action: { kind, model, fields: { ...fields, stream } }, expect };
+}
+
+/** The spec as an application sends it: through the balancer, plain or streamed. */
+export function throughBalancer(spec: Spec, stream: boolean): Spec {
+  const steps = asWritten(spec).steps.map((step) =>
+    without(stream === isStreamed(spec) ? inOwnMode(step) : inMode(step, stream), LISTING_ASSERTIONS),
+  );
+  return { ...spec, on: ['balancer'], steps, isUnguarded: true };
+}
+
+const inOwnMode = (step: Step): Step => inMode(step, step.action.kind === 'chat' && step.action.fields['stream'] === true);

@@ -1,0 +1,168 @@
+import { existsSync } from 'node:fs';
+import process from 'node:process';
+import type { Route } from 'aisbf-check';
+import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
+import { groupBy, mapValues, omit, pick, uniq, uniqBy } from 'es-toolkit';
+import { RELEASES, releaseLike } from 'fake-aisbf/releases';
+import { chooseById } from '../choose-by-id.js';
+import { LabUsageError } from '../errors.js';
+import type { TeamFiles } from '../files/node-files.js';
+import type { LabConfig, LabOptions } from '../lab-options.js';
+import { omitUndefined } from '../omit-undefined.js';
+import type { LabSpec } from '../spec/spec.js';
+import { labSpecForOptions } from '../start-lab.js';
+import type { UserClusterFile } from '../user-files/lab-cluster-file.js';
+import { planLabFor } from '../user-files/user-lab.js';
+import { hasChat, routeName, type Spec, specOfRoute } from './drill-specs.js';
+import { filesOf, membersOf } from './reach.js';
+import type { Outage, OutageKind } from './report.js';
+
+export interface DrillOptions extends Pick<LabOptions, 'engine' | 'nodeKind' | 'release' | 'repair' | 'script' | 'log'> {
+  readonly config: LabConfig;
+  /** Your cluster file. The default is `$AISBF_CHECK_CLUSTER` or `aisbf-check.yaml`. Without one, every route of the files is drilled. */
+  readonly cluster?: string;
+  /** Runs only these kinds of outage (the names of `survives`), or `symptoms`. */
+  readonly only?: readonly string[];
+  /** Runs only the specs with one of these tags, and all routes. */
+  readonly tags?: readonly string[];
+  /** How long a node may wait for a hanging provider before the chat counts as unanswered. The default is 3 s. */
+  readonly hangMs?: number;
+  readonly signal?: AbortSignal;
+}
+
+export interface PlannedRow {
+  readonly spec: Spec;
+  readonly label: string;
+  /** Whether it runs during outages too. */
+  readonly isDrilled: boolean;
+  /** False for a route that lives in a user's rows of the database, which no file has. */
+  readonly isInLab: boolean;
+}
+
+export interface DrillPlan {
+  readonly options: DrillOptions;
+  readonly labOptions: LabOptions;
+  readonly lab: LabSpec;
+  readonly userFile: UserClusterFile | undefined;
+  /** One node for each distinct set of files. */
+  readonly nodes: readonly string[];
+  readonly rows: readonly PlannedRow[];
+  readonly outages: readonly Outage[];
+  readonly hasSymptoms: boolean;
+  readonly notes: readonly string[];
+}
+
+const DEFAULT_CLUSTER_FILE = 'aisbf-check.yaml';
+const REDIS_NOTE = 'Fake nodes skip the wait for a lost Redis, which costs a released node about a minute in each chat.';
+const PROVIDER_OUTAGES = [
+  ['provider', 'down'],
+  ['provider-429', '429'],
+  ['provider-hang', 'hangs'],
+] as const;
+const PARTS: readonly (OutageKind | 'symptoms')[] = [...PROVIDER_OUTAGES.map(([kind]) => kind), 'node', 'mysql', 'redis', 'symptoms'];
+
+export const isProviderOutage = (outage: Outage): boolean => PROVIDER_OUTAGES.some(([kind]) => kind === outage.kind);
+
+function outagesOf(lab: LabSpec, nodes: readonly string[], specs: readonly Spec[], isReleased: boolean): readonly Outage[] {
+  const members = nodes.flatMap((node) => specs.flatMap((spec) => membersOf(lab, node, spec)));
+  const ofProviders = Object.entries(groupBy(members, ({ upstream }) => upstream)).flatMap(([target, sharing]) => {
+    const ids = uniq(sharing.map(({ provider }) => provider));
+    // An id can stand for different servers on different nodes.
+    const isAmbiguous = members.some(({ provider, upstream }) => ids.includes(provider) && upstream !== target);
+    const name = isAmbiguous ? target : ids.join('+');
+    return PROVIDER_OUTAGES.map(([kind, word]) => ({ name: `${name} ${word}`, kind, target, fault: `outage-${kind}:${target}` }));
+  });
+  return [
+    ...ofProviders,
+    ...nodes.map(
+      (target): Outage => ({
+        name: `${nodes.length === 1 ? 'a node' : `node ${target}`} down`,
+        kind: 'node',
+        target,
+        fault: `outage-node:${target}`,
+      }),
+    ),
+    { name: 'Redis down', kind: 'redis', target: '', fault: isReleased ? 'redis-down' : 'outage-redis' },
+    { name: 'MySQL down', kind: 'mysql', target: '', fault: 'mysql-down' },
+  ];
+}
+
+function rowsOf(lab: LabSpec, userFile: UserClusterFile | undefined, tags: readonly string[] | undefined): readonly PlannedRow[] {
+  const routes: readonly Route[] =
+    userFile?.cluster.routes ?? lab.routes.map((route) => ({ ...route, listsIdentities: true, expect: { status: 200 } }));
+  const specs = (userFile?.cluster.specs ?? []).filter(({ skip }) => skip === undefined);
+  const knownTags = uniq(specs.flatMap((spec) => spec.tags)).map((id) => ({ id }));
+  for (const tag of tags ?? []) chooseById('tag', tag, knownTags);
+  const rows = [
+    ...routes.map((route) => ({
+      spec: specOfRoute(route, lab),
+      label: routes.filter(({ model }) => model === route.model).length === 1 ? route.model : routeName(route),
+      isInLab: lab.routes.some(({ id }) => id === route.id),
+    })),
+    ...specs
+      .filter((spec) => tags?.some((tag) => spec.tags.includes(tag)) ?? true)
+      .map((spec) => ({ spec, label: spec.name, isInLab: true })),
+  ];
+  const hasRequirement = ({ survives = [] }: Spec): boolean => survives.length > 0;
+  return rows
+    .filter(({ spec, isInLab }) => isInLab || hasRequirement(spec))
+    .map((row) => ({ ...row, isDrilled: hasChat(row.spec) || hasRequirement(row.spec) }));
+}
+
+/** A drill sends hundreds of chats with one token, which a limit on clients would reject. */
+function withoutClientLimit({ config, ...lab }: LabSpec): LabSpec {
+  const lift = ({ settings, ...files }: TeamFiles): TeamFiles =>
+    settings === undefined ? files : { ...files, settings: { ...settings, sections: omit(settings.sections, ['client_rate_limiting']) } };
+  return config === undefined
+    ? lab
+    : { ...lab, config: { ...config, shared: lift(config.shared), byNode: mapValues(config.byNode, lift) } };
+}
+
+/**
+ * Reads the files, and lists the rows and outages of a drill. It starts nothing.
+ * @throws if a file is invalid, or if there is nothing to drill
+ */
+export async function planDrill(options: DrillOptions): Promise<DrillPlan> {
+  const { config, release, only = PARTS } = options;
+  for (const part of only)
+    chooseById(
+      'outage',
+      part,
+      PARTS.map((id) => ({ id })),
+    );
+  if (release !== undefined && releaseLike(release, RELEASES) === undefined) {
+    throw new LabUsageError(`Failed to plan the drill: the lab has no release ${release}. Please see aisbf-check explain released-nodes.`);
+  }
+  const path = options.cluster ?? (process.env['AISBF_CHECK_CLUSTER'] || [DEFAULT_CLUSTER_FILE].find(existsSync));
+  const userFile = path === undefined ? undefined : { ...(await loadClusterWithoutSecrets(path)), path };
+  const planned = userFile && planLabFor({ ...userFile.cluster, ...omitUndefined({ release }) }, config);
+  const lab = withoutClientLimit(labSpecForOptions(planned?.options ?? options));
+  const rows = rowsOf(lab, userFile, options.tags);
+  const drilled = rows.filter(({ isDrilled }) => isDrilled).map(({ spec }) => spec);
+  if (drilled.length === 0) {
+    throw new LabUsageError(`Failed to plan the drill: there is no route and no chat spec in ${path ?? 'these files'}. Please add one.`);
+  }
+  const nodes = uniqBy(lab.nodes, ({ id }) => JSON.stringify(filesOf(lab, id))).map(({ id }) => id);
+  const isReleased = options.nodeKind === 'real';
+  const untested = uniq(drilled.flatMap(({ survives = [] }) => survives)).filter((kind) => !only.includes(kind));
+  return {
+    options,
+    labOptions: {
+      ...pick(options, ['engine', 'nodeKind', 'repair', 'log']),
+      shape: { spec: lab },
+      script: [...(options.script ?? []), ...(planned?.options.script ?? [])],
+    },
+    lab,
+    userFile,
+    nodes,
+    rows,
+    outages: outagesOf(lab, nodes, drilled, isReleased).filter(({ kind }) => only.includes(kind)),
+    hasSymptoms: only.includes('symptoms'),
+    notes: [
+      ...(lab.config?.notes ?? []),
+      ...(planned?.madeUp ?? []).map((note) => `Unlike your cluster: ${note}.`),
+      ...(!isReleased && only.includes('redis') ? [REDIS_NOTE] : []),
+      ...(untested.length === 0 ? [] : [`Required, but excluded by --only: ${untested.join(', ')}.`]),
+    ],
+  };
+}

@@ -1,0 +1,105 @@
+import type { Route } from 'aisbf-check';
+import type { EngineName, NodeKindName } from '../lab-options.js';
+
+export type OutageKind = NonNullable<Route['survives']>[number];
+
+export interface Outage {
+  /** The heading of its column, such as `alpha down`. */
+  readonly name: string;
+  readonly kind: OutageKind;
+  /** The provider or node. It is empty for a store. */
+  readonly target: string;
+  /** The value of `lab --fault` that injects it. */
+  readonly fault: string;
+}
+
+/** The chat that decided an outcome. */
+export interface SentChat {
+  readonly path: string;
+  readonly model: string;
+  readonly identity: string;
+  /** The variable that holds the identity's token in a lab. */
+  readonly tokenVariable: string;
+}
+
+export interface Outcome {
+  readonly status: 'pass' | 'fail' | 'unknown';
+  readonly failure?: 'no-answer' | 'error' | 'expectation' | 'unlisted-model';
+  readonly reason: string;
+  readonly httpStatus?: number;
+  readonly streamed?: boolean;
+  /** The members that answered, as `provider/model`. Only a provider's outage has them. */
+  readonly servedBy?: readonly string[];
+  readonly latencyMs?: number;
+  /** The node behind the balancer, if the nodes have different files. */
+  readonly node?: string;
+  readonly chat?: SentChat;
+}
+
+export interface DrillCell extends Outcome {
+  readonly outage: string;
+  /** Whether `survives` names this kind of outage. */
+  readonly required: boolean;
+  readonly advice?: string;
+  /** The `lab` command that shows a failure. */
+  readonly command?: string;
+}
+
+export interface DrillRow {
+  /** The name of a spec, or `route ID`. */
+  readonly name: string;
+  /** The name of a spec, or the model of a route. */
+  readonly label: string;
+  readonly severity: 'error' | 'warning';
+  readonly healthy: Outcome & Pick<DrillCell, 'command'>;
+  /** It is empty for a spec that does not pass without an outage, or has neither a chat nor `survives`. */
+  readonly cells: readonly DrillCell[];
+}
+
+export interface SymptomResult {
+  readonly symptom: string;
+  readonly fault: string;
+  /** The specs that passed before the fault and failed with it. */
+  readonly noticedBy: readonly string[];
+  /** Why this lab cannot show the symptom. */
+  readonly notTried?: string;
+}
+
+/** What `aisbf-check drill --json` prints. */
+export interface DrillReport {
+  readonly exitCode: 0 | 1 | 2;
+  readonly lab: {
+    readonly nodeKind: NodeKindName;
+    readonly release: string;
+    readonly engine: EngineName;
+    readonly nodes: number;
+    readonly balancer: 'lab';
+  };
+  readonly notes: readonly string[];
+  readonly outages: readonly Outage[];
+  readonly rows: readonly DrillRow[];
+  readonly symptoms: readonly SymptomResult[];
+  readonly durationMs: number;
+}
+
+export const NO_OUTAGE = 'no outage';
+
+/** Returns a row's tests: the one without an outage, and its cells. Only the `required` ones decide the exit code. */
+export function testsOf({ healthy, cells, severity }: DrillRow): readonly DrillCell[] {
+  const tests = [{ ...healthy, outage: NO_OUTAGE, required: true }, ...cells];
+  return severity === 'error' ? tests : tests.map((test) => ({ ...test, required: false }));
+}
+
+export function exitCodeOf(rows: readonly DrillRow[]): DrillReport['exitCode'] {
+  const required = rows.flatMap(testsOf).filter((test) => test.required);
+  if (required.some(({ status }) => status === 'fail')) return 1;
+  return required.some(({ status }) => status === 'unknown') ? 2 : 0;
+}
+
+export const failureText = ({ reason, advice, command }: DrillCell): string => [reason, advice, command].filter(Boolean).join('\n');
+
+/** Returns the first failure, or else the first outcome without a result, or else the first pass. */
+export function worstOf(outcomes: readonly Outcome[]): Outcome {
+  const worst = outcomes.find(({ status }) => status === 'fail') ?? outcomes.find(({ status }) => status === 'unknown') ?? outcomes[0];
+  return worst ?? { status: 'unknown', reason: 'it was not sent' };
+}

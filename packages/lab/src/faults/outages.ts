@@ -1,0 +1,84 @@
+/** The outages of a drill. Unlike `provider-down` and its kin, they leave the nodes' routes as they are. */
+import { uniq } from 'es-toolkit';
+import type { Behaviour } from 'fake-aisbf/upstreams';
+import { type Reply, send } from '../send.js';
+import { defineBuiltInFault } from './built-in-fault.js';
+import type { Fault } from './define-fault.js';
+import { expectedFinding, suspect } from './expect.js';
+import { providerEndpoint, restoreProvider, setProviderBehaviour } from './lab-access.js';
+
+const HANG_PROOF_MS = 200;
+
+function providerOutage(id: string, title: string, behaviour: Behaviour): Fault {
+  return defineBuiltInFault({
+    id,
+    title,
+    worksOnRealNodes: true,
+    targetKind: 'provider',
+    possibleTargets: ({ providers, identities }) =>
+      uniq([...providers, ...identities.flatMap(({ own }) => own ?? [])].map((provider) => provider.id)),
+    injectAfterNodesStart: ({ lab, target }) => setProviderBehaviour(lab, target, behaviour),
+    revert: ({ lab, target }) => restoreProvider(lab, target),
+    async proveActive({ lab, target }) {
+      const { host, port } = providerEndpoint(lab, target);
+      const options = { json: {}, ...(behaviour.kind === 'hang' && { timeoutMs: HANG_PROOF_MS }) };
+      const reply: Reply | undefined = await send(`http://${host}:${port}/v1/chat/completions`, options).catch(() => undefined);
+      const expectedStatus = behaviour.kind === 'status' ? behaviour.status : undefined;
+      return { isActive: reply?.status === expectedStatus, observed: `${target} itself returns ${reply?.status ?? 'nothing'}` };
+    },
+    expectedDiagnosis: (_labSpec, target) =>
+      expectedFinding({ faultyLayer: 'provider', fixCategory: 'route-policy', suspects: [suspect.provider(target)] }),
+  });
+}
+
+const nodeOutage = defineBuiltInFault({
+  id: 'outage-node',
+  title: 'a node does not run, and the balancer has taken it out',
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  async injectAfterNodesStart({ lab, target }) {
+    const node = lab.node(target);
+    await node.kill();
+    // nginx rejects a configuration without any upstream.
+    lab.balancer.upstreams.put(`outage-node:${target}`, (all) =>
+      all.length === 1 ? all : all.filter(({ name }) => name !== node.spec.name),
+    );
+  },
+  async revert({ lab, target }) {
+    await lab.node(target).restart();
+    lab.balancer.upstreams.drop(`outage-node:${target}`);
+  },
+  async proveActive({ lab, target }) {
+    const isRunning = lab.node(target).running();
+    return { isActive: !isRunning, observed: `its process ${isRunning ? 'runs' : 'has ended'}` };
+  },
+  expectedDiagnosis: (labSpec, target) =>
+    expectedFinding({ faultyLayer: 'node', fixCategory: 'infrastructure', suspects: [suspect.node(labSpec, target)] }),
+});
+
+/** A node retries a stopped Redis for about a minute in each chat. Fake nodes get the same errors without that wait. */
+const redisOutage = defineBuiltInFault({
+  id: 'outage-redis',
+  title: 'Redis fails every read and write at once',
+  worksOnRealNodes: true,
+  targetKind: 'none',
+  async injectAfterNodesStart({ lab }) {
+    await lab.redis.command('ACL', 'SETUSER', 'default', '-@read', '-@write');
+  },
+  async revert({ lab }) {
+    await lab.redis.command('ACL', 'SETUSER', 'default', '+@all');
+  },
+  async proveActive({ lab }) {
+    const [{ status }] = await Promise.allSettled([lab.redis.command('GET', 'any')]);
+    return { isActive: status === 'rejected', observed: `a read is ${status}` };
+  },
+  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'cache', fixCategory: 'infrastructure', suspects: [suspect.store('redis')] }),
+});
+
+export const outageFaults: readonly Fault[] = [
+  providerOutage('outage-provider', 'a provider refuses connections', { kind: 'refuse' }),
+  providerOutage('outage-provider-429', 'a provider returns 429', { kind: 'status', status: 429 }),
+  providerOutage('outage-provider-hang', 'a provider never responds', { kind: 'hang' }),
+  nodeOutage,
+  redisOutage,
+];

@@ -1,0 +1,43 @@
+import { beforeAll, describe, test } from 'vitest';
+import type { DrillOptions } from '../drill/plan.js';
+import { type DrillReport, failureText, NO_OUTAGE, testsOf } from '../drill/report.js';
+
+const DRILL_TIMEOUT_MS = 3_600_000;
+
+/**
+ * Defines one test for each cell of a drill. A failed cell that `survives` does not require is skipped, with its cause.
+ *
+ * ```ts
+ * await drillTests({ config: 'aisbf', cluster: 'aisbf-check.yaml' });
+ * ```
+ */
+export async function drillTests(options: DrillOptions): Promise<void> {
+  // A drill needs the checker, which `testWithLab` does without.
+  const [{ planDrill }, { runDrill }] = await Promise.all([import('../drill/plan.js'), import('../drill/run-drill.js')]);
+  const plan = await planDrill(options);
+  describe(`drill on ${options.nodeKind === 'real' ? 'released' : 'fake'} nodes`, () => {
+    let report: DrillReport;
+    beforeAll(async () => {
+      report = await runDrill(plan);
+    }, DRILL_TIMEOUT_MS);
+
+    for (const { spec, label, isDrilled } of plan.rows) {
+      describe(label, () => {
+        test.for([NO_OUTAGE, ...(isDrilled ? plan.outages.map(({ name }) => name) : [])])('%s', (outage, { skip }) => {
+          const tests = report.rows.filter(({ name }) => name === spec.name).flatMap(testsOf);
+          const cell = tests.find((candidate) => candidate.outage === outage) ?? skip('it does not pass without an outage');
+          if (cell.status === 'pass') return;
+          if (cell.required) throw new Error(failureText(cell));
+          skip(`fails, but is not required: ${cell.advice ?? cell.reason}`);
+        });
+      });
+    }
+
+    if (!plan.hasSymptoms) return;
+    test("the specs notice the playbook's failures", ({ skip }) => {
+      const missed = report.symptoms.filter(({ noticedBy }) => noticedBy.length === 0).map(({ symptom }) => symptom);
+      skip(report.symptoms.length === 0, 'no spec passes without a fault');
+      skip(missed.length > 0, `none fails when ${missed.join(', or when ')}`);
+    });
+  });
+}

@@ -1,0 +1,68 @@
+import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { DrillReport } from '../../packages/lab/src/drill/report.js';
+
+const ROOT = join(import.meta.dirname, '../..');
+const BIN = join(ROOT, 'packages/aisbf-check/bin/aisbf-check.js');
+const TIMEOUT_MS = 900_000;
+const DELETED = '- { name: deleted, as: ops, severity: warning, chat: { model: "rotation:deleted", prompt: hi } }';
+
+let folder: string;
+let result: { exitCode?: number | undefined; stdout: string; stderr: string };
+let report: DrillReport;
+
+const read = (name: string): Promise<string> => readFile(join(folder, name), 'utf8');
+const row = (name: string) => report.rows.find((candidate) => candidate.name === name);
+const cell = (name: string, outage: string) => row(name)?.cells.find((candidate) => candidate.outage === outage);
+const notSurvived = (name: string) => row(name)?.cells.flatMap(({ status, outage }) => (status === 'pass' ? [] : [outage]));
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), "the team's "));
+  await cp(join(ROOT, 'examples/pull-request'), folder, { recursive: true });
+  await writeFile(join(folder, 'aisbf-check.yaml'), (await read('aisbf-check.yaml')).replace('survives: [node]', 'survives: [provider]'));
+  await writeFile(join(folder, 'specs/deleted.yaml'), DELETED);
+  const words = ['drill', '--config', join(folder, 'aisbf'), '--engine', 'native', '--hang', '1s'];
+  result = await execa(process.execPath, [BIN, ...words], { cwd: folder, reject: false });
+  expect(result.stderr).toContain('Wrote');
+  report = JSON.parse(await read('reports/drill.json'));
+}, TIMEOUT_MS);
+
+afterAll(() => rm(folder, { recursive: true, force: true }));
+
+test('measures each route and spec in each outage', () => {
+  expect(notSurvived('route support')).toEqual(['alpha 429', 'alpha hangs', 'MySQL down']);
+  expect(notSurvived('no answer comes from staging')).toEqual(notSurvived('route support'));
+  expect(notSurvived('route chat-default')).toEqual(['gamma down', 'gamma 429', 'gamma hangs']);
+  expect(cell('route support', 'alpha down')).toMatchObject({ required: true, servedBy: ['beta/chat'] });
+  expect(cell('route support', 'alpha 429')).toMatchObject({ required: false, streamed: true, httpStatus: 429 });
+});
+
+test('a spec for a rotation that no file has fails without an outage', () => {
+  expect(row('deleted')).toMatchObject({ healthy: { status: 'fail', httpStatus: 400 }, cells: [] });
+});
+
+test('only the unmet requirement fails the drill, and it gets advice', async () => {
+  expect(result.exitCode).toBe(1);
+  expect(result.stdout).toContain('its spare support stands only under "fallback"');
+  expect((await read('reports/drill.xml')).match(/<failure/g)).toHaveLength(1);
+  expect(await read('reports/drill.md')).toContain('| ✗ streams 429 | ✗ no answer |');
+});
+
+test('names the specs that notice each symptom', () => {
+  const ofUser = ['route support', 'orders stay with our providers', 'no answer comes from staging'];
+  expect(report.symptoms.map(({ noticedBy }) => noticedBy)).toEqual([
+    expect.arrayContaining([...ofUser, 'route chat-default']),
+    ofUser,
+    ['no answer comes from staging'],
+    ofUser,
+  ]);
+});
+
+test('the command of a failed cell shows the failure', { timeout: TIMEOUT_MS }, async () => {
+  const command = cell('route support', 'alpha 429')?.command?.replace(/^aisbf-check/, '"$0" "$1"') ?? '';
+  const { stdout } = await execa('sh', ['-c', command, process.execPath, BIN], { cwd: folder });
+  expect(stdout).toMatch(/^HTTP\/1.1 429/);
+});
