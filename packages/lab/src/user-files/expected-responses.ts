@@ -1,6 +1,6 @@
 import type { Cluster } from 'aisbf-check';
 import { parseModel } from 'aisbf-check/runs';
-import { mapValues, maxBy, pick } from 'es-toolkit';
+import { groupBy, mapValues, maxBy, pick } from 'es-toolkit';
 import { get, set } from 'es-toolkit/compat';
 import { readCompletion, type ScriptRule, scriptSchema } from 'fake-aisbf/upstreams';
 import { z } from 'zod';
@@ -78,11 +78,20 @@ function rulesFor({ model, messages, tools, expect }: ModelCall): readonly Scrip
   return responses.map((response) => ({ when, ...response, ...(response.text !== undefined && { text }) }));
 }
 
+const demandsPart = (assertion: Assertion): boolean => assertion.kind === 'content' && assertion.matcher.contains !== undefined;
+
+/** Calls with one model and prompt get one response, which must contain the parts that any of them demands. */
+function withSharedParts(calls: readonly ModelCall[]): readonly ModelCall[] {
+  const first = calls.find(({ expect }) => expect.some(demandsPart));
+  const parts = calls.flatMap(({ expect }) => expect.filter(demandsPart));
+  return calls.map((call) => (call === first ? { ...call, expect: [...new Set([...call.expect, ...parts])] } : call));
+}
+
 /** Builds the rules that make the fake providers return what the user's specs and routes expect. Invalid rules are dropped. */
 export function expectedResponses({ specs = [], routes }: Cluster): readonly ScriptRule[] {
-  const specRules = modelCallsInSpecs(specs)
-    .filter(({ shouldSucceed }) => shouldSucceed)
-    .flatMap(rulesFor);
+  const calls = modelCallsInSpecs(specs).filter(({ shouldSucceed }) => shouldSucceed);
+  const alike = Object.values(groupBy(calls, ({ model, messages }) => `${model} ${promptOf(messages)}`));
+  const specRules = alike.flatMap(withSharedParts).flatMap(rulesFor);
   const routeRules = routes.flatMap(({ expect: { prompt, content } }) => {
     const text = content === undefined ? undefined : textMatching(content);
     return prompt === undefined || text === undefined ? [] : [{ when: { contains: prompt }, text }];

@@ -76,3 +76,10 @@ test('the providers give the responses that specs expect, the longest prompt fir
     { when: { provider: 'own', model: 'embed', contains: '' }, embedding: { size: 1536 } },
   ]);
 });
+
+test('specs with one prompt get a response with the parts of all of them', async () => {
+  const spec = (part: string) =>
+    `  - { name: "${part}", as: shop, chat: { model: a/b, prompt: Hi }, expect: { content: { contains: ${part} } } }\n`;
+  const { script } = planLabFor((await load(CLUSTER + spec('one') + spec('[two, three]'))).cluster).options;
+  expect(script?.find(({ when }) => when?.contains === 'Hi')?.text).toBe('one two three');
+});
