@@ -49,6 +49,7 @@ export const HEAVY_FILES: Readonly<Record<string, Group>> = {
       'cli/reports': 70,
       'diagnosis/corpus/first-finding': 270,
       'docs/shown-commands': 205,
+      'docs/mutants/mutants': 60,
       'docs/examples/cluster': 100,
       'integrations/github/action': 110,
       'probe/grants': 105,
