@@ -66,6 +66,7 @@ export function asWarningIfSpareServes(view: RunView, claim: Claim): Claim {
 
 /** Adds to a claim the targets on which its routes were not called. */
 export function withSparedTargets(view: RunView, claim: Claim): Claim {
+  if (!claim.finding.culprits.some(({ factor }) => factor === 'provider')) return claim;
   const spared = casesWithIds(view, claim.explains).filter((testCase) => wasSpared(view, testCase));
   const facts = [...groupedBy(spared, ({ cell }) => specOf(view.ctx.cluster, cell)?.name ?? cell.route)].map(([name, cases]) => {
     const targets = unique(cases.map(({ cell }) => cell.node ?? 'the balancer'));

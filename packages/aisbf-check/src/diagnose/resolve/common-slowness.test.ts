@@ -18,7 +18,7 @@ const processListWithSlowWrite = (satisfied: boolean): Edit =>
   });
 
 it.each([
-  [60_000, false, [expect.stringMatching(/^every-chat-fails: /)], ['error']],
+  [60_000, false, ['every-node-slow: everything *'], ['error']],
   [60_000, true, ['database-slow: store mysql'], ['error']],
   [1200, true, ['database-slow: store mysql'], ['warning']],
   [1200, false, [], []],
@@ -26,4 +26,10 @@ it.each([
   const { findings } = diagnosedRerun({ edits: [chatsTaking(ms), processListWithSlowWrite(hasSlowWrite)] });
   expect(named(findings)).toEqual(names);
   expect(findings.map(({ severity }) => severity)).toEqual(severities);
+});
+
+it('accuses no provider that is only just late while all others are almost as slow', () => {
+  const overAlpha = taking(({ factors }) => factors.candidates?.includes('alpha') === true, 5200);
+  const { findings } = diagnosedRerun({ edits: [chatsTaking(2800), overAlpha] });
+  expect(named(findings)).toEqual(['every-chat-fails: everything *']);
 });

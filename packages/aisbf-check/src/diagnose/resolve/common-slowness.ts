@@ -19,8 +19,12 @@ export function withCommonSlowness(view: RunView, claims: readonly Claim[]): rea
     const failures = casesWithIds(view, claim.explains).filter(isFailedCase);
     return failures.length > 0 && failures.every((testCase) => testCase.cell.route !== undefined && failsWith('too-slow')(testCase));
   });
-  // A single route may simply have too tight a limit.
-  if (aboutLateChats.length < 2 && aboutLateChats.every(({ rule }) => rule === 'exceeded-limits')) return claims;
+  // A single route may simply have too tight a limit, and `every-node-slow` is one observation already.
+  if (
+    aboutLateChats.length < 2 &&
+    aboutLateChats.every(({ rule, finding }) => rule === 'exceeded-limits' || finding.id === 'every-node-slow')
+  )
+    return claims;
   const quickest = uniqBy(chatsIfAllAreSlow(sentExchanges(view)), ({ request: { factors } }) => `${factors.node} ${factors.provider}`);
   const providers = unique(quickest.flatMap(({ request }) => request.factors.provider ?? [])).toSorted();
   const [minMs = 0, maxMs = 0] = [quickest[0]?.tookMs, quickest.at(-1)?.tookMs];
