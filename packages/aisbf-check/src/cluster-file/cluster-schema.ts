@@ -293,6 +293,10 @@ export function clusterSchema(sources: ValueSources) {
         z.strictObject({
           finding: idSchema.describe('The id of the finding.'),
           culprits: z.array(idSchema).describe('Its suspects. All of them must match.'),
+          specs: optional(z.array(idSchema).min(1)).describe('Only these specs may fail. Default: any.'),
+          expectations: optional(z.array(idSchema).min(1)).describe(
+            'Only these expectations may fail, such as content or json.version. Default: any.',
+          ),
           ...exemptionKeys,
         }),
       )

@@ -243,6 +243,10 @@ export interface Waiver extends Reprieve {
   readonly finding: string;
   /** The components that the finding blames, such as node ids. All of them must match. */
   readonly culprits: readonly string[];
+  /** If set, the finding is tolerated only while it makes no other spec fail. */
+  readonly specs?: readonly string[];
+  /** If set, the finding is tolerated only while its specs meet all other expectations. */
+  readonly expectations?: readonly string[];
 }
 
 /** Where `aisbf-check nightly` sends notifications. URLs that grant write access are secrets. */

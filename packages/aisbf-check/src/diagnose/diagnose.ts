@@ -4,7 +4,6 @@ import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import { severityRank } from '../model/severity.js';
-import { isFilteredOrShard, missingShardsIn } from '../record/gaps.js';
 import { decisiveRequestCommand } from './describe/decisive-request.js';
 import { evidenceOf } from './describe/evidence.js';
 import { failedRequestCommand } from './describe/failed-request.js';
@@ -19,6 +18,8 @@ import { withoutCases } from './facts/without-cases.js';
 import { isAttributed } from './locate/cases/attributed-claim.js';
 import { attributionsOf } from './locate/cases/remainder.js';
 import { mustHaveResult, wasSpared, withSeverityOfRoutes, withSparedTargets } from './policy/declared-routes.js';
+import { specFailuresIn } from './policy/spec-failures.js';
+import { isUntested } from './policy/untested-waivers.js';
 import { applyWaivers } from './policy/waivers.js';
 import { withCasesBlockedByChats } from './resolve/aspects.js';
 import { claimsAcrossVantages } from './resolve/claims-across.js';
@@ -54,6 +55,7 @@ function findingOf(view: RunView, claim: Claim): Finding {
     },
     evidence: { ...evidenceOf(view, claim), ...(claim.quote !== undefined && { quote: claim.quote }) },
     checks: unique(casesWithIds(view, claim.explains).map((testCase) => testCase.cell.check)),
+    ...specFailuresIn(view, claim.explains),
     waived: null,
   };
 }
@@ -163,9 +165,7 @@ export function diagnoseFully(
     return findingOf(view, withSparedTargets(view, withTimeouts(view, detailed)));
   };
   const beforeWaivers = [...claims.map(describeClaim), ...coverageFindingsOf(view), ...findingsOfUnclearSpecs(view)];
-  const isPartialRun =
-    isFilteredOrShard(view.record.started) || view.record.planned?.leftOut !== undefined || missingShardsIn(view.record).length > 0;
-  const findings = applyWaivers(view.ctx.cluster, beforeWaivers, now, isPartialRun);
+  const findings = applyWaivers(view.ctx.cluster, beforeWaivers, now, (waiver) => isUntested(view, waiver));
   // applyWaivers keeps the order and only appends findings, so each claim has the index of its finding.
   const causes = claims.flatMap((claim, index): readonly Cause[] => {
     const finding = findings[index];

@@ -1,5 +1,6 @@
 import type { PatternName } from './pattern-name.js';
 import type { Reprieve } from './reprieve.js';
+import type { UnmetExpectation } from './spec-result.js';
 import type { Layer, Severity } from './test-case.js';
 
 /** The typical symptom of a broken cluster that a finding belongs to. */
@@ -64,6 +65,10 @@ export interface Waived extends Reprieve {
   readonly baseline?: string;
 }
 
+export interface SpecFailure extends Omit<UnmetExpectation, 'isLate'> {
+  readonly spec: string;
+}
+
 /** A difference in the cluster between two runs. */
 export interface ClusterChange {
   /** The kind of change, such as `release`, `rotations` or `certificate`. */
@@ -115,6 +120,8 @@ export interface Finding {
   readonly failedChecks?: readonly string[];
   /** The names of the user's specs whose failures this finding explains. It is left out if there are none. */
   readonly specs?: readonly string[];
+  /** The expectations that those specs did not meet. */
+  readonly unmet?: readonly SpecFailure[];
   readonly attribution: AttributionKind;
   /** Other sets of suspects that would explain the failures too. */
   readonly rivals: readonly (readonly Suspect[])[];

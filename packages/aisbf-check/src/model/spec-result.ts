@@ -1,5 +1,13 @@
 import type { SpecWarning } from './spec.js';
 
+export type UnmetExpectation = {
+  /** A name that stays when lines move, such as `content`, `json.version` or `step 2 status`. */
+  readonly expectation: string;
+  /** The received status, if that is what failed. */
+  readonly status?: number;
+  readonly isLate?: true;
+};
+
 /** The result codes and result data of specs. A spec is a test that the user wrote in a spec file, as steps with expectations. */
 export interface SpecKind {
   readonly code: /* A well-formed response did not meet an expectation. */
@@ -21,6 +29,7 @@ export interface SpecKind {
     /** The same values as JSON texts, for a diff. They are set only if the spec expects an equal list or object. */
     readonly expectedJson: string;
     readonly receivedJson: string;
+    readonly unmetExpectations: readonly UnmetExpectation[];
     /** The nodes on which the step failed, or `balancer`. The list is empty for an SQL or Redis step. */
     readonly failedOn: readonly string[];
     /** The nodes, or `balancer`, on which that step did not fail. */

@@ -71,6 +71,10 @@ const finding = z.looseObject({
   next: z.string().describe('The command to run next.'),
   checks: z.array(z.string()).describe('Checks with test cases that it explains.'),
   specs: z.array(z.string()).exactOptional().describe('Names of the specs that it explains.'),
+  unmet: z
+    .array(z.looseObject({ spec: z.string(), expectation: z.string(), status: z.number().exactOptional() }))
+    .exactOptional()
+    .describe('The expectations that those specs did not meet, named as in waivers.'),
   // How clearly the failures point to the suspects. `aliased` means that the run cannot tell them from other components.
   attribution: z.enum(['attributed', 'aliased', 'ambiguous', 'everything', 'unattributed']),
   // Other sets of suspects that would explain the same failures.

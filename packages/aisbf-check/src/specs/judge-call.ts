@@ -22,6 +22,7 @@ import { dashboardAccountOf, logInAndReturnFailure } from './send/login.js';
 import { sendStep } from './send/send-step.js';
 import { isStoreAction } from './send/store-request.js';
 import type { SentStep, StepCall } from './step-call.js';
+import { withUnmetExpectations } from './unmet-expectations.js';
 
 // Evaluates a call: one step of a spec (a test that the user wrote in YAML), sent to one node or to the balancer.
 // A function that returns `Judging` is a generator. It yields requests and is resumed with their outcomes, so read `yield*` like `await`.
@@ -139,7 +140,9 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   );
   // A wrong response is reported before a late response. Both come before an expectation that could not be evaluated.
   const failure = problems.find(({ code }) => code === 'unmet-expectation') ?? problems.find(({ status }) => status === 'fail');
-  return withWarnings(failure ?? brokenStream(call, exchange, base) ?? problems[0] ?? base, warnings);
+  const broken = brokenStream(call, exchange, base);
+  const result = failure ?? broken ?? problems[0] ?? base;
+  return withWarnings(withUnmetExpectations(result, spec, step, problems.concat(broken ?? [])), warnings);
 }
 
 /** Sends one step of a spec to one target, and evaluates all of its expectations except `sameOnAllNodes`, which needs several targets. */

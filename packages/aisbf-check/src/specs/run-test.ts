@@ -7,6 +7,7 @@ import { type CallResult, type SpecResult, withWarnings } from './call-result.js
 import { isStoreAction } from './send/store-request.js';
 import type { SpecTest } from './step-call.js';
 import { TestRun } from './test-run.js';
+import { unmetExpectationsOf } from './unmet-expectations.js';
 
 // Runs one test: a spec (steps that the user wrote) for one identity on one target, which is a node or the balancer.
 // A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
@@ -69,6 +70,7 @@ function summarize(test: SpecTest, steps: readonly StepResult[]): SpecResult {
   if (decisive === undefined || (decisive.status === 'pass' && stepWithoutTarget !== undefined))
     return notApplicable('inconclusive', `the step at line ${(stepWithoutTarget ?? test.spec).at.line} has no node to run on`);
   const failedProviders = uniq(callResults.flatMap(({ data }) => data.failedProviders ?? []));
+  const unmetExpectations = steps.flatMap(({ step, calls }) => calls.flatMap(({ result }) => unmetExpectationsOf(result, test.spec, step)));
   return {
     ...decisive,
     ...(decisive.status === 'pass' && {
@@ -79,6 +81,7 @@ function summarize(test: SpecTest, steps: readonly StepResult[]): SpecResult {
       ...decisive.data,
       latencyMs: sumBy(steps, durationOf),
       ...convergenceTimes(steps),
+      ...(decisive.status === 'fail' && { unmetExpectations }),
       ...(failedProviders.length > 0 && { failedProviders }),
     },
   };

@@ -16,6 +16,7 @@ import { quote } from './expect/values.js';
 import { judgeCall } from './judge-call.js';
 import type { StepCall } from './step-call.js';
 import { comparedNodes } from './targets.js';
+import { withUnmetExpectations } from './unmet-expectations.js';
 import { fillExpression } from './variables.js';
 
 // Evaluates `sameOnAllNodes`, an expectation in a spec (a test that the user wrote): a value in the response must be equal on all nodes.
@@ -94,22 +95,26 @@ function evaluateAgreement(callResult: CallResult, expression: string, compariso
 
 function* judgeAgreement(callResult: CallResult, call: StepCall, callFor: CallFor): Judging<SpecResult> {
   let { result } = callResult;
+  const problems: SpecResult[] = [];
   for (const assertion of call.step.expect) {
     if (assertion.kind !== 'sameOnAllNodes') continue;
     const expression = fillExpression(assertion.expression, call.variables);
     const comparison = yield* comparisonOf(call.ctx, { call, callFor, expression });
     const evaluation = evaluateAgreement(callResult, expression, comparison);
-    if (evaluation.kind !== 'met') return locatedAt(withEvaluation(result, evaluation, 'differs'), call.spec, assertion.at);
+    if (evaluation.kind !== 'met') problems.push(locatedAt(withEvaluation(result, evaluation, 'differs'), call.spec, assertion.at));
     result = withWarnings(result, warningsAt(evaluation, assertion.at));
   }
-  return result;
+  return withUnmetExpectations(result.status === 'fail' ? result : (problems[0] ?? result), call.spec, call.step, problems);
 }
 
 /** Sends a step of a spec to one target and evaluates it. For `sameOnAllNodes`, the target must return the value that most nodes return. */
 export function* judgeOnTarget(to: Destination, callFor: CallFor): Judging<CallResult> {
   const call = callFor(to);
   const callResult = yield* judgeCall(call);
-  if (callResult.result.status !== 'pass') return callResult;
+  // A response that fails another expectation is still compared if that costs only reads, because a baseline may tolerate that failure.
+  const isComparable =
+    callResult.result.data.unmetExpectations !== undefined && call.step.effect === 'read' && call.step.withinMs === undefined;
+  if (callResult.result.status !== 'pass' && !isComparable) return callResult;
   const result = yield* judgeAgreement(callResult, call, callFor);
   return { ...callResult, result };
 }

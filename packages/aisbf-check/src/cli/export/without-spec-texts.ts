@@ -4,6 +4,7 @@ import { withoutRoute } from '../../diagnose/specs/equal-requests.js';
 import { warningsIn } from '../../diagnose/specs/unclear-specs.js';
 import type { Check } from '../../engine/check.js';
 import { judgeRecord } from '../../judge/judge.js';
+import { isMap } from '../../judge/result-queries.js';
 import { caseId } from '../../model/case-id.js';
 import { type Action, type SourceLocation, SPECS_CHECK, type Spec, type SpecStep, type SpecWarning } from '../../model/spec.js';
 import type { TestCase } from '../../model/test-case.js';
@@ -73,7 +74,7 @@ const anonymousSpec = (spec: Spec, alias: Aliases): Spec => ({
 
 /** Anonymises the result of a spec. Its `evidence` is a list of request ids. */
 function anonymousResult(result: TestResult, alias: Aliases, aliasIfSpecRequest: (requestId: string) => string): TestResult {
-  const { file, expected, received } = result.data;
+  const { file, expected, received, unmetExpectations } = result.data;
   const comparedValues =
     typeof expected === 'string' && typeof received === 'string'
       ? { expected: alias.value(expected), received: alias.value(received) }
@@ -87,6 +88,11 @@ function anonymousResult(result: TestResult, alias: Aliases, aliasIfSpecRequest:
       ...('warnings' in result.data && { warnings: warningsIn(result).map(withoutMessage) }),
       ...(typeof file === 'string' && { file: alias.file(file) }),
       ...comparedValues,
+      ...(Array.isArray(unmetExpectations) && {
+        unmetExpectations: unmetExpectations
+          .filter(isMap)
+          .map((unmet) => ({ ...unmet, expectation: alias.value(String(unmet['expectation'])) })),
+      }),
     },
   };
 }
@@ -114,6 +120,8 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
     // A waiver tolerates a finding for the components in `culprits`.
     waivers: started.cluster.waivers.map((waiver) => ({
       ...waiver,
+      ...(waiver.specs && { specs: waiver.specs.map((name) => alias.spec(name)) }),
+      ...(waiver.expectations && { expectations: waiver.expectations.map((name) => alias.value(name)) }),
       // Every culprit of these findings is a spec, so it gets an alias even if that spec no longer exists.
       culprits: waiver.culprits.map((culprit) =>
         ['spec-fails', 'spec-unclear'].includes(waiver.finding) ? alias.spec(culprit.replace(/^spec:/, '')) : aliasIfSpecName(culprit),

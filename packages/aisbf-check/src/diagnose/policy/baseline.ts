@@ -1,6 +1,7 @@
-import type { Finding } from '../../model/finding.js';
+import type { Finding, SpecFailure } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { severityRank } from '../../model/severity.js';
+import { withUncovered } from './spec-failures.js';
 
 /** An earlier run whose findings are already known. */
 export interface Baseline {
@@ -16,9 +17,18 @@ function isWorse(finding: Finding, earlier: Finding): boolean {
   return isMoreSevere || failsNewSpec;
 }
 
+/** All server errors count as one failure, because the same outage gives 500 on one day and 503 on the next. */
+const failureKey = ({ spec, expectation, status = 0 }: SpecFailure): string => JSON.stringify([spec, expectation, Math.min(status, 500)]);
+
+/** The JSON document of an earlier version names no expectations, and so covers all of them. */
+function newFailures({ unmet = [] }: Finding, earlier: Finding): readonly SpecFailure[] {
+  const known = new Set((earlier.unmet ?? unmet).map(failureKey));
+  return unmet.filter((failure) => !known.has(failureKey(failure)));
+}
+
 /**
  * Marks the findings that the baseline already had as waived: they stay listed, but do not fail the run. A finding is not marked if it became
- * worse, or if it was already waived in the baseline.
+ * worse, if a spec fails at another expectation, or if it was already waived in the baseline.
  */
 export function applyBaseline(findings: readonly Finding[], { name, findings: earlierFindings }: Baseline, now: Date): readonly Finding[] {
   const earlierUnwaived = earlierFindings.filter(({ waived }) => waived === null);
@@ -27,6 +37,8 @@ export function applyBaseline(findings: readonly Finding[], { name, findings: ea
     const earlier = earlierByFingerprint.get(fingerprintOf(finding));
     const isNew = earlier === undefined || isWorse(finding, earlier);
     if (finding.waived !== null || isNew) return finding;
+    const uncovered = newFailures(finding, earlier);
+    if (uncovered.length > 0) return withUncovered(finding, 'baseline', uncovered);
     const today = now.toISOString().slice(0, 'YYYY-MM-DD'.length);
     return { ...finding, waived: { reason: 'it is not new', expires: today, baseline: name } };
   });

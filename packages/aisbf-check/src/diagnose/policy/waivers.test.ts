@@ -61,10 +61,17 @@ describe('a waiver', () => {
     const culprits = ['n1', 'n2'].map((level) => ({ factor: 'node' as const, level }));
     const ofBoth = ofOneNode === undefined ? [] : [{ ...ofOneNode, culprits }];
     const { cluster } = healthy().started;
-    const apply = (...waivers: Waiver[]) => applyWaivers({ ...cluster, waivers }, ofBoth, now, false).map(({ waived }) => waived?.expires);
+    const apply = (...waivers: Waiver[]) =>
+      applyWaivers({ ...cluster, waivers }, ofBoth, now, () => false).map(({ waived }) => waived?.expires);
     const [first, second] = [waiver({ culprits: ['n1'], expires: '2026-06-01' }), waiver({ culprits: ['n2'] })];
     expect(apply(first, second)).toEqual(['2026-05-05']);
     expect(apply(first)[0]).toBeUndefined();
+  });
+
+  it('for a provider is unused only in a run that may send chats', () => {
+    const waivers = [waiver({ finding: 'provider-down-covered', culprits: ['alpha'] })];
+    expect(brief(waivers, healthy())).toEqual([unused]);
+    expect(diagnoseFully(withCluster(diagnosed(healthy()).view, { waivers, allow: [] }), now).findings).toEqual([]);
   });
 
   it('must name all culprits', () => {

@@ -1,11 +1,12 @@
 import type { Cluster, Waiver } from '../../cluster-file/cluster.js';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
-import type { Finding, Suspect } from '../../model/finding.js';
+import type { Finding, SpecFailure, Suspect } from '../../model/finding.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { describeFinding } from '../describe/describe-finding.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { catalogue, findDefinition } from '../findings/catalogue.js';
 import { currentFindingId } from './finding-aliases.js';
+import { withUncovered } from './spec-failures.js';
 
 // A waiver is an entry in the cluster file that tolerates a known finding until a date. It names the finding's id and its `culprits`, the blamed
 // components. A component has a kind (`factor`) and a name (`level`), and a waiver may write it as `aisbf-2` or as `node:aisbf-2`.
@@ -19,6 +20,8 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 
 /** Returns the number of days after today on which a waiver is still valid. */
 const daysLeft = (expires: string, now: Date): number => Math.round((Date.parse(expires) - Date.parse(utcDateOf(now))) / DAY_MS);
+
+const byExpiry = (a: Waiver, b: Waiver): number => a.expires.localeCompare(b.expires);
 
 const matchesSuspect = (nameInWaiver: string, suspect: Suspect): boolean =>
   nameInWaiver === suspect.level || nameInWaiver === `${suspect.factor}:${suspect.level}`;
@@ -42,7 +45,27 @@ function waiversFor(finding: Finding, waivers: readonly Waiver[]): readonly Waiv
   const completeWaiver = related.find((waiver) => namesAllCulprits([waiver], finding));
   if (completeWaiver !== undefined) return [completeWaiver];
   const isOneKind = new Set(finding.culprits.map(({ factor }) => factor)).size === 1;
-  return isOneKind && namesAllCulprits(related, finding) ? related.toSorted((a, b) => a.expires.localeCompare(b.expires)) : [];
+  return isOneKind && namesAllCulprits(related, finding) ? related.toSorted(byExpiry) : [];
+}
+
+const covers = ({ specs, expectations }: Waiver, { spec, expectation }: SpecFailure): boolean =>
+  (specs?.includes(spec) ?? true) && (expectations?.includes(expectation) ?? true);
+
+const waiversOfFailure = (finding: Finding, failure: SpecFailure, waivers: readonly Waiver[]): readonly Waiver[] =>
+  waiversFor(
+    finding,
+    waivers.filter((waiver) => covers(waiver, failure)),
+  );
+
+/** Marks a finding as waived if each failure of a spec in it has a waiver. */
+function withWaiver(finding: Finding, waivers: readonly Waiver[], now: Date): Finding {
+  const [matching] = waiversFor(finding, waivers);
+  if (matching === undefined) return finding;
+  const { unmet = [] } = finding;
+  const uncovered = unmet.filter((failure) => waiversOfFailure(finding, failure, waivers).length === 0);
+  if (uncovered.length > 0) return withUncovered(finding, 'waiver', uncovered);
+  const [{ reason, link, expires } = matching] = unmet.flatMap((failure) => waiversOfFailure(finding, failure, waivers)).sort(byExpiry);
+  return { ...finding, waived: { reason, ...omitUndefined({ link }), expires, daysLeft: daysLeft(expires, now) } };
 }
 
 /** Returns a hint with the closest match if no finding has or had this id. */
@@ -57,7 +80,7 @@ function waiverFinding(finding: NamedFinding, waiver: Waiver): Finding {
   return {
     ...describeFinding(finding, []),
     culprits: [],
-    about: [waiver.finding, ...waiver.culprits.toSorted()].join(' '),
+    about: [waiver.finding, ...waiver.culprits.toSorted(), ...(waiver.specs ?? []), ...(waiver.expectations ?? [])].join(' '),
     evidence: {
       // These are the failure counts on the blamed components and on all others. No test case is involved here.
       inside: { failed: 0, of: 0 },
@@ -77,27 +100,29 @@ function waiverFinding(finding: NamedFinding, waiver: Waiver): Finding {
 
 /**
  * Marks the findings that a waiver in the cluster file tolerates; they stay listed. Adds a finding for each waiver that has expired or
- * matches nothing. A filtered run (`narrowed`) cannot know that a waiver is unused, so it does not report that.
+ * matches nothing. A waiver whose subject was not tested is not reported as unused.
  */
-export function applyWaivers(cluster: Cluster, findings: readonly Finding[], now: Date, narrowed: boolean): readonly Finding[] {
+export function applyWaivers(
+  cluster: Cluster,
+  findings: readonly Finding[],
+  now: Date,
+  isUntested: (waiver: Waiver) => boolean,
+): readonly Finding[] {
   const active = cluster.waivers.filter((waiver) => !isExpired(waiver, now));
-  const marked = findings.map((finding): Finding => {
-    const [waiver] = waiversFor(finding, active);
-    if (waiver === undefined) return finding;
-    const { reason, link, expires } = waiver;
-    return { ...finding, waived: { reason, ...omitUndefined({ link }), expires, daysLeft: daysLeft(expires, now) } };
-  });
+  const marked = findings.map((finding) => withWaiver(finding, active, now));
   const expiredFindings = cluster.waivers
     .filter((waiver) => isExpired(waiver, now))
     .map((waiver) =>
       waiverFinding({ id: 'waiver-expired', values: { finding: waiver.finding, date: waiver.expires, reason: waiver.reason } }, waiver),
     );
   const isUsed = (waiver: Waiver): boolean =>
-    findings.some((finding) => {
+    marked.some((finding) => {
+      const isLeftOver = finding.waived !== null && finding.unmet?.every((failure) => !covers(waiver, failure));
+      if (isLeftOver) return false;
       const coversAlone = waiversFor(finding, [waiver]).length > 0;
       return coversAlone || waiversFor(finding, active).includes(waiver);
     });
-  const unusedWaivers = narrowed ? [] : active.filter((waiver) => !isUsed(waiver));
+  const unusedWaivers = active.filter((waiver) => !isUsed(waiver) && !isUntested(waiver));
   const unusedFindings = unusedWaivers.map((waiver) => waiverFinding({ id: 'waiver-unused', values: { finding: waiver.finding } }, waiver));
   return [...marked, ...expiredFindings, ...unusedFindings];
 }

@@ -1,0 +1,35 @@
+import { uniq, uniqBy } from 'es-toolkit';
+import { casesWithIds, hasCode, isFailedCase } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { CaseId } from '../../model/case-id.js';
+import type { Finding, SpecFailure } from '../../model/finding.js';
+import { SPECS_CHECK } from '../../model/spec.js';
+import type { SpecKind } from '../../model/spec-result.js';
+import type { TestResult } from '../../model/test-result.js';
+
+const MAX_LISTED = 4;
+
+const isFailedSpec = (testCase: JudgedCase): testCase is JudgedCase & { readonly verdict: TestResult<SpecKind> } =>
+  testCase.cell.check === SPECS_CHECK && isFailedCase(testCase);
+
+/** Lists the expectations of specs that these test cases did not meet. */
+export function specFailuresIn(view: RunView, ids: readonly CaseId[]): Pick<Finding, 'unmet'> {
+  const wasBusy = (view.record.ended?.observer?.starved.length ?? 0) > 0;
+  const failures = casesWithIds(view, ids)
+    .filter(isFailedSpec)
+    .flatMap((testCase) =>
+      (testCase.verdict.data.unmetExpectations ?? [])
+        // A delay has been cleared of this machine's own pauses only if it decided the result.
+        .filter(({ isLate }) => !(isLate && wasBusy) || hasCode(testCase, 'too-slow'))
+        .map(({ expectation, status }) => ({ spec: testCase.cell.part ?? '', expectation, ...(status !== undefined && { status }) })),
+    );
+  return failures.length === 0 ? {} : { unmet: uniqBy(failures, (failure) => JSON.stringify(failure)) };
+}
+
+/** Says which failures keep a known finding from being tolerated. The other facts may show only the known failure. */
+export function withUncovered(finding: Finding, by: 'baseline' | 'waiver', failures: readonly SpecFailure[]): Finding {
+  const names = uniq(failures.map(({ spec, expectation }) => `"${expectation}" of "${spec}"`));
+  const more = names.length > MAX_LISTED ? ` and ${names.length - MAX_LISTED} more` : '';
+  const fact = `the ${by} does not cover ${names.slice(0, MAX_LISTED).join(', ')}${more}`;
+  return { ...finding, evidence: { ...finding.evidence, facts: [fact, ...finding.evidence.facts] } };
+}
