@@ -22,7 +22,7 @@ export async function runBundled(tool, below = '.') {
       platform: 'node',
       tsconfig: join(root, 'tsconfig.json'),
       transform: { target: 'node20' },
-      external: ['testcontainers'],
+      external: ['testcontainers', 'jsonc-parser'],
     });
     await bundle.write({ dir: folder, format: 'esm', entryFileNames: '[name].js' });
     await bundle.close();
