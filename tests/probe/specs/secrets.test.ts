@@ -61,3 +61,10 @@ test('a capture reads the real response', async () => {
   expect(received[1]?.url).toBe('/seven/SHOP-4711');
   expect(exitCode).toBe(0);
 });
+
+test.each(['api_key', 'length(api_key)'])('sameOnAllNodes compares the real %s', async (expression) => {
+  const spec = `- { name: s, request: GET /x, expect: { sameOnAllNodes: "${expression}" } }`;
+  const { results, view } = await runSpecs(spec, ({ node }) => ({ json: { api_key: node === 'n3' ? `${KEY}x` : KEY } }));
+  expect(results.map(({ status }) => status)).toEqual(['pass', 'pass', 'fail']);
+  expect(JSON.stringify([results, view.record])).not.toContain(KEY);
+});

@@ -4,6 +4,7 @@ import { isEventStream } from '../contracts/stream-events.js';
 import { mapScalars } from '../model/json-value.js';
 import type { Observation, Outcome, Response } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
+import type { SpecStep } from '../model/spec.js';
 import type { StepSource } from '../model/step-options.js';
 import type { Json } from '../model/test-result.js';
 import type { Redactor } from '../record/redact.js';
@@ -11,15 +12,21 @@ import { redactOutcome, redactResponse } from '../record/redact-outcome.js';
 import { redactStream } from '../record/redact-stream.js';
 import { CapturedSecrets } from '../record/secrets/captured-secrets.js';
 import { redactDerivedColumns } from '../record/secrets/derived-columns.js';
-import { capturesOf, changedOutcomes } from '../specs/before-redaction.js';
+import { capturesOf, changedOutcomes, comparedValueName } from '../specs/before-redaction.js';
 import { RUN_VARIABLES } from '../specs/file/variables.js';
 import { withRedactedVariables } from '../specs/send/with-variables.js';
-import type { Variables } from '../specs/variables.js';
+import { fillExpression, type Variables } from '../specs/variables.js';
 
 /** The inputs of a step's expectations, before or after a redaction. */
 interface StepInputs {
   readonly response: Response;
   readonly variables: Variables;
+}
+
+/** Returns the captured values that cannot be read from a response. */
+function unreadableIn(response: Response, step: SpecStep, captured: Variables): Variables {
+  const readable = capturesOf(step, response);
+  return Object.fromEntries(Object.entries(captured).filter(([name, value]) => !isEqual(value, readable[name])));
 }
 
 /** Evaluates the step of a spec on its real response, and then redacts the observation. No other code keeps a real response. */
@@ -44,10 +51,13 @@ export class ObservationRedactor {
     this.#sources.set(question, source);
     if (outcome.kind !== 'answered') return { ...real, question, outcome: this.#redactOutcome(question, outcome) };
     // This comes first, because it may find new secrets.
-    const captures = step.captures.length === 0 ? {} : this.#capture(source, question, outcome.answer);
+    const captures = step.captures.length === 0 ? {} : this.#capture(step, question, outcome.answer);
     const before = { response: outcome.answer, variables: mapValues(variables, (value) => this.#restore(value)) };
     const after = { response: this.#redactResponse(question, outcome.answer), variables };
-    return this.#withDifferences({ ...real, question }, source, before, after, captures);
+    return this.#withDifferences({ ...real, question }, source, before, after, {
+      ...captures,
+      ...this.#comparedValues(source, question, before, after),
+    });
   }
 
   /** Removes the secrets that were captured after an observation was redacted. */
@@ -84,8 +94,7 @@ export class ObservationRedactor {
     const outcomes = mapValues({ ...changed, ...observation.beforeRedaction?.outcomes }, (outcome) =>
       outcome.kind === 'mismatch' ? { ...outcome, expected: this.text(outcome.expected) } : outcome,
     );
-    const readable = capturesOf(step, after.response);
-    const captures = Object.fromEntries(Object.entries(captured).filter(([name, value]) => !isEqual(value, readable[name])));
+    const captures = unreadableIn(after.response, step, captured);
     const differs = Object.keys({ ...outcomes, ...captures }).length > 0;
     return {
       ...omit(observation, ['beforeRedaction']),
@@ -95,7 +104,7 @@ export class ObservationRedactor {
   }
 
   /** Captures from the real response. A marker replaces each secret value, and each text that the redacted response does not show. */
-  #capture({ step }: StepSource, request: ProbeRequest, response: Response): Variables {
+  #capture(step: SpecStep, request: ProbeRequest, response: Response): Variables {
     const real = capturesOf(step, response);
     const secrets = step.captures
       .filter(({ isSecret }) => isSecret)
@@ -109,6 +118,17 @@ export class ObservationRedactor {
       );
     });
     return { ...captures, ...Object.fromEntries(secrets) };
+  }
+
+  /** Equal secrets have equal markers, but `sameOnAllNodes` may compare something that a marker hides, such as `length(api_key)`. */
+  #comparedValues({ step, variables }: StepSource, request: ProbeRequest, before: StepInputs, after: StepInputs): Variables {
+    const captures = step.expect
+      .filter((assertion) => assertion.kind === 'sameOnAllNodes')
+      .map(({ expression, at }) => ({ at, from: { kind: 'json', expression: fillExpression(expression, variables) } as const }))
+      .map((capture) => ({ ...capture, name: comparedValueName(capture.from.expression) }));
+    if (captures.length === 0 || isEqual(before.response, after.response)) return {};
+    const comparingStep = { ...step, captures };
+    return unreadableIn(after.response, comparingStep, this.#capture(comparingStep, request, before.response));
   }
 
   #hide(secret: string | number): string {

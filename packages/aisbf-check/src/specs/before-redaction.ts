@@ -1,6 +1,7 @@
 import { isEqual, omit } from 'es-toolkit';
 import { capturedValue } from '../contracts/captured-value.js';
 import type { BeforeRedaction, RecordedOutcome } from '../model/before-redaction.js';
+import { digest } from '../model/key.js';
 import type { Response } from '../model/observation.js';
 import type { Assertion, SpecStep } from '../model/spec.js';
 import { type ExpectedOfResponse, evaluate, type Observed } from './expect/evaluate.js';
@@ -61,3 +62,6 @@ export const capturesOf = ({ captures }: SpecStep, response: Response, recorded?
   ...Object.fromEntries(captures.map(({ name, from }) => [name, capturedValue(from, response)])),
   ...recorded?.captures,
 });
+
+/** Names the recorded capture that holds the real value of a `sameOnAllNodes` expression. */
+export const comparedValueName = (expression: string): string => `sameOnAllNodes ${digest(expression)}`;

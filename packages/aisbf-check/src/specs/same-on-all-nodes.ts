@@ -10,6 +10,7 @@ import { sharedAcrossCases } from '../engine/shared.js';
 import { structuralDiff } from '../engine/structural-diff.js';
 import type { Destination } from '../model/probe-request.js';
 import type { Json } from '../model/test-result.js';
+import { comparedValueName } from './before-redaction.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
 import { type Evaluation, MET, metWithWarning, mismatch, undecided } from './expect/mismatch.js';
 import { quote } from './expect/values.js';
@@ -32,7 +33,9 @@ const listNodes = (nodes: readonly string[]): string =>
   nodes.length <= MAX_LISTED ? nodes.join(', ') : `${nodes.slice(0, MAX_LISTED).join(', ')} and ${nodes.length - MAX_LISTED} more`;
 
 /** Applies a JMESPath expression to the response. Returns null if that gives no value. */
-function valueIn({ response }: CallResult, expression: string): Json {
+function valueIn({ response, captured }: CallResult, expression: string): Json {
+  const beforeRedaction = captured?.[comparedValueName(expression)];
+  if (beforeRedaction !== undefined) return beforeRedaction;
   const projection = response && applyExpression(expression, jsonIn(response));
   return projection !== undefined && 'value' in projection ? projection.value : null;
 }
