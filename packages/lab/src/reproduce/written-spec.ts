@@ -48,7 +48,10 @@ function writtenAssertion(assertion: Assertion, all: readonly Assertion[]): read
     case 'contentSchema':
       return [assertion.kind, assertion.schema];
     case 'servedBy':
-      return ['servedBy', assertion.providers];
+    case 'answeredBy':
+      return [assertion.kind, assertion.providers];
+    case 'noToolCall':
+      return ['toolCall', false];
     case 'refused':
       return ['refused', true];
     default:
@@ -61,7 +64,12 @@ function writtenStep(step: Step, failed: readonly Assertion[]): WrittenSpec {
   const assertions = step.expect.toSorted((left, right) => Number(failed.includes(left)) - Number(failed.includes(right)));
   const captures = step.captures.map(({ name, from, isSecret }) => [
     name,
-    { ...(from.kind === 'json' ? { json: from.expression } : { header: from.name }), ...(isSecret && { secret: true }) },
+    omitUndefined({
+      json: from.kind === 'json' ? from.expression : undefined,
+      header: from.kind === 'header' ? from.name : undefined,
+      matches: from.pattern,
+      secret: isSecret,
+    }),
   ]);
   return omitUndefined({
     as: step.as,
