@@ -11,6 +11,9 @@ export interface StoreContainer {
   readonly container: LabContainer;
   /** The loopback address for clients. */
   readonly endpoint: Endpoint;
+  endpointIn(network: LabNetwork): Endpoint;
+  /** Registers a listener that is called when the store's addresses may have changed. */
+  onMoved(listener: () => void): void;
   /** Starts a node's proxy to the store. It connects within the node's network, so that the store can tell the nodes apart. */
   startProxyFor(nodeId: string, network: LabNetwork): Promise<StartedTcpFaultProxy>;
   /** Points all proxies at the store's current addresses. Call it after changing the container's networks. */
@@ -63,6 +66,8 @@ export async function startStoreContainer(
   return {
     container,
     endpoint: { host: LOOPBACK, port: proxy.port },
+    endpointIn,
+    onMoved: (listener) => void listeners.add(listener),
     async startProxyFor(nodeId, network) {
       const target = await link.reach(() => endpointIn(network));
       const address = link.localAddressFor(network);
