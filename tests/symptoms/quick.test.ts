@@ -22,9 +22,9 @@ async function quickGate(lab: Pick<Lab, 'clusterFile' | 'env'>, settings: object
   return { ...document, requests, stderr, text: judged.stdout.replace(/\s+/g, ' '), hasStopped: planned?.leftOut !== undefined };
 }
 
-const LEFT_OUT = /audit and watch \(--quick left out \d+ test cases\)/;
+const LEFT_OUT = /audit and watch \(--quick skipped \d+ test cases\)/;
 
-test('a healthy lab passes with at most 150 requests, and the report says what was left out', async ({ lab }) => {
+test('a healthy lab passes with at most 150 requests, and the report says what was skipped', async ({ lab }) => {
   const { exitCode, findings, spent, requests, stderr, text } = await quickGate(lab);
   expect({ exitCode, findings }).toEqual({ exitCode: 0, findings: [] });
   expect(spent.completions).toBeGreaterThan(0);

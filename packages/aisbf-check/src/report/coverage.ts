@@ -83,12 +83,12 @@ function identityCoverage({ record: { planned, started } }: RunView): readonly N
   ];
 }
 
-/** Reports the stages that a quick run left out. */
+/** Reports the stages that a quick run skipped. */
 export function stageCoverage({ record }: RunView): readonly NotCovered[] {
   const leftOut = record.planned?.leftOut ?? [];
   if (leftOut.length === 0) return [];
   const area = [...new Set(leftOut.map(stageOf))].sort().join(' and ');
-  return [{ area, declare: `--quick left out ${plural(leftOut.length, 'test case')}`, example: 'aisbf-check gate', remedy: null }];
+  return [{ area, declare: `--quick skipped ${plural(leftOut.length, 'test case')}`, example: 'aisbf-check gate', remedy: null }];
 }
 
 /** Returns how much of the cluster the run tested, and what the user could add to test the remaining areas. */
