@@ -7,31 +7,27 @@ import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import type { Claim } from '../rule.js';
 
-// Adds a line of evidence about time limits to a claim (a proposed finding) whose requests timed out.
-
 /** A run waits less after its first time-out. A request that timed out before this share of its limit had such a shortened wait. */
 const MIN_SHARE_OF_LIMIT = 0.9;
 
-/** Returns the limit that ended a request, or undefined if the request did not time out. */
-function exceededTimeout({ ctx }: RunView, { question: request, outcome, durationMs }: Observation): Timeout | undefined {
+function exceededTimeout({ ctx }: RunView, { question, outcome, durationMs }: Observation): Timeout | undefined {
   if (outcome.kind !== 'unanswered') return undefined;
   const { limits } = ctx.cluster;
   if (outcome.class === 'store-timeout') return { ms: limits.storeTimeoutMs, key: 'limits.storeTimeoutMs' };
   if (outcome.class === 'connect-timeout') return { ms: limits.connectTimeoutMs, key: 'limits.connectTimeoutMs' };
-  if (!isTimeout(outcome.class) || request.kind !== 'http') return undefined;
-  const { headersTimeoutMs, bodyTimeoutMs, requestTimeoutMs } = timeoutsOf(ctx, request);
+  if (!isTimeout(outcome.class) || question.kind !== 'http') return undefined;
+  const { headersTimeoutMs, bodyTimeoutMs, requestTimeoutMs } = timeoutsOf(ctx, question);
   if (outcome.class === 'body-timeout') return durationMs >= requestTimeoutMs.ms ? requestTimeoutMs : bodyTimeoutMs;
   return requestTimeoutMs.ms < headersTimeoutMs.ms ? requestTimeoutMs : headersTimeoutMs;
 }
 
-/** Returns all requests to the suspected providers. The evidence of test cases is not enough: it lacks the first chats with a provider. */
-function callsOfSuspects({ seen: observations }: RunView, { finding }: Claim): readonly Observation[] {
-  const providers = finding.culprits.filter((suspect) => suspect.factor === 'provider').map(({ level: name }) => name);
+/** The evidence of test cases is not enough: it lacks the first chats with a provider. */
+function callsOfSuspects({ seen }: RunView, { finding }: Claim): readonly Observation[] {
+  const providers = finding.culprits.filter((suspect) => suspect.factor === 'provider').map(({ level }) => level);
   if (providers.length === 0) return [];
-  return [...observations.all()].filter(({ question: request }) => providers.includes(request.factors.provider ?? ''));
+  return [...seen.all()].filter(({ question }) => providers.includes(question.factors.provider ?? ''));
 }
 
-/** Adds the time limits that the requests of a claim exceeded. Each limit is shown with the key of the cluster file that sets it. */
 export function withTimeouts(view: RunView, claim: Claim): Claim {
   const evidence = casesWithIds(view, claim.explains).flatMap((testCase) => observationsOf(testCase, view.seen));
   const exceeded = [...evidence, ...callsOfSuspects(view, claim)].flatMap((observation) => {

@@ -18,26 +18,21 @@ export const CATCH_UP_MS = 2000;
 /** The second request is sent `SLOW_CHAT_MS` into a chat, and must then wait for `SLOW_CHAT_MS` to show a stall. Shorter stalls go unnoticed. */
 const MIN_BLOCKING_MS = 2 * SLOW_CHAT_MS;
 
-/** An HTTP request (`question`) with its outcome and timing. */
 export type HttpObservation = Observation & { readonly question: HttpRequest };
 
-/** True for an HTTP request that was really sent. A `withheld` request was planned, but the run held it back. */
 export const wasSentOverHttp = (observation: Observation): observation is HttpObservation =>
   observation.question.kind === 'http' && observation.outcome.kind !== 'withheld';
 
 export const endMsOf = ({ atMs, durationMs }: Observation): number => atMs + durationMs;
 
-/** Returns the name of the request's target, such as a node id or `balancer`. */
 export const targetNameOf = ({ question }: HttpObservation): string => destinationName(question.to);
 
-/** True if both requests were in flight at the same time and may have gone to the same node. */
 export function mayOverlapOnNode(first: HttpObservation, second: HttpObservation): boolean {
   const mayShareNode =
     [first, second].some(({ question }) => question.to.kind === 'balancer') || targetNameOf(first) === targetNameOf(second);
   return mayShareNode && first.atMs < endMsOf(second) && second.atMs < endMsOf(first);
 }
 
-/** True if these requests went to at least 2 targets. In a cluster with only 1 node, 1 target is enough. */
 export const isOnSeveralNodes = (view: RunView, observations: readonly HttpObservation[]): boolean =>
   observations.length > 0 && unique(observations.map(targetNameOf)).length >= Math.min(2, probedNodesOf(view).length);
 
@@ -77,7 +72,6 @@ export function blockingProviders(view: RunView): readonly BlockingProvider[] {
   const slow = providers.filter(({ calls }) => calls.every(({ durationMs }) => durationMs >= MIN_BLOCKING_MS));
   // These callers got at least 1 quick response. Any other caller may be waiting for the lookup of its token, not for a provider.
   const quickCallers = new Set(sent.filter(isQuick).map(({ question }) => question.factors.identity));
-  // A candidate is slow on several nodes, stalls them more often than not, and was called by one of the quick callers.
   const candidates = slow.filter(
     ({ calls }) =>
       isOnSeveralNodes(view, calls) &&

@@ -16,8 +16,6 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange, exchangesWith } from './gateway-responses.js';
 import { brokenNodes } from './node-states.js';
 
-// Decides whether failures are the fault of one node, or have a cause that all nodes share, such as a provider.
-
 /** True if the node or a proxy in front of it, as opposed to a provider, rate-limited the client. */
 export const isClientRateLimited = (testCase: JudgedCase): boolean =>
   (failedWith(testCase, 'rate-limited') && dataString(testCase, 'by') === 'client') ||
@@ -34,7 +32,6 @@ export function failsRegardlessOfRequest(view: RunView, node: string, example: J
   return failsWithoutProvider || (isAlwaysSlow && sameFailures.length > 0);
 }
 
-/** Counts the providers of these chats. A chat without a known provider counts by its route. */
 const countProviders = (chats: readonly JudgedCase[]): number =>
   unique(chats.map((testCase) => testCase.factors.provider ?? dataString(testCase, 'provider') ?? `route ${testCase.cell.route}`)).length;
 
@@ -57,7 +54,6 @@ export function areNodeSpecificFailures(view: RunView, failures: readonly Judged
   return countProviders(chats) > 1 || countProviders(directChats(view)) === 1 || hasFailuresBesidesChats;
 }
 
-/** Returns the times at which the requests of a test case ended. */
 export const requestEndTimesOf = (view: RunView, { verdict }: JudgedCase): readonly number[] =>
   verdict.evidence.flatMap((key) => view.seen.get(key) ?? []).map(({ atMs, durationMs }) => atMs + durationMs);
 

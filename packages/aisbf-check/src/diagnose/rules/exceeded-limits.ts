@@ -13,9 +13,6 @@ import type { CaseId } from '../../model/case-id.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
-// This file returns claims (proposed findings) for routes that are too slow or too expensive everywhere.
-// `testCase.cell` holds the route and node of a test case, and whether it went to the node directly (`entry`).
-
 /** `key` is the name of the limit in a route's `expect`. `field` is the field of a test result that holds the measured value. */
 const LIMITS = [
   { check: 'latency', code: 'too-slow', key: 'maxLatencyMs', field: 'ms', name: 'latency', unit: 'ms' },
@@ -24,7 +21,6 @@ const LIMITS = [
 
 type Limit = (typeof LIMITS)[number];
 
-/** A route is reported if it exceeds a limit on at least this many nodes, or on all nodes of a smaller cluster. */
 const MIN_FAILING_NODES = 2;
 
 function claimFor({ key, field, name, unit }: Limit, route: string, failures: readonly JudgedCase[]): Claim {
@@ -44,10 +40,6 @@ function claimFor({ key, field, name, unit }: Limit, route: string, failures: re
   });
 }
 
-/**
- * Returns a claim for each route that exceeds a limit on every node.
- * @param explained the test cases for which another rule has already found a cause
- */
 export function claimsForExceededLimits(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
   return LIMITS.flatMap((limit) =>
     [...groupedBy(casesOfCheck(view, limit.check), ({ cell }) => cell.route)].flatMap(([route, cases]) => {

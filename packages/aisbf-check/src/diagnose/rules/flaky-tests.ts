@@ -9,12 +9,8 @@ import { wholeClusterSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
-// This file returns claims (proposed findings) for checks with many flaky tests. `view.cells` holds the test cases.
-
-/** A check gets a finding if it has at least this many flaky tests. */
 const MIN_FLAKY_TESTS = 4;
 
-/** For each kind of component, `namesIn` returns the components that a test case involves. */
 const COMPONENT_KINDS: readonly { readonly factor: FactorName; readonly namesIn: (testCase: JudgedCase) => readonly string[] }[] = [
   { factor: 'node', namesIn: ({ cell }) => (cell.node === undefined ? [] : [cell.node]) },
   { factor: 'entry', namesIn: ({ cell }) => (cell.entry === 'balancer' ? ['balancer'] : []) },
@@ -23,7 +19,6 @@ const COMPONENT_KINDS: readonly { readonly factor: FactorName; readonly namesIn:
   { factor: 'identity', namesIn: ({ cell }) => (cell.identity === undefined ? [] : [cell.identity]) },
 ];
 
-/** Returns the components that take part in every flaky test of a check, but not in all of its tests. `level` is a component's name. */
 function sharedComponents(flaky: readonly JudgedCase[], all: readonly JudgedCase[]): readonly Suspect[] {
   return COMPONENT_KINDS.flatMap(({ factor, namesIn }) => {
     const isInEvery = (cases: readonly JudgedCase[], name: string): boolean => cases.every((testCase) => namesIn(testCase).includes(name));
@@ -41,7 +36,6 @@ function isLateFromLocalCpuLoad({ record }: RunView, testCase: JudgedCase): bool
   return limitMs > 0 && correctedMs <= limitMs;
 }
 
-/** True if the test case has a latency limit (`max`) and involves a component that another claim already reports as slow. */
 const isLateFromSlowComponent = (testCase: JudgedCase, slownessClaims: readonly Claim[]): boolean =>
   dataNumber(testCase, 'max') > 0 && slownessClaims.some(({ finding }) => involvesSuspects(testCase, finding.culprits));
 
@@ -61,9 +55,7 @@ function claimFor(view: RunView, check: string, flaky: readonly JudgedCase[]): C
   });
 }
 
-/** Returns a warning for each check with many tests that passed only at the second try, and that no other finding explains. */
 export function claimsForFlakyTests(view: RunView, otherClaims: readonly Claim[]): readonly Claim[] {
-  // If several machines (`vantages`) probed the cluster, each is examined separately.
   if (view.vantages !== undefined) {
     const claims = view.vantages.flatMap((vantage) => claimsForFlakyTests(vantage, otherClaims));
     return uniqBy(claims, ({ finding }) => JSON.stringify(finding.culprits));

@@ -15,9 +15,6 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// This rule returns a claim (a proposed finding) for a provider that fails only some calls.
-// The alternative cause is a link, which is the connection from one node to the provider.
-
 /** Only a provider sends such an error message. A proxy between one node and the provider does not. */
 const OVERLOADED = /overloaded|over capacity|please (retry|try again)/i;
 
@@ -38,18 +35,17 @@ const nodesWithFailover = (view: RunView, provider: string): readonly string[] =
 /** The provider is no longer the main suspect once this many later calls complete on other nodes. The number depends on the failure. */
 const MIN_LATER_COMPLETIONS = { afterStatus: 12, afterNoReply: 3 } as const;
 
-/** True if every unanswered request to the call's node may have gone to this provider. `lost` is the network error of such a request. */
+/** True if every unanswered request to the call's node may have gone to this provider. */
 const isOnlyHangingProvider = (view: RunView, call: Exchange, provider: string): boolean =>
   (requestSeriesOfComponent(view, 'node', nodesIn([call])[0])?.samples ?? []).every(
     ({ exchange }) => exchange?.lost === undefined || exchange.request.chat?.providers?.includes(provider),
   );
 
-/** The OpenAI client in a node waits at least this long before a retry. See this section of the measured notes: docs/internals/aisbf 8. */
+/** The OpenAI client in a node waits at least this long before a retry (docs/internals/aisbf 8). */
 const BACKOFF_MS = 350;
 
 /** A node retries plain calls, but not streams. So if a stream failed, slow completions may hide the same failure behind a retry. */
 function mayBeRetried(failure: Exchange, later: readonly Exchange[]): boolean {
-  // A control is a test chat over exactly one provider.
   const controls = later.filter(({ request }) => request.chat?.variant?.startsWith('control'));
   const durationsMs = controls.map(({ tookMs }) => tookMs);
   const fastestMs = Math.min(...durationsMs);
@@ -61,7 +57,6 @@ const failsEveryStream = (view: RunView, provider: string): boolean =>
   providerStatuses(streamControlsOf(view)).some((status) => status.provider === provider && status.working.length === 0);
 
 function claimFor(view: RunView, provider: string): readonly Claim[] {
-  // The series holds all requests to the provider, in order.
   const series = requestSeriesOfComponent(view, 'provider', provider);
   const calls = (series?.samples ?? [])
     .flatMap(({ exchange }) => exchange ?? [])
@@ -99,7 +94,6 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   const isProviderCleared =
     laterCompletions.length >= MIN_LATER_COMPLETIONS[providerReturnedErrors ? 'afterStatus' : 'afterNoReply'] &&
     !mayBeRetried(firstFailure, laterCompletions);
-  // `suspectedNode` is set if that node's link is a more likely cause than the provider.
   const [suspectedNode] = failingNodes.length === 1 && !isOverloaded && isProviderCleared ? failingNodes : [];
   const providerOnly: readonly Suspect[] = [{ factor: 'provider', level: provider }];
   const linkSuspects = [...failingNodes.map(nodeSuspect), ...providerOnly];
@@ -131,10 +125,7 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   ];
 }
 
-/**
- * Proposes a finding for a provider that fails some calls. After one failure, the run stops calling the provider through that node.
- * A lack of later completions on that node is therefore no evidence against the node.
- */
+/** After one failure, the run stops calling the provider through that node, so a lack of later completions there is no evidence. */
 export const providerIntermittent: Rule = {
   id: 'provider-intermittent',
   propose(view) {

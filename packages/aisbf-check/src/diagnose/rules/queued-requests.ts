@@ -21,15 +21,12 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
 // A node can stand still while it waits for a slow provider (a blocker), so that unrelated requests queue up.
-// This rule returns a claim (a proposed finding) that blames the provider for the queued requests.
-// An observation is a request (`question`) with its outcome and timing.
 
 /** A request waits for at most this many calls of other clients in a row. A longer wait has another cause. */
 const MAX_QUEUED_CALLS = 4;
 
 const GATEWAY_TIMEOUT = 504;
 
-/** True if the test case failed, or passed only at the second try, because a response came late or not at all. */
 const wasDelayed = (testCase: JudgedCase): boolean =>
   isTimingFailure(testCase) ||
   testCase.verdict.flaky === true ||
@@ -39,10 +36,8 @@ const hasTimedOut = ({ outcome }: Observation): boolean => outcome.kind === 'una
 
 const isAnswered = ({ outcome }: Observation): boolean => outcome.kind === 'answered';
 
-/** Decides whether a late request was queued behind a call to a blocker. */
 type WasQueued = (late: HttpObservation) => boolean;
 
-/** Recognises requests that were queued behind a slow call of this run. */
 function queuedBehindThisRun(view: RunView, sent: readonly HttpObservation[], blockers: readonly BlockingProvider[]): WasQueued {
   const providers = blockers.map(({ provider }) => provider);
   const slowCalls = sent.filter(
@@ -58,7 +53,6 @@ function queuedBehindThisRun(view: RunView, sent: readonly HttpObservation[], bl
     ? unansweredCalls.map((call) => ({ ...call, durationMs: Number.POSITIVE_INFINITY }))
     : [];
   const blockingCalls = [...answeredCalls, ...endlessCalls];
-  // A queued request overlaps the slow call, and ends at most `CATCH_UP_MS` after it.
   return (late) => blockingCalls.some((call) => mayOverlapOnNode(call, late) && endMsOf(late) <= endMsOf(call) + CATCH_UP_MS);
 }
 
@@ -84,7 +78,6 @@ function queuedBehindOtherClients(sent: readonly HttpObservation[], blockers: re
   return ({ question, durationMs }) => durationMs <= longestQueueMs && quickProviders.has(question.factors.provider);
 }
 
-/** Recognises requests that were queued behind a call to a blocker, whoever made that call. */
 function queuedBehindBlockers(view: RunView, blockers: readonly BlockingProvider[]): WasQueued {
   const sent = [...view.seen.all()].filter(wasSentOverHttp);
   const behindThisRun = queuedBehindThisRun(view, sent, blockers);
@@ -101,7 +94,6 @@ const seconds = (ms: number): string => (ms / 1000).toFixed(1);
 function describeBlocker({ provider, calls }: BlockingProvider): string {
   const standstills = calls.filter(showsStandstill);
   const shortestMs = Math.min(...calls.map(({ durationMs }) => durationMs));
-  // A side probe is a `GET /` that was sent during a slow chat, to see whether the whole node stood still.
   const longestWaitMs = Math.max(...standstills.map(({ sideProbe }) => sideProbe?.waitedMs ?? 0));
   return `every chat over ${provider} took ${seconds(shortestMs)} s or more; beside ${standstills.length} of them GET / waited up to ${seconds(longestWaitMs)} s`;
 }
@@ -139,8 +131,5 @@ function propose(view: RunView): readonly Claim[] {
   ];
 }
 
-/**
- * Finds requests that were late only because their node waited for a slow provider. `isExclusive` hides them from all other rules.
- * See this section and item of the measured notes: docs/internals/aisbf 12.B 11.
- */
+/** See docs/internals/aisbf 12.B 11. */
 export const queuedRequests: Rule = { id: 'queued-requests', isExclusive: true, propose };

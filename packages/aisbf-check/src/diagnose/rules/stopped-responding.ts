@@ -6,31 +6,24 @@ import { wholeClusterSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
-// This rule returns a claim (a proposed finding) if the whole cluster falls silent during a run.
-// An observation is a request (`question`) with its outcome: `answered`, `unanswered` or `withheld` (not sent).
-
 /** Fewer unanswered requests may all belong to one short outage that had not ended yet. */
 const MIN_UNANSWERED_REQUESTS = 20;
 /** Requests run concurrently, so the last responses and the first lost requests may overlap by this much. */
 const OVERLAP_MS = 1000;
 
 interface Silence {
-  /** The requests that were sent after `sinceMs`. None of them got a response. */
   readonly unanswered: readonly Observation[];
   /** When the last request that got a response was sent, in milliseconds since the run began. */
   readonly sinceMs: number;
-  /** The number of responses before the silence. */
   readonly responseCount: number;
 }
 
 const nodesIn = (sent: readonly Observation[]): ReadonlySet<string> =>
-  new Set(sent.flatMap(({ question: request }) => (request.kind === 'http' && request.to.kind === 'node' ? [request.to.id] : [])));
+  new Set(sent.flatMap(({ question }) => (question.kind === 'http' && question.to.kind === 'node' ? [question.to.id] : [])));
 
-/** Returns the period of silence, if the nodes and the balancer responded at first and then all stopped. */
 function silenceOf(view: RunView): Silence | undefined {
   const sent = [...view.seen.all()].filter(
-    ({ question: request, outcome }) =>
-      request.kind === 'http' && ['node', 'balancer'].includes(request.to.kind) && outcome.kind !== 'withheld',
+    ({ question, outcome }) => question.kind === 'http' && ['node', 'balancer'].includes(question.to.kind) && outcome.kind !== 'withheld',
   );
   const responses = sent.filter(({ outcome }) => outcome.kind === 'answered');
   const sinceMs = responses.reduce((last, { atMs }) => Math.max(last, atMs), 0);
@@ -46,7 +39,7 @@ function silenceOf(view: RunView): Silence | undefined {
   return { unanswered, sinceMs, responseCount: responses.length };
 }
 
-/** Returns the stores that still responded after `sinceMs`. Any such response shows that this machine's network works. */
+/** Any such response shows that this machine's network works. */
 const storesRespondingAfter = (view: RunView, sinceMs: number): readonly string[] =>
   unique(
     [...view.seen.all()].flatMap(({ question: { kind }, outcome, atMs }) => {
@@ -56,7 +49,7 @@ const storesRespondingAfter = (view: RunView, sinceMs: number): readonly string[
     }),
   );
 
-/** Proposes a finding if all nodes stop responding at once and do not recover. They may have stopped for this machine only. */
+/** The nodes may have stopped for this machine only. */
 export const stoppedResponding: Rule = {
   id: 'stopped-responding',
   propose(view) {
@@ -65,7 +58,7 @@ export const stoppedResponding: Rule = {
     const silence = silenceOf(view);
     if (silence === undefined) return [];
     const { unanswered, sinceMs, responseCount } = silence;
-    const unansweredKeys = new Set(unanswered.map(({ question: request }) => request.key));
+    const unansweredKeys = new Set(unanswered.map(({ question }) => question.key));
     const isEffect = (testCase: JudgedCase): boolean =>
       failedWith(testCase, 'no-answer', 'balancer-failed', 'node-not-reached') ||
       isBlockedByOtherFailure(testCase) ||
@@ -79,7 +72,6 @@ export const stoppedResponding: Rule = {
           `${plural(responseCount, 'response')} came in the first ${(sinceMs / 1000).toFixed(1)} s of the run, and none to the ${unanswered.length} requests after that`,
           ...(stores.length === 0 ? [] : [`${stores.join(' and ')} still responded after that, so the network of this machine works`]),
         ],
-        // `casesWithoutPeerNodes` adds the comparisons that had no other node left to compare with.
         explains: [...view.cells.filter(isEffect), ...casesWithoutPeerNodes(view)],
         comparedWith: 'same-checks',
       }),

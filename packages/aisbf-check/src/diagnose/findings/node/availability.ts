@@ -24,10 +24,6 @@ import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases, casesServedByNodes, effectsOfLostRequests } from '../effects.js';
 import { someFailureHasData } from '../match-queries.js';
 
-// Defines the findings for nodes that are unreachable, drop connections or refuse requests under load.
-// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
-// A finding without `detect` is detected by code elsewhere.
-
 const OUTAGE_CAUSES: Wording['likely'] = [
   {
     cause: 'the process ends or restarts: out of memory, a failing liveness probe, a crash',
@@ -39,23 +35,19 @@ const OUTAGE_CAUSES: Wording['likely'] = [
   },
 ];
 
-/** Returns the test cases that found periods in which a node was down. The result is cached for each run. */
 const outagesIn = memoizePerObject((view: RunView) => view.cells.filter((testCase) => dataFieldIs(testCase, 'pattern', 'outages')));
 
-/** True if the nodes went down at different times. */
 function goDownInTurn(view: RunView): boolean {
   // The end of a test case's first request serves as the start of the outage.
   const outageStartsMs = outagesIn(view).map((testCase) => requestEndTimesOf(view, testCase)[0]);
   return areStaggered(outageStartsMs.filter((startMs) => startMs !== undefined));
 }
 
-/** True if there are at least 2 nodes, and all of them went down together. */
 function isCommonOutage(view: RunView): boolean {
   const affectsAllNodes = outagesIn(view).length >= Math.max(2, probedNodesOf(view).length);
   return affectsAllNodes && !goDownInTurn(view);
 }
 
-/** True if each node went down once, one after the other, and at most 1 node is still down. */
 function isRollingUpdate({ view, failures }: Match): boolean {
   const hasOneOutageEach = failures.every((testCase) => dataNumber(testCase, 'outages') === 1);
   const stillDown = failures.filter((testCase) => !dataFlag(testCase, 'isBack'));
@@ -64,12 +56,10 @@ function isRollingUpdate({ view, failures }: Match): boolean {
 
 const wentDownOnce = ({ failures }: Match): boolean => failures.every((testCase) => dataNumber(testCase, 'outages') <= 1);
 
-/** Returns the side effects of the outages, which get no finding of their own. */
 function effectsOfOutages(match: Match): readonly JudgedCase[] {
   const { view, cases, isOnEveryNode } = match;
   return [
     ...[...cases, ...casesServedByNodes(match)].filter(failsWith('no-answer')),
-    // The code `garbage` means a malformed response.
     ...view.cells.filter((testCase) => failedWith(testCase, 'garbage') && isCutByOutage(view, testCase, servingNodeOf(testCase))),
     ...effectsOfLostRequests(match),
     ...(isOnEveryNode ? view.cells.filter(failsWith('no-answer', 'gateway-error')).filter(isThroughBalancer) : []),
@@ -86,7 +76,6 @@ export const nodeUnreachable = {
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   firstCheck: "From the balancer's machine, check whether the process of {suspect} runs and listens at the declared address.",
-  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['node-drops-connections'],
   variants: {
     'no-address': { firstCheck: "Look up the host name of {suspect} on this machine and on the balancer's: it has no address here." },
@@ -153,7 +142,6 @@ export const nodeComesAndGoes = {
         return factIfDefined`${lostRequests} of ${allRequests} requests to ${testCase.cell.node} got no connection, in ${periods}`;
       }),
     next: ({ view, nodes: [node = ''] }) => nodeLoopCommand(view, node),
-    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   },
   values: { times: ({ failures }) => highestValue(failures, 'outages')?.toString() },
@@ -233,7 +221,6 @@ export const nodeRefusesWhenBusy = {
   detect: {
     component: 'node',
     codes: ['unexpected-status'],
-    // The failures depend on the number of concurrent requests.
     where: (testCase) => dataFieldIs(testCase, 'pattern', 'at-once'),
     explains: (match) => [
       ...[...match.cases, ...casesServedByNodes(match)].filter(

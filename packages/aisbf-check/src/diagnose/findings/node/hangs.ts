@@ -8,8 +8,6 @@ import { acceptsConnections, timedOut } from '../../facts/node-states.js';
 import type { FindingDefinition } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads, blockedCases } from '../effects.js';
 
-// Defines the finding for a node that accepts connections, but whose requests time out. `FindingDefinition` documents the keys.
-
 const listingsHang = (failures: readonly JudgedCase[]): boolean => failures.some((testCase) => isOfCheck(testCase, 'node-models'));
 
 export const nodeRequestsHang = {
@@ -28,7 +26,6 @@ export const nodeRequestsHang = {
   fix: 'infrastructure',
   firstCheck:
     "From the machine of {suspect}, open a connection to the Redis of its aisbf.json (name, port, firewall), then to a provider's endpoint.",
-  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['node-drops-connections'],
   detect: {
     component: 'node',
@@ -40,7 +37,6 @@ export const nodeRequestsHang = {
       const completesSomeChat = cases.some((testCase) => isOfCheck(testCase, 'route-matrix') && isPassedCase(testCase));
       return spanSeveralProviders(chatsThatPassElsewhere) && hasOnlyTimeouts && !completesSomeChat;
     },
-    // Lists the side effects of the failures. A side effect gets no finding of its own.
     explains: (match) => [
       ...blockedCases(match),
       ...affectedBalancerChats(match, (chat) => timedOut(chat) || failedWith(chat, 'gateway-error')),

@@ -32,11 +32,6 @@ import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases, casesServedByNodes, streamsHiddenByDelay } from '../effects.js';
 import { someFailureHasData } from '../match-queries.js';
 
-// Defines the findings for nodes and balancers that respond slowly.
-// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
-// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `dataNumber`, `dataFlag`, `dataString` and `joinDistinct` read a named field from the data of a test result. `testCase.cell` says what was tested.
-
 /** A shorter delay is only a warning, unless it also exceeds a limit in the cluster file. */
 const MIN_ERROR_DELAY_MS = 1000;
 
@@ -47,10 +42,8 @@ const SLOW_NODE_CAUSES: Wording['likely'] = [
 
 const isLongDelay = (testCase: JudgedCase): boolean => dataNumber(testCase, 'ms') >= MIN_ERROR_DELAY_MS;
 
-/** Returns the test cases that fail or have no result only because a node is slow. */
 function effectsOfSlowNode(match: Match): readonly JudgedCase[] {
   const { view, cases, nodes } = match;
-  const { cells: allTestCases } = view;
   const timeouts = () => [
     ...cases.filter(failsWith('no-answer')),
     ...casesServedByNodes(match).filter(timedOut),
@@ -60,11 +53,10 @@ function effectsOfSlowNode(match: Match): readonly JudgedCase[] {
   const isSlowOnLongResponses = cases.some((testCase) => dataFlag(testCase, 'onLongResponses'));
   return [
     ...blockedCases(match),
-    // Streams that only looked buffered because of the delay.
     ...streamsHiddenByDelay(match),
     ...affectedBalancerChats(match, failsWith('too-slow', 'gateway-error')),
     ...affectedBalancerReads(match),
-    ...allTestCases.filter((testCase) => failedWith(testCase, 'delayed') && isServedBySlowNode(testCase)),
+    ...view.cells.filter((testCase) => failedWith(testCase, 'delayed') && isServedBySlowNode(testCase)),
     // Missing responses count as slowness only if the node still accepts connections.
     ...(acceptsConnections(cases) ? timeouts() : []),
     ...(isSlowOnLongResponses ? casesOfCheck(view, 'request-size').filter(isBlockedByOtherFailure) : []),
@@ -95,7 +87,6 @@ export const balancerSlow = {
     comparedWith: 'same-checks',
   },
   variants: {
-    // The delay is short, and only plain read requests through the balancer were too slow.
     later: {
       when: ({ failures, cases }) => !failures.some(isLongDelay) && cases.filter(failsWith('too-slow')).every(isBalancerReadsCase),
       title: 'Responses come much later through the balancer than directly',
@@ -135,7 +126,6 @@ export const nodeSlow = {
   },
   variants: {
     later: {
-      // Only the health check noticed a short delay, and it identified no particular kind of delay.
       when: ({ failures }) =>
         failures.every((testCase) => isOfCheck(testCase, 'node-health') && !isLongDelay(testCase) && !hasDataField(testCase, 'delay')),
       title: '{suspect} responds much later than the other nodes from here',
@@ -184,7 +174,7 @@ export const everyNodeSlow = {
       factIfDefined`${countText(failures, 'request')} came later than the routes allow, and none in time`,
       singleIdentityFact(view, failures),
     ],
-    // The run cannot distinguish (`aliased`) slow nodes from slow providers, so the providers are listed as the alternative cause (`rivals`).
+    // The run cannot tell slow nodes from slow providers.
     attribution: 'aliased',
     rivals: ({ failures }) => [distinctValues(failures, providerOf).map(providerSuspect)],
     comparedWith: 'same-checks',
@@ -244,7 +234,6 @@ export const requestsDelayed = {
     ],
     comparedWith: 'same-checks',
   },
-  // `needs` lists the stores (MySQL, Redis) that the delayed requests depend on.
   values: { needs: listFromFailures('needs') },
   variants: {
     store: {
