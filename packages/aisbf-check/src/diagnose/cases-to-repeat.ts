@@ -14,8 +14,6 @@ import { informativeRequests } from './locate/next-requests.js';
 import { withoutSpecs } from './specs/spec-cases.js';
 import { testsToCompareOnMembers } from './specs/tests-to-compare.js';
 
-// Chooses test cases to run again, so that the diagnosis can decide between possible causes.
-
 /** At most this many requests are sent before the results are evaluated again. */
 const MAX_BATCH_REQUESTS = 8;
 /** With more test cases than this, an evaluation takes seconds, so all repeats are sent in one batch. */
@@ -31,7 +29,6 @@ export interface RepeatLimits {
   readonly allow: readonly Allowance[];
 }
 
-/** Whether all requests of the test case were fast. The `evidence` of a result lists the keys of the requests. */
 function isQuick({ seen: requestsByKey }: RunView, { verdict: result }: JudgedCase): boolean {
   return result.evidence.every((key) => (requestsByKey.get(key)?.durationMs ?? 0) <= MAX_REPEATED_REQUEST_MS);
 }
@@ -56,17 +53,14 @@ export function casesToRepeat(run: RunView, checks: readonly Check[], { most: ma
   const noneExplained = new Set<CaseId>();
   const hasFailuresToExplain = unexplainedCasesOf(view, noneExplained).length > 0;
   if (!hasFailuresToExplain) return [];
-  // The diagnosis rules explain failures that fit a known pattern. A statistical comparison attributes the remaining failures to a cause.
   const explained = new Set(claimsByRules(view).flatMap((claim) => claim.explains));
   const attributions = attributionsOf(view, explained);
-  // The kind `everything` means that all requests fail, so the cause is the whole cluster.
   const isEveryCauseKnown = attributions.every(({ kind }) => kind === 'attributed' || kind === 'everything');
   if (isEveryCauseKnown) return [];
   const failedProviders = new Set(
     view.cells.filter((testCase) => isFailedCase(testCase) && isProviderCode(testCase.verdict.code)).flatMap(providersOf),
   );
   const checksById = new Map(checks.map((check) => [check.id, check]));
-  /** Returns the number of requests that a repeat takes, or undefined if the test case must not be repeated. */
   const requestCountOf = (testCase: JudgedCase): number | undefined => {
     const { cell: definition } = testCase;
     const check = checksById.get(definition.check);
@@ -79,7 +73,6 @@ export function casesToRepeat(run: RunView, checks: readonly Check[], { most: ma
     const mayChat = allow.includes('spends') && !providersOf(testCase).some((provider) => failedProviders.has(provider));
     return chats > 0 && !mayChat ? undefined : Math.max(1, requests);
   };
-  // An observation is the form in which the statistical comparison takes a test case.
   const samples = observationsOf(unexplainedCasesOf(view, explained), (testCase) => neededStores(view, testCase));
   const candidates = samples.flatMap(({ cell: testCase, observation }) => {
     const requestCount = requestCountOf(testCase);

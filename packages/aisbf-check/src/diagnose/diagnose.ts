@@ -39,10 +39,6 @@ import { withoutSpecs } from './specs/spec-cases.js';
 import { claimsForSpecs, isSpecClaim } from './specs/spec-claims.js';
 import { findingsOfUnclearSpecs } from './specs/unclear-specs.js';
 
-// The entry point of the diagnosis. A claim is a proposed finding together with the ids of the test cases that it `explains`.
-// Built-in checks are diagnosed first. Specs, which are the user's own test files, are then matched with the causes that were found.
-
-/** Completes a claim to a finding: adds its failure counts, its checks, and the command to run next. */
 function findingOf(view: RunView, claim: Claim): Finding {
   const { facts: _facts, ...finding } = claim.finding;
   const next = once(() => finding.next ?? failedRequestCommand(view, claim) ?? decisiveRequestCommand(view, claim));
@@ -64,17 +60,13 @@ const withErrors = (view: RunView, claim: Claim): Claim => withBothResponses(vie
 
 const explainedBy = (claims: readonly Claim[]): ReadonlySet<CaseId> => new Set(claims.flatMap(({ explains }) => explains));
 
-/** Collects the claims of these rules. A run from several machines is diagnosed for each machine (vantage point), and the claims are combined. */
 function proposedBy(view: RunView, rules: readonly Rule[]): readonly Claim[] {
   const claimsFrom = (vantage: RunView): readonly Claim[] =>
     rules.flatMap((rule) => rule.propose(vantage)).map((claim) => withCasesBlockedByChats(vantage, claim));
   return view.vantages === undefined ? claimsFrom(view) : claimsAcrossVantages(view.vantages, claimsFrom);
 }
 
-/**
- * Returns the claims of the rules, after conflicts between them are resolved. Exclusive rules run first, and the test cases that they explain
- * are hidden from the other rules.
- */
+/** Exclusive rules run first, and the test cases that they explain are hidden from the other rules. */
 export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules): readonly Claim[] {
   const [exclusiveRules, otherRules] = partition(rules, ({ isExclusive }) => isExclusive === true);
   const exclusive = proposedBy(view, exclusiveRules);
@@ -83,7 +75,7 @@ export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules):
   return [...exclusive, ...resolved, ...claimsForExceededLimits(remaining, explainedBy(resolved))];
 }
 
-/** The claims of a diagnosis. Statistical attribution takes longer than all rules together, so `all` computes it only on demand. */
+/** Statistical attribution takes longer than all rules together, so `all` computes it only on demand. */
 interface Claims {
   readonly byRules: readonly Claim[];
   /** Returns the claims of the rules, and those of the statistical attribution for the remaining failures. */
@@ -98,7 +90,7 @@ function withHiddenFailures(view: RunView, claims: readonly Claim[]): readonly C
   return [...claims, ...forSkippedRoutes, ...claimsForFlakyTests(view, claims)];
 }
 
-/** Returns the claims for a run. The built-in checks are diagnosed without the specs, and the specs are added afterwards. */
+/** The built-in checks are diagnosed without the specs, which are then matched with the causes that were found. */
 function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
   const builtInView = withoutSpecs(view);
   const byRules = claimsByRules(builtInView, rules);
@@ -113,10 +105,7 @@ function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
   return { byRules, all };
 }
 
-/**
- * Returns the test cases that count as explained by a finding. Some test cases must have a result, such as those of a declared route or a spec.
- * If such a test case did not pass, a warning is not enough to explain it, because a warning does not fail the run.
- */
+/** A warning does not fail the run, so it cannot explain a test case that must have a result and did not pass. */
 function casesCountingAsExplained(view: RunView, { finding, cells: caseIds }: Cause): readonly CaseId[] {
   if (finding.severity !== 'warning' || finding.waived !== null) return caseIds;
   const needsStrongerFinding = (testCase: JudgedCase): boolean =>
@@ -139,24 +128,21 @@ export function checksThatShow(view: RunView, { id, culprits }: Finding): readon
   return selectionFor(view, claim, (selection) => claimsIn(narrowedTo(view, selection), allRules).all()).checks;
 }
 
-/** Sorts the most severe findings first. Within a severity, waived findings come last, and findings with more failures come first. */
 const bySeverity = (a: Finding, b: Finding): number =>
   severityRank(b.severity) - severityRank(a.severity) ||
   Number(a.waived !== null) - Number(b.waived !== null) ||
   b.evidence.inside.failed - a.evidence.inside.failed;
 
 /**
- * Turns the results of a run into findings, without side effects. Rules propose claims, and the strongest are accepted one by one. The
- * remaining failures are attributed to components by their failure rates. Failures that still have no cause make an `unattributed` finding.
- *
- * @param now decides which waivers have expired. A waiver is a user's decision to accept a finding.
+ * Rules propose claims, and the strongest are accepted one by one. The remaining failures are attributed by their failure rates. `now` decides which
+ * waivers have expired.
  */
 export function diagnoseFully(
   view: RunView,
   now: Date,
   rules: readonly Rule[] = allRules,
 ): Diagnosis & { readonly causes: readonly Cause[] } {
-  // A shard is one of several runs that divide the test cases among them. Its results are incomplete, so it is diagnosed differently.
+  // The results of a shard are incomplete, so it is diagnosed differently.
   if (view.record.started.shard !== undefined) return diagnoseShard(view, view.record.started.shard);
   const claims = claimsIn(view, rules).all();
   const builtInView = withoutSpecs(view);

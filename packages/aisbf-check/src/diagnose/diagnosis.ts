@@ -12,7 +12,6 @@ export interface Diagnosis {
 /** A finding and the test cases it accounts for. */
 export interface Cause {
   readonly finding: Finding;
-  /** The ids of the test cases that the finding explains. */
   readonly cells: readonly CaseId[];
   /** The test cases among `cells` that show the cause itself, and not only its effects. Default: all. */
   readonly restsOn?: readonly CaseId[] | undefined;

@@ -4,17 +4,13 @@ import { adviceFitsOf, describeFinding } from './describe/describe-finding.js';
 import type { MatchedFinding, NamedFinding } from './describe/named-finding.js';
 import type { Claim } from './rule.js';
 
-/** The input for a claim, which is a finding that a diagnosis rule proposes. */
 export interface ClaimParts {
   /** Selects the finding's definition, and supplies the values for its texts. */
   readonly finding: NamedFinding | MatchedFinding;
-  /** The components that are blamed. */
   readonly suspects: readonly Suspect[];
-  /** The lines of evidence. */
   readonly facts: readonly string[];
   /** The command to run next. Default: a command that repeats the failed request, or that explains its check. */
   readonly next?: string | undefined;
-  /** The test cases that did not pass because of this problem. */
   readonly explains: readonly JudgedCase[];
   /** True if every route in the cluster file still works. The finding is then a warning, whatever its definition says. */
   readonly isHarmless?: boolean;
@@ -26,7 +22,6 @@ export interface ClaimParts {
   readonly rivals?: Finding['rivals'];
 }
 
-/** Builds a claim for the rule with the given id. It fills in the texts of the finding, and applies the defaults. */
 export function makeClaim(rule: string, parts: ClaimParts): Claim {
   const { finding, suspects, facts, next, explains } = parts;
   const { comparedWith = 'same-questions', attribution = 'attributed', rivals = [] } = parts;

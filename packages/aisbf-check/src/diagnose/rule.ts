@@ -3,8 +3,6 @@ import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
 import type { QuotedErrorClass } from './errors/error-classes.js';
 
-// The diagnosis turns test results into findings, the problems that it reports. Rules propose findings, and a later step picks among them.
-
 /** A finding that a rule proposes. */
 export interface Claim {
   /** The id of the proposing rule. */

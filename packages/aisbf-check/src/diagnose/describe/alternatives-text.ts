@@ -1,15 +1,11 @@
 import type { Suspect } from '../../model/finding.js';
 import { joinNamesShort } from './suspect-names.js';
 
-/**
- * One possible explanation of a finding: the components that it blames. A suspect has a kind (`factor`) and a name (`level`), as in
- * `{ factor: 'node', level: 'aisbf-2' }`.
- */
+/** The components that one possible explanation of a finding blames. */
 type Alternative = readonly Suspect[];
 
 const isNodeGroup = (suspects: Alternative): boolean => suspects.length > 1 && suspects.every(({ factor }) => factor === 'node');
 
-/** Describes several groups of nodes in one phrase, which names the nodes that are in all of them. */
 function summarizeNodeGroups(groups: readonly Alternative[]): string {
   const [first = []] = groups;
   const isInEveryGroup = (nodeId: string): boolean => groups.every((group) => group.some(({ level: id }) => id === nodeId));
@@ -17,10 +13,7 @@ function summarizeNodeGroups(groups: readonly Alternative[]): string {
   return shared.length === 0 ? 'a group of nodes' : `a group of nodes that includes ${joinNamesShort(shared)}`;
 }
 
-/**
- * Lists the other possible explanations of a finding, joined with "or". Several groups of nodes would be hard to read, so they are
- * merged into one phrase.
- */
+/** Several groups of nodes would be hard to read, so they are merged into one phrase. */
 export function describeAlternatives(alternatives: readonly Alternative[], format: (suspects: Alternative) => string): string {
   const nodeGroups = alternatives.filter(isNodeGroup);
   const texts = alternatives.map((suspects) =>

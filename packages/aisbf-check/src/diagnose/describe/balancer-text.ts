@@ -3,16 +3,8 @@ import { dataNumber, dataObject, numberAtKey } from '../../judge/result-queries.
 import type { JudgedCase } from '../../judge/run-view.js';
 import { constantWaitMs } from '../facts/balancer-errors.js';
 
-// Writes the lines of evidence for findings about the load balancer.
-
-/** Formats a probability (0 to 1) as an upper bound in percent. */
 const upperBound = (chance: number): string => (chance < 0.0001 ? 'less than 0.01 %' : `at most ${(chance * 100).toFixed(2)} %`);
 
-/**
- * Compares the failures of read requests through the balancer with those of direct requests to the nodes. It also states whether the
- * failures came at a regular interval.
- * @param reads the test case that sent the requests; its result stores counts as `failed` out of `of`
- */
 export function balancerVsDirectFacts(reads: JudgedCase): readonly string[] {
   const failures = dataNumber(reads, 'failed');
   const total = dataNumber(reads, 'of');
@@ -39,7 +31,6 @@ export function balancerVsDirectFacts(reads: JudgedCase): readonly string[] {
   return lines;
 }
 
-/** Returns a line if the balancer's errors all came after about the same delay, and otherwise an empty list. */
 export function constantDelayFacts(errors: readonly ExchangeWithResponse[]): readonly string[] {
   const waitMs = constantWaitMs(errors);
   return waitMs === undefined ? [] : [`these errors came after an even wait of about ${waitMs} ms, not at once`];

@@ -1,13 +1,8 @@
 import type { Evidence, FactorName, Suspect } from '../../model/finding.js';
 import { joinNamesShort } from './suspect-names.js';
 
-// Writes the sentence that says how many tests fail with a finding's suspects, and how many without them. A suspect is a component that
-// the finding blames. It has a kind (`factor`) and a name (`level`), as in `{ factor: 'node', level: 'aisbf-3' }`.
-
-/** `inside` counts the tests that involve the suspects, and `outside` the others. In each, `of` is the total and `failed` the failures. */
 type Counts = Pick<Evidence, 'inside' | 'outside'>;
 
-/** Describes the tests that the sentence counts. */
 export interface Counted {
   readonly noun: 'test' | 'request' | 'chat';
   /** The words after the noun, such as `of shared-cache`. */
@@ -24,7 +19,6 @@ const PHRASES: Readonly<Partial<Record<FactorName, { readonly prefix: string; re
   identity: { prefix: 'as', others: 'as other identities' },
   route: { prefix: 'on route', others: 'on other routes' },
   provider: { prefix: 'with provider', others: 'with other providers' },
-  // A vantage point is the location from which a run is made.
   vantage: { prefix: 'from', others: 'from elsewhere' },
   environment: { prefix: 'for environment', others: 'for other environments' },
 };
@@ -38,10 +32,8 @@ interface Contrast {
 const VIA_BALANCER = 'through the balancer';
 const DIRECTLY = 'on the nodes directly';
 
-/** Returns the phrases for the suspects of one kind, or undefined if that kind has none. */
 function contrastOf(kind: FactorName, suspects: readonly Suspect[]): Contrast | undefined {
   const names = suspects.filter(({ factor }) => factor === kind).map(({ level }) => level);
-  // `entry` is the way in which a request enters the cluster.
   if (kind === 'entry')
     return names.includes('balancer') ? { inside: VIA_BALANCER, outside: DIRECTLY } : { inside: DIRECTLY, outside: VIA_BALANCER };
   const phrase = PHRASES[kind];
@@ -61,10 +53,7 @@ export const suspectsLocationPhrase = (suspects: readonly Suspect[]): string =>
 
 const failVerb = (count: number): string => (count === 1 ? 'fails' : 'fail');
 
-/**
- * Returns a finding's first line of evidence, which compares the tests that involve the suspects (`inside`) with the others (`outside`):
- * `all 5 requests that need the user database fail on aisbf-3; the same 10 succeed on the other nodes`.
- */
+/** Example: `all 5 requests that need the user database fail on aisbf-3; the same 10 succeed on the other nodes`. */
 export function countsSentence({ inside, outside }: Counts, suspects: readonly Suspect[], counted: Counted = { noun: 'test' }): string {
   const { noun, which = '', isAll = false, differsOtherwise = false } = counted;
   const contrasts = contrastsOf(suspects);
@@ -82,7 +71,6 @@ export function countsSentence({ inside, outside }: Counts, suspects: readonly S
   return `${insideClause}; the same ${outside.of === 1 ? `${noun} succeeds` : `${outside.of} succeed`} ${elsewhere}`;
 }
 
-/** Whether a finding's evidence should begin with the sentence of counts. That needs suspects, and counts that point to them. */
 export function leadsWithCounts({ inside, outside }: Counts, suspects: readonly Suspect[]): boolean {
   // Tests that compare nodes fail on the minority. If the suspects are the majority, only the other nodes fail, which would mislead.
   const failsOnlyElsewhere = inside.failed === 0 && outside.failed > 0;

@@ -7,19 +7,16 @@ import type { Secret } from '../../model/secret.js';
 import { printfCommand, shellQuote, shellSecret } from '../../model/shell-quote.js';
 import { quoteUncachedBody } from './uncached-body.js';
 
-// Builds the curl commands that reports suggest, so that a user can repeat one of the run's requests by hand.
-
 const bearerHeader = (token: Secret | undefined): string | undefined =>
   token === undefined ? undefined : `"Authorization: Bearer ${shellSecret(token.name)}"`;
 
-/** Returns the Authorization header as a shell word. It names the variable or file that holds the token, and never the token itself. */
+/** The header names the variable or file that holds the token, and never the token itself. */
 function authorization(bearer: Bearer, cluster: Cluster): string | undefined {
   switch (bearer.kind) {
     case 'none':
       return undefined;
     case 'identity':
       return bearerHeader(cluster.identities.find(({ id }) => id === bearer.id)?.token);
-    // A neighbour is another environment on the same MySQL or Redis.
     case 'neighbour':
       return bearerHeader(cluster.neighbours.find(({ name }) => name === bearer.name)?.probe?.identity.token);
     case 'rate-limit':
@@ -32,7 +29,6 @@ function authorization(bearer: Bearer, cluster: Cluster): string | undefined {
   }
 }
 
-/** Returns a form field as a shell word. A password is replaced with the variable or file that holds it. */
 function formField(name: string, value: FormValue, { dashboards = [] }: Cluster): string {
   // curl encodes only the value.
   if (typeof value === 'string') return shellQuote(`${encodeURIComponent(name.toWellFormed())}=${value}`);
@@ -40,7 +36,7 @@ function formField(name: string, value: FormValue, { dashboards = [] }: Cluster)
   return password === undefined ? shellQuote(`${name}=`) : `"${name}=${shellSecret(password.name)}"`;
 }
 
-/** Returns the TLS options and the URL. With a custom server name, the URL has that name and `--connect-to` has the real host. */
+/** With a custom server name, the URL has that name and `--connect-to` has the real host. */
 function tlsOptionsAndUrl(address: TargetAddress, path: string): { readonly url: string; readonly words: readonly string[] } {
   const words: string[] = [];
   const { tls } = address;
@@ -71,7 +67,6 @@ export function curlTarget(
 /** An upload with more Base64 characters than this would fill the screen, so the command reads it from `$FILE` instead. */
 const MAX_INLINE_BASE64 = 2000;
 
-/** Returns the start of a shell pipeline that writes the body. */
 function rawBodyPipe(parts: NonNullable<HttpRequest['rawBody']>): readonly string[] {
   const commands = parts.map((part) => {
     if (typeof part === 'string') return `${printfCommand(part)};`;
@@ -81,7 +76,6 @@ function rawBodyPipe(parts: NonNullable<HttpRequest['rawBody']>): readonly strin
 }
 
 interface CurlOptions {
-  /** Prints only the status code of the response. */
   readonly statusOnly?: boolean;
   /** Sends the User-Agent of this tool, because a firewall may filter on it. */
   readonly asThisTool?: boolean;
@@ -89,10 +83,7 @@ interface CurlOptions {
   readonly keepsPrompt?: boolean;
 }
 
-/**
- * Returns a curl command that repeats a request against the same node or balancer. It is safe to paste into a POSIX shell, and refers to
- * tokens by their variables. Returns undefined if the cluster in the run record does not have the destination.
- */
+/** The command is safe to paste into a POSIX shell. It is undefined if the recorded cluster lacks the destination. */
 export function curlCommandFor(
   request: HttpRequest,
   cluster: Cluster,
@@ -103,7 +94,6 @@ export function curlCommandFor(
   const { url, words: target } = curlTarget(address, request.path, cluster);
   const output = statusOnly ? "-o /dev/null -w '%{http_code}\\n'" : '-i';
   const { requestTimeoutMs } = request.chat === undefined ? nonChatTimeouts(cluster.limits) : chatTimeouts(cluster.limits, cluster.routes);
-  // A step of a user-defined test may set its own time-out.
   const timeoutMs = request.step?.timeoutMs ?? requestTimeoutMs.ms;
   const words = ['curl', '-sS', output, '--max-time', String(Math.ceil(timeoutMs / 1000)), ...target];
   if (asThisTool) words.push('-A', 'aisbf-check');

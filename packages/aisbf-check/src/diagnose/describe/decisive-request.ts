@@ -11,25 +11,18 @@ import { curlCommandFor } from './curl.js';
 import { repeatRequestCommand } from './failed-request.js';
 import { redisCommandOf, sqlTextOf } from './store-commands.js';
 
-// Builds the shell command with which a user can repeat the request that made a test fail.
-// The suspects are the components that a finding blames, such as `{ factor: 'node', level: 'aisbf-2' }`.
-
-/** One failed test case that the finding explains, with the suspects of that finding. */
 interface Failure {
   readonly view: RunView;
-  /** Its field `cell` is the definition of the test case, and `verdict` is the result. */
   readonly testCase: JudgedCase;
   readonly suspects: readonly Suspect[];
 }
 
-/** Whether a request changes nothing, and needs no session, temporary token or client address. */
 const isRepeatableByHand = ({ effect, bearer, jar, fromAddress }: HttpRequest): boolean =>
   effect !== 'mutates' && bearer.kind !== 'ephemeral' && jar === undefined && fromAddress === undefined;
 
 const isSuspect = ({ suspects }: Failure, node: string): boolean =>
   suspects.some(({ factor: kind, level: name }) => kind === 'node' && name === node);
 
-/** Whether a request goes where the failure is: to the balancer, to a suspected node, or to any node if none is suspected. */
 function goesToSuspect(failure: Failure, { to }: HttpRequest): boolean {
   const wentThroughBalancer = failure.testCase.cell.entry === 'balancer';
   if (wentThroughBalancer) return to.kind === 'balancer';
@@ -37,11 +30,11 @@ function goesToSuspect(failure: Failure, { to }: HttpRequest): boolean {
   return to.kind === 'node' && (!namesNode || isSuspect(failure, to.id));
 }
 
-/** Returns the hint for the command's shell comment. It quotes no text from a server, because an interactive zsh would expand that. */
+/** The hint quotes no text from a server, because an interactive zsh would expand that. */
 function whatToLookAt(failure: Failure): string {
   const { view, testCase, suspects } = failure;
   const aspect = failedOnlyByTiming(testCase) ? 'time' : 'response';
-  // A comparison with another node helps only if a node or the way into the cluster (`entry`) is suspected.
+  // A comparison with another node helps only if a node or the balancer is suspected.
   const isComparable = suspects.some(({ factor }) => factor === 'node' || factor === 'entry');
   const unsuspectedNode = isComparable ? probedNodesOf(view).find((node) => !isSuspect(failure, node)) : undefined;
   if (unsuspectedNode === undefined) return `look at the ${aspect}`;
@@ -51,7 +44,6 @@ function whatToLookAt(failure: Failure): string {
 
 function curlCommand(failure: Failure, request: HttpRequest): string | undefined {
   const command = isRepeatableByHand(request) && goesToSuspect(failure, request) ? repeatRequestCommand(failure.view, request) : undefined;
-  // If the response was only too slow, the command also prints the duration.
   return failedOnlyByTiming(failure.testCase) ? command?.replace('curl -sS -i', "curl -sS -i -w '\\n%{time_total} s\\n'") : command;
 }
 
@@ -65,10 +57,7 @@ function sqlCommand(request: SqlRequest): string | undefined {
   return request.effect === 'read' && !needsToken ? `mysql -e ${quoteStatement(sqlTextOf(request))}` : undefined;
 }
 
-/**
- * Returns two commands for a "bracket" request: one sends its chat, and one then looks up the chat's cache entry in Redis.
- * The chat keeps its original prompt, because the cache key depends on the prompt.
- */
+/** The chat keeps its original prompt, because the cache key depends on the prompt. */
 function bracketCommand(failure: Failure, { stimuli: chats, after }: BracketRequest): string | undefined {
   const { cluster } = failure.view.ctx;
   const chat = chats.find((candidate) => isRepeatableByHand(candidate) && goesToSuspect(failure, candidate));
@@ -80,10 +69,9 @@ function bracketCommand(failure: Failure, { stimuli: chats, after }: BracketRequ
   return `${chatCommand}; ${lookUpCommand}; # ${hint}`;
 }
 
-/** Looks up a request of the run by its key. */
 const requestWithKey = (view: RunView, key: string): ProbeRequest | undefined => view.seen.get(key)?.question;
 
-/** Whether the test case wrote test data. The run has removed that data, so repeating its reads would show nothing. */
+/** The run has removed its test data, so repeating the reads would show nothing. */
 const dependsOnTestData = (view: RunView, { verdict }: JudgedCase): boolean =>
   verdict.evidence.some((key) => requestWithKey(view, key)?.effect === 'mutates');
 
@@ -109,7 +97,6 @@ function commandOf(failure: Failure, request: ProbeRequest): string | undefined 
  */
 export function decisiveRequestCommand(view: RunView, { explains, finding: { id, culprits: suspects } }: Claim): string {
   const isAboutStore = suspects.some(({ factor }) => factor === 'store' || factor === 'setting');
-  // Test cases that involve the suspects come first, and among those the ones that failed outright.
   const cases = sortBy(casesWithIds(view, explains).filter(didNotPass), [
     (testCase) => Number(!involvesSuspects(testCase, suspects)),
     (testCase) => Number(!isFailedCase(testCase)),
@@ -117,9 +104,8 @@ export function decisiveRequestCommand(view: RunView, { explains, finding: { id,
     ({ cell }) => Number(isAboutStore && (cell.node !== undefined || cell.entry !== undefined)),
   ]);
   for (const testCase of cases.filter((candidate) => !dependsOnTestData(view, candidate))) {
-    // A merged run was made from several locations (vantage points), and each has its own addresses for the cluster.
+    // Each vantage point has its own addresses for the cluster.
     const viewOfLocation = view.vantages?.find(({ vantage }) => vantage === testCase.cell.vantage) ?? view;
-    // `evidence` lists the keys of the test case's requests. The first request decided the result.
     const [firstKey] = testCase.verdict.evidence;
     const request = firstKey === undefined ? undefined : requestWithKey(view, firstKey);
     const command = request && commandOf({ view: viewOfLocation, testCase, suspects }, request);

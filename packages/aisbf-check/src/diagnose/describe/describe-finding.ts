@@ -5,12 +5,10 @@ import { PLACEHOLDER, type Text, type Variant, type Wording } from '../findings/
 import type { MatchedFinding, NamedFinding } from './named-finding.js';
 import { joinAllNames, joinNamesShort, suspectNames } from './suspect-names.js';
 
-/** These fields of a finding come from its definition. */
 export type Description = Pick<Finding, 'id' | 'title' | 'severity' | 'symptom' | 'layer' | 'fix' | 'likely' | 'firstCheck'>;
 
 type Values = Readonly<Record<string, string | number>>;
 
-/** Chooses the grammatical form of a text: the one for a single suspect, for several, or for the whole cluster. */
 function formFor(text: Text, suspects: readonly Suspect[]): string {
   if (typeof text === 'string') return text;
   if (suspects.some(({ factor }) => factor === 'everything')) return text.all ?? text.one;
@@ -18,7 +16,6 @@ function formFor(text: Text, suspects: readonly Suspect[]): string {
   return hasSeveral ? (text.several ?? text.one) : text.one;
 }
 
-/** Replaces each `{name}` in a text with its value. A placeholder without a value stays as it is. */
 const fill = (text: string, values: Values): string =>
   text.replace(PLACEHOLDER, (placeholder, name: string) => String(values[name] ?? placeholder));
 

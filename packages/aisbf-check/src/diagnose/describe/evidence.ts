@@ -7,16 +7,9 @@ import type { Claim } from '../rule.js';
 import { describeCountedTests } from './counted-tests.js';
 import { countsSentence, leadsWithCounts } from './counts-sentence.js';
 
-// Counts the failures that support a claim, which is a proposed finding. The counts compare test cases that involve the claim's suspects
-// (`culprits`) with controls: test cases that are alike, but do not involve the suspects.
-
-/** Counts the failures and the total, as in "3 `failed` `of` 10". */
 const tally = (cases: readonly JudgedCase[]) => ({ failed: cases.filter(isFailedCase).length, of: cases.length });
 
-/**
- * Returns a function that groups the evaluated test cases of a run by some of their identifying fields, such as check and route.
- * The groups are cached, because many findings use the same fields.
- */
+/** The groups are cached, because many findings use the same fields. */
 const caseGrouperFor = memoizePerObject((view: RunView) => {
   const evaluatedCases = view.cells.filter(isConclusive);
   const cache = new Map<string, ReadonlyMap<string, readonly JudgedCase[]>>();
@@ -43,11 +36,7 @@ function areEqualButForSuspects(
   return controls.every((control) => failedRequests.has(requestOf(control)));
 }
 
-/**
- * Returns the evidence of a claim: its facts, and the failure counts with the suspects (`inside`) and without them (`outside`).
- * The counts cover the failures that the claim explains, and the test cases that differ from such a failure only in the suspected component.
- * With `comparedWith: 'same-checks'`, the counts cover all evaluated test cases of the failed checks.
- */
+/** Counts the failures that the claim explains, and the test cases that differ from such a failure only in the suspected component. */
 export function evidenceOf(view: RunView, { explains, comparedWith, finding }: Claim): Evidence {
   const { culprits: suspects, facts } = finding;
   const fields = comparedWith === 'same-checks' ? (['check'] as const) : fieldsIndependentOf(suspects);
@@ -57,13 +46,11 @@ export function evidenceOf(view: RunView, { explains, comparedWith, finding }: C
   const relevantFailures = failuresOfSuspects.length > 0 ? failuresOfSuspects : failures;
   const groupKeys = new Set(relevantFailures.map(({ cell }) => caseKeyBy(fields, cell)));
   const groups = caseGrouperFor(view)(fields);
-  // `hasFactorsOf` keeps the test cases that can be compared. For example, if a node is suspected, a test case must have a node.
   const comparable = [...groupKeys].flatMap((key) => groups.get(key) ?? []).filter((testCase) => hasFactorsOf(testCase, suspects));
   const withSuspects = comparable.filter((testCase) => involvesSuspects(testCase, suspects));
   const inside = tally(withSuspects);
   const controls = comparable.filter((testCase) => !involvesSuspects(testCase, suspects));
   const outside = tally(controls);
-  // Only some findings open their facts with a sentence that states these counts.
   if (!leadsWithCounts({ inside, outside }, suspects)) return { inside, outside, facts };
   const differsOtherwise = !areEqualButForSuspects(view, withSuspects.filter(isFailedCase), controls, suspects);
   const counts = countsSentence({ inside, outside }, suspects, { ...describeCountedTests(view, withSuspects, finding), differsOtherwise });

@@ -6,10 +6,6 @@ import { destinationName } from '../../model/key.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
-// A report suggests commands, such as `curl ...`, that repeat a failed request. This file builds the shell comment after such a command.
-// The comment says what the run got: `; # 403 here, 200 on aisbf-1`.
-
-/** What users should expect when they repeat a failed request by hand. */
 export interface Expectation {
   /** The HTTP status that the request got, or `no response`. */
   readonly result: string;
@@ -20,17 +16,14 @@ export interface Expectation {
   readonly control: { readonly node: string; readonly status: number } | undefined;
 }
 
-/** Keeps only the fields by which chats are compared. Any other kind of body becomes `{}`. */
 const chatBody = z.object({ model: z.unknown().optional(), stream: z.unknown().optional() }).catch({});
 
 /** Returns a key that is equal for the same request to any address. It ignores the prompt, because each chat has a different one. */
 const requestSignature = ({ method, path, bearer, chat, body, bodyBytes, headers }: HttpRequest): string =>
   JSON.stringify([method, path.split('?')[0], bearer, chat === undefined ? body : chatBody.parse(body), bodyBytes, headers]);
 
-/** Returns every HTTP request that the run sent, with its response. The list is cached for each run. */
 export const sentExchanges = memoizePerObject((view: RunView) => httpExchanges(view.seen.all()));
 
-/** Groups the run's exchanges by {@link requestSignature}, and each group by the address that the requests went to. */
 const exchangesBySignatureAndAddress = memoizePerObject((view: RunView) => {
   const signatureGroups = [...groupedBy(sentExchanges(view), ({ request }) => requestSignature(request))];
   return new Map(
@@ -41,7 +34,7 @@ const exchangesBySignatureAndAddress = memoizePerObject((view: RunView) => {
   );
 });
 
-/** Returns the key of the deciding request of each passed test case. That key comes first in the `evidence` of the result. */
+/** The deciding request comes first in the evidence of a result. */
 const passedKeys = memoizePerObject(
   ({ cells: testCases }: RunView) => new Set(testCases.filter(isPassedCase).map(({ verdict: result }) => result.evidence[0])),
 );
@@ -52,13 +45,11 @@ export const statusTextOf = ({ http }: Exchange): string => String(http?.status 
 export const isHealthy = (view: RunView, { request, http }: Exchange): boolean =>
   http !== undefined && (http.status < 300 || (http.status < 500 && passedKeys(view).has(request.key)));
 
-/** Compares the result of a request with the results of the same request, at the same address and on other nodes. */
 export function expectationOf(view: RunView, exchange: Exchange): Expectation {
   const byAddress = exchangesBySignatureAndAddress(view).get(requestSignature(exchange.request));
   const atSameAddress = byAddress?.get(destinationName(exchange.request.to)) ?? [exchange];
   const result = statusTextOf(exchange);
   const isHealthyInstead = (other: Exchange): boolean => statusTextOf(other) !== result && isHealthy(view, other);
-  // The control is the first node on which every equal request got a different, healthy response.
   const controlNode = view.ctx.cluster.nodes.find(({ id }) => byAddress?.get(id)?.every(isHealthyInstead))?.id;
   const controlStatus = controlNode === undefined ? undefined : byAddress?.get(controlNode)?.[0]?.http?.status;
   return {
@@ -81,7 +72,6 @@ export function expectationComment({ result, times, of, control }: Expectation):
   return `; # ${result} here${share}${comparison}`;
 }
 
-/** Returns the shell comment for the first unhealthy request that matches `isRepeated`, or '' if all matching requests were healthy. */
 export function commentOnFirstFailure(view: RunView, isRepeated: (request: HttpRequest) => boolean): string {
   const failure = sentExchanges(view).find((exchange) => isRepeated(exchange.request) && !isHealthy(view, exchange));
   return failure === undefined ? '' : expectationComment(expectationOf(view, failure));

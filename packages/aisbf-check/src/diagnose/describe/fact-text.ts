@@ -3,24 +3,17 @@ import type { JudgedCase } from '../../judge/run-view.js';
 import type { Json } from '../../model/test-result.js';
 import { joinAllNames } from './suspect-names.js';
 
-/**
- * Helpers that format the data of test results as facts: the lines of evidence that a finding shows. A record of an older release may lack a
- * value. A helper then returns undefined, and the template tag `factIfDefined` drops the whole line.
- */
+/** An older record may lack a value. These helpers then return undefined, and `factIfDefined` drops the whole line. */
 
-/** A field of the data of a result, or a function that reads a value from a test case. */
 type Source = DataField | ((testCase: JudgedCase) => Json | undefined);
 
-/** One test case or several. Each has its identifying fields in `cell` and its result in `verdict`. */
 type Cases = JudgedCase | readonly JudgedCase[];
 
-/** A tag for template literals. It returns the usual string, or undefined if any interpolated value is undefined. */
 export const factIfDefined = (parts: TemplateStringsArray, ...values: readonly (string | number | undefined)[]): string | undefined =>
   values.includes(undefined) ? undefined : String.raw({ raw: parts }, ...values);
 
 export const factIf = (condition: boolean, line: string | undefined): string | undefined => (condition ? line : undefined);
 
-/** Returns the first `limit` distinct lines. */
 export const firstDistinctLines = (limit: number, lines: readonly (string | undefined)[]): readonly string[] =>
   unique(lines.filter((line) => line !== undefined)).slice(0, limit);
 
@@ -65,7 +58,6 @@ export function highestWithUnit(cases: Cases, source: Source, noun: string): str
   return value === undefined ? undefined : plural(value, noun);
 }
 
-/** The highest value of a field in milliseconds, written in seconds. */
 export function highestInSeconds(cases: Cases, source: Source, digits?: number): string | undefined {
   const ms = highestValue(cases, source);
   if (ms === undefined) return undefined;
@@ -84,10 +76,9 @@ export const identityNames = (cases: Cases): string | undefined => joinDistinct(
 
 export const resultCodes = (cases: Cases): string | undefined => joinDistinct(cases, ({ verdict }) => verdict.code);
 
-/** Returns the distinct reasons that the checks gave for these results. */
 export const reasonsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.map(({ verdict }) => verdict.reason));
 
-/** Returns a function that lists a value of a finding's failed test cases. It supplies a `{placeholder}` in the finding's texts. */
+/** Supplies a `{placeholder}` in the texts of a finding. */
 export const listFromFailures =
   (source: Source) =>
   ({ failures }: { readonly failures: readonly JudgedCase[] }): string | undefined =>

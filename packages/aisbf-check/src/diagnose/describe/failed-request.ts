@@ -11,17 +11,12 @@ import type { Claim } from '../rule.js';
 import { curlCommandFor } from './curl.js';
 import { type Expectation, expectationComment, expectationOf, isHealthy, sentExchanges, statusTextOf } from './expectation.js';
 
-// Chooses the failed request that best demonstrates a claim (a proposed finding), and turns it into a curl command for the user.
-// The claim's `culprits` are its suspects, each with a kind (`factor`) and a name (`level`).
-
-/** A request that could be shown, with its results in the run. It failed `times` times in `of` attempts. `control` is a node where it worked. */
 type Candidate = Expectation & { readonly exchange: Exchange };
 
 /** For an intermittent fault, the command is a loop. The loop is long enough to expect this many failures, so only 2% of loops show none. */
 const EXPECTED_FAILURES = 4;
 const MAX_REPEATS = 100;
 
-/** True if the request changes nothing, and needs no session, temporary token, client address or burst of other requests. */
 const isRepeatable = ({ request: { effect, bearer, jar, fromAddress, chat }, http }: Exchange): boolean =>
   effect !== 'mutates' &&
   bearer.kind !== 'ephemeral' &&
@@ -36,11 +31,9 @@ function suspectAddresses(suspects: readonly Suspect[]): readonly string[] {
   return suspects.filter(({ factor }) => factor === 'node').map(({ level }) => level);
 }
 
-/** Returns a key that is equal for similar requests: those with the same target, method, kind of chat and kind of token. */
 const similarityKey = ({ to, method, chat, bearer }: HttpRequest): string =>
   `${destinationName(to)} ${method} ${chat?.kind} ${bearer.kind}`;
 
-/** True if repeating the request is likely to fail again. */
 function failsAgain(
   view: RunView,
   { exchange: { request }, result, times: failures, of: attempts }: Candidate,
@@ -61,10 +54,9 @@ function failsAgain(
 function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim): readonly Candidate[] {
   const addresses = suspectAddresses(culprits);
   const failures = casesWithIds(view, explains).filter((testCase) => isFailedCase(testCase) && involvesSuspects(testCase, culprits));
-  // The code `let-in` means that a node accepted a request that it should have rejected. That success is then the failure to show.
+  // If a node accepted a request that it must reject, that success is the failure to show.
   const intrusions = failures.filter((testCase) => failedWith(testCase, 'let-in'));
   const cases = intrusions.length > 0 ? intrusions : failures;
-  // The evidence of a result lists the keys of its requests. The first request decided the result.
   const decisiveKeys = new Set(cases.map(({ verdict }) => verdict.evidence[0]));
   const keys = new Set(cases.flatMap(({ verdict }) => verdict.evidence));
   const isAtSuspect = ({ request: { to } }: Exchange) =>
@@ -84,12 +76,10 @@ function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim)
     .filter(statusShowsFailure);
 }
 
-/** Returns the command that sends this request again. */
 export const repeatRequestCommand = (view: RunView, request: HttpRequest): string | undefined => curlCommandFor(request, view.ctx.cluster);
 
 /** Returns the command for a read whose status was fine, but whose body was malformed on every attempt. */
 function malformedRead(view: RunView, { explains }: Claim): string | undefined {
-  // `garbage` is the code for a malformed body.
   const isAlwaysMalformed = (judged: JudgedCase): boolean =>
     failedWith(judged, 'garbage') && judged.attempts?.failed === judged.attempts?.of;
   const testCase = casesWithIds(view, explains).find(isAlwaysMalformed);
@@ -99,17 +89,12 @@ function malformedRead(view: RunView, { explains }: Claim): string | undefined {
   return command && `${command}; # ${statusTextOf(exchange)} here with a malformed body`;
 }
 
-/**
- * Returns a shell command that repeats a failed request of the claim, with the expected result as a comment.
- * Returns undefined if no single status shows the failure, as with a slow provider.
- */
+/** Returns undefined if no single status shows the failure, as with a slow provider. */
 export function failedRequestCommand(view: RunView, claim: Claim): string | undefined {
   const ranOnSeveralMachines = view.vantages !== undefined;
   // The error message of MySQL or Redis says more than a request to a node.
   const blamesStoreOrSetting = claim.finding.culprits.some(({ factor }) => factor === 'store' || factor === 'setting');
   if (ranOnSeveralMachines || blamesStoreOrSetting) return undefined;
-  // Prefers, in this order: a healthy node to compare with, a read, no padded body, status 200 on the healthy node, no token,
-  // a high failure rate, and few providers.
   const best = sortBy(candidatesOf(view, claim), [
     ({ control }) => Number(control === undefined),
     ({ exchange }) => Number(exchange.request.effect !== 'read'),

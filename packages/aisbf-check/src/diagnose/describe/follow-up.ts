@@ -10,12 +10,10 @@ import type { TestCase } from '../../model/test-case.js';
 import { curlTarget } from './curl.js';
 import { commentOnFirstFailure } from './expectation.js';
 
-// Builds the shell commands that findings suggest to run next. The commands refer to secrets by variable or file, so they run as printed.
-// The cluster's `entry` is its load balancer.
+// The commands refer to secrets by variable or file, so they run as printed.
 
 export const urlOf = (view: RunView, node: string): string => view.ctx.cluster.nodes.find(({ id }) => id === node)?.url ?? '';
 
-/** Returns a curl command for a path below the URL `base`, with the connection options that the cluster file declares for that URL. */
 function curl({ ctx: { cluster } }: RunView, base: string, path: string, token: Secret | undefined): string {
   const authorization = token === undefined ? '' : `-H "Authorization: Bearer ${shellSecret(token.name)}" `;
   const target = [...cluster.nodes, cluster.entry].find((declared) => declared?.url === base) ?? { url: base };
@@ -37,7 +35,7 @@ function resultComment(view: RunView, address: string, path: string, token: Secr
 const nodeGetCommand = (view: RunView, node: string, path: string, token: Secret | undefined): string =>
   `${curl(view, urlOf(view, node), path, token)}${resultComment(view, node, path, token)}`;
 
-/** Returns the path and token for a health request. If the health endpoint needs a global token and none is declared, the public root is used. */
+/** If the health endpoint needs a global token and none is declared, the public root is used. */
 function healthPathAndToken(view: RunView): readonly [path: string, token: Secret | undefined] {
   const { health, root } = view.ctx.contract.endpoints;
   if (health.auth === 'open') return [health.path, undefined];
@@ -47,10 +45,6 @@ function healthPathAndToken(view: RunView): readonly [path: string, token: Secre
 
 export const healthCommand = (view: RunView, node: string): string => nodeGetCommand(view, node, ...healthPathAndToken(view));
 
-/**
- * Returns a loop that requests the public root through the balancer.
- * @param pauseSeconds the pause between 2 requests
- */
 export function balancerLoopCommand(view: RunView, times: number, pauseSeconds = 0): string {
   const { path } = view.ctx.contract.endpoints.root;
   const request = curl(view, view.ctx.cluster.entry?.url ?? '', path, undefined);
@@ -58,7 +52,7 @@ export function balancerLoopCommand(view: RunView, times: number, pauseSeconds =
   return `for i in $(seq ${times}); do ${request}; ${pause}done${resultComment(view, 'balancer', path, undefined)}`;
 }
 
-/** Returns a loop that repeats a GET request through the balancer. It sends this tool's User-Agent, because a firewall may filter on it. */
+/** The loop sends this tool's User-Agent, because a firewall may filter on it. */
 export function balancerReadLoopCommand(view: RunView, { path, bearer }: HttpRequest, times: number): string {
   const { entry, identities } = view.ctx.cluster;
   const token = identities.find(({ id }) => bearer.kind === 'identity' && id === bearer.id)?.token;
@@ -66,7 +60,6 @@ export function balancerReadLoopCommand(view: RunView, { path, bearer }: HttpReq
   return `for i in $(seq ${times}); do ${request}; done${resultComment(view, 'balancer', path, token)}`;
 }
 
-/** Returns a command that repeats a chat with an uncached prompt. It prints the chunks as they arrive, and then the status and the time. */
 export function uncachedChatCommand(view: RunView, { key, to, path, bearer, body }: HttpRequest): string {
   const { cluster } = view.ctx;
   const base = (to.kind === 'node' ? urlOf(view, to.id) : cluster.entry?.url) ?? '';
@@ -83,7 +76,6 @@ export function uncachedChatCommand(view: RunView, { key, to, path, bearer, body
   return `${timedCurl} -H 'content-type: application/json' -d ${json}${comment}`;
 }
 
-/** Returns a command that repeats a GET request, and prints how many bytes arrive within 10 seconds. */
 export function responseLengthCommand(view: RunView, { to, path, bearer }: HttpRequest): string {
   const { entry, identities } = view.ctx.cluster;
   const base = (to.kind === 'node' ? urlOf(view, to.id) : entry?.url) ?? '';
@@ -91,7 +83,6 @@ export function responseLengthCommand(view: RunView, { to, path, bearer }: HttpR
   return printingSize(curl(view, base, path, token));
 }
 
-/** Returns a command that shows whether one caller's response reaches another caller. It requests a URL 4 times with the owner's token, then without a token. */
 export function misdeliveryCommand(view: RunView, owner: string | undefined, path: string): string {
   const { entry, identities } = view.ctx.cluster;
   const token = identities.find(({ id }) => id === owner)?.token;
@@ -100,12 +91,10 @@ export function misdeliveryCommand(view: RunView, owner: string | undefined, pat
   return `for i in 1 2 3 4; do ${withToken}; done; ${curl(view, entry?.url ?? '', address, undefined)}; # the last one has no token and must be rejected`;
 }
 
-/** Makes a curl command print only the status, for use in loops. */
 const printingStatus = (command: string): string => command.replace('curl -sS -i', "curl -sS -o /dev/null -w '%{http_code}\\n'");
 
 const curlRoot = (view: RunView, node: string): string => curl(view, urlOf(view, node), view.ctx.contract.endpoints.root.path, undefined);
 
-/** Makes a curl command print only the status and the size of the response. */
 const printingSize = (command: string): string =>
   command.replace('curl -sS -i', "curl -sS -o /dev/null -w '%{http_code} %{size_download} bytes\\n'");
 
@@ -113,11 +102,9 @@ const printingSize = (command: string): string =>
 export const healthLoopCommand = (view: RunView, node: string): string =>
   `for i in $(seq 20); do ${printingSize(curl(view, urlOf(view, node), ...healthPathAndToken(view)))}; done`;
 
-/** Returns a loop that probes a node once a second for a minute. */
 export const nodeLoopCommand = (view: RunView, node: string): string =>
   `for i in $(seq 60); do ${printingStatus(curlRoot(view, node))}; sleep 1; done; # only 200 on a healthy node`;
 
-/** Returns a loop that sends `times` concurrent requests to a node. */
 export const concurrentRequestsCommand = (view: RunView, node: string, times: number): string =>
   `for i in $(seq ${times}); do ${printingStatus(curlRoot(view, node))} & done; wait; # some 503 here, only 200 on a healthy node`;
 
@@ -145,28 +132,23 @@ export function identityProbeCommand(view: RunView, node: string, id: string): s
   return nodeGetCommand(view, node, path, identity?.token);
 }
 
-/** Returns a command that resolves the host name of a node. */
 export const dnsLookupCommand = (view: RunView, node: string): string =>
   `getent hosts ${quoted(new URL(urlOf(view, node) || 'http://NODE').hostname)}`;
 
-/** Returns a redis-cli command for the declared Redis. */
 export function redisCli({ ctx: { cluster } }: RunView, command: string): string {
   const { redis } = cluster;
   return `redis-cli -u "${redis === undefined ? '' : shellRedisUrl(redis)}" ${command}`;
 }
 
-/** Returns an aisbf-check command that reads the cluster file of this run. */
 const toolCommand = ({ ctx: { cluster } }: RunView, ...words: readonly string[]): string =>
   ['aisbf-check', ...words, ...(cluster.file === undefined ? [] : ['--cluster', quoted(cluster.file)])].join(' ');
 
-/** Returns the `doctor` command, with the proxy option of this run. */
 export const rerunDoctorCommand = (view: RunView): string => toolCommand(view, 'doctor', ...proxyOption(view.ctx.cluster));
 
-/** Repeats the `--allow` option of this run. Without that option, a new run would send no chats. */
+/** Without `--allow`, a new run would send no chats. */
 const allowOption = ({ ctx: { cluster } }: RunView): readonly string[] =>
   cluster.allow.length === 0 ? [] : ['--allow', cluster.allow.join(',')];
 
-/** Returns the `gate` command with the options of this run. */
 export const rerunGateCommand = (view: RunView): string =>
   toolCommand(view, 'gate', ...allowOption(view), ...proxyOption(view.ctx.cluster));
 
@@ -177,7 +159,6 @@ export interface Selection {
   readonly spec?: string;
 }
 
-/** Returns the `diagnose` command for a selection, with the permissions of this run. */
 export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: Selection): string {
   const filterOptions = [
     ...(checks === undefined ? [] : ['--check', checks.join(',')]),
@@ -194,7 +175,6 @@ export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: 
   );
 }
 
-/** Returns a command that lists the first Redis keys that match a pattern. */
 export const scanKeysCommand = (view: RunView, pattern: string): string =>
   redisCli(view, `--scan --pattern ${quoted(pattern)} --count 100 | head`);
 

@@ -2,7 +2,6 @@ import { unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { factIf, factIfDefined } from './fact-text.js';
 
-/** Returns a line of evidence if several requests failed, all with the token of the same identity, and other identities are declared. */
 export function singleIdentityFact(view: RunView, failures: readonly JudgedCase[]): string | undefined {
   const identities = unique(failures.map((failure) => failure.cell.identity));
   const isSignificant = failures.length > 1 && identities.length === 1 && view.ctx.cluster.identities.length > 1;

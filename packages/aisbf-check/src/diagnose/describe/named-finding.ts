@@ -1,7 +1,6 @@
 import type { FindingId, KnownDefinition } from '../findings/catalogue.js';
 
-// The texts of a finding have placeholders, as in 'MySQL table locked: {tables}'. These types extract the placeholders from each finding's
-// definition, so that the compiler demands a value for each. A variant of a finding overrides some of its texts.
+// These types extract the placeholders from each definition, so that the compiler demands a value for each.
 
 /** A text is a string, or an object with one string for each grammatical form. This is the union of those strings. */
 type FormsOf<Text> = Text extends string ? Text : Text[keyof Text];
@@ -9,7 +8,6 @@ type FormsOf<Text> = Text extends string ? Text : Text[keyof Text];
 /** The names in braces: `'{a} and {b}'` gives `'a' | 'b'`. */
 type PlaceholdersIn<Text> = Text extends `${string}{${infer Name}}${infer Rest}` ? Name | PlaceholdersIn<Rest> : never;
 
-/** All strings in the likely causes of a definition or variant. */
 type LikelyTextsOf<Wording> = Wording extends { readonly likely: readonly (infer Cause)[] } ? Cause[keyof Cause] : never;
 
 /** The title, likely causes and first troubleshooting step after a variant is applied. A variant with its own title inherits no causes. */

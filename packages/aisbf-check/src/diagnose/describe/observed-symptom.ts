@@ -6,17 +6,13 @@ import type { Suspect, Symptom } from '../../model/finding.js';
 import { involvesSuspects } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
 
-/**
- * True if every request of a client goes through a suspect: the balancer alone, or all nodes together.
- * A suspect has a kind (`factor`) and a name (`level`). The balancer's kind is `entry`.
- */
+/** True if every request of a client goes through a suspect: the balancer alone, or all nodes together. */
 function standsInEveryPath(view: RunView, suspects: readonly Suspect[]): boolean {
   const suspectedNodes = suspects.filter(({ factor }) => factor === 'node').map(({ level }) => level);
   if (suspectedNodes.length === 0) return suspects.some(({ factor }) => factor === 'entry');
   return suspects.length === suspectedNodes.length && probedNodesOf(view).every((node) => suspectedNodes.includes(node));
 }
 
-/** Whether a test sent several requests to its address, of which some succeeded and some did not. */
 function failedInPart(view: RunView, testCase: JudgedCase): boolean {
   const goesThroughBalancer = testCase.cell.entry === 'balancer';
   const successes = httpExchanges(observationsOf(testCase, view.seen))
@@ -25,16 +21,12 @@ function failedInPart(view: RunView, testCase: JudgedCase): boolean {
   return successes.includes(true) && successes.includes(false);
 }
 
-/** True if, in the checks that have these failures, at least one request that involves the suspects succeeded. */
 function someSucceed(view: RunView, failures: readonly JudgedCase[], suspects: readonly Suspect[]): boolean {
   const tests = unique(failures.map(({ cell }) => cell.check)).flatMap((check) => casesOfCheck(view, check));
   return tests.some((testCase) => involvesSuspects(testCase, suspects) && (isPassedCase(testCase) || failedInPart(view, testCase)));
 }
 
-/**
- * Returns the symptom of a proposed finding, or null if the run contradicts that symptom. Only the symptom "every other request fails" is
- * verified. The run contradicts it if all requests failed, or if the responses were only slow.
- */
+/** Only "every other request fails" is verified. The run contradicts it if all requests failed, or if the responses were only slow. */
 export function observedSymptom(view: RunView, { finding: { symptom, culprits: suspects }, explains }: Claim): Symptom | null {
   const failures = casesWithIds(view, explains).filter(isFailedCase);
   if (symptom !== 'every-other-request-fails' || failures.length === 0) return symptom;

@@ -3,7 +3,6 @@ import { plural } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
 
-/** How a quotation describes a body that has no readable text. */
 const WITHOUT_TEXT = {
   empty: 'an empty response',
   binary: 'with a binary body',
@@ -25,7 +24,6 @@ export function quoteResponses(exchanges: readonly ExchangeWithResponse[]): stri
   ].join(' ');
 }
 
-/** Returns a line of evidence that quotes the error responses of these test cases. The list is empty if they got no such response. */
 export function errorResponseFacts(view: RunView, cases: readonly JudgedCase[]): readonly string[] {
   const errors = errorResponsesOf(view, cases);
   return errors.length === 0 ? [] : [`responses: ${quoteResponses(errors)}`];

@@ -1,6 +1,5 @@
 import type { FailureScope } from '../facts/failure-scope.js';
 
-/** Returns a line of evidence that states which requests fail, such as `every POST request fails, and no other`. Without a scope there is none. */
 export function scopeFacts(scope: FailureScope | undefined): readonly string[] {
   switch (scope?.by) {
     case undefined:

@@ -4,12 +4,9 @@ import type { TestCase } from '../../model/test-case.js';
 import type { Claim } from '../rule.js';
 import type { Selection } from './follow-up.js';
 
-// Finds the fewest checks that a user must run again to reproduce a finding. A claim is a proposed finding with the test cases it explains.
-
 /** These control checks show that nodes respond, identities are accepted and chats complete. Many findings need them for comparison. */
 const CONTROL_CHECKS = ['node-health', 'identities', 'route-matrix'];
 
-/** Returns the run with only the test cases that the selection includes. */
 export function narrowedTo<V extends RunView>(view: V, selection: Selection): V {
   const { checks, identity } = selection;
   const isSelected = (testCase: TestCase): boolean => {
@@ -18,12 +15,10 @@ export function narrowedTo<V extends RunView>(view: V, selection: Selection): V 
     return hasSelectedCheck && hasSelectedIdentity;
   };
   const cells = view.cells.filter(({ cell: testCase }) => isSelected(testCase));
-  // A run from several machines has one more view for each machine (vantage point).
   if (view.vantages === undefined) return { ...view, cells };
   return { ...view, cells, vantages: view.vantages.map((vantage) => narrowedTo(vantage, selection)) };
 }
 
-/** Returns a key that is equal for claims with the same suspects. */
 const suspectsKey = ({ finding }: Claim): string =>
   finding.culprits
     .map(({ factor: kind, level: name }) => `${kind} ${name}`)
@@ -37,16 +32,10 @@ function checksOf(cases: readonly JudgedCase[]): readonly string[] {
   return unique(relevant.map(({ cell }) => cell.check)).toSorted((a, b) => count(b) - count(a));
 }
 
-/**
- * Returns the narrowest selection that reproduces a finding. One check is often not enough, because many findings compare several checks.
- * The last resort is the empty selection, which stands for the whole run.
- *
- * @param claimsIn diagnoses the run again with only the selected test cases
- */
+/** Returns the narrowest selection that reproduces a finding, or else the empty one. Many findings need several checks. */
 export function selectionFor(view: RunView, claim: Claim, claimsIn: (selection: Selection) => readonly Claim[]): Selection {
   const checks = checksOf(casesWithIds(view, claim.explains));
   const [firstSuspect, secondSuspect] = claim.finding.culprits;
-  // If one identity is the only suspect, the run can be narrowed to that identity too.
   const identity = firstSuspect?.factor === 'identity' && secondSuspect === undefined ? firstSuspect.level : undefined;
   const oneCheck = checks.map((check): Selection => ({ checks: [check] }));
   const oneCheckAndIdentity = identity === undefined ? [] : oneCheck.map((selection) => ({ ...selection, identity }));

@@ -3,9 +3,6 @@ import type { RedisRequest, SqlRequest, SqlValue } from '../../model/probe-reque
 import { shellQuote, shellRedisUrl } from '../../model/shell-quote.js';
 import { sqlPieces, withoutSqlComments } from '../../model/sql-text.js';
 
-// Renders the requests that a run sent to MySQL and Redis, so that a user can repeat them by hand.
-
-/** Returns a value as an SQL literal. A reference to a secret token becomes a placeholder in angle brackets. */
 function sqlLiteral(value: SqlValue): string {
   if (value === null) return 'NULL';
   if (typeof value === 'number') return String(value);
@@ -13,7 +10,6 @@ function sqlLiteral(value: SqlValue): string {
   return 'tokenOf' in value ? `<token of ${value.tokenOf}>` : `<temporary token ${value.ephemeral}>`;
 }
 
-/** Returns a statement on one line, with its parameters filled in. A token is replaced with a placeholder. */
 export function sqlTextOf({ sql, params }: SqlRequest): string {
   const values = params.values();
   const nextLiteral = (): string => {
@@ -27,7 +23,6 @@ export function sqlTextOf({ sql, params }: SqlRequest): string {
     .replaceAll('\r', '\\r');
 }
 
-/** Returns the redis-cli command for a request. Operations without a command of their own get one that counts the keys by prefix. */
 export function redisCommandOf({ op }: RedisRequest, cluster: Cluster): string | undefined {
   if (cluster.redis === undefined) return undefined;
   const cli = `redis-cli -u "${shellRedisUrl(cluster.redis)}"`;

@@ -3,14 +3,12 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { failedDatabaseLookups } from '../facts/look-ups.js';
 import { joinDistinct, nodeNames } from './fact-text.js';
 
-/** Joins the distinct error messages that a store (MySQL or Redis) returned in these test cases. */
 export const storeMessages = (cases: readonly JudgedCase[]): string | undefined => joinDistinct(cases, 'message', '; ');
 
 /** Like {@link storeMessages}, but uses the class of an error where its message is missing. */
 export const storeErrors = (cases: readonly JudgedCase[]): string | undefined =>
   joinDistinct(cases, (testCase) => dataString(testCase, 'message') ?? dataString(testCase, 'class'), '; ');
 
-/** Returns a line of evidence that says whether any request to a node failed because of a database fault. */
 export function failedLookUpsFact(view: RunView, failedLookups: readonly JudgedCase[] = failedDatabaseLookups(view)): string {
   if (failedLookups.length === 0) return 'no request of this run failed because of it';
   return `${plural(failedLookups.length, 'request')} for which a node needs its database failed, on ${nodeNames(failedLookups) ?? ''}`;

@@ -1,11 +1,8 @@
 import type { Suspect } from '../../model/finding.js';
 
-/**
- * Returns the names of the suspects (the components that may be at fault) for a finding's texts. The balancer is omitted if there are other
- * suspects, because the texts of such findings mention the balancer themselves.
- */
+/** The balancer is omitted if there are other suspects, because the texts of such findings mention the balancer themselves. */
 export function suspectNames(suspects: readonly Suspect[]): readonly string[] {
-  const isBalancer = ({ factor: kind }: Suspect): boolean => kind === 'entry'; // The balancer is the cluster's entry.
+  const isBalancer = ({ factor: kind }: Suspect): boolean => kind === 'entry';
   const withoutBalancer = suspects.filter((suspect) => !isBalancer(suspect));
   return (withoutBalancer.length === 0 ? suspects : withoutBalancer).map(({ level: name }) => name);
 }

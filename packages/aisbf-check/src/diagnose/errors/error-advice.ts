@@ -22,13 +22,10 @@ interface Advice {
   readonly isInfrastructure?: true;
   /** True if the request may be what is wrong, so that a change of route policy does not follow. */
   readonly isAboutRequest?: true;
-  /** Returns the first thing that the user should try. */
   readonly firstCheck: (parties: Parties) => string;
-  /** Returns the possible causes, each with a way to confirm it. */
   readonly likely?: (parties: Parties) => readonly LikelyCause[];
 }
 
-/** The first troubleshooting step for each class of error message that a finding may quote. */
 export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   tokenizer: {
     name: 'a tokenizer error',

@@ -27,10 +27,7 @@ interface QuotedError {
 
 const STORE_NAMES = { mysql: 'MySQL', redis: 'Redis' } as const;
 
-/**
- * Returns the error responses of the failed test cases that support a claim. There may be none, because the run skips the test cases of a
- * provider whose first chats fail. The errors of those first chats are then returned instead.
- */
+/** The run skips the test cases of a provider whose first chats fail. The errors of those first chats then stand in. */
 function errorsOf(view: RunView, claim: Claim): readonly ExchangeWithResponse[] {
   const { restsOn, explains, finding } = claim;
   const errorsOfCases = errorResponsesOf(
@@ -48,7 +45,6 @@ function errorsOf(view: RunView, claim: Claim): readonly ExchangeWithResponse[] 
     .filter(({ request }) => nodes.length === 0 || nodes.includes(request.factors.node ?? ''));
 }
 
-/** Returns the name if all defined names are the same, and undefined otherwise. */
 function commonName(names: readonly (string | undefined)[]): string | undefined {
   const [first, ...differentNames] = unique(names.filter((name) => name !== undefined));
   return differentNames.length === 0 ? first : undefined;
@@ -61,7 +57,6 @@ function commonName(names: readonly (string | undefined)[]): string | undefined 
 const areRelayed = (errorClass: QuotedError['errorClass'], errors: readonly ExchangeWithResponse[]): boolean =>
   errorClass !== 'proxy' && errors.every((error) => quotedStatusIn(errorTextOf(error)) > 0);
 
-/** Names who called whom, and who wrote the error message, for use in the advice. */
 function partiesOf(errorClass: QuotedError['errorClass'], errors: readonly ExchangeWithResponse[]): Parties {
   const node = commonName(errors.map(({ request, http }) => request.factors.node ?? http.servedBy?.node)) ?? 'a node';
   const provider = commonName(errors.map(({ request }) => request.factors.provider));

@@ -30,7 +30,6 @@ export const quotedStatusIn = (text: string): number => Number(QUOTED_STATUS.exe
 /** A node quotes an OpenAI error object as JSON or as a Python dictionary, and may cut it off. */
 const quotedField = (text: string, name: string): string | undefined => new RegExp(`["']${name}["']: ?["']([^"']+)["']`).exec(text)?.[1];
 
-/** Reads the fields of an error that a node passes on as text. */
 export function fieldsInText(text: string): ErrorFields {
   const codes = ['code', 'type'].flatMap((name) => quotedField(text, name) ?? []);
   return { text, status: quotedStatusIn(text), codes, param: quotedField(text, 'param'), ...storeReplyIn(text) };

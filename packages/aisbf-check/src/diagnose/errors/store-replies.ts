@@ -21,7 +21,6 @@ function repliesIn(observation: Observation): readonly ErrorFields[] {
   });
 }
 
-/** Returns the errors with which MySQL and Redis replied to the probes of these test cases. */
 export const storeRepliesOf = (view: RunView, cases: readonly JudgedCase[]): readonly ErrorFields[] =>
   unique(cases.flatMap(({ verdict }) => verdict.evidence))
     .flatMap((key) => view.seen.get(key) ?? [])

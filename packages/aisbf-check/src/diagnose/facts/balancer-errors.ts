@@ -7,8 +7,6 @@ import { mostFrequentResponse } from './error-responses.js';
 import { type FailureScope, failsOnlyStreams } from './failure-scope.js';
 import { exchangesWith } from './gateway-responses.js';
 
-// Classifies the errors and redirects of the load balancer. The `reading` of an exchange is its parsed response.
-
 /** A wait that is shorter than this is not taken for a timeout. */
 export const MIN_TIMEOUT_LIKE_WAIT_MS = 100;
 
@@ -43,10 +41,6 @@ export type BalancerError =
   | 'streams' // Only streamed chats fail.
   | 'partly'; // Some requests fail, and nothing distinguishes them from the successful ones.
 
-/**
- * Classifies the balancer's errors by their most frequent response, or else by which requests fail.
- * @param scope which requests fail, if others succeed
- */
 export function classifyBalancerErrors(
   errors: readonly ExchangeWithResponse[],
   scope: FailureScope | undefined,
@@ -63,7 +57,6 @@ export function classifyBalancerErrors(
   return scope?.by === 'chance' ? 'partly' : undefined;
 }
 
-/** Looks at all error responses that came through the balancer, and returns the fraction that nodes produced. */
 export function shareOfNodeErrors(view: RunView): number {
   const errors = exchangesWith(view, 'balancer').filter(({ http }) => http.status >= 400);
   return errors.filter(({ reading }) => !reading.isFromGateway).length / Math.max(1, errors.length);

@@ -14,14 +14,10 @@ import { memoizePerObject } from '../../model/once.js';
 import { isBlockedByOtherFailure } from './consequences.js';
 import { acceptedIdentities } from './node-states.js';
 
-// Predicates that classify a single test case by what it tests and how it failed. The `cell` of a test case holds its identifying fields,
-// and `cell.part` names the sub-test within its check.
-
 export const hasNode = ({ cell }: JudgedCase): boolean => cell.node !== undefined;
 
 export const isThroughBalancer = ({ cell }: JudgedCase): boolean => cell.entry === 'balancer';
 
-/** True if the test case was sent to the address of a node. */
 export const isDirect = (testCase: JudgedCase): boolean => hasNode(testCase) && !isThroughBalancer(testCase);
 
 export const isUserCase = (view: RunView, { cell }: JudgedCase): boolean => isUser(view, cell.identity);
@@ -53,7 +49,6 @@ export const isUnknownToken = (testCase: JudgedCase): boolean => wasRejectedAs(t
 
 export const isUnknownRoute = (testCase: JudgedCase): boolean => failedWith(testCase, 'route-unknown', 'provider-unknown');
 
-/** A test case is blocked if another failure kept it from reaching a result. */
 export const isFailedOrBlocked = (testCase: JudgedCase): boolean => isFailedCase(testCase) || isBlockedByOtherFailure(testCase);
 
 /** True if some node that checks tokens accepts the identity of the test case. */

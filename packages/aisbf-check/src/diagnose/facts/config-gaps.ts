@@ -3,14 +3,10 @@ import { directChatsOn, isPassedCase, unique } from '../../judge/result-queries.
 import type { RunView } from '../../judge/run-view.js';
 import { type ConfigItem, declaredItems, itemName, itemStateIn, type NodeListings, nodeListings } from './node-listings.js';
 
-// Finds configuration that only some nodes have. An item is a provider, a rotation (a group of providers) or an autoselect (a group of
-// rotations). The members of a rotation or autoselect are the items in that group.
-
 /** Items that declared routes need, and that one set of nodes lacks while other nodes have them. */
 export interface ConfigGap {
   /** `isEmpty` is true if one of the `lacking` nodes has the item, but without members. */
   readonly items: readonly (ConfigItem & { readonly isEmpty: boolean })[];
-  /** The nodes that lack the items. */
   readonly lacking: readonly string[];
   /** The nodes that have the first item. */
   readonly having: readonly string[];
@@ -49,7 +45,6 @@ function missingItemsOn(view: RunView, listings: NodeListings): readonly Missing
   );
 }
 
-/** Returns the gap for one item, given where it is missing. The list is empty if no node has the item. */
 function gapOfItem(view: RunView, absences: readonly MissingItem[]): readonly ConfigGap[] {
   const [first] = absences;
   if (first === undefined) return [];
@@ -76,7 +71,6 @@ export function configGaps(view: RunView): readonly ConfigGap[] {
   const absences = nodeListings(view).flatMap((listings) => missingItemsOn(view, listings));
   const absencesByItem = groupBy(absences, ({ item }) => itemName(item));
   const gaps = Object.values(absencesByItem).flatMap((absencesOfItem) => gapOfItem(view, absencesOfItem));
-  // Items that the same nodes lack are merged into one gap.
   const gapsByNodes = groupBy(gaps, ({ lacking }) => JSON.stringify(lacking));
   return Object.values(gapsByNodes).flatMap((group) => {
     const [first] = group;

@@ -19,9 +19,6 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
-// Finds the test cases that are only side effects of a fault, so that a rule can mark them as explained. A test case has its identifying
-// fields in `cell` and its result in `verdict`. A "reach" test case checks that the balancer sends requests to one node.
-
 /** Failures through the balancer may exceed the faulty nodes' share of the traffic by this factor, and still be blamed on those nodes. */
 const FAILURE_RATE_TOLERANCE = 1.5;
 
@@ -30,9 +27,8 @@ export function isBlockedByOtherFailure(testCase: JudgedCase): boolean {
   const { status } = testCase.verdict;
   if (status === 'unknown') return hasCode(testCase, 'inconclusive', 'in-cooldown', 'query-failed');
   if (status !== 'not-evaluated') return false;
-  // `need-missing` means that a prerequisite is missing. For a reach test case, that may just be the header that names the serving node.
+  // A reach test case may lack only the header that names the serving node.
   if (hasCode(testCase, 'need-missing')) return testCase.cell.part !== 'reach';
-  // `withheld` means that the run did not send the request, and `because` gives the reason.
   return (
     hasCode(testCase, 'withheld') &&
     dataFieldIs(testCase, 'because', 'would-trip-cooldown', 'need-missing', 'known-slow', 'waited-too-long', 'not-asked')
@@ -56,10 +52,6 @@ export const casesAffectedByNode = (view: RunView, node: string): readonly Judge
   ...casesWithoutPeerNodes(view),
 ];
 
-/**
- * Returns the failed and blocked chats through the balancer that a fault of `node` explains.
- * @param matchesFault says whether the fault can cause the failure of a chat
- */
 export function balancerChatsExplainedBy(
   view: RunView,
   node: string,
@@ -80,7 +72,6 @@ export function balancerChatsExplainedBy(
   });
 }
 
-/** Returns a predicate: the same chat, sent directly to the node, fails with the same code or gets no response. */
 export const failsLikeDirectChatOn =
   (view: RunView, node: string) =>
   (testCase: JudgedCase): boolean =>

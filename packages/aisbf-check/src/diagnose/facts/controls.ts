@@ -32,7 +32,7 @@ export interface Control {
   readonly outcome: 'ok' | 'cooldown' | { readonly code: ProviderCode; readonly by?: string };
 }
 
-/** Converts a parsed response to the outcome of a control. Returns undefined if the response says nothing about the provider. */
+/** Returns undefined if the response says nothing about the provider. */
 function outcomeOf({ meaning, author }: ResponseReading): Control['outcome'] | undefined {
   if (meaning.code === 'internal-error' && author !== 'provider') return undefined;
   switch (meaning.code) {
@@ -59,7 +59,6 @@ type ControlTarget = Pick<Control, 'node' | 'provider'>;
 
 const targetKey = ({ node, provider }: ControlTarget): string => JSON.stringify([node, provider]);
 
-/** Returns the node and provider of a direct chat, or undefined for any other request. */
 function controlTargetOf({ question: request }: Observation): ControlTarget | undefined {
   if (request.kind !== 'http' || request.chat?.kind !== 'direct' || request.to.kind !== 'node') return undefined;
   const provider = request.factors.provider ?? request.chat.providers?.[0];
@@ -71,7 +70,6 @@ function observedOutcome({ question: request, outcome }: Observation): Control['
   return outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcomeOf(interpretResponse(request, outcome)) : undefined;
 }
 
-/** The result codes that a provider can cause. */
 const PROVIDER_CODES = [
   'upstream-failed',
   'all-providers-failed',
@@ -79,7 +77,7 @@ const PROVIDER_CODES = [
   'gateway-error',
   'unexpected-status',
   'rate-limited',
-  'garbage', // A malformed response.
+  'garbage',
   'unexpected-content',
   'too-slow',
   'no-answer',
@@ -98,10 +96,7 @@ function quotesProvider(view: RunView, chat: JudgedCase): boolean {
   return quotedStatusIn(message) > 0 || classifyError({ text: message }) !== undefined || message === 'Connection error.';
 }
 
-/**
- * Returns the identities (callers) that are broken themselves: their chats fail with several providers, while other identities succeed.
- * Their failures are no evidence against a provider.
- */
+/** The chats of these identities fail with several providers while others succeed, so they are no evidence against a provider. */
 const alwaysFailingIdentities = memoizePerObject((view: RunView): ReadonlySet<string> => {
   const chats = directChats(view).filter((testCase) => isConclusive(testCase) && testCase.cell.identity !== undefined);
   const passingIds = new Set(chats.filter(isPassedCase).map(({ cell }) => cell.identity));
@@ -125,7 +120,7 @@ const alwaysFailingIdentities = memoizePerObject((view: RunView): ReadonlySet<st
   return new Set(usersFailAsGroup ? [...failingUsers, ...failingAlone] : failingAlone);
 });
 
-/** Returns all controls of a run. Test cases are preferred, because they also check the route's expectations; recorded requests fill the gaps. */
+/** Test cases are preferred, because they also check the route's expectations. Recorded requests fill the gaps. */
 export const providerControlsOf = memoizePerObject((view: RunView): readonly Control[] => {
   const fromCases = directChats(view).flatMap((testCase): readonly Control[] => {
     const provider = testCase.factors.provider ?? dataString(testCase, 'provider');
@@ -161,7 +156,6 @@ export const providerControlsOf = memoizePerObject((view: RunView): readonly Con
   return [...fromCases, ...fromRequests];
 });
 
-/** Returns the streaming test cases as controls, if they passed or failed in a way that a provider can cause. */
 export const streamControlsOf = (view: RunView): readonly Control[] =>
   casesOfCheck(view, 'streaming').flatMap((testCase): readonly Control[] => {
     const { node, entry } = testCase.cell;
@@ -172,7 +166,6 @@ export const streamControlsOf = (view: RunView): readonly Control[] =>
     return status === 'fail' && isProviderCode(code) ? [{ node, provider, outcome: { code } }] : [];
   });
 
-/** The nodes on which a provider works, always fails, or is reported to be in cooldown. */
 export interface ProviderStatus {
   readonly provider: string;
   readonly failing: readonly string[];
@@ -207,7 +200,7 @@ export function separateOverpriced(controls: readonly Control[]): {
   };
 }
 
-/** Sums up the controls for each provider. One success on a node outweighs any failures there. */
+/** One success on a node outweighs any failures there. */
 export function providerStatuses(controls: readonly Control[]): readonly ProviderStatus[] {
   return [...groupedBy(controls, ({ provider }) => provider)].map(([provider, providerControls]) => {
     const workingNodes = new Set(providerControls.filter((control) => control.outcome === 'ok').map((control) => control.node));

@@ -10,9 +10,7 @@ const TRUNCATION_DEFECTS: readonly string[] = ['no-last-chunk', 'no-terminator']
 const isStream = ({ http }: ExchangeWithResponse): boolean =>
   http.status === 200 && http.headers['content-type']?.startsWith('text/event-stream') === true;
 
-/** True if the test case failed because a well-formed stream was truncated. */
 export function isCutStream(view: RunView, testCase: JudgedCase): boolean {
-  // `garbage` is the result code for a malformed response.
   if (!failedWith(testCase, 'garbage')) return false;
   const defects = dataStrings(testCase, 'defects');
   if (defects.length > 0) return defects.every((defect) => TRUNCATION_DEFECTS.includes(defect));

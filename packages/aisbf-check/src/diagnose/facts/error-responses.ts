@@ -6,8 +6,6 @@ import { shortenInMiddle } from '../../model/shortened.js';
 import { errorTextOf, majorityErrorClass } from '../errors/stated-error.js';
 import { decisiveExchange } from './gateway-responses.js';
 
-// Selects and shortens the error responses that findings quote.
-
 /** The reason may stand anywhere in an error, so an error is quoted at greater length than a body that is merely unexpected. */
 const MAX_LENGTH = { error: 500, body: 160 } as const;
 
@@ -16,7 +14,6 @@ const REPLACEMENT_CHARACTER = '\ufffd';
 /** The first bytes of gzip, decoded as text. */
 const GZIP_SIGNATURE = '\u001f\ufffd\u0008';
 
-/** A response, reduced to what a finding quotes. */
 export interface QuotedResponse {
   readonly status: number;
   readonly body: 'text' | 'empty' | 'binary' | 'compressed';
@@ -59,7 +56,6 @@ export function mostFrequentResponse(
   return largest?.[0] && { ...largest[0], count: largest.length };
 }
 
-/** Returns the response that decided each test case, if it is an error or could not be parsed. */
 export const errorResponsesOf = (view: RunView, cases: readonly JudgedCase[]): readonly ExchangeWithResponse[] =>
   cases.flatMap((testCase) => {
     const exchange = decisiveExchange(view, testCase);

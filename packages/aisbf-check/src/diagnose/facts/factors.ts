@@ -3,13 +3,7 @@ import type { JudgedCase } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
 
-// The diagnosis compares test cases by factors, as statistics does. For example, `node` is a factor, and `aisbf-2` is one of its levels.
-// A suspect is one level of one factor. The `cell` of a test case holds its identifying fields.
-
-/**
- * The factors whose failure rates are compared. `entry` is direct or through the balancer, and `vantage` is the machine that sent the probes.
- * This order breaks ties between suspects.
- */
+/** The factors whose failure rates are compared. This order breaks ties between suspects. */
 export const countedFactors = ['node', 'identity', 'route', 'provider', 'entry', 'vantage'] as const satisfies readonly FactorName[];
 
 /** Checks that compare environments, such as staging and production, put the environment's name in `cell.part`. These values are no such name. */
@@ -17,16 +11,15 @@ const PARTS_ABOUT_ALL_ENVIRONMENTS: readonly string[] = ['declared', 'strays'];
 /** Every test case depends on these factors. */
 const GLOBAL_FACTORS: readonly FactorName[] = ['store', 'setting', 'everything'];
 
-/** The level of a test case for a global factor. */
 const ANY_LEVEL = '*';
 
-/** Returns the node on which the steps of a user-written test (spec) failed, if there is exactly one. The test may have begun on another node. */
+/** The steps of a spec may fail on another node than the one on which they began. */
 function onlyFailingNode(testCase: JudgedCase): string | undefined {
   const [firstTarget, secondTarget] = dataStrings(testCase, 'failedOn');
   return secondTarget === undefined && firstTarget !== 'balancer' ? firstTarget : undefined;
 }
 
-/** Returns the test case's levels of a factor, such as its node. There may be no level, or several if a chat can reach several providers. */
+/** There may be no level, or several if a chat can reach several providers. */
 export function levelsOf(testCase: JudgedCase, factor: FactorName): readonly string[] {
   const toList = (level: string | undefined): readonly string[] => (level === undefined ? [] : [level]);
   switch (factor) {
@@ -88,6 +81,5 @@ export function fieldsIndependentOf(suspects: readonly Suspect[]): readonly Name
   return nameFields.filter((field) => !dropped.has(field));
 }
 
-/** Returns a key for a test case from the given fields only. */
 export const caseKeyBy = (fields: readonly NameField[], testCase: TestCase): string =>
   JSON.stringify(fields.map((field) => testCase[field] ?? null));

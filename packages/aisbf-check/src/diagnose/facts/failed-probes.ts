@@ -6,9 +6,6 @@ import type { Observation } from '../../model/observation.js';
 import type { Diagnosis } from '../diagnosis.js';
 import { withoutSpecs } from '../specs/spec-cases.js';
 
-// Finds failed probes that no finding reports. An observation is a probe's request (`question`) with its outcome.
-
-/** True if a probe got no response or a server error, or if it is a chat that reached its provider and did not complete. */
 function isFailedProbe({ question, outcome }: Observation): boolean {
   if (outcome.kind !== 'answered') return outcome.kind === 'unanswered';
   if (outcome.answer.kind !== 'http' || question.kind !== 'http') return false;
@@ -18,7 +15,6 @@ function isFailedProbe({ question, outcome }: Observation): boolean {
   return reachedProvider && code !== 'completed';
 }
 
-/** True if the suspect may have caused the failure of this probe. */
 function mayHaveCaused({ factor: kind, level: name }: Suspect, { question: request, outcome }: Observation): boolean {
   const { node, identity, provider, candidates = [], entry } = request.factors;
   const wentThroughBalancer = entry === 'balancer';
@@ -43,11 +39,9 @@ function isMeantToFail({ ctx: { contract } }: RunView, { question, outcome }: Ob
   return question.kind === 'http' && contract.quirks.has('reload-config-fails') && question.path === contract.dashboard.reload;
 }
 
-/** True if the cluster file expects a status other than 200 for this route. */
 const expectsErrorStatus = ({ ctx }: RunView, route: string | undefined): boolean =>
   ctx.cluster.routes.some(({ id, expect }) => id === route && expect.status !== 200);
 
-/** Returns the failed probes that belong to no finding. */
 export function unreportedFailures(view: RunView, { findings, explained }: Diagnosis): readonly Observation[] {
   if (findings.some(mayExplainAnyFailure)) return [];
   const failures = [...withoutSpecs(view).seen.all()].filter(

@@ -16,7 +16,6 @@ export function scopeOfErrors(errors: readonly ExchangeWithResponse[], all: read
   const failing = new Set(errors);
   const successes = all.filter((exchange) => !failing.has(exchange));
   if (errors.length < 2 || successes.length === 0) return undefined;
-  // Returns the value of a property if all errors share that value and no other request has it.
   const exclusiveValue = <T>(read: (request: ExchangeWithResponse['request']) => T): T | undefined => {
     const [value, secondValue] = unique(errors.map(({ request }) => read(request)));
     return secondValue === undefined && !successes.some(({ request }) => read(request) === value) ? value : undefined;

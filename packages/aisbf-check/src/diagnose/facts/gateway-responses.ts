@@ -6,10 +6,9 @@ import { destinationName } from '../../model/key.js';
 import type { Observation } from '../../model/observation.js';
 import { memoizePerObject } from '../../model/once.js';
 
-// Helps to find who produced a response: a node, or a gateway (balancer or proxy) in front of the node.
 // A gateway's own error must not be blamed on a node, an identity, a route or a provider.
 
-/** Returns the HTTP exchanges with a response. Some kinds of request never show who produced the response, and these are left out. */
+/** Some kinds of request never show who produced the response. */
 const attributableExchanges = (observations: Iterable<Observation>): readonly ExchangeWithResponse[] =>
   httpExchanges(observations)
     .filter(hasResponse)
@@ -25,7 +24,6 @@ const exchangesByTarget = memoizePerObject((view: RunView) =>
 /** Returns all responses from a target (a node id or `balancer`), in the order of their requests. */
 export const exchangesWith = (view: RunView, target: string): readonly ExchangeWithResponse[] => exchangesByTarget(view).get(target) ?? [];
 
-/** Returns the request and response that decided a test case: the first item of its evidence. */
 export function decisiveExchange(view: RunView, { verdict: { evidence } }: JudgedCase): ExchangeWithResponse | undefined {
   const [decidingKey = ''] = evidence;
   const observation = view.seen.get(decidingKey);
@@ -34,7 +32,6 @@ export function decisiveExchange(view: RunView, { verdict: { evidence } }: Judge
 
 /** True if gateways produced the responses of these test cases. Responses of unknown origin are ignored, but at least 1 must be known. */
 export function areMadeByGateway(cases: readonly JudgedCase[]): boolean {
-  // The `basis` of a test case sums up the responses behind its result.
   const withStatus = cases.map(({ basis }) => basis).filter((basis) => basis?.status !== undefined);
   const authors = withStatus.map((basis) => basis?.author).filter((author) => author !== 'unknown');
   return authors.length > 0 && authors.every((author) => author === 'balancer' || author === 'proxy');

@@ -22,20 +22,14 @@ import { balancerReadsExplainedBy, cacheReadsDependingOn, casesWithoutPeerNodes,
 import { neededStores } from './needed-stores.js';
 import { timedOut } from './node-states.js';
 
-// Finds the signs that a node cannot look up tokens, users and settings in its database, or is waiting for a store (MySQL or Redis).
-// The `cell` of a test case holds its identifying fields. A test case is blocked if another failure kept it from reaching a result.
-
 export const isSlowOrTimedOut = (testCase: JudgedCase): boolean => timedOut(testCase) || failedWith(testCase, 'too-slow');
 
-/** True if the node failed with a server error, as opposed to rejecting the request. */
 export const isServerError = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'internal-error') || (failedWith(testCase, 'unexpected-status') && dataNumber(testCase, 'status') >= 500);
 
-/** True if the request got a server or gateway error, no response, or a response that was too slow. */
 export const failsOrHangs = (testCase: JudgedCase): boolean =>
   isServerError(testCase) || failedWith(testCase, 'no-answer', 'gateway-error', 'too-slow');
 
-/** Every test case of these checks needs the node's database. */
 const DATABASE_CHECKS: readonly CheckId[] = [
   'shared-database',
   'revocation',
@@ -50,14 +44,10 @@ function needsDatabase(view: RunView, { cell }: JudgedCase): boolean {
   return DATABASE_CHECKS.some((id) => id === cell.check) || isUser(view, cell.identity) || sendsWrongToken;
 }
 
-/** Returns the failed test cases, on any node, that need the database. */
 export const failedDatabaseLookups = (view: RunView): readonly JudgedCase[] =>
   view.cells.filter((testCase) => needsDatabase(view, testCase) && (failsOrHangs(testCase) || failedWith(testCase, 'login-failed')));
 
-/**
- * Returns all test cases that a failing database explains: failed lookups, blocked test cases, and other slow requests to the same nodes.
- * Slow requests count because AISBF also reads the database for listings, and serves nothing else while it waits.
- */
+/** Slow requests count because AISBF also reads the database for listings, and serves nothing else while it waits. */
 export function effectsOfFailingDatabase(view: RunView): readonly JudgedCase[] {
   const failing = failedDatabaseLookups(view);
   const nodes = probedNodesOf(view).filter((node) => failing.some(({ cell }) => cell.node === node));
@@ -81,13 +71,11 @@ export const effectsOfFailedDbLookups = (view: RunView): readonly JudgedCase[] =
 
 const REDIS_CHECKS: readonly CheckId[] = ['redis-health', 'shared-cache', 'prefix-isolation'];
 
-/** Returns the cache test cases that cannot be evaluated while Redis is failing. */
 export const cacheCasesBlockedByRedis = (view: RunView): readonly JudgedCase[] =>
   REDIS_CHECKS.flatMap((check) => casesOfCheck(view, check)).filter(
     (testCase) => isBlockedByOtherFailure(testCase) || hasCode(testCase, 'store-unreachable'),
   );
 
-/** Returns the store that did not respond to a test case. */
 export function unresponsiveStoreOf(testCase: JudgedCase): string | undefined {
   if (!hasCode(testCase, 'store-unreachable')) return undefined;
   // The name of the failed setting, such as `mysql.url`, is more reliable than the check: a check of Redis may read MySQL first.
@@ -128,7 +116,6 @@ export function casesDelayedByStore(view: RunView): readonly JudgedCase[] {
   return delayed.filter((testCase) => isChat(testCase) && (testCase.cell.node === undefined || healthy.has(testCase.cell.node)));
 }
 
-/** Like {@link casesDelayedByStore}, but adds the test cases that were blocked because chats got no response. */
 export function casesDelayedOrBlockedByStore(view: RunView): readonly JudgedCase[] {
   const delayed = casesDelayedByStore(view);
   if (!delayed.some(isChat)) return delayed;

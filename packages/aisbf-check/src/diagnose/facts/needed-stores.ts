@@ -20,7 +20,6 @@ export const STORE_OF_CHECK: ReadonlyMap<string, StoreName> = new Map([
   ['shared-cache', 'redis'],
 ]);
 
-/** The shared stores that a test case needs, grouped by the reason. */
 export interface NeededStores {
   /** The stores that the check tests, or that its probes use. */
   readonly byCheck: readonly string[];
@@ -30,7 +29,6 @@ export interface NeededStores {
 
 export type StoresOf = (testCase: JudgedCase) => NeededStores;
 
-/** The stores that a probe itself talks to, or makes its node talk to. */
 const storesIn = (request: ProbeRequest): readonly string[] =>
   pathOf(request)
     .filter(({ kind }) => kind === 'store')
@@ -44,10 +42,7 @@ function isInDatabase(view: RunView, id: string | undefined): boolean {
   return dashboardUsername !== undefined && identities.some(({ kind, username }) => kind === 'user' && username === dashboardUsername);
 }
 
-/**
- * Returns the shared stores that a test case depends on: the store of its check, those that its probes use, and MySQL for a user's token.
- * A global token needs no store, because it is in the node's own files.
- */
+/** A global token needs no store, because it is in the node's own files. */
 export function neededStores(view: RunView, { cell: testCase, verdict: result }: JudgedCase): NeededStores {
   const checkStore = STORE_OF_CHECK.get(testCase.check);
   const probed = result.evidence.flatMap((requestKey) => {

@@ -17,9 +17,6 @@ import { isOnTokenCheckingNode } from './node-of-case.js';
 import { brokenNodes } from './node-states.js';
 import { areNodeSpecificFailures } from './partial-failures.js';
 
-// Compares the results of the same test case across nodes. "Direct" means sent to a node's own address, and not through the balancer.
-
-/** Returns a key that is equal for test cases that send the same request, whatever their node. */
 const requestKeyOf = ({ cell: { check, identity, route, part } }: JudgedCase): string => JSON.stringify([check, identity, route, part]);
 
 const directByRequest = memoizePerObject((view: RunView) =>
@@ -34,7 +31,6 @@ export const passesOnSomeNode = (view: RunView, testCase: JudgedCase): boolean =
 export const passesOnEveryNode = (view: RunView, testCase: JudgedCase): boolean =>
   passesOnSomeNode(view, testCase) && sameCaseOnEachNode(view, testCase).every(isPassedCase);
 
-/** True if the same test case passes on more than half of the nodes. Nodes that do not check tokens are not counted. */
 export function passesOnMostNodes(view: RunView, testCase: JudgedCase): boolean {
   const countedCases = sameCaseOnEachNode(view, testCase).filter((same) => isOnTokenCheckingNode(view, same));
   return 2 * countedCases.filter(isPassedCase).length > countedCases.length;
@@ -53,13 +49,11 @@ export function failsDirectlyToo(view: RunView, testCase: JudgedCase): boolean {
   return sameCaseOnEachNode(view, testCase).some((direct) => failsWithSameCode(direct, testCase) && mayHaveServed(direct));
 }
 
-/** True if the same chat passes on some node, and fails on none. */
 export function chatPassesDirectly(view: RunView, chat: JudgedCase): boolean {
   const direct = sameChatOnEachNode(view, chat);
   return direct.some(isPassedCase) && !direct.some(isFailedCase);
 }
 
-/** True if the same chat passes on some node, and no node fails it with the result code of `chat`. */
 export function chatPassesOrFailsDifferentlyOnNodes(view: RunView, chat: JudgedCase): boolean {
   const direct = sameChatOnEachNode(view, chat);
   return direct.some(isPassedCase) && !direct.some((same) => failsWithSameCode(same, chat));
@@ -72,7 +66,6 @@ export function areOnEveryWorkingNode(view: RunView, failures: readonly JudgedCa
   return failures.length > 0 && working.length >= Math.min(2, probedNodesOf(view).length) && working.every((node) => failing.has(node));
 }
 
-/** True if other nodes show that these failures are specific to their node. */
 export const areSpecificToNode = (view: RunView, failures: readonly JudgedCase[]): boolean =>
   probedNodesOf(view).length > 1 && areNodeSpecificFailures(view, failures);
 

@@ -7,9 +7,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { exchangesWith } from './gateway-responses.js';
 
-// Reconstructs each node's configuration from the listings that the node served during the run.
-
-/** A global provider, rotation (group of providers) or autoselect (group of rotations). Each node has these in its own files. */
+/** Each node has these in its own files. */
 export interface ConfigItem {
   readonly kind: 'provider' | 'rotation' | 'autoselect';
   readonly id: string;
@@ -28,7 +26,6 @@ export interface NodeListings {
 
 export const itemName = ({ kind, id }: ConfigItem): string => `${kind} ${id}`;
 
-/** The declared routes that call a global provider, rotation or autoselect, each with that item. */
 export const declaredItems = ({ ctx: { cluster, contract } }: RunView): readonly { readonly route: string; readonly item: ConfigItem }[] =>
   cluster.routes.flatMap((route) => {
     const model = contract.parseModel(route.model);
@@ -36,16 +33,12 @@ export const declaredItems = ({ ctx: { cluster, contract } }: RunView): readonly
     return { route: route.id, item: { kind: model.kind, id: model.id } };
   });
 
-/** Returns the body of the node's first successful response at that path. */
 export function jsonFrom(view: RunView, node: string, path: string): unknown {
   const exchange = exchangesWith(view, node).find(({ request, http }) => request.path === path && http.status === 200);
   return exchange === undefined ? undefined : responseView(exchange.http).json;
 }
 
-/**
- * A node may list a rotation without models although the rotation has providers. Returns whether such a rotation is really empty.
- * The rotation's configuration decides. If the run did not read the configuration, the results of chats decide. Undefined means unknown.
- */
+/** A node may list a rotation without models although it has providers. The configuration decides, or else the chats. Undefined means unknown. */
 function isEmptyRotation(view: RunView, node: string, rotation: string): boolean | undefined {
   const byConfiguration = hasNoProviders(jsonFrom(view, node, rotationPath(rotation)));
   if (byConfiguration !== undefined) return byConfiguration;
@@ -86,7 +79,6 @@ function listingsOfNode(view: RunView, node: string): NodeListings {
   };
 }
 
-/** Returns the providers, rotations and autoselects that each node of the run listed. */
 export const nodeListings = memoizePerObject((view: RunView): readonly NodeListings[] =>
   probedNodesOf(view).map((node) => listingsOfNode(view, node)),
 );
@@ -100,7 +92,6 @@ export function itemStateIn(listings: NodeListings, item: ConfigItem): 'usable' 
   return item.kind === 'provider' ? 'usable' : 'listed';
 }
 
-/** Returns the kinds of item, such as `rotation`, of which no node lists any at `GET /`. */
 export function kindsThatNoNodeHas(view: RunView): readonly ConfigItem['kind'][] {
   const pages = nodeListings(view).flatMap(({ ids }) => ids ?? []);
   const kinds = ['provider', 'rotation', 'autoselect'] as const;

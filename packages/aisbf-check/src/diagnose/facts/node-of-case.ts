@@ -6,8 +6,6 @@ import { failurePatternOf } from '../../patterns/failure-pattern.js';
 import { failurePatternAt, requestSeriesOfComponent } from './failure-patterns.js';
 import { brokenNodes, nodesOnOtherDatabase, nodesWithAuthSignal, nodesWithoutAuth, unreachableNodes } from './node-states.js';
 
-// These predicates describe the state of the node that a test case was sent to.
-
 const tokenCheckingNodes = memoizePerObject((view: RunView) => new Set(nodesWithAuthSignal(view)));
 
 const isOnOneOf = (nodes: ReadonlySet<string>, { cell: { node } }: JudgedCase): boolean => node !== undefined && nodes.has(node);
@@ -16,15 +14,12 @@ export const hasOneNode = (view: RunView): boolean => probedNodesOf(view).length
 
 export const isOnTokenCheckingNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(tokenCheckingNodes(view), testCase);
 
-/** True if the node accepts callers without a valid token. */
 export const isOnNodeWithoutAuth = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(nodesWithoutAuth(view), testCase);
 
 export const isOnUnreachableNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(unreachableNodes(view), testCase);
 
-/** A broken node is unreachable, or completes no chat. */
 export const isOnBrokenNode = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(brokenNodes(view), testCase);
 
-/** True if the node is proven to use another database than the declared one. */
 export const isOnOtherDatabase = (view: RunView, testCase: JudgedCase): boolean => isOnOneOf(nodesOnOtherDatabase(view), testCase);
 
 /** Returns the nodes that stopped responding at their own address. Requests through the balancer are ignored: they may still reach the node. */
@@ -34,6 +29,5 @@ const nodesStoppedDirectly = memoizePerObject((view: RunView): ReadonlySet<strin
   return new Set(probedNodesOf(view).filter((node) => failurePatternOf(directRequestsTo(node))?.pattern === 'stopped'));
 });
 
-/** Returns the pattern in which requests to the node fail, if there is one. */
 export const nodePatternOf = (view: RunView, testCase: JudgedCase): PatternName | undefined =>
   isOnOneOf(nodesStoppedDirectly(view), testCase) ? 'stopped' : failurePatternAt(view, 'node', testCase.cell.node);

@@ -16,9 +16,6 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import { memoizePerObject } from '../../model/once.js';
 
-// Classifies nodes by their state, such as unreachable or without authentication. All diagnosis rules share these classes, so that one cause
-// is not reported twice. A test case has its identifying fields in `cell` and its result in `verdict`.
-
 /** True if the test case shows whether a node responds. A TLS test case counts only if it found a bad certificate, which prevents responses. */
 export const showsWhetherNodeResponds = (testCase: JudgedCase): boolean =>
   !isOfCheck(testCase, 'tls') || failedWith(testCase, 'certificate-expired', 'certificate-wrong-name', 'certificate-untrusted');
@@ -38,14 +35,12 @@ export const unreachableNodes = memoizePerObject((view: RunView): ReadonlySet<st
 export const timedOut = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'no-answer') && isTimeout(dataString(testCase, 'class') ?? '');
 
-/** Returns the test cases that call without a token, or with an invented one. */
 export const unauthenticatedCases = (view: RunView): readonly JudgedCase[] =>
   [...casesOfCheck(view, 'identities'), ...casesOfCheck(view, 'auth-matrix')].filter((testCase) => testCase.cell.identity === undefined);
 
 /** True if the test case requests `/health`, which a proxy or a patch may leave open while everything else needs a token. */
 const probesHealth = ({ verdict }: JudgedCase): boolean => verdict.evidence.some((key) => key.startsWith('GET /health '));
 
-/** True if the node accepted a request that it must reject. */
 const wasWronglyAccepted = (testCase: JudgedCase): boolean => failedWith(testCase, 'let-in');
 
 /** Returns the nodes that accept callers without a valid token. Requests for `/health` count only if nothing else was tested. */
@@ -62,7 +57,6 @@ export const nodesWithoutAuth = memoizePerObject((view: RunView): ReadonlySet<st
   return new Set([...wronglyAccepted, ...reportsAuthDisabled].map(({ cell }) => cell.node).filter((node) => node !== undefined));
 });
 
-/** Returns the nodes that are proven not to use the declared database. */
 export const nodesOnOtherDatabase = memoizePerObject((view: RunView): ReadonlySet<string> => {
   const cases = casesOfCheck(view, 'shared-database').filter((testCase) =>
     failedWith(testCase, 'row-not-seen', 'token-unknown', 'usage-not-written'),
@@ -77,7 +71,6 @@ export const nodesWithAuthSignal = memoizePerObject((view: RunView): readonly st
   return probedNodesOf(view).filter((node) => !unreachable.has(node) && !withoutAuth.has(node));
 });
 
-/** Returns the identities that at least one token-checking node accepts. */
 export const acceptedIdentities = memoizePerObject((view: RunView): ReadonlySet<string> => {
   const tokenCheckingNodes = new Set(nodesWithAuthSignal(view));
   const accepted = tokenAcceptanceCases(view).filter(
@@ -86,7 +79,6 @@ export const acceptedIdentities = memoizePerObject((view: RunView): ReadonlySet<
   return new Set(accepted.flatMap((testCase) => testCase.cell.identity ?? []));
 });
 
-/** The result codes of a chat that got an error or an unusable response. `garbage` is a malformed response. */
 const BROKEN_CHAT_CODES = [
   'internal-error',
   'gateway-error',
@@ -116,11 +108,10 @@ export const nodesFailingEveryChat = memoizePerObject((view: RunView): ReadonlyS
   return new Set(failing);
 });
 
-/** Returns the nodes that are unreachable or fail every chat. Their results say nothing about providers, tokens or other nodes. */
+/** The results of these nodes say nothing about providers, tokens or other nodes. */
 export const brokenNodes = memoizePerObject(
   (view: RunView): ReadonlySet<string> => new Set([...unreachableNodes(view), ...nodesFailingEveryChat(view)]),
 );
 
-/** True if the node passed the test that opens new connections to it. */
 export const acceptsConnections = (cases: readonly JudgedCase[]): boolean =>
   cases.some((testCase) => testCase.cell.part === 'connections' && isPassedCase(testCase));

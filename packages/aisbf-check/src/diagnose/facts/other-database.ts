@@ -15,8 +15,6 @@ import { memoizePerObject } from '../../model/once.js';
 import { isBlockedByOtherFailure } from './consequences.js';
 import { nodesOnOtherDatabase, nodesWithAuthSignal } from './node-states.js';
 
-// Recognizes the failures of a node that uses another database than the one that the cluster file declares.
-
 /** These checks change the declared database, so a node that uses another database fails them. */
 const CHANGE_CHECKS: readonly CheckId[] = ['revocation', 'config-convergence'];
 
@@ -30,11 +28,9 @@ const isSentAsUser = (view: RunView, testCase: JudgedCase): boolean => {
   return isUser(view, identity ?? comparisonIdentity);
 };
 
-/** True if the node rejected a user's token as unknown. */
 export const isUserTokenUnknown = (view: RunView, testCase: JudgedCase): boolean =>
   isUnknownToken(testCase) && (isSentAsUser(view, testCase) || dataString(testCase, 'kind') === 'user');
 
-/** True if the test case is inconclusive because the node refused a chat that it needed. */
 const isChatRefused = (testCase: JudgedCase): boolean =>
   testCase.verdict.status === 'unknown' && dataString(testCase, 'chat') === 'refused';
 
@@ -43,7 +39,6 @@ const isFailedOrBlockedLogin = (testCase: JudgedCase): boolean =>
   isOfCheck(testCase, 'dashboard-session') &&
   (failedWith(testCase, 'login-failed', 'unexpected-status') || isBlockedByOtherFailure(testCase));
 
-/** True if the test case is one that goes wrong when its node uses a database other than the declared one. */
 export const isEffectOfOtherDatabase = (view: RunView, testCase: JudgedCase): boolean =>
   ['shared-database', 'migration-level', ...CHANGE_CHECKS].includes(testCase.cell.check) ||
   isFailedOrBlockedLogin(testCase) ||

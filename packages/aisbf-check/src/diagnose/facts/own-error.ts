@@ -3,7 +3,6 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange } from './gateway-responses.js';
 import { casesExplainedByProvider } from './provider-effects.js';
 
-/** Returns the status and body of the error response that decided a test case, if there is one. */
 function errorOf(view: RunView, testCase: JudgedCase): readonly string[] {
   const http = decisiveExchange(view, testCase)?.http;
   return http === undefined || http.status < 400 ? [] : [`${http.status} ${http.body}`];

@@ -8,8 +8,6 @@ import { fieldsOf, quotedStatusIn } from '../errors/stated-error.js';
 import { exchangesWith } from './gateway-responses.js';
 import { brokenNodes } from './node-states.js';
 
-// Collects the direct chats with each AI provider, and finds the cause that their errors name. The `reading` of a call is its parsed response.
-
 /**
  * True for a chat that is addressed to one provider. A streamed chat can also break between the node and this tool, so it counts only if
  * its error quotes an HTTP status of the provider.
@@ -25,20 +23,16 @@ const callsByProvider = memoizePerObject((view: RunView) => {
   return groupedBy(exchanges.filter(isDirectCall), (call) => call.request.factors.provider);
 });
 
-/** Returns every direct chat with a provider that a node responded to, from any check. */
 export const directCallsToProvider = (view: RunView, provider: string): readonly ExchangeWithResponse[] =>
   callsByProvider(view).get(provider) ?? [];
 
 export const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
 
-/** Returns the calls that reached the provider and failed there. */
 export const failedCallsTo = (view: RunView, provider: string): readonly ExchangeWithResponse[] =>
   directCallsToProvider(view, provider).filter((call) => call.reading.author === 'provider' && !isCompleted(call));
 
-/** Returns the provider's HTTP status that the node's error quotes, or 0 if it quotes none. */
 export const providerStatusOf = ({ reading }: Exchange): number => quotedStatusIn(reading.meaning.detail);
 
-/** Returns the provider's HTTP status if all these failures quote the same one. */
 export function commonStatusOf(failures: readonly Exchange[]): number | undefined {
   const [status, ...others] = unique(failures.map(providerStatusOf));
   return status !== 0 && others.length === 0 ? status : undefined;
@@ -47,7 +41,6 @@ export function commonStatusOf(failures: readonly Exchange[]): number | undefine
 /** Retrying does not help with these errors. */
 const PERMANENT_CAUSES = ['quota', 'model', 'not-found', 'credentials', 'forbidden', 'bad-request', 'too-large', 'content-policy'] as const;
 
-/** Returns the permanent cause that all these failures name, if there is one. */
 export function commonPermanentCause(failures: readonly Exchange[]): (typeof PERMANENT_CAUSES)[number] | undefined {
   const [errorClass, ...others] = unique(failures.map((call) => classifyError(fieldsOf(call))));
   return others.length === 0 ? PERMANENT_CAUSES.find((cause) => cause === errorClass) : undefined;

@@ -3,21 +3,14 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isBlockedByOtherFailure } from './consequences.js';
 import { isProviderCode } from './controls.js';
 
-/**
- * True if a cache or database test needs a completed chat and got none. Either the chat failed, or the run skipped it because one more
- * failure would make the node pause the provider (cooldown).
- * @param node is set if the provider fails on this node only. A `prefix-isolation` test does not count then.
- */
+/** True if a cache or database test needs a completed chat, and that chat failed or was skipped to avoid a cooldown. */
 function lacksCompletion(testCase: JudgedCase, hasChatFailed: boolean, node: string | undefined): boolean {
   const wasSkipped = testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'would-trip-cooldown';
   if (!hasChatFailed && !wasSkipped) return false;
   return isOfCheck(testCase, 'shared-cache', 'shared-database') || (node === undefined && isOfCheck(testCase, 'prefix-isolation'));
 }
 
-/**
- * Returns the test cases that a provider's failure explains: its failed or skipped chats, and the tests that needed a chat.
- * @param node is set if the provider fails on this node only
- */
+/** `node` is set if the provider fails on this node only. */
 export function casesExplainedByProvider(view: RunView, provider: string, node?: string): readonly JudgedCase[] {
   return view.cells.filter((testCase) => {
     const servingNode = servingNodeOf(testCase);

@@ -3,9 +3,7 @@ import { responseView } from '../../contracts/http-response.js';
 import { dataString, dataStrings, directChats, failedWith, isFailedCase, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
-// Decides whether routes still work when a provider is broken, because another provider can take over.
-
-/** Returns the members of each rotation (a group of providers that stand in for each other), once for each node that listed it. */
+/** A rotation appears once for each node that listed it. */
 function listedRotations(view: RunView): readonly (readonly Member[])[] {
   const path = view.ctx.contract.endpoints.rotations.path;
   return [...view.seen.all()].flatMap(({ question: request, outcome }) => {
@@ -16,7 +14,7 @@ function listedRotations(view: RunView): readonly (readonly Member[])[] {
   });
 }
 
-/** Returns the providers that each tested rotation or autoselect (a group of rotations) may use. It serves if no node listed its rotations. */
+/** This is the fallback if no node listed its rotations. */
 const rotationsFromCases = (view: RunView): readonly (readonly string[])[] =>
   directChats(view)
     .filter((chat) => dataString(chat, 'kind') === 'rotation' || dataString(chat, 'kind') === 'autoselect')
@@ -31,7 +29,6 @@ export const routesCallingDirectly = ({ ctx: { cluster, contract } }: RunView, p
     })
     .map(({ id }) => id);
 
-/** Returns the providers that can respond to a chat. If the chat's result does not list them, all providers of its route are returned. */
 function respondersOf(testCase: JudgedCase): readonly string[] {
   const responders = dataStrings(testCase, 'responders');
   return responders.length > 0 ? responders : providersOf(testCase);
@@ -44,7 +41,6 @@ export const routesSurviveWithout = (view: RunView, provider: string, broken: Re
     .filter((chat) => providersOf(chat).includes(provider))
     .every((chat) => !isFailedCase(chat) && respondersOf(chat).some((other) => other !== provider && !broken.has(other)));
 
-/** Returns the declared routes that only broken providers can serve. */
 export const routesWithoutProvider = (view: RunView, broken: ReadonlySet<string>): readonly string[] =>
   unique(
     directChats(view).flatMap((chat) => {

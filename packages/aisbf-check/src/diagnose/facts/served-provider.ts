@@ -1,8 +1,6 @@
 import { dataString, isNodesOwnError, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 
-// Works out which AI provider served a chat, when its route could have used several.
-
 const hasCompleted = (testCase: JudgedCase): boolean => dataString(testCase, 'meaning') === 'completed';
 
 /** Returns the providers that identify themselves in all their completions. Some provider APIs do not. */

@@ -16,16 +16,12 @@ import { REDIS_CLUSTER_ERROR } from '../../model/redis-cluster-errors.js';
 import { hasNode } from './case-kinds.js';
 import { requestSeriesOfComponent } from './failure-patterns.js';
 
-// These predicates classify the errors that MySQL and Redis returned to this run.
-
 export const storeNameOf = (testCase: JudgedCase): 'Redis' | 'MySQL' =>
   dataString(testCase, 'setting')?.startsWith('redis') === true ? 'Redis' : 'MySQL';
 
-/** True if MySQL or Redis denied access to an account from the cluster file. If `classes` are given, the error must have one of them. */
 export const isAccessError = (testCase: JudgedCase, ...classes: readonly ErrorClass[]): boolean =>
   hasCode(testCase, 'store-access') && (classes.length === 0 || hasErrorClass(testCase, ...classes));
 
-/** True if the error message of the store matches. */
 export const storeErrorMatches = (testCase: JudgedCase, pattern: RegExp): boolean => pattern.test(dataString(testCase, 'message') ?? '');
 
 export const isRedisClusterError = (testCase: JudgedCase): boolean => storeErrorMatches(testCase, REDIS_CLUSTER_ERROR);

@@ -1,14 +1,10 @@
 import type { Suspect } from '../../model/finding.js';
 
-// A suspect is a component that a finding blames. `factor` is its kind, and `level` is its name.
-
 export const nodeSuspect = (nodeId: string): Suspect => ({ factor: 'node', level: nodeId });
 export const settingSuspect = (settingName: string): Suspect => ({ factor: 'setting', level: settingName });
 export const providerSuspect = (providerId: string): Suspect => ({ factor: 'provider', level: providerId });
-/** The kind `entry` says how a request enters the cluster: directly at a node, or through the balancer. */
 export const balancerSuspect: Suspect = { factor: 'entry', level: 'balancer' };
 export const mysqlSuspect: Suspect = { factor: 'store', level: 'mysql' };
 /** The account with which the nodes log in to MySQL. */
 export const nodesAccountSuspect = settingSuspect('database.mysql_user');
-/** The suspect for failures that are not limited to any component. */
 export const wholeClusterSuspect: Suspect = { factor: 'everything', level: '*' };

@@ -1,7 +1,6 @@
 import { casesOfCheck, dataFlag, dataString, identityOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 
-/** Returns the test case that looked up the database row of an identity's token. An identity is a caller that the cluster file declares. */
 export const rowCase = (view: RunView, id: string): JudgedCase | undefined =>
   casesOfCheck(view, 'identities').find((testCase) => testCase.cell.part === 'row' && testCase.cell.identity === id);
 
@@ -11,7 +10,7 @@ export function ownerOf(view: RunView, id: string): string | undefined {
   return testCase === undefined ? undefined : dataString(testCase, 'owner');
 }
 
-/** Returns a sentence for a finding if the database shows that the token is missing, inactive or another user's. Nodes do not reveal this. */
+/** Nodes do not reveal whether a token is missing, inactive or another user's. */
 export function ownerFacts(view: RunView, id: string): readonly string[] {
   const testCase = rowCase(view, id);
   if (testCase === undefined) return [];

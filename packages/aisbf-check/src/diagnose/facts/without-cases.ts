@@ -2,10 +2,7 @@ import { casesWithIds } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 
-/**
- * Returns a copy of the run without these test cases, so that later diagnosis rules do not report them again.
- * Some rules read the recorded requests directly. The copy therefore also omits the unanswered requests of these test cases from `seen.all()`.
- */
+/** Some rules read the recorded requests directly, so `seen.all()` also omits the unanswered requests of these test cases. */
 export function withoutCases<V extends RunView>(view: V, ids: ReadonlySet<CaseId>): V {
   if (ids.size === 0) return view;
   const { cells: testCases, seen: observations, vantages: viewsByMachine } = view;

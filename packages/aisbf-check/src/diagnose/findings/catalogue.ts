@@ -1,8 +1,6 @@
 import type { FindingDefinition } from './definition.js';
 import * as definitions from './definitions.js';
 
-// The catalogue of all findings that the diagnosis can report.
-
 /** The union of the literal types of all definitions. The compiler derives the ids, variant names and placeholders from this type. */
 export type KnownDefinition = (typeof definitions)[keyof typeof definitions];
 
@@ -11,7 +9,6 @@ export type FindingId = KnownDefinition['id'];
 /** A definition in which every finding id is checked by the compiler. */
 export interface CatalogueEntry extends FindingDefinition {
   readonly id: FindingId;
-  /** This finding is preferred to the listed ones, if they explain the same failures. */
   readonly outranks?: readonly FindingId[];
 }
 
@@ -22,7 +19,6 @@ const byId = new Map<string, CatalogueEntry>(catalogue.map((definition) => [defi
 
 export const findDefinition = (id: string): CatalogueEntry | undefined => byId.get(id);
 
-/** @throws {Error} if no finding has this id */
 export function definitionOf(id: string): CatalogueEntry {
   const definition = findDefinition(id);
   if (definition !== undefined) return definition;

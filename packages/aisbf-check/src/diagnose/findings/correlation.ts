@@ -1,9 +1,5 @@
 import type { FindingDefinition } from './definition.js';
 
-// Defines the findings for failures whose exact cause is unknown. The failures only correlate with a component, the {suspect}.
-// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
-// The diagnosis may also pick one of a finding's `variants`, which overrides some fields.
-
 /** The wording for 2 components of which either may be the cause. The user repeats the request with one {kept} and the other {changed}. */
 const TIED_PAIR = {
   title: 'Requests fail {pair}',
@@ -16,7 +12,6 @@ const correlatesWith = <const Singular extends string, const Plural extends stri
 const compareWithAnother = <const Factor extends string>(factor: Factor) =>
   `Send one failed request with ${factor} {suspect} by hand, then with another ${factor}, and compare the responses.` as const;
 
-/** Returns the wording for a tie: another component, the {rival}, explains the failures as well as the suspect does. */
 const tiedWithRival = <const Singular extends string, const Plural extends string>(singular: Singular, plural: Plural) =>
   ({
     title: {
@@ -40,7 +35,6 @@ const SERVER_ERROR = {
   firstCheck: "Read the traceback of one such request in a node's log. Then look at what was last deployed, migrated or configured.",
 } as const;
 
-/** The entry is the way by which requests enter the cluster: through the balancer, or directly at a node. */
 export const failuresCorrelateWithEntry = {
   id: 'failures-correlate-with-entry',
   title: 'Failures correlate with {suspect}',
@@ -147,7 +141,6 @@ export const failuresCorrelateWithRoute = {
   adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
-/** A store is the shared MySQL or Redis. */
 export const failuresCorrelateWithStore = {
   id: 'failures-correlate-with-store',
   title: 'Failures correlate with {suspect}',
@@ -164,7 +157,6 @@ export const failuresCorrelateWithStore = {
   adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
-/** A vantage point is a machine from which the cluster was probed. */
 export const failuresCorrelateWithVantage = {
   id: 'failures-correlate-with-vantage',
   title: correlatesWith('vantage point', 'vantage points'),

@@ -5,9 +5,6 @@ import type { Layer, Severity } from '../../model/test-case.js';
 import type { QuotedErrorClass } from '../errors/error-classes.js';
 import type { Claim } from '../rule.js';
 
-// The types with which findings are defined. A finding is a problem that the diagnosis reports. Its suspects are the blamed components.
-// Most definitions say in `detect` when their finding applies. Other findings come from hand-written rules, or from statistics on the failures.
-
 /**
  * A text with placeholders in braces. `{suspect}` and `{suspects}` are the names of the suspects; every other placeholder needs a value.
  * If the grammar depends on the number of suspects, the text has the forms `one` and `several`. `all` is used if the whole cluster is blamed.
@@ -62,7 +59,6 @@ export type ComponentKind =
 
 /** The failures that a definition has selected, and the components that have them. */
 export interface Match {
-  /** The whole run, with the results of all test cases. */
   readonly view: RunView;
   readonly failures: readonly JudgedCase[];
   /** All test cases of these components, whatever their results. For a store or the cluster, these are all test cases of the run. */
@@ -141,6 +137,5 @@ export interface FindingDefinition extends Wording {
   readonly outranks?: readonly string[];
 }
 
-/** The detections of a finding and of its variants. */
 export const detectionsOf = (definition: FindingDefinition): readonly Detection[] =>
   [definition, ...Object.values(definition.variants ?? {})].flatMap(({ detect }) => detect ?? []);

@@ -13,15 +13,10 @@ import {
 } from '../facts/consequences.js';
 import type { Match } from './definition.js';
 
-// These functions select the test cases that are only side effects of a fault. A side effect gets no finding of its own.
-// Each function takes a `Match`, which holds the failures behind one finding and the nodes that have those failures.
-
 type Predicate = (testCase: JudgedCase) => boolean;
 
-/** The test cases of the blamed components that were blocked: another failure kept them from being evaluated. */
 export const blockedCases = ({ cases }: Match): readonly JudgedCase[] => cases.filter(isBlockedByOtherFailure);
 
-/** The failed and blocked test cases of the failing nodes, and the comparisons for which no other node was left. */
 export const failuresOfNodes = ({ view, nodes }: Match): readonly JudgedCase[] => nodes.flatMap((node) => casesAffectedByNode(view, node));
 
 /** The chats through the balancer that a failing node may have served. A chat must be blocked, or satisfy `failsAlike`. */
@@ -32,24 +27,19 @@ export const affectedBalancerChats = ({ view, nodes }: Match, failsAlike: Predic
 export const chatsFailingWithNodes = ({ view, nodes }: Match): readonly JudgedCase[] =>
   nodes.flatMap((node) => {
     const failsLikeDirectChat = (chat: JudgedCase): boolean => failsLikeDirectChatOn(view, node)(chat);
-    // `factors.node` is the node that served the chat.
     const failedOnNode = (chat: JudgedCase): boolean => isFailedCase(chat) && chat.factors.node === node;
     return balancerChatsExplainedBy(view, node, (chat) => failsLikeDirectChat(chat) || failedOnNode(chat));
   });
 
-/** The test cases that the balancer is known to have sent to a failing node. */
 export const casesServedByNodes = ({ view, nodes }: Match): readonly JudgedCase[] =>
   view.cells.filter((testCase) => isThroughBalancer(testCase) && nodes.includes(servingNodeOf(testCase) ?? ''));
 
-/** The test case that sums up the read requests through the balancer, if the failing nodes explain its failure. */
 export const affectedBalancerReads = ({ view, nodes }: Match): readonly JudgedCase[] => balancerReadsExplainedBy(view, nodes);
 
-/** The cache reads that depended on a write through a failing node. */
 export const affectedCacheReads = ({ view, nodes }: Match): readonly JudgedCase[] => cacheReadsDependingOn(view, nodes);
 
-/** The chats that were blocked by a cooldown. When a call to a provider fails on one node, all nodes stop calling that provider for a while. */
+/** When a call to a provider fails on one node, all nodes stop calling that provider for a while. */
 export function chatsBlockedByCooldown({ view, failures }: Match): readonly JudgedCase[] {
-  // `basis.author` is the component that produced the failing response.
   const failedProviders = failures.filter(({ basis }) => basis?.author === 'provider').flatMap(providersOf);
   const usesAnyOf = (testCase: JudgedCase, providers: readonly string[]): boolean =>
     providersOf(testCase).some((provider) => providers.includes(provider));
@@ -65,15 +55,12 @@ export function streamsHiddenByDelay({ failures, cases }: Match): readonly Judge
   return cases.filter((testCase) => delaysMs.some((delayMs) => isStreamHiddenByDelay(testCase, delayMs)));
 }
 
-/** Returns the test cases that are affected when a node loses some of its requests, whatever the reason. */
 export function effectsOfLostRequests(match: Match): readonly JudgedCase[] {
-  // `verdict.evidence` lists the keys of the requests behind a result. Several test cases can share a request.
   const lostKeys = new Set(match.failures.flatMap(({ verdict }) => verdict.evidence));
   return [
     ...match.cases.filter((testCase) => isFailedCase(testCase) && testCase.verdict.evidence.some((key) => lostKeys.has(key))),
     ...blockedCases(match),
     ...affectedBalancerChats(match, failsWith('gateway-error', 'no-answer')),
-    // The comparisons for which no other node was left.
     ...casesWithoutPeerNodes(match.view),
     ...affectedBalancerReads(match),
     ...affectedCacheReads(match),

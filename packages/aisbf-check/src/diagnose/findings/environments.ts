@@ -1,10 +1,5 @@
 import type { FindingDefinition } from './definition.js';
 
-// Defines the findings for the comparison of two environments, such as staging and production.
-// {candidate} is the environment under test, and {reference} is the one that it is compared with.
-// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
-// The diagnosis may also pick one of a finding's `variants`, which overrides some fields.
-
 export const configurationDiffers = {
   id: 'configuration-differs',
   title: '{candidate} differs from {reference} in {settings}',

@@ -1,8 +1,5 @@
 import type { FindingDefinition } from './definition.js';
 
-// Defines the findings for the test run itself: its coverage, shards, flaky tests and waivers.
-// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
-
 export const coverageTooSmall = {
   id: 'coverage-too-small',
   title: "No user identity is declared, so no node's database was probed",
@@ -13,7 +10,6 @@ export const coverageTooSmall = {
   firstCheck: 'Add a user to the cluster file: {example}.',
 } as const satisfies FindingDefinition;
 
-/** A shard is one part of a run that was split up. */
 export const shardFails = {
   id: 'shard-fails',
   title: '{count} test cases fail in shard {shard}',
@@ -37,7 +33,6 @@ export const testsFlaky = {
   firstCheck: 'Look at what these tests share. Applications send a request only once, so they meet the first result.',
 } as const satisfies FindingDefinition;
 
-/** A waiver is an entry in the cluster file that tolerates a known finding until a date. */
 export const waiverExpired = {
   id: 'waiver-expired',
   title: 'The waiver for {finding} expired on {date}',

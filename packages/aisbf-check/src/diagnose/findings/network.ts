@@ -13,11 +13,6 @@ import { affectedBalancerReads, blockedCases, failuresOfNodes } from './effects.
 import { someFailureHasData } from './match-queries.js';
 import { suggestDoctor } from './next-commands.js';
 
-// Defines the findings for failures that affect all nodes at once, or the network between this machine ("here") and the cluster.
-// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
-// A finding without `detect` is detected by code elsewhere.
-
-/** Returns the name of a test case's target. A neighbour is a node of another environment, such as staging. */
 function targetNameOf({ cell: testCase }: JudgedCase): string {
   if (testCase.node !== undefined) return testCase.node;
   const targetsBalancer = testCase.entry === 'balancer' || testCase.check === 'balancer-parity';
@@ -46,7 +41,6 @@ export const everyNodeDropsConnections = {
       const someRequestToNodePassed = cases.filter(hasNode).some(isPassedCase);
       return areOnEveryWorkingNode(view, failuresOtherThanChats) && someRequestToNodePassed;
     },
-    // Lists the side effects of the failures. A side effect gets no finding of its own.
     explains: (match) => [
       ...match.cases.filter(failsWith('no-answer', 'gateway-error')).filter(isThroughBalancer),
       ...blockedCases(match),
@@ -56,9 +50,7 @@ export const everyNodeDropsConnections = {
       factIfDefined`${countText(failures, 'request')} got no response on all nodes, while each node responded to others`,
       singleIdentityFact(view, failures),
     ],
-    // `attributed` means that no other suspect fits the failures.
     attribution: 'attributed',
-    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   },
 } as const satisfies FindingDefinition;
@@ -74,7 +66,6 @@ export const proxyFails = {
   detect: {
     component: 'cluster',
     where: (testCase) => hasCode(testCase, 'proxy-failed'),
-    // Each proxy and each kind of error (the result field `trouble`) gets its own finding.
     splitBy: (testCase) => [dataString(testCase, 'proxy'), dataString(testCase, 'trouble')],
     suspects: () => [settingSuspect('proxy')],
     explains: (match) => [
@@ -87,7 +78,6 @@ export const proxyFails = {
     ],
     next: suggestDoctor,
   },
-  // These functions fill in the {placeholders} of the texts.
   values: { proxy: listFromFailures('proxy'), places: listFromFailures(targetNameOf) },
   variants: {
     credentials: {
@@ -145,7 +135,6 @@ export const nodesStoppedResponding = {
   fix: 'infrastructure',
   firstCheck:
     "Send a request to a node from another machine. If it responds there, something blocks this one after so many requests: a firewall, a WAF, fail2ban. Allow this machine's address there. If not, check what all nodes need: MySQL, Redis, their network.",
-  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['every-node-drops-connections', 'every-chat-fails'],
 } as const satisfies FindingDefinition;
 
@@ -194,7 +183,6 @@ export const everyChatFails = {
   adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
-/** A vantage point, {from}, is one of several machines from which the cluster was tested. */
 export const vantageCannotReach = {
   id: 'vantage-cannot-reach',
   title: '{from} cannot reach {target}, which responds elsewhere',

@@ -12,19 +12,13 @@ import type { FindingDefinition, Match } from './definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases } from './effects.js';
 import { someFailureHasCode } from './match-queries.js';
 
-// Defines the findings for the rate limits that nodes and proxies apply to clients.
-// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
-
-/** True if the rejections come from a proxy and never from a node. `basis.author` is the component that produced a response. */
 function isLimitedByProxy({ failures }: Match): boolean {
   const authors = failures.map(({ basis }) => basis?.author);
   return authors.includes('proxy') && !authors.includes('node');
 }
 
-/** Blames the rate limit setting in aisbf.json instead of a node. */
 const rateLimitSetting = (): readonly Suspect[] => [settingSuspect('client_rate_limiting')];
 
-/** Returns one line of evidence for each node, such as "aisbf-1 rejected 3 of 20". */
 const rejectionsByNode = (testCase: JudgedCase): readonly string[] =>
   Object.entries(dataObject(testCase, 'byNode')).map(([node, counts]) => {
     const rejectedRequests = numberAtKey(counts, 'refused');
@@ -49,7 +43,6 @@ export const nodeRateLimits = {
     component: 'node',
     where: (testCase, view) => isClientRateLimited(testCase) && !isOnBrokenNode(view, testCase),
     when: ({ view, failures }) => areSpecificToNode(view, failures),
-    // Lists the side effects of the failures. A side effect gets no finding of its own.
     explains: (match) => [
       ...blockedCases(match),
       ...affectedBalancerChats(match, (chat) => isClientRateLimited(chat) || failedWith(chat, 'gateway-error')),
@@ -58,7 +51,6 @@ export const nodeRateLimits = {
     facts: ({ failures }) => [
       factIfDefined`${nodeNames(failures)} rejected ${countText(failures, 'request')} with 429; other nodes accepted the same`,
     ],
-    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   },
   variants: {
@@ -81,7 +73,6 @@ export const everyNodeRateLimits = {
   fix: 'harness',
   firstCheck:
     'Compare client_rate_limiting in aisbf.json with what a run sends (aisbf-check diagnose --plan): send less with --check, --route and --node, or exempt the address of this machine.',
-  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['node-rate-limits'],
   detect: {
     component: 'cluster',

@@ -9,13 +9,6 @@ import { settingSuspect } from '../facts/suspects.js';
 import type { FindingDefinition, Match } from './definition.js';
 import { blockedCases } from './effects.js';
 
-// Defines the findings for declared routes that are missing or empty, or that miss their expectations.
-// A route is a model name that applications call. It refers to an "item" of AISBF's configuration: a provider, a rotation (which chooses
-// among providers) or an autoselect (which chooses among rotations).
-// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
-// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-
-/** Lists the model names of the failing routes. */
 const modelNames = ({ view, failures }: Match): string | undefined =>
   joinDistinct(failures, ({ cell }) => view.ctx.cluster.routes.find(({ id }) => id === cell.route)?.model);
 
@@ -51,7 +44,6 @@ export const routeMissing = {
   values: { model: modelNames },
 } as const satisfies FindingDefinition;
 
-/** The configuration file of a node for each kind of item. */
 const FILE_BY_KIND = { provider: 'providers.json', rotation: 'rotations.json', autoselect: 'autoselect.json' } as const;
 
 /** The kinds of item that must exist for an item of each kind to work. */

@@ -3,20 +3,14 @@ import { factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../des
 import { showCertificateCommand } from '../describe/follow-up.js';
 import type { FindingDefinition, Match } from './definition.js';
 
-// Defines the findings for TLS certificates and protocol versions.
-// A definition's `variants` override some of its fields. The certificate findings have no `detect`, because code elsewhere detects them.
-// That code picks the variant by the servers that have the certificate ({place}, {places}), and a `defect` variant if the certificate is too weak.
-
 const REISSUE_CHECK =
   'Have the certificate issued again: OpenSSL rejects it ({problem}). The whole chain needs SHA-256 or better, and RSA keys of 2048 bits or more.';
 
-/** Describes the TLS version that each failing node offers. The test result stores the version in its field `value`. */
 function offeredVersions({ failures }: Match): readonly string[] {
   const descriptions = failures.map((testCase) => factIfDefined`${testCase.cell.node} offers ${joinDistinct(testCase, 'value')}`);
   return unique(descriptions.filter((description) => description !== undefined));
 }
 
-/** Returns a command that shows the certificate of the server in the first failed test case. */
 const inspectCertificate = ({ view, failures: [firstFailure] }: Match): string | undefined =>
   firstFailure && showCertificateCommand(view, firstFailure.cell);
 
@@ -98,7 +92,6 @@ export const tlsDiffers = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck: 'Compare the TLS settings in front of this node (versions, a listener without TLS) with those of the others.',
-  // Selects the failed test cases by result code, for each node. `facts` is the evidence, and `next` is a command for the user to run.
   detect: {
     component: 'node',
     codes: ['tls-differs'],

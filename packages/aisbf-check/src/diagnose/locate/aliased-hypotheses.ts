@@ -1,9 +1,6 @@
 import type { Hypothesis } from './hypotheses.js';
 import type { ShareTable } from './members.js';
 
-// A hypothesis is a candidate cause of failures, such as "node 2". A stratum is a set of requests with the same node, route and so on.
-// The "share" of a hypothesis in a stratum is the probability that those requests were exposed to the cause.
-
 /** Returns a deterministic pseudo-random weight in [0, 1) for a stratum. */
 function randomWeight(stratum: number, seed: number): number {
   // This is an integer hash. Its constants only mix the bits.
@@ -42,7 +39,6 @@ function project(hypothesis: Hypothesis, weights: readonly Float64Array[], share
   return { hypothesis, first: first / shareSum, second: second / shareSum, largest };
 }
 
-/** Two arbitrary seeds, one for each projection. */
 const SEEDS = [0x10001, 0x20002];
 
 const ROUNDING_TOLERANCE = 1e-11;

@@ -3,10 +3,6 @@ import type { Model } from './models.js';
 import { marginalPosterior, type WeightedModel } from './posterior.js';
 import type { HypothesisGroup } from './suspects.js';
 
-// Decides how certain it is that a suspect (a possible cause of failures) is a real cause. A model is a set of suspects that together explain
-// all failures. A model's `logEvidence` (log marginal likelihood) says how well it fits the observed failures.
-
-/** The confidence that a suspect is a cause, and the alternatives to it. */
 export interface SuspectAssessment {
   readonly suspect: HypothesisGroup;
   readonly isSure: boolean;
@@ -31,7 +27,6 @@ const MAX_RIVALS = 12;
 
 /** Returns the suspects that other plausible models name and the best model does not, with their posterior probabilities, highest first. */
 function rivalsIn(otherModels: readonly WeightedModel[], best: Model): readonly (readonly [HypothesisGroup, number])[] {
-  // The `parts` of a suspect are the components that it blames.
   const blamedByBest = new Set(best.suspects.flatMap(({ parts }) => parts));
   const rivals = new Map<HypothesisGroup, number>();
   for (const { model, share: posterior } of otherModels) {
@@ -42,11 +37,7 @@ function rivalsIn(otherModels: readonly WeightedModel[], best: Model): readonly 
   return [...rivals].toSorted(([, a], [, b]) => b - a);
 }
 
-/**
- * Assesses one suspect of the best model (the most probable set of causes) by comparing that model with the others.
- *
- * @param certainty if the suspect is a group of nodes, the probability that the group has exactly the right members; otherwise 1
- */
+/** For a group of nodes, `certainty` is the probability that the group has exactly the right members. Otherwise it is 1. */
 export function assessSuspect(
   suspect: HypothesisGroup,
   best: Model,

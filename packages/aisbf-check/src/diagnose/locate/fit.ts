@@ -2,9 +2,6 @@ import { FAILURE_RATES, logPriorOfNoises, logPriorOfRates, NOISE_RATES } from '.
 import { logSumExp } from './log-sum.js';
 import type { Patterns } from './patterns.js';
 
-// Estimates how often each suspect (a possible cause) makes a request fail, and how often requests fail without a cause (noise).
-// The input is failure counts by "pattern": a pool of requests that have the same probability (`share`) of exposure to each suspect.
-
 /** The result of fitting a failure rate to each suspect, and a background noise rate, to the observed counts. */
 export interface Fit {
   /** The index in {@link FAILURE_RATES} of each suspect's most probable rate. */
@@ -74,7 +71,6 @@ function argMax(values: Float64Array): number {
 }
 
 const MAX_ROUNDS = 15;
-/** The index in NOISE_RATES at which the search begins. */
 const INITIAL_NOISE_INDEX = 2;
 
 /**

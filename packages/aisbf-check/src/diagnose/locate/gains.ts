@@ -4,9 +4,6 @@ import type { Model, Models } from './models.js';
 import type { Partition } from './patterns.js';
 import type { Strata } from './strata.js';
 
-// A model is a set of causes that explains failed requests. This file estimates quickly how much one more cause would improve a model.
-// A stratum is a set of requests with the same node, route and so on. Its "share" is the probability that its requests were exposed to a cause.
-
 /** Estimates the gain in log-likelihood from adding one more cause to a model, without refitting the model. */
 export interface Gains {
   /** Returns the gain at each failure rate for a cause that covers these strata. Reuses the buffer `gains` if it is given. */
@@ -44,7 +41,7 @@ const MAX_NOISE = 0.02;
 
 const noiseOf = ({ noise }: Model): number => Math.min(Math.max(NOISE_RATES[noise] ?? 0, MIN_NOISE), MAX_NOISE);
 
-/** Returns the probability that a request passes under the model, for each pattern. A pattern pools the strata that the model treats alike. */
+/** Returns the probability that a request passes under the model, for each pattern. */
 function passChances(model: Model, { patterns }: Partition): Float64Array {
   return Float64Array.from({ length: patterns.count }, (_, pattern) => {
     let passChance = 1 - noiseOf(model);
@@ -56,7 +53,6 @@ function passChances(model: Model, { patterns }: Partition): Float64Array {
   });
 }
 
-/** Returns a function that creates the {@link Gains} estimator for any model of one run. */
 export function gainsFor<F extends string>(models: Models, strata: Strata<F>, shares: ShareTable) {
   const cache = new Map<ExposedStrata, Float64Array>();
   const cachedPassTerm = (members: ExposedStrata): Float64Array => {
@@ -86,7 +82,6 @@ export function gainsFor<F extends string>(models: Models, strata: Strata<F>, sh
     const usedRows = new Int32Array(failuresByRow.length);
     const estimateGains: Gains['of'] = (members, gains = new Float64Array(FAILURE_RATES.length)) => {
       let usedRowCount = 0;
-      // Only the first `failing` strata have failures.
       for (let index = 0; index < members.failing; index += 1) {
         const stratum = members.strata[index] ?? 0;
         const pattern = partition.of[stratum] ?? 0;

@@ -2,20 +2,15 @@ import type { Hypothesis } from './hypotheses.js';
 import type { ExposedStrata, ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 
-// Supports the search for components that fail as a group, such as 3 of 20 nodes. A factor is a kind of component (node), and a level is one
-// component of that kind (aisbf-2). A stratum is a set of requests with the same levels.
-
 /** A level that may fail together with other levels of its factor. */
 export interface GroupLevel {
   /** The index of the level in `Strata.levels`. */
   readonly level: number;
-  /** The strata that are exposed to the level. */
   readonly members: ExposedStrata;
   /** The strata of `members` that certainly have this level. A stratum whose level was only guessed is no evidence about a group. */
   readonly known: ExposedStrata;
 }
 
-/** Returns every level of a factor as a candidate member of a failing group. */
 export function groupLevels<F extends string>(
   factor: F | undefined,
   hypotheses: readonly Hypothesis[],
@@ -23,12 +18,10 @@ export function groupLevels<F extends string>(
 ): readonly GroupLevel[] {
   const isGuessedByStratum = guesses.map((stratumGuesses) => stratumGuesses.some(({ level }) => levels[level]?.factor === factor));
   return hypotheses.flatMap(({ levels: [level, secondLevel], members }) => {
-    // Only the hypotheses about a single level of this factor are candidates.
     const isSingleLevel = level !== undefined && secondLevel === undefined;
     if (!isSingleLevel || levels[level]?.factor !== factor) return [];
     const isKnown = (_: number, index: number): boolean => isGuessedByStratum[members.strata[index] ?? 0] === false;
     const knownStrata = members.strata.filter(isKnown);
-    // Strata with failures have the lowest indexes, and `failing` is their number.
     const failingCount = knownStrata.filter((stratum) => stratum < failing).length;
     return { level, members, known: { strata: knownStrata, shares: members.shares.filter(isKnown), failing: failingCount } };
   });
@@ -40,7 +33,6 @@ export function unionOfGroupLevels<F extends string>(
   { failing, size }: Strata<F>,
   shares: ShareTable,
 ): ExposedStrata {
-  // A share is the probability that the requests of a stratum were exposed. Shares are stored as indexes in the table `shares`.
   const fullShareIndex = shares.indexOf(1);
   const shareByStratum = new Float64Array(size);
   for (const { members } of levels) {

@@ -7,8 +7,7 @@ import type { ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 import { failuresOf, type HypothesisGroup } from './suspects.js';
 
-// Searches for components that fail as a group. A factor is a kind of component (node), and a level is one component of that kind (aisbf-2).
-// A "gain" is the increase in log-likelihood from assuming one more cause. Every `rate` in this file is an index in FAILURE_RATES.
+// Every `rate` in this file is an index in FAILURE_RATES.
 
 /** `doubt` is the probability that the search wrongly put this level into a group, or wrongly left it out. */
 export interface Membership {
@@ -48,7 +47,7 @@ export function groupsOf<F extends string>(
   // The prior is spread evenly over the sizes, and then over the groups of each size.
   const logPriorBySize = levels.map((_, size) => logPrior - Math.log(possibleSizeCount) - logBinomial(levels.length, size));
   const cache = new Map<string, HypothesisGroup>();
-  /** Returns the suspect (a possible cause) for a group. The same group always gives the same object. */
+  /** The same group always gives the same object. */
   const suspectOf = (members: readonly GroupLevel[]): HypothesisGroup => {
     const id = groupKey(members);
     const cached = cache.get(id);

@@ -1,15 +1,11 @@
 import type { ExposedStrata, ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 
-// Lists the candidate causes of failed requests. A factor is a kind of component (node), and a level is one component of that kind (aisbf-2).
-// A stratum is a set of requests with the same levels. A share is the probability that those requests were exposed to a level.
-
 /** The hypothesis that requests with all these factor levels (given as indexes) fail more often. Without levels it covers all requests. */
 export interface Hypothesis {
   /** The position in the list of hypotheses, which is ordered by simplicity and then by level. */
   readonly place: number;
   readonly levels: readonly number[];
-  /** The strata that the hypothesis covers. */
   readonly members: ExposedStrata;
 }
 
@@ -71,7 +67,6 @@ function createBuilder(capacity: number, shares: ShareTable): HypothesisBuilder 
 
 /** Adds a hypothesis for each pair of levels of different factors in a failed request. Returns a function that looks up a pair's hypothesis. */
 function registerPairs<F extends string>(strata: Strata<F>, addHypothesis: (pair: readonly number[]) => number) {
-  // `knownLevels` holds the levels of all strata in one flat array. `starts` and `ends` delimit those of each stratum.
   const { levels, met: knownLevels, failing: failingCount } = strata;
   const hypothesisByPair = new Map<number, number>();
   const keyOf = (a: number, b: number): number => (a < b ? a * levels.length + b : b * levels.length + a);
@@ -96,7 +91,6 @@ function maxEntryCount<F extends string>({ size, met: knownLevels, guesses }: St
   for (let stratum = 0; stratum < size; stratum += 1) {
     const levelCount = (knownLevels.ends[stratum] ?? 0) - (knownLevels.starts[stratum] ?? 0);
     const pairCount = (levelCount * (levelCount - 1)) / 2;
-    // A guess is a level that the requests may have had. It has an entry of its own, and one for its pair with each known level.
     const guessEntryCount = (guesses[stratum]?.length ?? 0) * (levelCount + 1);
     sum += levelCount + pairCount + guessEntryCount;
   }

@@ -8,7 +8,6 @@ import { searchBestModel } from './search.js';
 import type { Strata } from './strata.js';
 import { suspectsOf } from './suspects.js';
 
-/** Describes the factors by which requests are compared. A factor is a variable such as the node, and a level is one of its values. */
 export interface LocateOptions<F extends string> {
   /** All factors. Their order breaks ties between equally likely causes. */
   readonly factors: readonly F[];
@@ -23,24 +22,15 @@ export interface LocateOptions<F extends string> {
 /** All models (sets of suspected causes) that were fitted, and the best of them. */
 export interface Investigation {
   readonly models: Models;
-  /** Finds levels that fail together, such as 3 of 20 nodes. */
   readonly groups: Groups;
-  /** Returns an estimator of how much one more cause would improve the model. */
   readonly gainsOf: (model: Model) => Gains;
   readonly best: Model;
 }
 
-/**
- * Builds the candidate causes and their priors, and searches for the set of causes that best explains the failure counts.
- *
- * @param strata the counts of failed and passed requests for each combination of levels
- */
 export function investigate<F extends string>(strata: Strata<F>, options: LocateOptions<F>): Investigation {
-  // The table stores each distinct probability that a request was exposed to a cause.
   const shares = shareTable();
   const hypotheses = hypothesesOf(strata, shares);
   const priors = priorsOf(strata, options.choices);
-  // A suspect combines the hypotheses that the observations cannot distinguish.
   const suspects = suspectsOf(hypotheses, strata, shares, priors, options);
   const groups = groupsOf(options.grouped, hypotheses, strata, shares, priors.logOfGroups);
   const models = createModelCache(strata, shares);

@@ -1,14 +1,10 @@
 import type { Level } from './observation.js';
 
-/**
- * Numbers levels in the order in which they first appear, so that they can be stored in typed arrays. A level is one value of a factor:
- * `aisbf-2` is a level of the factor `node`.
- */
+/** Numbers levels in the order in which they first appear, so that they can be stored in typed arrays. */
 export interface LevelIndex<F extends string> {
   readonly levels: readonly Level<F>[];
   /** Returns the index of a level. A new level is added first. */
   indexOf(level: Level<F>): number;
-  /** Returns the indexes of all levels of a factor. */
   ofFactor(factor: F): readonly number[];
 }
 

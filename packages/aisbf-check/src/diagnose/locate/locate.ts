@@ -5,13 +5,9 @@ import type { Level, Observation } from './observation.js';
 import { computePosterior } from './posterior.js';
 import { stratify } from './strata.js';
 
-// The entry point of the statistical search for the causes of failed requests. Requests are compared by factors (such as node or route), and a
-// level is one value of a factor (such as aisbf-2). An observation says that `failed` out of `of` requests with the same levels failed.
-
 /** A cause affects the requests that match it in every factor. For example, [node a, node b, route x] is route x on node a or b. [] is all requests. */
 export type LocatedCause<F extends string> = readonly Level<F>[];
 
-/** One cause that was found, and how certain it is. */
 export interface Located<F extends string> {
   /**
    * - `attributed`: no other cause explains the counts nearly as well
@@ -26,7 +22,6 @@ export interface Located<F extends string> {
   readonly doubtful: readonly Level<F>[];
   /** The fraction of the exposed requests that the cause fails. */
   readonly rate: number;
-  /** Other causes that could explain the same failures. */
   readonly rivals: readonly LocatedCause<F>[];
   /** The posterior probability of this cause. */
   readonly share: number;
@@ -55,10 +50,8 @@ function kindOf(isSure: boolean, causeLevels: readonly number[], aliasCount: num
  * selection with a penalty for each cause, and handles simultaneous causes, partial failures and uncertain exposure. It is deterministic.
  */
 export function locate<F extends string>(observations: readonly Observation<F>[], options: LocateOptions<F>): readonly Located<F>[] {
-  // A stratum pools the observations with the same levels. `failing` counts the strata with failures.
   const strata = stratify(observations);
   if (strata.failing === 0) return [];
-  // A model is a set of suspected causes. `best` is the most probable one.
   const { models, groups, gainsOf, best } = investigate(strata, options);
   const weightedModels = computePosterior(models.all());
   if (best.suspects.length === 0) return [attributeToNoise(observations, weightedModels[0]?.share ?? 1)];
@@ -76,7 +69,6 @@ export function locate<F extends string>(observations: readonly Observation<F>[]
     // The probability that a group has exactly the right members.
     const certainty = memberships.reduce((product, { doubt }) => product * (1 - doubt), 1);
     const { isSure, rate, share, rivals } = assessSuspect(suspect, best, weightedModels, certainty);
-    // `alternatives` lists the causes that no observation can distinguish, the preferred one first.
     const [cause = [], ...aliases] = suspect.alternatives;
     return {
       kind: kindOf(isSure, cause, aliases.length),

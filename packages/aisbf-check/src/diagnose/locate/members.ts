@@ -1,7 +1,4 @@
-/**
- * The requests that are exposed to a suspected cause of failures. They are given as strata: a stratum is a set of requests with the same node,
- * route and so on.
- */
+/** The strata that are exposed to a suspected cause of failures. */
 export interface ExposedStrata {
   /** The indexes of the exposed strata, in ascending order. */
   readonly strata: Int32Array;

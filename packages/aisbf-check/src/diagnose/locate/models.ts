@@ -5,9 +5,6 @@ import { type Partition, type Patterns, partitionWithoutSuspects, partitionWithS
 import type { Strata } from './strata.js';
 import type { HypothesisGroup } from './suspects.js';
 
-// Fits and caches models for the statistical search for the causes of failed requests. A suspect is one possible cause. A stratum is a set of
-// requests with the same node, route and so on. A partition pools the strata into patterns that have the same exposure to each suspect.
-
 /** A set of suspected causes, with their fitted failure rates, as the explanation of all failures. */
 export interface Model extends Fit {
   /** The suspects, in the same order as their failure rates in `Fit.rates`. */
@@ -17,17 +14,12 @@ export interface Model extends Fit {
 }
 
 export interface Models {
-  /** Returns the fitted model with these suspects. */
   of(suspects: readonly HypothesisGroup[]): Model;
-  /** Returns the model with one more suspect. */
   extended(model: Model, suspect: HypothesisGroup): Model;
-  /** Returns the partition by the model's suspects. */
   partitionOf(model: Model): Partition;
-  /** Returns every model that was fitted so far. */
   all(): readonly Model[];
 }
 
-/** Adds to the log evidence the log prior of each suspect, and a penalty for each suspect after the first. */
 const scoreOf = (suspects: readonly HypothesisGroup[], logEvidence: number): number =>
   suspects.reduce((sum, { logPrior }, index) => sum + logPrior + (index === 0 ? 0 : LOG_ANOTHER_CAUSE), logEvidence);
 
@@ -37,7 +29,6 @@ const modelKey = (suspects: readonly HypothesisGroup[]): string =>
     .toSorted()
     .join('|');
 
-/** Creates a cache that fits each set of suspects only once. */
 export function createModelCache<F extends string>(strata: Strata<F>, shares: ShareTable): Models {
   const cache = new Map<string, Model>();
   const partitions = new Map<Model, Partition>();

@@ -4,9 +4,6 @@ import type { Level, Observation } from './observation.js';
 import { computePosterior, type WeightedModel } from './posterior.js';
 import { stratify } from './strata.js';
 
-// Chooses the requests that would best reveal the cause of the failures so far. Requests are described by factors (such as node) and their
-// levels (such as aisbf-2). `met` lists the levels that a request passes through, and `unknown` the factors whose level cannot be known.
-
 /** A request that could be sent, described by the factor levels that it would be exposed to. */
 export type Candidate<F extends string> = Pick<Observation<F>, 'met' | 'unknown'>;
 
@@ -54,7 +51,6 @@ function forecastsOf<F extends string>({ model, share }: WeightedModel, levels: 
   return forecasts;
 }
 
-/** Returns the probability that a request is exposed to a cause. */
 function exposureProbability<F extends string>(
   { met, unknown = [] }: Candidate<F>,
   { levels }: AssumedCause<F>,

@@ -16,7 +16,6 @@ export interface Observation<F extends string> {
   readonly met: readonly LevelExposure<F>[];
   /** The factors whose level is unknown, such as the node if the balancer does not say which one it chose. All levels are then equally likely. */
   readonly unknown?: readonly F[];
-  /** The number of requests that failed. */
   readonly failed: number;
   /** The total number of requests. */
   readonly of: number;

@@ -2,11 +2,8 @@ import type { ShareTable } from './members.js';
 import type { Strata } from './strata.js';
 import type { HypothesisGroup } from './suspects.js';
 
-// Pools request counts, so that fitting failure rates to suspects (possible causes) is cheap. A stratum is a set of requests with the same node,
-// route and so on. Its "share" for a suspect is the probability that its requests were exposed to that suspect. Strata with the same share for
-// every suspect have the same failure probability, so they are pooled into one "pattern".
+// Strata with the same share for every suspect have the same failure probability. Pooling them into one pattern makes fitting cheap.
 
-/** The counts of failed and passed requests for each pattern. */
 export interface Patterns {
   /** The number of patterns. */
   readonly count: number;
@@ -53,7 +50,6 @@ interface PatternSplit {
   readonly width: number;
 }
 
-/** Splits each pattern by the exposure to one more suspect. */
 function splitPatterns<F extends string>(
   partition: Partition,
   { members }: HypothesisGroup,
@@ -116,7 +112,6 @@ export const patternsWith = <F extends string>(
   shares: ShareTable,
 ): Patterns => splitPatterns(partition, suspect, strata, shares).patterns;
 
-/** Returns the partition after adding a suspect. */
 export function partitionWithSuspect<F extends string>(
   partition: Partition,
   suspect: HypothesisGroup,

@@ -1,10 +1,6 @@
 import { logSumExp } from './log-sum.js';
 import type { Model } from './models.js';
 
-// Turns the scores of competing models into probabilities. A model is a set of suspected causes of failures, and its score is the log of its
-// unnormalized posterior probability.
-
-/** Returns the ids of the components (`parts`) that the model's suspects blame. */
 const blamedComponentsOf = ({ suspects }: Model): ReadonlySet<string> => new Set(suspects.flatMap(({ parts }) => parts));
 
 export interface WeightedModel {
@@ -26,6 +22,5 @@ export function computePosterior(models: readonly Model[]): readonly WeightedMod
   return kept.map((model) => ({ model, parts: blamedComponentsOf(model), share: Math.exp(model.score - logTotal) }));
 }
 
-/** Returns the total posterior probability of the models that blame a component. */
 export const marginalPosterior = (componentId: string, models: readonly WeightedModel[]): number =>
   models.reduce((sum, { parts, share }) => (parts.has(componentId) ? sum + share : sum), 0);

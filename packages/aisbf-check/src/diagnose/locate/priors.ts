@@ -1,9 +1,6 @@
 import { CAUSE_KIND_WEIGHTS } from './assumptions.js';
 import type { Strata } from './strata.js';
 
-// The prior probabilities of the possible causes of failures. A factor is a kind of component (node), and a level is one component of that kind
-// (aisbf-2). A cause has no level (everything fails), 1 level, a pair of levels of different factors, or a group of levels of one factor.
-
 export interface Priors {
   /** Returns the log prior probability that this combination of levels (given as indexes) is the cause. */
   logOf(levels: readonly number[]): number;

@@ -4,13 +4,11 @@ import type { Groups } from './groups.js';
 import type { Model, Models } from './models.js';
 import { ALL_REQUESTS_SUSPECT_ID, type HypothesisGroup } from './suspects.js';
 
-// Searches for the model that best explains which requests failed. A model is a set of suspects (possible causes), and its score is a log
-// probability. Fitting a model is expensive, so a cheap estimate, the "gain", selects the suspects that are worth adding.
+// Fitting a model is expensive, so a cheap estimate, the gain, selects the suspects that are worth adding.
 
 export interface SearchSpace {
   readonly models: Models;
   readonly suspects: readonly HypothesisGroup[];
-  /** Proposes further suspects that consist of several nodes. */
   readonly groups: Groups;
   readonly gainsOf: (model: Model) => Gains;
 }
@@ -21,14 +19,12 @@ interface Proposal {
   readonly gain: number;
 }
 
-/** Takes the gain at each possible failure rate, and returns the highest after adding the log prior of its rate. */
 function maxGainWithPrior(gains: Float64Array): number {
   let max = Number.NEGATIVE_INFINITY;
   for (let rate = 0; rate < gains.length; rate += 1) max = Math.max(max, (gains[rate] ?? 0) + (logPriorOfRates[rate] ?? 0));
   return max;
 }
 
-/** At most this many suspects are tried as an addition to one model. */
 const MAX_TRIED = 16;
 
 /** A suspect whose gain cannot reach this is too unlikely to be reported even as an alternative. */
@@ -41,7 +37,6 @@ function bestOf(proposals: readonly Proposal[], count: number): readonly Proposa
   return proposals.filter(({ gain }) => gain >= cutoff).toSorted((a, b) => b.gain - a.gain);
 }
 
-/** Returns a cached function that lists the suspects worth adding to a model, best first. */
 function createProposer({ suspects, groups, gainsOf }: SearchSpace): (model: Model) => readonly Proposal[] {
   const cache = new Map<Model, readonly Proposal[]>();
   const buffer = new Float64Array(logPriorOfRates.length);
@@ -72,7 +67,6 @@ interface Budget {
   readonly maxGap: number;
 }
 
-/** The budget for each kind of step in the search. */
 const BUDGETS = {
   firstCause: { limit: MAX_TRIED, maxGap: 25 },
   furtherCause: { limit: 8, maxGap: 25 },
@@ -81,7 +75,6 @@ const BUDGETS = {
   addOne: { limit: 5, maxGap: 25 },
 } as const satisfies Record<string, Budget>;
 
-/** Returns the suspects that are worth fitting. */
 const promisingSuspects = (proposals: readonly Proposal[], { limit, maxGap }: Budget): readonly HypothesisGroup[] =>
   proposals
     .slice(0, limit)

@@ -1,9 +1,6 @@
 import { type LevelIndex, levelIndex } from './level-index.js';
 import type { Level, Observation } from './observation.js';
 
-// Prepares observed request counts for the statistical search for causes. A factor is a variable of a request (such as the node), and a level
-// is one of its values (such as aisbf-2). In an observation, `failed` out of `of` requests failed, and `met` lists their levels.
-
 /**
  * Request counts by stratum. A stratum holds the requests that have the same factor levels (node, route, identity and so on). The first
  * `failing` strata are those with failures, so a loop over failures can stop early.
@@ -11,9 +8,7 @@ import type { Level, Observation } from './observation.js';
 export interface Strata<F extends string> {
   /** All levels. The other fields refer to a level by its index in this list. */
   readonly levels: readonly Level<F>[];
-  /** The number of strata. */
   readonly size: number;
-  /** The number of strata with failures. */
   readonly failing: number;
   /** The counts of each stratum, weighted by `requestWeight`. */
   readonly failed: Float64Array;
@@ -76,7 +71,6 @@ interface StratumCounts<F extends string> {
   of: number;
 }
 
-/** Pools the observations that have the same levels into strata. */
 export function stratify<F extends string>(observations: readonly Observation<F>[]): Strata<F> {
   const index = levelIndex<F>();
   const capacity = observations.reduce((sum, { met }) => sum + met.length, 0);
@@ -86,7 +80,6 @@ export function stratify<F extends string>(observations: readonly Observation<F>
   let end = 0;
   const stratumByObservation = observations.map(({ met, unknown = NONE, failed, of }) => {
     const start = end;
-    // The key lists the unknown factors, and then each level with its probability of exposure.
     let key = unknown.join();
     for (const exposure of met) {
       const level = index.indexOf(exposure);

@@ -5,10 +5,6 @@ import type { ExposedStrata, ShareTable } from './members.js';
 import type { Priors } from './priors.js';
 import type { Strata } from './strata.js';
 
-// Turns hypotheses about the cause of failures into the suspects that the search works with. A hypothesis names up to 2 levels. A level is one
-// value (aisbf-2) of a factor (node), given as an index. Hypotheses are "aliased" if no request of this run can distinguish them.
-
-/** The id of the suspect that covers all requests. */
 export const ALL_REQUESTS_SUSPECT_ID = '*';
 
 /** A suspect: a set of aliased hypotheses. */
@@ -21,14 +17,12 @@ export interface HypothesisGroup {
    * The id ignores the check, so "node a in check x" and "node a in check y" have the same parts.
    */
   readonly parts: readonly string[];
-  /** The strata that are exposed to the suspect. A stratum is a set of requests with the same levels. */
   readonly members: ExposedStrata;
   /** The weighted number of failed requests that may have been exposed to it. */
   readonly failures: number;
   readonly logPrior: number;
 }
 
-/** Totals the failed requests of the given strata. Only the first `failing` strata have failures. */
 export function failuresOf({ strata, failing }: ExposedStrata, failed: Float64Array): number {
   let sum = 0;
   for (let index = 0; index < failing; index += 1) sum += failed[strata[index] ?? 0] ?? 0;
@@ -41,10 +35,7 @@ function componentKeyOf(levels: readonly number[], isScope: (level: number) => b
   return componentLevels.length === 0 ? ALL_REQUESTS_SUSPECT_ID : componentLevels.join('+');
 }
 
-/**
- * Returns the aliased hypotheses with the fewest levels. They are sorted by their highest probability of exposure (`largest`), because more
- * exposure can explain more failures. Ties are broken by the order of the factors, and then by the position in the list of hypotheses (`place`).
- */
+/** The hypothesis with the highest exposure comes first, because it can explain more failures. */
 function simplestOf(aliases: readonly Projected[], rankOf: (hypothesis: Hypothesis) => number): readonly Hypothesis[] {
   const fewest = Math.min(...aliases.map(({ hypothesis }) => hypothesis.levels.length));
   return aliases
@@ -53,11 +44,7 @@ function simplestOf(aliases: readonly Projected[], rankOf: (hypothesis: Hypothes
     .map(({ hypothesis }) => hypothesis);
 }
 
-/**
- * Returns the suspects: all hypotheses that could explain a failure, with aliased ones grouped together.
- *
- * The order of `factors` breaks ties. `scope` is the factor that cannot be a cause itself, such as the check in which a fault shows.
- */
+/** Returns all hypotheses that could explain a failure, with aliased ones grouped together. */
 export function suspectsOf<F extends string>(
   hypotheses: readonly Hypothesis[],
   strata: Strata<F>,

@@ -10,7 +10,6 @@ export interface Baseline {
   readonly findings: readonly Finding[];
 }
 
-/** True if the finding became more severe, or now makes another spec (a test that the user wrote) fail. */
 function isWorse(finding: Finding, earlier: Finding): boolean {
   const isMoreSevere = severityRank(finding.severity) > severityRank(earlier.severity);
   const failsNewSpec = (finding.specs ?? []).some((spec) => !earlier.specs?.includes(spec));

@@ -11,28 +11,22 @@ import { isFilteredOrShard, isLeftOut, missingShardsIn } from '../../record/gaps
 import { specCases, specOfCase } from '../specs/spec-cases.js';
 import { testsDeclaredRoute } from './declared-routes.js';
 
-// Decides the exit code of a run. A run passes only if no finding fails it and the required checks were really evaluated.
-// `view.cells` holds all test cases, each with what was tested (`cell`) and its result (`verdict`). A spec is a test that the user wrote.
-// `require:` is the optional list of checks in the cluster file.
-
 export interface ExitCodeInput {
   readonly view: RunView;
   readonly findings: readonly Finding[];
-  /** The test cases that a finding explains. */
   readonly explained: ReadonlySet<CaseId>;
   readonly checks: readonly Check[];
   /** With `warning`, warnings fail the run too. */
   readonly failOn?: Severity;
 }
 
-/** A check that only reads needs no permission. */
 const isAllowed = (effect: Effect, allow: readonly Allowance[]): boolean => effect === 'read' || allow.includes(effect);
 
 /** True if a check can pass with the side effects that the cluster file allows. `needs` lists alternative sets of side effects. */
 export const canPass = (check: Check, ctx: CheckContext): boolean =>
   check.needs(ctx).some((effects) => effects.every((effect) => isAllowed(effect, ctx.cluster.allow)));
 
-/** Returns the checks that test the declared routes. A run that may spend money on chats requires them, whatever `require:` lists. */
+/** A run that may spend money on chats requires these checks, whatever `require:` lists. */
 function checksOfDeclaredRoutes(view: RunView): readonly string[] {
   if (!view.ctx.cluster.allow.includes('spends')) return [];
   return view.cells.filter((testCase) => testsDeclaredRoute(view, testCase)).map(({ cell }) => cell.check);
@@ -57,7 +51,6 @@ export function requiredChecks(view: RunView, checks: readonly Check[]): readonl
   return required.filter((id) => isSelected(id) || unknownChecks.includes(id));
 }
 
-/** Returns the checks that apply to the cluster and can pass with the allowed side effects. */
 function possibleChecks(view: RunView, checks: readonly Check[]): readonly string[] {
   const notApplicableIds = new Set(view.record.planned?.notApplicable.map((one) => one.check));
   // The list comes from the record, so that an old record is not held to checks that were added later.
@@ -132,7 +125,6 @@ function isExcused(testCase: JudgedCase, view: RunView): boolean {
     const lacksPermission = skipReason === 'effect-not-allowed';
     return isOptional || (lacksPermission && !isRequired);
   }
-  // The cluster file does not declare something that the test case needs.
   const lacksDeclaration = isSkippedForMissingSetting(testCase.verdict);
   return lacksDeclaration && !isRequired && !testsDeclaredRoute(view, testCase);
 }

@@ -23,5 +23,4 @@ const FORMER_IDS: Readonly<Record<string, string>> = {
   'failures-follow-pair': 'failures-correlate-with-pair',
 };
 
-/** Translates a former finding id to the current one. Any other id is returned unchanged. */
 export const currentFindingId = (id: string): string => FORMER_IDS[id] ?? id;

@@ -8,9 +8,6 @@ import { catalogue, findDefinition } from '../findings/catalogue.js';
 import { currentFindingId } from './finding-aliases.js';
 import { withUncovered } from './spec-failures.js';
 
-// A waiver is an entry in the cluster file that tolerates a known finding until a date. It names the finding's id and its `culprits`, the blamed
-// components. A component has a kind (`factor`) and a name (`level`), and a waiver may write it as `aisbf-2` or as `node:aisbf-2`.
-
 const utcDateOf = (time: Date): string => time.toISOString().slice(0, 'YYYY-MM-DD'.length);
 
 /** `expires` is the last day on which a waiver is valid, in UTC. */
@@ -32,7 +29,6 @@ const isAbout = (waiver: Waiver, { id, culprits }: Finding): boolean =>
   waiver.culprits.length > 0 &&
   waiver.culprits.every((written) => culprits.some((suspect) => matchesSuspect(written, suspect)));
 
-/** True if the waivers together name every component that the finding blames. */
 const namesAllCulprits = (waivers: readonly Waiver[], { culprits }: Finding): boolean =>
   culprits.every((suspect) => waivers.some((waiver) => waiver.culprits.some((written) => matchesSuspect(written, suspect))));
 
@@ -68,21 +64,18 @@ function withWaiver(finding: Finding, waivers: readonly Waiver[], now: Date): Fi
   return { ...finding, waived: { reason, ...omitUndefined({ link }), expires, daysLeft: daysLeft(expires, now) } };
 }
 
-/** Returns a hint with the closest match if no finding has or had this id. */
 function unknownIdHint(id: string): readonly string[] {
   if (findDefinition(currentFindingId(id)) !== undefined) return [];
   const knownIds = catalogue.map((finding) => finding.id);
   return [`no finding has the id ${id}${didYouMean(id, knownIds)}`];
 }
 
-/** Builds a finding about a waiver itself. */
 function waiverFinding(finding: NamedFinding, waiver: Waiver): Finding {
   return {
     ...describeFinding(finding, []),
     culprits: [],
     about: [waiver.finding, ...waiver.culprits.toSorted(), ...(waiver.specs ?? []), ...(waiver.expectations ?? [])].join(' '),
     evidence: {
-      // These are the failure counts on the blamed components and on all others. No test case is involved here.
       inside: { failed: 0, of: 0 },
       outside: { failed: 0, of: 0 },
       facts: [

@@ -6,20 +6,15 @@ import type { TestCase } from '../../model/test-case.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import type { Claim } from '../rule.js';
 
-/**
- * The check `route-matrix` sends a chat for each route, identity and node. These checks measure other aspects of the same chats. If a chat
- * fails, their test cases are "blocked": they cannot be evaluated.
- */
+/** These checks measure other aspects of the chats of `route-matrix`. */
 const ASPECT_CHECKS: readonly CheckId[] = ['latency', 'cost', 'streaming'];
 
 const chatKey = ({ route, identity }: TestCase, node: string | undefined): string => JSON.stringify([route, identity, node]);
 
-/** Returns the blocked test cases of those checks. The result is cached for each run. */
 const blockedAspectCases = memoizePerObject(({ cells: testCases }: RunView) =>
   testCases.filter((testCase) => isOfCheck(testCase, ...ASPECT_CHECKS) && isBlockedByOtherFailure(testCase)),
 );
 
-/** Extends a claim (a proposed finding) that explains failed chats. The claim then also explains the test cases that those chats blocked. */
 export function withCasesBlockedByChats(view: RunView, claim: Claim): Claim {
   const blocked = blockedAspectCases(view);
   if (blocked.length === 0) return claim;

@@ -5,10 +5,6 @@ import type { NamedFinding } from '../describe/named-finding.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
-// A cluster can be tested from several machines, called vantage points. If only some of them cannot reach a component, the network link is at
-// fault. This file rewrites a claim (a proposed finding) accordingly. A claim blames `culprits`, each with a kind (`factor`; `entry` is the
-// balancer) and a name (`level`). A `VantageView` holds the test cases (`cells`) of one vantage point.
-
 /** Rules report these findings when a component does not respond. From a single machine, a broken link looks the same. */
 const UNREACHABLE_FINDINGS: readonly string[] = [
   'node-unreachable',
@@ -28,7 +24,7 @@ function targetName({ culprits: [first] }: Pick<Finding, 'culprits'>): string | 
   return STORE_NAMES[first.level] ?? first.level;
 }
 
-/** Returns a key that identifies a test case. The key leaves out the vantage point, so it is the same from every machine. */
+/** The key leaves out the vantage point, so it is the same from every machine. */
 export const caseName = ({ cell: { vantage, ...testCase } }: JudgedCase): string => JSON.stringify(Object.entries(testCase).toSorted());
 
 const NO_RESPONSE_CODES: readonly ResultCode[] = ['no-answer', 'store-unreachable', 'gateway-error'];
@@ -40,10 +36,8 @@ function gotNoResponse(testCase: JudgedCase, { finding }: Claim): boolean {
   return hasCode(testCase, 'no-answer', 'store-unreachable') && usedBalancer === blamesBalancer;
 }
 
-/** True if the test case passed, or failed for another reason than a missing response. */
 const responded = (testCase: JudgedCase): boolean => isConclusive(testCase) && !hasCode(testCase, ...NO_RESPONSE_CODES);
 
-/** Returns the vantage points from which any of these test cases got a response. */
 function reachedFrom(failures: readonly JudgedCase[], otherVantages: readonly VantageView[]): readonly string[] {
   const failureKeys = new Set(failures.map(caseName));
   return otherVantages

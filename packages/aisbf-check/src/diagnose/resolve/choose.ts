@@ -5,9 +5,6 @@ import type { CaseId } from '../../model/case-id.js';
 import type { Claim } from '../rule.js';
 import { type Outranks, outranks } from './outranks.js';
 
-// Diagnosis rules propose claims (possible findings), and several claims may explain the same test cases. This file picks a small set of claims
-// that explains them all. A finding "outranks" another if its definition says that it is preferred where both explain the same failures.
-
 interface Candidate {
   readonly claim: Claim;
   /** The test cases that the claim explains, among those that need an explanation. */
@@ -48,7 +45,6 @@ function pickGreedily(candidates: readonly Candidate[]): readonly Candidate[] {
   const gains = new Map(candidates.map((candidate) => [candidate, candidate.covers.size]));
   const gain = (candidate: Candidate): number => gains.get(candidate) ?? 0;
   const explained = new Set<CaseId>();
-  // `restsOn` lists the test cases that are a claim's direct evidence.
   const hasExplainedEvidence = ({ claim }: Candidate): boolean => claim.restsOn?.every((id) => explained.has(id)) === true;
   const pickNext = (): Candidate | undefined => {
     const remaining = candidates.filter((candidate) => gain(candidate) > 0);
@@ -107,7 +103,6 @@ export function choose(
   ];
 }
 
-/** Applies {@link choose} to the test cases of a run. */
 export function chooseCauses(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const { cells: testCases } = view;
   const [failing, inconclusive] = partition(testCases.filter(didNotPass), isFailedCase);

@@ -5,10 +5,6 @@ import { suspectsName } from '../../model/fingerprint.js';
 import type { Claim } from '../rule.js';
 import { blameLinkIfReachable, caseName } from './broken-link.js';
 
-// Combines the diagnoses of a cluster that was tested from several machines, called vantage points. A claim is a proposed finding.
-// A `VantageView` holds the name (`vantage`) and the test cases (`cells`) of one vantage point. `caseName` identifies a test case across them.
-
-/** A claim, with the vantage point whose results led to it. */
 interface VantageClaim {
   readonly view: VantageView;
   readonly claim: Claim;
@@ -39,7 +35,6 @@ function mergeClaims(equalClaims: readonly VantageClaim[], vantages: readonly Va
   const explains = unique(equalClaims.flatMap(({ claim }) => claim.explains));
   const { comparedVantages, failureCount } = resultsElsewhere(equalClaims, vantages);
   const { finding } = first.claim;
-  // `culprits` are the blamed components. Each has a kind (`factor`) and a name (`level`).
   const blamesVantage = finding.culprits.some(({ factor }) => factor === 'vantage');
   const passesElsewhere = comparedVantages.length > 0 && failureCount === 0;
   if (blamesVantage || !passesElsewhere) return { ...first.claim, explains };
@@ -51,7 +46,6 @@ function mergeClaims(equalClaims: readonly VantageClaim[], vantages: readonly Va
     finding: {
       ...finding,
       facts: [`only from ${affectedVantages.join(', ')}: the same test cases pass from ${comparedVantages.join(', ')}`, ...finding.facts],
-      // With a rival, a cause that was certain (`attributed`) is only the most likely one.
       attribution: finding.attribution === 'attributed' ? 'ambiguous' : finding.attribution,
       rivals: [...finding.rivals, rival],
     },

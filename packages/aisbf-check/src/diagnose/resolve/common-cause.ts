@@ -7,10 +7,6 @@ import { attributionsOf } from '../locate/cases/remainder.js';
 import type { Claim } from '../rule.js';
 import { locatedClaims } from './located-claims.js';
 
-// Two methods explain failed test cases. Hand-written rules make claims (proposed findings), and a statistical comparison makes attributions.
-// This file lets one attribution replace several claims that describe only its symptoms. Both blame `culprits`, each with a kind (`factor`, such
-// as node) and a name (`level`). `cells` are test cases, and a store is MySQL or Redis.
-
 const suspectsKey = (suspects: readonly Suspect[]): string =>
   suspects
     .map(({ factor, level }) => `${factor} ${level}`)
@@ -48,7 +44,6 @@ function claimsAgainstAllNodes(claims: readonly Claim[], { culprits }: Attributi
   return nodes.length > 1 && nodes.every((node) => blamedNodes.has(node)) ? nodeClaims : [];
 }
 
-/** True if a claim may describe only one symptom of a larger cause. */
 const mayBeSymptom = ({ finding }: Claim): boolean =>
   finding.culprits.some(({ factor }) => factor === 'node' || BACKEND_FACTORS.includes(factor));
 
@@ -92,7 +87,6 @@ function mayHaveCommonCause(view: RunView, claims: readonly Claim[]): boolean {
   return view.cells.some((testCase) => isFailure(testCase) && !explained.has(testCase.id));
 }
 
-/** Replaces claims (proposed findings) that each describe a symptom of one cause with the cause that the statistical engine finds. */
 export function replaceWithCommonCause(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   if (!mayHaveCommonCause(view, claims)) return claims;
   // No test case is excluded as explained, so the statistics see all failures.

@@ -4,7 +4,6 @@ import type { Attribution } from '../locate/cases/attribution.js';
 import type { Claim } from '../rule.js';
 import { withCasesBlockedByChats } from './aspects.js';
 
-/** Converts attributions (causes of failures that were found statistically) into claims (proposed findings). */
 export const locatedClaims = (view: RunView, attributions: readonly Attribution[]): readonly Claim[] =>
   attributions.map((attribution) => {
     const claim = attributedClaim(view, attribution);

@@ -20,9 +20,8 @@ import { neededStores } from '../facts/needed-stores.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
-// A "source" is a component at which requests fail, or a link between 2 components. A source that fails only some requests breaks test cases of
-// every kind, and each kind gets its own claim (proposed finding). This file merges those claims into one claim for each source.
-// A source is given as a `RequestSeries`. Its `site` lists the component or both ends of the link, and its `samples` are the requests.
+// A source is a component or link at which requests fail. If it fails only some requests, each kind of test case gets its own claim, and these must be
+// merged.
 
 /** Checks report these codes when a row or key is missing, as it is after a failed write or read. */
 const MISSING_DATA_CODES: readonly ResultCode[] = [
@@ -47,12 +46,10 @@ function isAffectedBy(view: RunView, testCase: JudgedCase, source: RequestSeries
   });
   const endsAtStore = source.site.at(-1)?.kind === 'store';
   const isStoreSymptom = failedWith(testCase, ...MISSING_DATA_CODES) || hasCode(testCase, 'store-unreachable', 'query-failed');
-  // `basis.author` is the component that produced the failing response.
   const isErrorOfUnknownOrigin = dataNumber(testCase, 'status') >= 500 && testCase.basis?.author === 'unknown';
   return usesSource && (isBlockedByOtherFailure(testCase) || isErrorOfUnknownOrigin || (endsAtStore && isStoreSymptom));
 }
 
-/** Builds the fallback claim for a source that no existing claim blames. It quotes the most frequent error message. */
 function generalClaim(source: RequestSeries): Claim {
   const site = source.site.map(({ kind, id }) => (kind === 'store' ? id : kind)).join('-');
   const countByMessage = countBy(failuresIn(source.samples), ({ said: errorMessage }) => errorMessage ?? '');
@@ -82,7 +79,6 @@ function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Re
   // A claim about a setting is kept, because it says why requests fail and not only where.
   const blamesSetting = overlapping.some(({ finding }) => finding.culprits[0]?.factor === 'setting');
   if (blamesSetting) return claims;
-  // `restsOn` lists the test cases that are a claim's direct evidence.
   const evidenceCasesOf = (claim: Claim): readonly JudgedCase[] => casesWithIds(view, claim.restsOn ?? claim.explains);
   // A claim is a symptom if the source affected all its failed test cases. If none of them failed, the source must have affected them all.
   const isSymptom = (claim: Claim): boolean => {
@@ -114,7 +110,6 @@ function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Re
   return keptClaims.map((claim) => (claim === sourceClaim ? { ...sourceClaim, explains } : claim));
 }
 
-/** Merges the claims of each source into the claim that blames that source, or else into a new `requests-fail` claim. */
 export function mergeBySource(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const isFromSeveralMachines = view.vantages !== undefined;
   if (isFromSeveralMachines || !view.cells.some(didNotPass)) return claims;

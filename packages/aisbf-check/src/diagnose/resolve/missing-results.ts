@@ -5,11 +5,6 @@ import type { CaseId } from '../../model/case-id.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
 
-// Finds the test cases that have no result only because of a problem that is already reported. A probe is one request that a test case needs.
-// Its `Observation` holds the request (`question`) and the outcome, which is `withheld` if the probe was skipped. A finding blames `culprits`,
-// each with a kind (`factor`; `entry` is the balancer) and a name (`level`). `cells` are test cases, and a `verdict` is a test result.
-
-/** A finding and the test cases that it explains. */
 interface ExplainingFinding {
   readonly finding: Pick<Finding, 'culprits' | 'severity'>;
   readonly cells: readonly CaseId[];
@@ -26,7 +21,6 @@ const TOOL_SKIP_REASONS: readonly unknown[] = [
   'slow-pattern',
 ];
 
-/** Returns the probes on which the result of a test case is based. */
 const probesOf = ({ verdict }: JudgedCase, { seen: observationsByKey }: RunView): readonly Observation[] =>
   verdict.evidence.flatMap((key) => observationsByKey.get(key) ?? []);
 
@@ -35,12 +29,11 @@ function isUnrelatedToCluster(testCase: JudgedCase, view: RunView): boolean {
   const { data } = testCase.verdict;
   if (isSkippedForMissingSetting(testCase.verdict) || hasCode(testCase, 'store-access') || TOOL_SKIP_REASONS.includes(data['because']))
     return true;
-  // The code `observer-failed` reports a problem on the machine that runs the tests. A finding may still explain the test case if that machine was only `busy`.
+  // A finding may still explain the test case if this machine was only busy.
   if (hasCode(testCase, 'observer-failed')) return data['because'] !== 'busy';
   return probesOf(testCase, view).some(({ outcome }) => outcome.kind === 'withheld' && TOOL_SKIP_REASONS.includes(outcome.because));
 }
 
-/** True if a probe got no response, an HTTP error or a truncated response. */
 function isFailedProbe({ outcome }: Observation): boolean {
   if (outcome.kind !== 'answered') return true;
   return outcome.answer.kind === 'http' && (outcome.answer.status >= 400 || outcome.answer.incomplete === true);
@@ -54,11 +47,9 @@ function targetOf({ question }: Observation): string {
   return question.to.kind === 'node' ? `${NODE_PREFIX}${question.to.id}` : question.to.kind;
 }
 
-/** Returns the node that the balancer chose, if the response names it. */
 const servedBy = ({ outcome }: Observation): string | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;
 
-/** Returns the provider of a chat if it is known, and otherwise all providers that the chat may have reached. */
 const providersOf = ({ factors, verdict }: JudgedCase): readonly string[] => {
   const { provider = verdict.factors?.provider, candidates = verdict.factors?.candidates ?? [] } = factors;
   return provider === undefined ? candidates : [provider];
@@ -84,7 +75,6 @@ function involvesSuspect(suspect: Suspect, testCase: JudgedCase, observation: Ob
 /** The kinds of suspect that `involvesSuspect` can match to a single probe. */
 const SPECIFIC_FACTORS: readonly Suspect['factor'][] = ['node', 'entry', 'provider', 'identity', 'route'];
 
-/** True if the test case needed the results of other test cases. */
 const needsOtherResults = (testCase: JudgedCase): boolean =>
   hasCode(testCase, 'need-missing') || dataFieldIs(testCase, 'because', 'nobody-to-compare-with', 'nothing-to-compare-with');
 

@@ -24,5 +24,4 @@ export function orderOf(directlyOutranked: Readonly<Record<string, readonly stri
   return (id, otherId) => outrankedIdsById.get(id)?.has(otherId) === true;
 }
 
-/** The preferences between all findings that this tool defines. */
 export const outranks: Outranks = orderOf(Object.fromEntries(catalogue.map((finding) => [finding.id, finding.outranks ?? []])));

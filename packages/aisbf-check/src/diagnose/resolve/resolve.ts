@@ -6,14 +6,13 @@ import { mergeBySource } from './merge-by-source.js';
 import { dropGuesses } from './unknown-conclusions.js';
 import { detachUnrelatedCooldowns } from './unrelated-cooldowns.js';
 
-/** Takes the results of a run (`view`) and the claims (findings that diagnosis rules propose), and returns the revised claims. */
 export type ResolveStep = (view: RunView, claims: readonly Claim[]) => readonly Claim[];
 
 /** The steps, in the order in which they run. `resolve.test.ts` proves that each step is needed. */
 export const RESOLVE_STEPS: readonly ResolveStep[] = [
   // Drops weak claims that would hide a failure which no rule handles.
   dropGuesses,
-  // Stops a claim from explaining the cooldown (temporary suspension) of an unrelated provider.
+  // Stops a claim from explaining the cooldown of an unrelated provider.
   detachUnrelatedCooldowns,
   // Picks a small set of claims that explains the failures.
   chooseCauses,

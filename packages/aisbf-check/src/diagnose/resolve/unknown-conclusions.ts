@@ -27,12 +27,11 @@ function isUnhandledFailure(testCase: JudgedCase): boolean {
 }
 
 /**
- * Drops the claims (proposed findings) that are guesses. A claim is a guess if all of its evidence may be random, and it also lists an
- * unhandled failure as an effect. That failure may be the real cause, so a later statistical search must get to examine it.
+ * A claim is a guess if all of its evidence may be random, and it lists an unhandled failure as an effect. That failure may be the real cause, so the
+ * statistical search must get to examine it.
  */
 export function dropGuesses(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const { cells: testCases } = view;
-  // `explains` lists all test cases that a claim accounts for. `restsOn` lists those that are its direct evidence (default: all of them).
   const evidenceIds = new Set(claims.flatMap(({ restsOn, explains }) => restsOn ?? explains));
   const unhandledFailures = testCases.filter((testCase) => isUnhandledFailure(testCase) && !evidenceIds.has(testCase.id));
   const unhandledIds = new Set(unhandledFailures.map(({ id }) => id));

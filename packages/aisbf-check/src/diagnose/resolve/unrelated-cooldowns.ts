@@ -4,9 +4,6 @@ import { isProviderCode } from '../facts/controls.js';
 import { isBlockedByCooldown } from '../locate/cases/observations.js';
 import type { Claim } from '../rule.js';
 
-// After calls to a provider fail, a node stops calling that provider for a while. This "cooldown" leaves test cases without a result.
-// A claim is a proposed finding, and `claim.explains` lists the test cases that it accounts for.
-
 /** True if a call to one of these providers failed in a way that puts the provider into cooldown. */
 const causesCooldown = (testCase: JudgedCase, providers: readonly string[]): boolean =>
   isFailedCase(testCase) && isProviderCode(testCase.verdict.code) && providersOf(testCase).some((provider) => providers.includes(provider));

@@ -10,10 +10,8 @@ type BalancerClaimParts = Pick<ClaimParts, 'finding' | 'facts' | 'explains'> & P
 /** Returns a command that sends enough requests through the balancer to reach each node twice, with 2 to spare. */
 const probeEachNodeTwice = (view: RunView): string => balancerLoopCommand(view, 2 * probedNodesOf(view).length + 2);
 
-/** Builds a claim (a proposed finding) that blames the balancer. The fields of `overrides` replace the defaults. */
 export function claimAgainstBalancer(rule: string, view: RunView, overrides: BalancerClaimParts): Claim {
-  // A `reach` test case checks that the balancer sends requests to a node. If only such test cases fail, the user has no failed request
-  // to repeat. The suggested command (`next`) then shows which nodes the balancer chooses.
+  // If only reach test cases fail, there is no failed request to repeat. The command then shows which nodes the balancer chooses.
   const isOnlyAboutReach = overrides.explains.every(({ cell: testCase }) => testCase.part === 'reach');
   return makeClaim(rule, {
     suspects: [balancerSuspect],

@@ -30,8 +30,6 @@ import type { ClaimParts } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { claimAgainstBalancer } from './balancer-claim.js';
 
-// This rule returns claims (proposed findings) for errors that the load balancer generates itself. An exchange is a request with its response.
-
 const BALANCER = 'balancer';
 const TOO_MANY_REQUESTS = 429;
 /** The check `request-size` covers this status, so this rule ignores it. */
@@ -47,7 +45,6 @@ const SIMILAR_DURATION_RATIO = 0.8;
 const MAX_ABORT_TIME_RATIO = 1.3;
 /** A coincidence with a lower probability is not put down to chance. */
 const SIGNIFICANCE_LEVEL = 0.05;
-/** The most requests that a suggested command sends. */
 const MAX_SUGGESTED_REQUESTS = 100;
 /** A suggested command sends enough requests to show about this many errors. */
 const WANTED_ERROR_COUNT = 4;
@@ -69,10 +66,8 @@ function isRelayedFromNode(view: RunView, { http }: ExchangeWithResponse): boole
   );
 }
 
-/** Returns the test cases through the balancer that failed or were blocked because of these responses. */
 function casesFailedBy(view: RunView, errors: readonly ExchangeWithResponse[]): readonly JudgedCase[] {
   const errorRequestKeys = new Set(errors.map(({ request }) => request.key));
-  // This test case judges the balancer's responses as a whole.
   const summaryCase = balancerReadsCase(view);
   const chats = [...casesOfCheck(view, 'route-matrix'), ...casesOfCheck(view, 'streaming')].filter((testCase) => {
     const [decisiveRequestKey = ''] = testCase.verdict.evidence;
@@ -98,16 +93,13 @@ function trafficThroughBalancer(view: RunView): BalancerTraffic {
   // `isRootClosed` means that the balancer blocks some paths on purpose. Only chats (POST) then show what applications get.
   const countsOnlyChats = summaryCase !== undefined && dataFlag(summaryCase, 'isRootClosed');
   const all = exchangesWith(view, BALANCER).filter(({ request }) => !countsOnlyChats || request.method === 'POST');
-  // `isFromGateway` is true if a proxy, and not AISBF, made the response.
   const errors = all.filter(({ reading, http }) => reading.isFromGateway && http.status >= 400 && http.status !== TOO_LARGE);
   return { all, errors };
 }
 
-/** Says how many responses were errors, and quotes their messages. */
 const errorShareFact = ({ all }: BalancerTraffic, errors: readonly ExchangeWithResponse[]): string =>
   `${errors.length} of ${all.length} responses through the balancer are errors that did not come from AISBF: ${quoteResponses(errors)}`;
 
-/** Returns a claim against the balancer if the errors made a test case fail, and otherwise no claim. */
 const claimIfAnyFailed = (
   view: RunView,
   errors: readonly ExchangeWithResponse[],
@@ -236,7 +228,6 @@ function variantOfServerErrors(errors: readonly ExchangeWithResponse[], pauseMs:
   return node === undefined ? undefined : 'one-upstream';
 }
 
-/** Returns the claim for the errors that come from neither a rate limit nor a time-out. */
 function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: readonly ExchangeWithResponse[]): readonly Claim[] {
   const [first] = errors;
   if (first === undefined) return [];
@@ -251,7 +242,6 @@ function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: reado
   );
   // If errors occur only after the connection was idle, this is the length of that pause.
   const pauseMs = errorPattern?.pattern === 'after-idling' && !isRejection ? errorPattern.limit : undefined;
-  // The scope says which kinds of request get the errors, such as streams only.
   const scope = scopeOfErrors(errors, traffic.all);
   const requestsToShowErrors = Math.min(MAX_SUGGESTED_REQUESTS, Math.ceil(WANTED_ERROR_COUNT / errorRate));
   return claimIfAnyFailed(view, errors, {
@@ -265,7 +255,6 @@ function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: reado
     suspects: [balancerSuspect, ...(node === undefined ? [] : [nodeSuspect(node)])],
     facts: [
       errorShareFact(traffic, errors),
-      // This adds a line if all errors came after a similar delay.
       ...constantDelayFacts(errors),
       ...scopeFacts(scope),
       ...(node ? [`all of them on requests that it sent to ${node}`] : []),
@@ -278,7 +267,6 @@ function otherErrorClaims(view: RunView, traffic: BalancerTraffic, errors: reado
   });
 }
 
-/** Proposes findings for errors that the balancer generates itself: rate limits, time-outs that are too short, and other failures. */
 export const balancerResponses: Rule = {
   id: 'balancer-responses',
   propose(view) {

@@ -17,9 +17,6 @@ import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
 import type { Claim, Rule } from '../rule.js';
 import { claimAgainstBalancer } from './balancer-claim.js';
 
-// This rule finds healthy nodes that the balancer cannot reach. It returns a claim, which is a proposed finding.
-// `view.cells` holds the run's test cases with their results, and `cell.entry` says whether a test case went through the balancer.
-
 const GATEWAY_STATUSES = ['502', '503', '504'];
 
 function isServedBy(testCase: JudgedCase, nodes: readonly string[]): boolean {
@@ -29,7 +26,6 @@ function isServedBy(testCase: JudgedCase, nodes: readonly string[]): boolean {
 
 const gotNoNodeResponse = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer');
 
-/** True if every HTTP error is a 502, 503 or 504, which a gateway returns when it gets no response. */
 function hasOnlyGatewayErrors(readsCase: JudgedCase): boolean {
   // Each key is an HTTP status, or the name of a network error.
   const httpStatuses = Object.keys(dataObject(readsCase, 'statuses')).filter((key) => /^\d+$/.test(key));
@@ -51,7 +47,6 @@ function isCutOff(view: RunView, node: string): boolean {
  * because a single test case covers the requests to all of them.
  */
 function claimsForCutOffNodes(view: RunView): readonly Claim[] {
-  // This test case sends a series of read requests through the balancer, and counts the responses.
   const readsCase = balancerReadsCase(view);
   if (readsCase === undefined || !failedWith(readsCase, 'balancer-failed') || !hasOnlyGatewayErrors(readsCase)) return [];
   const nodes = probedNodesOf(view);
@@ -86,5 +81,4 @@ function claimsForCutOffNodes(view: RunView): readonly Claim[] {
   ];
 }
 
-/** Proposes a finding for healthy nodes that the balancer cannot reach. */
 export const balancerUpstreams: Rule = { id: 'balancer-upstreams', propose: claimsForCutOffNodes };

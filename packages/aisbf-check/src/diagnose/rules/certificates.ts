@@ -28,12 +28,9 @@ import { balancerSuspect, nodeSuspect, wholeClusterSuspect } from '../facts/susp
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// This rule turns the failures of the `tls` check into claims (proposed findings).
-
 /** Selects the wording of a finding by who presents the certificate. Undefined means that only some nodes present it. */
 type Variant = 'every-node' | 'balancer' | 'several-places' | undefined;
 
-/** One kind of certificate problem, and how it becomes a finding. */
 interface CertificateProblem {
   /** The result code of the failed test cases. It is also the id of the finding. */
   readonly code: ResultCode;
@@ -105,7 +102,6 @@ const comparesHandshakes = (testCase: TestCase): boolean => testCase.node !== un
 const failedToConnect = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'no-answer', 'gateway-error', 'unexpected-status', 'balancer-failed');
 
-/** Returns the other test cases that fail or are blocked because clients reject these certificates. */
 function effectsOfRejection(view: RunView, cases: readonly JudgedCase[]): readonly JudgedCase[] {
   const nodes = cases.flatMap(({ cell }) => cell.node ?? []);
   const includesBalancer = cases.some(({ cell }) => cell.entry === 'balancer');
@@ -118,7 +114,6 @@ function effectsOfRejection(view: RunView, cases: readonly JudgedCase[]): readon
       ...casesAffectedByNode(view, node).filter((testCase) => !failedWith(testCase, 'tls-differs')),
       ...balancerChatsExplainedBy(view, node, failedToConnect),
     ]),
-    // Reads through the balancer, and reads of cache entries that these nodes should have written, fail too.
     ...(nodes.length === 0 ? [] : [...balancerReadsExplainedBy(view, nodes), ...cacheReadsDependingOn(view, nodes)]),
     ...(includesBalancer ? view.cells.filter((testCase) => !isOfCheck(testCase, 'tls') && failsAtBalancer(testCase)) : []),
     ...casesOfCheck(view, 'prefix-isolation').filter((testCase) => environments.includes(testCase.cell.part ?? '') && didNotPass(testCase)),
@@ -155,7 +150,6 @@ function claimsOfKind(view: RunView, kind: CertificateProblem): readonly Claim[]
   return causes.flatMap((cause) => {
     const cases = failures.filter((testCase) => kind.causeKeyOf(testCase) === cause);
     if (cases.length > 1 && cases.length === certificateCases.length) return claimsFor(view, kind, cases, [wholeClusterSuspect]);
-    // Each kind of suspect (`factor`) gets a separate claim: nodes, the balancer, and other environments.
     const factors = unique(cases.map((testCase) => suspectOf(testCase).factor));
     return factors.flatMap((factor) => {
       const casesOfFactor = cases.filter((testCase) => suspectOf(testCase).factor === factor);
@@ -164,7 +158,6 @@ function claimsOfKind(view: RunView, kind: CertificateProblem): readonly Claim[]
   });
 }
 
-/** Proposes findings for certificates that clients reject, or that expire soon. */
 export const certificates: Rule = {
   id: 'certificates',
   propose: (view) => CERTIFICATE_PROBLEMS.flatMap((kind) => claimsOfKind(view, kind)),

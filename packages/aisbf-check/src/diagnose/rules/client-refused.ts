@@ -15,9 +15,6 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// This rule returns claims (proposed findings) for rate limits and bans that hit this tool as a client.
-// An exchange is a request with its response. `view.seen` holds the recorded requests by key, and `view.cells` holds the test cases.
-
 const BALANCER = 'balancer';
 /** A node is reported only after this many rejections. With fewer, the other nodes may have the same limit and just not have reached it. */
 const MIN_REJECTIONS = 5;
@@ -101,7 +98,6 @@ function rejectionClaims(view: RunView, isLimitOnEveryNode: boolean): readonly C
         `responses: ${quoteResponses(rejections)}`,
         `${unique(rejections.map(({ request }) => destinationName(request.to))).join(', ')}: this client was served at first, and refused after many requests`,
       ],
-      // `casesWithoutPeerNodes` adds the comparisons that had no other node left to compare with.
       explains: [...explains, ...casesWithoutPeerNodes(view)],
     }),
   ];
@@ -118,11 +114,9 @@ function slowingNodeClaims(view: RunView, limitingNodes: readonly string[]): rea
   ];
   const finding = { id: 'node-rate-limits', variant: 'slows' } as const;
   const claim = makeClaim('client-refused', { finding, suspects: [nodeSuspect(node)], facts, explains: [] });
-  // `standsAlone` reports the finding although no test case failed.
   return [{ ...claim, finding: { ...claim.finding, pattern: 'by-rate' }, standsAlone: true }];
 }
 
-/** Proposes findings for rate limits and bans that this run triggered with its own requests. */
 export const clientRefused: Rule = {
   id: 'client-refused',
   propose(view) {

@@ -18,9 +18,6 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
-// A gap is a set of configuration items (such as providers or rotations) that declared routes need and that some nodes lack.
-// This file builds the claim (the proposed finding) for a gap. `testCase.cell` holds the node, check and route of a test case.
-
 /**
  * Selects the failed comparisons between nodes that the gap explains. A comparison is selected in 3 cases:
  * - Its node lacks the items.
@@ -38,7 +35,7 @@ export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]
     // A `consistency` comparison is declared by the user, and may be about something else.
     const diffMentions = (id: string): boolean => dataStrings(testCase, 'diff').some((line) => line.includes(id));
     if (check === 'consistency' && !gap.items.some(({ id }) => diffMentions(id))) return false;
-    // An autoselect is a route that picks a model. If it was filled on only some nodes, its fallback model often differs too.
+    // If an autoselect was filled on only some nodes, its fallback model often differs too.
     const isFilledAutoselect = comparedListing === 'autoselects' && gap.items.some(({ isEmpty }) => isEmpty);
     return dataFlag(testCase, 'hasOnlyMore') || isFilledAutoselect;
   });
@@ -57,7 +54,6 @@ function findingOf(view: RunView, { items, having, lacking }: ConfigGap): NamedF
   return { id, variant: having.length === 1 ? 'one-has-item' : 'few-have-item', values: { item, owners: joinNamesShort(having) } };
 }
 
-/** The failed and skipped test cases of the routes that need the items, on the lacking nodes and through the balancer. */
 function chatsOf(view: RunView, { routes, lacking }: ConfigGap): readonly JudgedCase[] {
   return view.cells.filter((testCase) => {
     const node = servingNodeOf(testCase);
@@ -68,12 +64,6 @@ function chatsOf(view: RunView, { routes, lacking }: ConfigGap): readonly Judged
   });
 }
 
-/**
- * One claim for all nodes that lack what a declared route needs.
- *
- * @param differences the result of {@link differencesOf}
- * @param effects the other test cases that fail on the lacking nodes because their configuration differs
- */
 export function configGapClaim(view: RunView, gap: ConfigGap, differences: readonly JudgedCase[], effects: readonly JudgedCase[]): Claim {
   const { items, having, lacking, routes } = gap;
   const differingListings = unique(differences.flatMap(({ cell }) => cell.part ?? []));

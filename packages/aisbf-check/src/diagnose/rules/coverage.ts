@@ -5,22 +5,17 @@ import type { Finding, Suspect } from '../../model/finding.js';
 import { isFilteredOrShard } from '../../record/gaps.js';
 import { describeFinding } from '../describe/describe-finding.js';
 
-/**
- * Returns a finding if the cluster file declares no user identity. Only requests of users need the database. Without them, a node that
- * fell back to its own SQLite file looks healthy. A filtered or sharded run gets no such finding.
- */
+/** Only requests of users need the database. Without a user identity, a node that fell back to its own SQLite file looks healthy. */
 export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): readonly Finding[] {
   // A cluster without authentication has no user to declare; its report lists the database as not tested.
   if (isFilteredOrShard(record.started) || isAuthenticationOff(cluster)) return [];
   if (cluster.identities.some(({ kind }) => kind === 'user')) return [];
-  // The suspect (stored as `culprits`) is the setting `identities` of the cluster file.
   const suspects: readonly Suspect[] = [{ factor: 'setting', level: 'identities' }];
   return [
     {
       ...describeFinding({ id: 'coverage-too-small', values: { example: DECLARATIONS.user.example } }, suspects),
       culprits: suspects,
       evidence: {
-        // These count the failures with the suspect (`inside`) and without it (`outside`). No test case failed, so both are 0.
         inside: { failed: 0, of: 0 },
         outside: { failed: 0, of: 0 },
         facts: [
@@ -30,7 +25,6 @@ export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): reado
       },
       next: 'aisbf-check init --force',
       checks: [],
-      // The cause is certain, so there are no alternative suspects (`rivals`).
       attribution: 'attributed',
       rivals: [],
       waived: null,

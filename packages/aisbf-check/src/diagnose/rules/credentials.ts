@@ -27,9 +27,6 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { claimsForSwappedTokens } from './exchanged-tokens.js';
 
-// This rule returns claims (proposed findings) for identities whose token every node rejects.
-// An identity is a token in the cluster file, declared as either a user's token or a global one. `view.cells` holds the test cases.
-
 /** A mistake in a declared identity, with the reasons for rejection that reveal it. */
 interface CredentialMistake {
   readonly id: 'token-lacks-scope' | 'username-differs' | 'wrong-route-prefix' | 'token-unknown-everywhere';
@@ -43,13 +40,10 @@ const MISTAKES: readonly CredentialMistake[] = [
   { id: 'token-unknown-everywhere', refusals: ['unknown-token'] },
 ];
 
-/** What the run has shown about identities and nodes. */
 interface AuthFacts {
-  /** The identities that some node accepts. */
   readonly accepted: ReadonlySet<string>;
   /** The nodes whose responses show whether a token is valid. */
   readonly authenticatingNodes: ReadonlySet<string>;
-  /** The nodes that read another database than the declared one. */
   readonly onOtherDatabase: ReadonlySet<string>;
 }
 
@@ -80,7 +74,6 @@ function blockedWithoutIdentity(view: RunView, authFacts: AuthFacts, id: string)
   return hasSubstitute(trueKind) && hasSubstitute(declaredKind) ? [] : view.cells.filter(isBlockedByOtherFailure);
 }
 
-/** Returns the test cases that failed or had no result because the nodes reject this identity. */
 function explainedCases(view: RunView, authFacts: AuthFacts, id: string, refusals: readonly Refusal[]): readonly JudgedCase[] {
   const casesOfIdentity = view.cells.filter((testCase) => identityUsedBy(view, testCase) === id);
   // A token that is declared as the wrong kind also contradicts its database row (`row-differs`).
@@ -210,7 +203,7 @@ function claimsForAllGlobalTokens(view: RunView, authFacts: AuthFacts): readonly
   ];
 }
 
-/** Proposes findings for identities that every node rejects. The mistake is then in the cluster file or in the token, and not in a node. */
+/** If every node rejects an identity, the mistake is in the cluster file or in the token, and not in a node. */
 export const credentials: Rule = {
   id: 'credentials',
   propose(view) {

@@ -5,8 +5,7 @@ import { joinAllNames } from '../describe/suspect-names.js';
 import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
-// Nodes cache responses in Redis under a key prefix. Two environments that keep the default prefix in one Redis share their responses.
-// A neighbour is another environment that the cluster file declares. `cell.part` says which step of a check a test case is.
+// Two environments that keep the default prefix in one Redis share their responses.
 
 /** True if chats have shown that no node stores its responses under the declared prefix. */
 function isDeclaredPrefixUnused(view: RunView): boolean {
@@ -29,7 +28,6 @@ const isProbed = (view: RunView, neighbour: string): boolean =>
 export const defaultResponsePrefix: Rule = {
   id: 'default-response-prefix',
   propose(view) {
-    // This test case scans Redis for the keys of other environments.
     const keyScan = casesOfCheck(view, 'prefix-isolation').find(({ cell }) => cell.part === 'strays');
     if (keyScan === undefined || isDeclaredPrefixUnused(view)) return [];
     const neighbours = dataStrings(keyScan, 'possibleSharers').filter((name) => !isProbed(view, name));
@@ -52,7 +50,6 @@ export const defaultResponsePrefix: Rule = {
       next: scanKeysCommand(view, `${prefix}*`),
       explains: [],
     });
-    // `standsAlone` reports the proposed finding (the claim) although no test case failed.
     return [{ ...claim, standsAlone: true }];
   },
 };

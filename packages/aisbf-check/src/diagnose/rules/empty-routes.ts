@@ -7,10 +7,6 @@ import { type ConfigItem, declaredItems, itemName, itemStateIn, nodeListings } f
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// A rotation spreads chats over member providers. An autoselect picks one of its members, which may be rotations.
-// This rule returns a claim (a proposed finding) for each rotation or autoselect without members. `view.cells` holds the test cases.
-
-/** @param routes the declared routes that call the rotation or autoselect `item` */
 function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]): readonly Claim[] {
   const listingsWhereEmpty = nodeListings(view).filter((listings) => itemStateIn(listings, item) === 'empty');
   // If some node has members, the nodes differ, and the inventory rule names those that lack them.
@@ -34,11 +30,10 @@ function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]
         (isBlockedByOtherFailure(testCase) || (isFailedCase(testCase) && !hasCode(testCase, 'no-answer'))),
     ),
   });
-  // `standsAlone` reports the finding even if no test case failed.
   return [{ ...claim, standsAlone: true }];
 }
 
-/** Proposes findings for declared rotations and autoselects that have no member on any node. The nodes' listings show this without a chat. */
+/** The nodes' listings show a route without members even if no chat is sent. */
 export const emptyRoutes: Rule = {
   id: 'empty-routes',
   propose(view) {

@@ -9,16 +9,13 @@ import { wholeClusterSuspect } from '../facts/suspects.js';
 import { type ClaimParts, makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// This rule returns one claim (a proposed finding) if chats fail on every node and over several providers.
-// `view.cells` holds the test cases. Each has its node and route in `cell`, and its result in `verdict`.
-
 const FAILURE_CODES = [
   'internal-error',
   'upstream-failed',
   'all-providers-failed',
   'gateway-error',
   'unexpected-status',
-  'garbage', // The response has an unexpected body.
+  'garbage',
 ] as const satisfies readonly string[];
 
 const exceedsLatencyLimit = (testCase: JudgedCase): boolean => failedWith(testCase, 'too-slow');
@@ -28,7 +25,6 @@ const isSlowOrTimedOut = (testCase: JudgedCase): boolean => timedOut(testCase) |
 
 const isFailure = (testCase: JudgedCase): boolean => failedWith(testCase, ...FAILURE_CODES) || isSlowOrTimedOut(testCase);
 
-/** Chooses the wording of the finding and its advice by what all failures have in common. */
 function variantFor(view: RunView, failures: readonly JudgedCase[]): 'server-error' | 'hangs' | 'no-connection' | 'api-key' | undefined {
   if (failures.every((testCase) => failedWith(testCase, 'internal-error'))) return 'server-error';
   if (failures.every(isSlowOrTimedOut)) return 'hangs';
@@ -37,7 +33,7 @@ function variantFor(view: RunView, failures: readonly JudgedCase[]): 'server-err
   return errorClass === 'no-connection' ? errorClass : undefined;
 }
 
-/** All providers may have failed at once, so they are equally likely suspects (`aliased`). Internal errors of nodes rule that out. */
+/** All providers may have failed at once. Internal errors of nodes rule that out. */
 function alternativeSuspects(
   variant: ReturnType<typeof variantFor>,
   providers: readonly string[],
@@ -71,7 +67,6 @@ function propose(view: RunView): readonly Claim[] {
       suspects: [wholeClusterSuspect],
       facts: [
         `${plural(failures.length, 'chat')} over ${providers.join(', ')} failed on every node, and none was completed (${formatCodeCounts(failures)})`,
-        // These lines quote the error responses.
         ...errorResponseFacts(view, failures),
       ],
       explains: [
@@ -85,5 +80,5 @@ function propose(view: RunView): readonly Claim[] {
   ];
 }
 
-/** Proposes one finding if no chat completes on any node. One common cause is more likely than a separate fault in every provider. */
+/** One common cause is more likely than a separate fault in every provider. */
 export const everyChatFails: Rule = { id: 'every-chat-fails', propose };

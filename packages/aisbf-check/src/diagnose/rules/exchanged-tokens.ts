@@ -5,8 +5,6 @@ import { ownerOf } from '../facts/token-owners.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
-// This file detects identities in the cluster file that were given each other's tokens. A claim is a proposed finding.
-
 /**
  * Returns the identity among `otherIds` that really owns the token of `id`. MySQL names the owner of a user's token.
  * A global token has no owner in MySQL, so its owner is known only if `otherIds` has exactly one global identity.
@@ -32,10 +30,7 @@ function cycleFrom(start: string, realOwners: ReadonlyMap<string, string>): read
   return owner === start ? cycle : [];
 }
 
-/**
- * Returns one claim for each group of identities whose tokens are swapped, because that is a single mistake in the secrets.
- * @param claims one claim for each rejected identity; `finding.culprits[].level` is the id of that identity
- */
+/** Swapped tokens are a single mistake in the secrets. `claims` has one claim for each rejected identity. */
 export function claimsForSwappedTokens(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const claimByIdentity = new Map(claims.flatMap((claim) => claim.finding.culprits.map(({ level: id }) => [id, claim] as const)));
   const ids = [...claimByIdentity.keys()];

@@ -32,10 +32,6 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { configGapClaim, differencesOf } from './config-gap-claim.js';
 
-// This rule returns claims (proposed findings) for nodes whose configuration or version differs from that of the others.
-// A comparison is a test case that compares one item of a node with the other nodes, or with a declared value.
-// `testCase.cell.part` names the compared item, such as `providers` or `version`.
-
 const comparisons = memoizePerObject((view: RunView): readonly JudgedCase[] => [
   ...casesOfCheck(view, 'same-inventory'),
   ...casesOfCheck(view, 'same-version'),
@@ -66,7 +62,6 @@ const comparedItemsOf = (cases: readonly JudgedCase[]): readonly string[] => uni
 
 const isVersion = (testCase: JudgedCase): boolean => testCase.cell.part === 'version';
 
-/** Returns the test cases that fail or are skipped because the node's configuration has these differences. */
 function effectsOfDrift(view: RunView, node: string, differences: readonly JudgedCase[]): readonly JudgedCase[] {
   const lacksRoutes = chatsOverMissingRoutes(view, node).length > 0;
   const providersDiffer = differences.some((testCase) => testCase.cell.part === 'providers');
@@ -83,7 +78,6 @@ function effectsOfDrift(view: RunView, node: string, differences: readonly Judge
         failedWith(testCase, 'empty') ||
         ((lacksRoutes || isOfCheck(testCase, 'shared-cache')) && isBlockedByOtherFailure(testCase)),
     ),
-    // These are the reads of cache entries that this node should have written.
     ...cacheReadsDependingOn(view, [node]),
     ...cacheCases,
     ...balancerChatsExplainedBy(view, node, isUnknownRouteOrProvider),
@@ -93,7 +87,6 @@ function effectsOfDrift(view: RunView, node: string, differences: readonly Judge
 /** A node that differs from the other nodes. */
 interface Drift {
   readonly node: string;
-  /** The failed comparisons of this node. */
   readonly differences: readonly JudgedCase[];
   /** The comparisons that fail on other nodes because of this node. */
   readonly alsoExplains: readonly JudgedCase[];
@@ -133,10 +126,7 @@ function claimForGroup(view: RunView, group: readonly Drift[]): Claim {
   });
 }
 
-/**
- * Returns one claim for each gap: items that declared routes need and that some nodes lack. A gap is left out if one of those nodes runs
- * another version, because the finding about the version says more.
- */
+/** A gap is left out if a lacking node runs another version, because the finding about the version says more. */
 function claimsForGaps(view: RunView, failures: readonly JudgedCase[]): readonly Claim[] {
   const versionFailures = failures.filter(isVersion);
   const differences = failures.filter((testCase) => !isVersion(testCase) && (differs(testCase) || passesOnAnotherNode(view, testCase)));
@@ -153,7 +143,7 @@ function claimsForGaps(view: RunView, failures: readonly JudgedCase[]): readonly
   });
 }
 
-/** Without a majority, any of the nodes may be the wrong one. So each is also listed as an alternative suspect (`rivals`). */
+/** Without a majority, any of the nodes may be the wrong one. */
 function noMajorityClaim(view: RunView, failures: readonly JudgedCase[]): Claim {
   const nodes = probedNodesOf(view).filter((node) => failures.some((testCase) => testCase.cell.node === node));
   const versionsDiffer = failures.some(isVersion);
@@ -170,7 +160,6 @@ function noMajorityClaim(view: RunView, failures: readonly JudgedCase[]): Claim 
 /** A title has 70 characters. This many are left for the id of a `consistency` entry plus its `project` (which selects the value). */
 const MAX_ID_AND_PROJECTION_LENGTH = 29;
 
-/** Chooses the title by the kind of mismatch: no value at all, another value than declared, or other rows than the database has. */
 function notAsDeclaredFinding(view: RunView, item: string, failures: readonly JudgedCase[]): NamedFinding {
   const id = 'not-as-declared';
   const isConsistencyEntry = failures.every((testCase) => isOfCheck(testCase, 'consistency'));
@@ -206,7 +195,6 @@ function notAsDeclaredClaims(view: RunView): readonly Claim[] {
   });
 }
 
-/** Proposes findings for nodes whose configuration listings or version differ from the others', or that lack what a declared route needs. */
 export const inventory: Rule = {
   id: 'inventory',
   propose(view) {
@@ -265,7 +253,6 @@ function outvotedDeclaredVersions(view: RunView, failures: readonly JudgedCase[]
   );
 }
 
-/** True if another node passes the same comparison. */
 const passesOnAnotherNode = (view: RunView, testCase: JudgedCase): boolean =>
   comparisons(view).some(
     (other) => other.cell.part === testCase.cell.part && other.cell.check === testCase.cell.check && isPassedCase(other),

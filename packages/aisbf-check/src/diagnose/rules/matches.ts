@@ -6,14 +6,10 @@ import { memoizePerObject } from '../../model/once.js';
 import { balancerSuspect, mysqlSuspect, nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import type { ComponentKind, Condition, Match, Text } from '../findings/definition.js';
 
-// A finding's definition can state a condition under which the finding applies. This file evaluates such conditions.
-// A match is a group of failed test cases that meets a condition, together with the suspected components. `view.cells` holds the test cases.
-
-/** Builds a suspect from its kind (`factor`) and its name (`level`). */
 const suspectAt = (factor: Suspect['factor'], level: string | undefined): Suspect | undefined =>
   level === undefined ? undefined : { factor, level };
 
-/** Returns the component of each kind that a test case involves. Some checks store the name of an environment or store in `cell.part`. */
+/** Some checks store the name of an environment or store in `cell.part`. */
 const COMPONENT_FINDERS: Readonly<Record<ComponentKind, (testCase: JudgedCase) => Suspect | undefined>> = {
   node: ({ cell }) => (cell.entry === 'balancer' ? undefined : suspectAt('node', cell.node)),
   identity: ({ cell }) => suspectAt('identity', cell.identity),
@@ -35,7 +31,6 @@ const groupByComponent = (cases: readonly JudgedCase[], kind: ComponentKind) =>
 
 const casesByComponent = memoizePerObject((view: RunView) => memoize((kind: ComponentKind) => groupByComponent(view.cells, kind)));
 
-/** Builds the match for these failures. Nodes without a `comparable` test case are ignored when deciding whether every node fails. */
 function toMatch(view: RunView, { component, comparable }: Condition, failures: readonly JudgedCase[]): Match {
   const suspects = uniqBy(
     failures.flatMap((testCase) => COMPONENT_FINDERS[component](testCase) ?? []),
@@ -54,7 +49,6 @@ function toMatch(view: RunView, { component, comparable }: Condition, failures: 
   };
 }
 
-/** Returns one match for each component. The matches are combined if `combine` is set, or if the title has a plural wording. */
 function matchComponents(view: RunView, condition: Condition, title: Text, selected: readonly JudgedCase[]): readonly Match[] {
   const { component, when, onNodes, combine } = condition;
   const perComponent = [...groupByComponent(selected, component).values()]
@@ -63,10 +57,8 @@ function matchComponents(view: RunView, condition: Condition, title: Text, selec
   if (perComponent.length === 0) return [];
   const allFailures = perComponent.flatMap(({ failures }) => failures);
   const combined = toMatch(view, condition, allFailures);
-  // `onNodes` limits a condition to failures on only some nodes, or on all of them.
   if (onNodes === 'some' && combined.isOnEveryNode) return [];
   if (onNodes === 'all' && !combined.isOnEveryNode) return [];
-  // A title is a plain string, or has separate wordings for several components and for all nodes.
   const wordings = typeof title === 'string' ? undefined : title;
   const canBlameCluster = component === 'node' && (wordings?.all !== undefined || onNodes === 'all');
   if (combined.isOnEveryNode && canBlameCluster) return [{ ...combined, suspects: [wholeClusterSuspect] }];
@@ -75,7 +67,6 @@ function matchComponents(view: RunView, condition: Condition, title: Text, selec
   return shouldCombine ? [combined] : perComponent;
 }
 
-/** Returns the matches of a condition. `codes` and `where` select the test cases, and `splitBy` divides them into separate groups. */
 export function findMatches(view: RunView, condition: Condition, title: Text): readonly Match[] {
   const { codes, where, splitBy } = condition;
   const selected = casesThatDidNotPass(view).filter(

@@ -5,9 +5,6 @@ import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// This rule returns a claim (a proposed finding) for each user who may not call a global route.
-// `view.cells` holds the test cases, and `testCase.cell` the identity and route of each.
-
 /** Returns what a declared route calls, such as `rotation quick`. It falls back to the route's id. */
 function modelOf({ ctx: { cluster, contract } }: RunView, routeId: string): string {
   const model = contract.parseModel(cluster.routes.find(({ id }) => id === routeId)?.model ?? '');
@@ -33,7 +30,6 @@ function claimFor(view: RunView, identity: string, denied: readonly JudgedCase[]
   });
 }
 
-/** Finds users who must call a global route and lack the role admin. `isExclusive` hides their failures from all other rules. */
 export const missingRole: Rule = {
   id: 'missing-role',
   isExclusive: true,

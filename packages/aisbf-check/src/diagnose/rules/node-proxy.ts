@@ -28,9 +28,6 @@ import { nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// This rule returns claims (proposed findings) for errors that come from a proxy in front of a node, and not from AISBF.
-// An exchange is a request with its response (`http`) and the interpretation of that response (`reading`).
-
 /** Body size limits and rate limits have separate findings. */
 const LIMIT_STATUSES: readonly number[] = [413, 429];
 
@@ -70,7 +67,6 @@ function blockedPaths(view: RunView, nodes: readonly string[]): readonly string[
 /** nginx says this to a client whose certificate is missing or invalid. */
 const CLIENT_CERTIFICATE_ERROR = /No required SSL certificate|The SSL certificate error/;
 
-/** Chooses more specific advice for the finding, by the most frequent error of each proxy. */
 function refinementFor(errorsByProxy: readonly (readonly ExchangeWithResponse[])[]): 'success-page' | 'client-certificate' | undefined {
   const responses = errorsByProxy.flatMap((errors) => mostFrequentResponse(errors) ?? []);
   if (responses.some(({ status }) => status === 200)) return 'success-page';
@@ -88,13 +84,11 @@ function claimForEveryNode(view: RunView, nodes: readonly string[]): Claim {
       blocked.length === 0
         ? { id: 'node-proxy-returns-errors', variant: 'every-node', refinement }
         : { id: 'node-proxy-returns-errors', variant: 'closes-paths', refinement, values: { paths: blocked.join(', ') } },
-    // If only some paths are blocked, the suspect is the setting `nodes` of the cluster file.
     suspects: [blocked.length === 0 ? wholeClusterSuspect : { factor: 'setting', level: 'nodes' }],
     facts: [`${errors.length} of ${responses.length} responses are errors that did not come from AISBF: ${quoteResponses(errors)}`],
     explains: [
       ...casesFailedBy(view, errors, view.cells),
       ...view.cells.filter(isBlockedByOtherFailure),
-      // These test cases are inconclusive, because no other node was left to compare with.
       ...casesWithoutPeerNodes(view),
       ...balancerReadsExplainedBy(view, nodes),
     ],
@@ -113,7 +107,6 @@ function replacesOnlyPages(view: RunView, nodes: readonly string[]): boolean {
   return proxyErrors.every((error) => seenOnOtherNodes.has(requestAndStatusKey(error)));
 }
 
-/** Proposes a finding for errors that a proxy in front of some or all nodes generates. */
 export const nodeProxy: Rule = {
   id: 'node-proxy',
   propose(view): readonly Claim[] {
@@ -138,7 +131,6 @@ export const nodeProxy: Rule = {
           const errors = responses.filter(isProxyError);
           return [
             `${errors.length} of ${responses.length} responses from ${node} are errors that did not come from AISBF: ${quoteResponses(errors)}`,
-            // These lines say which kinds of request get the errors.
             ...scopeFacts(scopeOfErrors(errors, responses)),
           ];
         }),

@@ -8,10 +8,6 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// After failed calls, a node puts a provider into cooldown and rejects chats over it for a while. This rule returns a claim (a proposed
-// finding) if only some nodes do so. A `ProviderStatus` lists the nodes on which a provider is `working`, `failing` or `cooling` (in cooldown).
-
-/** Returns the direct chats over a provider to which one of these nodes responded. */
 function directCallsTo(view: RunView, provider: string, nodes: readonly string[]): readonly Observation[] {
   return [...view.seen.all()].filter(({ question: request, outcome }) => {
     if (request.kind !== 'http' || request.chat?.kind !== 'direct' || request.to.kind !== 'node') return false;
@@ -32,7 +28,6 @@ function othersCompletedAround(view: RunView, { provider, working }: ProviderSta
 /** True if a call to the provider failed on a node where every chat fails. Even such a failure starts a cooldown on all nodes. */
 const failedOnBrokenNode = (view: RunView, provider: string): boolean =>
   providerControlsOf(view).some((control) => {
-    // A control is a test chat over exactly one provider. Its `outcome` is an object only if the chat failed.
     const hasFailed = typeof control.outcome === 'object';
     return control.provider === provider && hasFailed && nodesFailingEveryChat(view).has(control.node);
   });
@@ -57,10 +52,7 @@ function claimFor(view: RunView, status: ProviderStatus, node: string): Claim {
   });
 }
 
-/**
- * Proposes a finding for a provider that one node reports as disabled (in cooldown, or by hand) while other nodes complete chats over it.
- * A failed call on a third node may have started a cooldown on all nodes. In that case, other nodes must have completed chats throughout.
- */
+/** A failed call on a third node may have started a cooldown on all nodes. In that case, other nodes must have completed chats throughout. */
 export const providerDisabled: Rule = {
   id: 'provider-disabled',
   propose(view) {

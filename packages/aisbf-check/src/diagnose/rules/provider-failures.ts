@@ -14,10 +14,7 @@ import { makeClaim } from '../make-claim.js';
 import { routesReachingProviders } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
 
-// This file builds the claims (proposed findings) for providers that fail through every node.
-// A `ProviderStatus` lists the nodes on which a provider is `working`, `failing` or `cooling` (in cooldown).
-
-/** A provider gets the first finding whose `codes` include all of its failures. The code `garbage` means an unexpected body. */
+/** A provider gets the first finding whose `codes` include all of its failures. */
 const FINDINGS_BY_CODES = [
   { id: 'provider-rate-limits', codes: ['rate-limited'] },
   { id: 'provider-malformed-responses', codes: ['garbage', 'unexpected-content'] },
@@ -31,7 +28,6 @@ function findingIdFor(codes: readonly string[]): (typeof FINDINGS_BY_CODES)[numb
   return FINDINGS_BY_CODES.find((finding) => coversAllCodes(finding.codes))?.id ?? 'provider-down';
 }
 
-/** Returns the failed calls to a group of providers, and classifies their failure. */
 function failureOf(view: RunView, group: readonly ProviderStatus[]) {
   const calls = group.flatMap(({ provider }) => failedCallsTo(view, provider));
   const status = commonStatusOf(calls);
@@ -75,7 +71,7 @@ function rejectionFinding({ error = 'an error', isUserOwned }: FailureKind, caus
   }
 }
 
-/** Chooses the finding and its wording. `hasSubstitute` means that other providers keep the routes working. */
+/** `hasSubstitute` means that other providers keep the routes working. */
 function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly: boolean): NamedFinding {
   const { id, cause, error, isEmpty } = kind;
   if (cause !== undefined) return rejectionFinding(kind, cause);
@@ -87,7 +83,6 @@ function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly:
     : { id: 'provider-down-covered', variant: isCalledDirectly ? 'called-directly-with-error' : 'with-error', values: { error } };
 }
 
-/** Summarizes the results of the direct chats over these providers in one line of evidence. */
 function probesFact(group: readonly ProviderStatus[], { id, isUserOwned }: FailureKind): string {
   const names = joinAllNames(group.map(({ provider }) => provider));
   const nodes = plural(unique(group.flatMap(({ failing }) => failing)).length, 'node');
@@ -101,11 +96,7 @@ function probesFact(group: readonly ProviderStatus[], { id, isUserOwned }: Failu
 const listFact = (label: string, items: readonly string[]): readonly string[] =>
   items.length === 0 ? [] : [`${label}: ${items.join(', ')}`];
 
-/**
- * Builds the claim (a proposed finding) for a group of providers that complete no chat through any node.
- *
- * @param broken all providers that complete through no node
- */
+/** `broken` has all providers that complete through no node. */
 export function failingProvidersClaim(view: RunView, group: readonly ProviderStatus[], broken: ReadonlySet<string>): Claim {
   const providers = group.map(({ provider }) => provider);
   const { calls, kind } = failureOf(view, group);
@@ -116,12 +107,11 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
   const indirectRoutes = routesReachingProviders(view, providers).filter((route) => !directRoutes.includes(route));
   const deadRoutes = isError(kind) ? routesWithoutProvider(view, broken).filter((route) => indirectRoutes.includes(route)) : [];
   const explains = unique(providers.flatMap((provider) => casesExplainedByProvider(view, provider)));
-  // The evidence quotes the error responses of the failed test cases. If there are none, it quotes the responses to the direct calls.
   const errorFactsOfCases = errorResponseFacts(view, explains.filter(isFailedCase));
   const errorFacts = errorFactsOfCases.length > 0 || calls.length === 0 ? errorFactsOfCases : [`responses: ${quoteResponses(calls)}`];
   const nodesInCooldown = unique(group.flatMap((status) => status.cooling));
   const [node, ...otherNodes] = unique(group.flatMap(({ failing }) => failing));
-  // If the failure was seen through only one node, that node's link to the provider is an alternative suspect (`rivals`).
+  // If the failure was seen through only one node, that node's link to the provider may be the cause.
   const isSeenOnOneNode = node !== undefined && otherNodes.length === 0 && (nodesInCooldown.length > 0 || probedNodesOf(view).length === 1);
   const suspects = providers.map(providerSuspect);
   return makeClaim('provider', {

@@ -20,9 +20,6 @@ import { makeClaim } from '../make-claim.js';
 import { asWarningIfSpareServes } from '../policy/declared-routes.js';
 import type { Claim, Rule } from '../rule.js';
 
-// This rule returns a claim (a proposed finding) for a provider that is disabled or in cooldown on every node.
-// `providerControlsOf` returns the test chats over exactly one provider. `reading.meaning` is the interpretation of a response.
-
 /** @param broken all providers that complete no chat through any node */
 function claimFor(view: RunView, { provider, cooling: refusingNodes }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
   const refusals = directCallsToProvider(view, provider).filter(({ reading }) => saysDisabled(reading.meaning));

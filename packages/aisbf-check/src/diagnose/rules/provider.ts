@@ -12,9 +12,6 @@ import { asWarningIfSpareServes } from '../policy/declared-routes.js';
 import type { Claim, Rule } from '../rule.js';
 import { failingProvidersClaim, groupsByCause } from './provider-failures.js';
 
-// This rule returns claims (proposed findings) for failing providers. A control is a test chat over exactly one provider through one node.
-// A `ProviderStatus` sums up a provider's controls: it lists the nodes through which they complete (`working`) and fail (`failing`).
-
 const failsEverywhere = ({ failing, working }: ProviderStatus): boolean => failing.length > 0 && working.length === 0;
 const failsOnSomeNodes = ({ failing, working }: ProviderStatus): boolean => failing.length > 0 && working.length > 0;
 
@@ -26,7 +23,6 @@ function overpricedClaim(view: RunView, claim: Claim): Claim {
   return { ...claim, explains: claim.explains.filter((id) => overpriced.has(id)) };
 }
 
-/** Builds the claim for a provider whose plain chats complete, but whose streams fail through every probed node. */
 function streamClaim(view: RunView, status: ProviderStatus): Claim {
   const isRejected = failedCallsTo(view, status.provider).some(({ request }) => request.chat?.stream === true);
   return makeClaim('provider', {
@@ -39,7 +35,6 @@ function streamClaim(view: RunView, status: ProviderStatus): Claim {
   });
 }
 
-/** Builds the claim for a provider that fails through this node and completes through others. */
 function linkClaim(view: RunView, status: ProviderStatus, node: string): Claim {
   return makeClaim('provider', {
     finding: {
@@ -50,19 +45,17 @@ function linkClaim(view: RunView, status: ProviderStatus, node: string): Claim {
     suspects: [nodeSuspect(node), providerSuspect(status.provider)],
     facts: [
       `${status.provider} fails through ${node} (${codeList(status.codes)}) and completes through ${status.working.join(', ')}`,
-      // These lines quote the error responses.
       ...errorResponseFacts(view, casesExplainedByProvider(view, status.provider, node).filter(isFailedCase)),
     ],
     explains: casesExplainedByProvider(view, status.provider, node),
   });
 }
 
-/** Proposes findings for providers that fail through every node, or through some nodes only. A cooldown alone blames no component. */
+/** A cooldown alone blames no component. */
 export const provider: Rule = {
   id: 'provider',
   propose(view) {
     const faultyNodes = brokenNodes(view);
-    // `reachability` holds the controls in which exceeding the cost limit counts as a success.
     const { overpriced, reachability } = separateOverpriced(providerControlsOf(view).filter(({ node }) => !faultyNodes.has(node)));
     const statuses = providerStatuses(reachability);
     const down = statuses.filter(failsEverywhere);

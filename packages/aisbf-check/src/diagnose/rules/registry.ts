@@ -24,7 +24,7 @@ import { unknownMembers } from './unknown-members.js';
 import { unmetExpectations } from './unmet-expectations.js';
 import { unreachable } from './unreachable.js';
 
-/** All rules of the diagnosis. Each rule proposes findings for a run. If two proposals are equally good, the earlier rule wins. */
+/** If two claims are equally good, the earlier rule wins. */
 export const allRules: readonly Rule[] = [
   missingRole,
   unmetExpectations,

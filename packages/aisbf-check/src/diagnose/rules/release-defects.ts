@@ -25,12 +25,9 @@ import { makeClaim } from '../make-claim.js';
 import { routesReachingProviders } from '../policy/declared-routes.js';
 import type { Claim, Rule } from '../rule.js';
 
-// This rule returns claims (proposed findings) for known defects of an AISBF release.
-// `view.ctx.contract` describes the API of the tested release, and its `quirks` are the names of the known defects.
-
 const RULE = 'release-defects';
 
-/** The Python error in the code that streams from Ollama. See this section and item of the measured notes: docs/internals/aisbf 12.B 10. */
+/** The Python error in the code that streams from Ollama (docs/internals/aisbf 12.B 10). */
 const OLLAMA_STREAM_ERROR = "name 'logging' is not defined";
 
 /** Maps each provider to its type. A provider is left out if the nodes disagree about its type. */
@@ -45,7 +42,6 @@ function providerTypes(view: RunView): ReadonlyMap<string, string> {
   return types;
 }
 
-/** Reports providers of a type over which this release cannot complete any chat. */
 function claimsForProviderTypes(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
   const { contract } = view.ctx;
   const showsDefect = (provider: string): boolean => {
@@ -77,7 +73,6 @@ function claimsForProviderTypes(view: RunView, types: ReadonlyMap<string, string
   ];
 }
 
-/** Reports users' own rotations and autoselects, if this release fails them with an internal error. */
 function claimsForUserRoutes(view: RunView): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
   const isBrokenKind = (testCase: JudgedCase): boolean =>
@@ -100,7 +95,6 @@ function claimsForUserRoutes(view: RunView): readonly Claim[] {
   ];
 }
 
-/** Reports streams from Ollama providers that failed with the known Python error. */
 function claimsForOllamaStreams(view: RunView, types: ReadonlyMap<string, string>): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
   if (!quirks.has('ollama-streams-harm')) return [];
@@ -122,7 +116,6 @@ function claimsForOllamaStreams(view: RunView, types: ReadonlyMap<string, string
   ];
 }
 
-/** Reports POST endpoints that this release is known to fail with status 500. */
 function claimsForEndpoints(view: RunView): readonly Claim[] {
   const { quirks, release } = view.ctx.contract;
   const failures = view.cells.filter(isFailedCase).flatMap((testCase) => {
@@ -147,7 +140,6 @@ function claimsForEndpoints(view: RunView): readonly Claim[] {
   ];
 }
 
-/** Finds requests that failed in exactly the way of a known defect. `isExclusive` hides those failures from all other rules. */
 export const releaseDefects: Rule = {
   id: RULE,
   isExclusive: true,

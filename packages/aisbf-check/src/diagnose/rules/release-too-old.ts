@@ -19,7 +19,7 @@ import type { Rule } from '../rule.js';
 function oldReleasesOf(view: RunView, node: string): readonly string[] {
   return exchangesWith(view, node).flatMap(({ request, http }) => {
     if (request.path !== view.ctx.contract.endpoints.version.path) return [];
-    // The oldest releases report no version at all. `WITHOUT_VERSION` is the label for them.
+    // The oldest releases report no version at all.
     if (lacksVersionEndpoint(responseView(http))) return [WITHOUT_VERSION];
     const version = versionSchema.safeParse(responseView(http).json).data?.version;
     return version !== undefined && isOlderVersion(version, OLDEST_RELEASE) ? [version] : [];
@@ -28,7 +28,6 @@ function oldReleasesOf(view: RunView, node: string): readonly string[] {
 
 /** True if the test case failed because a path, table or column is missing, as it would be in an older release. */
 function needsLaterRelease(testCase: JudgedCase): boolean {
-  // `basis` describes the deciding response: which component sent it (`author`), and its status.
   if (failedWith(testCase, 'unexpected-status')) return testCase.basis?.author === 'node' && testCase.basis.status === 404;
   return (
     failedWith(testCase, 'schema-incomplete') ||
@@ -36,11 +35,10 @@ function needsLaterRelease(testCase: JudgedCase): boolean {
   );
 }
 
-/** Proposes a finding if every responding node runs a release that is older than the oldest supported one. */
 export const releaseTooOld: Rule = {
   id: 'release-too-old',
   propose(view) {
-    // The contract describes the API under test. The contract `playbook` follows the documentation, and no particular release.
+    // The contract `playbook` follows the documentation, and no particular release.
     if (view.ctx.contract.id === 'playbook') return [];
     const respondingNodes = probedNodesOf(view).filter((node) => !unreachableNodes(view).has(node));
     const oldReleasesByNode = respondingNodes.map((node) => oldReleasesOf(view, node));
@@ -57,7 +55,6 @@ export const releaseTooOld: Rule = {
       ],
       explains,
     });
-    // `standsAlone` reports the proposed finding (the claim) even if no test case failed.
     return [{ ...claim, standsAlone: true }];
   },
 };

@@ -7,8 +7,7 @@ import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// A rotation tries its member providers in turn. If all fail, its error response names them.
-// This rule turns those names into a claim (a proposed finding).
+// If all members of a rotation fail, its error response names them.
 
 const commaList = (all: readonly string[]): string => all.join(', ');
 const failedMembersOf = (testCase: JudgedCase): readonly string[] => dataStrings(testCase, 'failedProviders');
@@ -64,7 +63,6 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
       ),
     ],
     explains: [...cases, ...chatsInCooldown, ...skippedChats],
-    // If only one node reported the failure, that node is an alternative suspect (`rivals`).
     ...(nodes.length > 1 ? {} : { attribution: 'aliased' as const, rivals: [nodes.map(nodeSuspect)] }),
   });
 }

@@ -13,10 +13,7 @@ function findingFor({ index, of: shardCount }: Shard, failureCount: number): Nam
     : { id: 'shard-fails', variant: undefined, values: { ...values, count: failureCount } };
 }
 
-/**
- * Diagnoses one shard, which is the share of a run's test cases that one job executed. The finding says only that tests fail, and names no
- * suspects (`culprits`), because finding the cause takes a comparison with the other shards.
- */
+/** The finding names no suspects, because finding the cause takes a comparison with the other shards. */
 export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readonly causes: readonly Cause[] } {
   const { cells: testCases } = view;
   const failures = testCases.filter(isFailedCase);

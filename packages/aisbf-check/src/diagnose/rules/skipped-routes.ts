@@ -15,10 +15,6 @@ import { isSkippedForProvider, mustHaveResult, routesReachingProviders } from '.
 import type { Claim } from '../rule.js';
 import { specCases } from '../specs/spec-cases.js';
 
-// Before the run tests a route, it sends a direct chat over each of the route's providers. If that chat fails, the route is skipped, so
-// that the provider is not put into cooldown. This file returns the claims (proposed findings) that explain such skipped routes.
-
-/** True if the call may have failed at the provider. `lost` is the network error of a call without a response. */
 function mayHaveFailedAtProvider(call: Exchange): boolean {
   // The error `observer` means that this machine failed to send the request.
   if (call.http === undefined) return call.lost !== 'observer';
@@ -27,7 +23,6 @@ function mayHaveFailedAtProvider(call: Exchange): boolean {
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] => unique(calls.map(({ request }) => destinationName(request.to)));
 
-/** Returns the name of a single node, and otherwise "every node" or the number of nodes. */
 function describeNodes(view: RunView, nodes: readonly string[]): string {
   if (nodes.length === 1) return nodes.join();
   if (nodes.length > 1 && nodes.length === probedNodesOf(view).length) return 'every node';
@@ -42,7 +37,6 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
   const networkErrors = failures.flatMap((failure) => failure.lost ?? []);
   const [first] = failures;
   const routes = routesReachingProviders(view, [provider]);
-  // Specs are the tests that the user wrote.
   const skippedSpecs = specCases(view).filter((testCase) => isSkippedForProvider(testCase) && providersOf(testCase).includes(provider));
   const specsHaveOtherProviders = skippedSpecs.every((testCase) => providersOf(testCase).some((id) => !broken.has(id)));
   return makeClaim('skipped-routes', {
@@ -61,11 +55,7 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
   });
 }
 
-/**
- * Returns a claim for each provider whose failed direct chat caused routes to be skipped. That chat is not a test case, so the other rules
- * may have missed it.
- * @param getExplainedIds returns the ids of the test cases that other claims already explain
- */
+/** The direct chat whose failure skips a route is not a test case, so the other rules may have missed it. */
 export function claimsForSkippedRoutes(view: RunView, getExplainedIds: () => ReadonlySet<CaseId>): readonly Claim[] {
   const skipped = view.cells.filter((testCase) => isSkippedForProvider(testCase) && mustHaveResult(view, testCase));
   if (skipped.length === 0) return [];

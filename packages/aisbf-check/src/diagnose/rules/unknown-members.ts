@@ -6,9 +6,6 @@ import { type ConfigItem, declaredItems, kindsThatNoNodeHas, nodeListings } from
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// A rotation spreads chats over its member providers, and an autoselect may pick a rotation. This rule returns claims (proposed findings)
-// for rotations with a member that does not exist. `view.cells` holds the test cases, and `testCase.cell.route` the route of each.
-
 /** A member with one of these provider names refers to another rotation or to an autoselect. */
 const RESERVED_PROVIDER_NAMES = ['rotation', 'rotations', 'autoselect', 'autoselections'];
 
@@ -20,7 +17,6 @@ interface BrokenRotation {
 }
 
 function brokenRotations(view: RunView): readonly BrokenRotation[] {
-  // `ids` holds the names of the providers, rotations and autoselects that a node lists on its root page.
   const idsOfNodes = nodeListings(view).flatMap(({ ids }) => ids ?? []);
   if (idsOfNodes.length === 0) return [];
   const knownIds = new Set([...RESERVED_PROVIDER_NAMES, ...idsOfNodes.flatMap((ids) => Object.values(ids).flat())]);
@@ -38,7 +34,6 @@ function brokenRotations(view: RunView): readonly BrokenRotation[] {
   });
 }
 
-/** A broken rotation with the declared routes that depend on it. */
 interface AffectedRotation extends BrokenRotation {
   readonly routes: readonly string[];
   /** The routes that call the rotation directly. If there are none, the routes that reach it through an autoselect. */
@@ -96,11 +91,10 @@ function claimFor(view: RunView, group: readonly AffectedRotation[]): Claim {
     ],
     explains,
   });
-  // `standsAlone` reports the finding even if no test case failed.
   return { ...claim, standsAlone: true };
 }
 
-/** Proposes findings for rotations of declared routes that name a provider which no node has. The nodes' listings show this without a chat. */
+/** The nodes' listings show a member that no node has even if no chat is sent. */
 export const unknownMembers: Rule = {
   id: 'unknown-members',
   propose(view) {

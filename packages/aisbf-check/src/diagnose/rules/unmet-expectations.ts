@@ -6,9 +6,6 @@ import { decisiveExchange } from '../facts/gateway-responses.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// This rule returns a claim (a proposed finding) for each route whose responses do not meet the `expect` of the cluster file.
-// `view.cells` holds the test cases. Each has its route and identity in `cell`, and its result in `verdict`.
-
 const MAX_EXAMPLES = 2;
 
 /** The result's field `unmet` names the key of `expect` that was not met, such as `content`. */
@@ -20,7 +17,6 @@ function failsOnEveryNode(casesOfIdentity: readonly JudgedCase[]): boolean {
   return direct.some(isUnmet) && !direct.some(isPassedCase);
 }
 
-/** Returns an "expected" and a "received" line for each key that was not met. */
 function expectedAndReceived(cases: readonly JudgedCase[]): readonly string[] {
   return [...groupedBy(cases, (testCase) => dataString(testCase, 'unmet'))].flatMap(([key, unmet]) => {
     const expected = String(unmet[0]?.verdict.data['expected']);
@@ -62,7 +58,7 @@ function claimsFor(view: RunView, route: string, cases: readonly JudgedCase[]): 
   return [{ ...claim, restsOn: [...unmet, ...interruptedCases].map(({ id }) => id) }];
 }
 
-/** Finds routes whose well-formed responses miss their `expect` on every node. `isExclusive` keeps other rules from blaming a component. */
+/** Well-formed responses that miss their `expect` on every node are no evidence against a component. */
 export const unmetExpectations: Rule = {
   id: 'unmet-expectations',
   isExclusive: true,

@@ -30,41 +30,33 @@ import { nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-// This rule returns claims (proposed findings) for nodes that respond to no request. A finding's `variant` selects its wording, and its
-// `refinement` adds more specific advice. `view.cells` holds the test cases, and `view.seen` the recorded requests by key.
-
-/** Lists the classes of the network errors that direct probes of the node got, such as `dns` or `tls`. */
 const errorClassesOn = (view: RunView, node: string): string =>
   unique(directCasesOn(view, node).flatMap((testCase) => dataString(testCase, 'class') ?? [])).join(', ');
 
 const failedAsIfNodeIsDown = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer', 'unexpected-status');
 
-/** Returns the test cases that failed through the balancer because the node is down. A gateway error counts even if it names another node. */
+/** A gateway error counts even if it names another node. */
 const balancerFailuresCausedBy = (view: RunView, node: string): readonly JudgedCase[] => [
   ...balancerChatsExplainedBy(view, node, (testCase) => failedAsIfNodeIsDown(testCase) || failsLikeDirectChatOn(view, node)(testCase)),
   ...view.cells.filter((testCase) => testCase.cell.entry === 'balancer' && servingNodeOf(testCase) === node && isFailedCase(testCase)),
 ];
 
-/** True if at least one request that the balancer sent to the node succeeded. */
 function isServedThroughBalancer(view: RunView, node: string): boolean {
   const { of: sentRequests, failed: failedRequests } = balancerRequestCountsOf(view, node);
   return sentRequests > failedRequests;
 }
 
-/** True if the node's host name does not resolve, so no request was sent to it. */
 const isUnknownName = (view: RunView, node: string): boolean => errorClassesOn(view, node) === 'dns';
 
 /** OpenSSL reports this error if the server responds in plain text. */
 const PLAIN_TEXT_ERROR = 'WRONG_VERSION_NUMBER';
 
-/** Returns the HTTP client's error message for the first request to the node that got no response. */
 function errorMessageOn(view: RunView, node: string): string {
   const observations = directCasesOn(view, node).flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '') ?? []);
   const firstUnanswered = httpExchanges(observations).find(({ lost: networkError }) => networkError !== undefined);
   return firstUnanswered?.reading.words ?? '';
 }
 
-/** True if a server responds at the node's address, but without TLS. */
 const speaksNoTls = (view: RunView, node: string): boolean =>
   errorClassesOn(view, node) === 'tls' && errorMessageOn(view, node).includes(PLAIN_TEXT_ERROR);
 
@@ -131,16 +123,13 @@ function claimForNode(view: RunView, node: string, unreachableNodeIds: readonly 
       ...casesAffectedByNode(view, node),
       ...balancerFailuresCausedBy(view, node),
       ...balancerReadsExplainedBy(view, unreachableNodeIds),
-      // These are the reads of cache entries that this node should have written.
       ...cacheReadsDependingOn(view, [node]),
     ],
-    // With a single node, a fault of the whole cluster is an alternative explanation (`rivals`).
     ...(isOnlyNode ? { attribution: 'aliased' as const, rivals: [[wholeClusterSuspect]] } : {}),
   });
 }
 
 function claimForAllNodes(view: RunView, nodes: readonly string[]): Claim {
-  // This test case sends a series of read requests through the balancer.
   const readsCase = balancerReadsCase(view);
   const balancerResponds = readsCase !== undefined && isPassedCase(readsCase);
   const [firstNode = ''] = nodes;

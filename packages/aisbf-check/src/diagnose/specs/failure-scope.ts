@@ -16,9 +16,6 @@ import { isTimeout } from '../../model/lost-connection.js';
 import { balancerSuspect, nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { isOnUnknownNode, nodesOfFailedStep } from './spec-cases.js';
 
-// A spec is a test that the user wrote. It consists of steps, and runs once for each identity and target. This file finds out which
-// component the failures of a spec depend on. `testCase.cell` holds the identity and target of a test; `entry` is `direct` or `balancer`.
-
 /** A scope names the components that the failed tests of a spec share and its passed tests lack. */
 export interface FailureScope {
   /**
@@ -133,10 +130,7 @@ function splitOffRejectingNodes(failures: readonly JudgedCase[], passes: readonl
   ];
 }
 
-/**
- * Groups the failures of a user's spec by the component with which they correlate: a node, a provider, an identity or the balancer.
- * @param tests all tests of the spec
- */
+/** Groups the failures of a spec by the component with which they correlate. `tests` has all tests of the spec. */
 export function scopesOf(failures: readonly JudgedCase[], tests: readonly JudgedCase[]): readonly ScopedFailures[] {
   const NO_IDENTITY = '';
   const identityOf = ({ cell }: JudgedCase): string => cell.identity ?? NO_IDENTITY;

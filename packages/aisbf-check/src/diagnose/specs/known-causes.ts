@@ -20,9 +20,6 @@ import { isSkippedForProvider } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
 import { casesBySpec, hasError, isOnUnknownNode, mayBeCausedByNodes, nodesOfFailedStep, specOfCase } from './spec-cases.js';
 
-// A spec is a test that the user wrote, and a claim is a finding that a built-in rule proposes.
-// This file attaches failed and skipped specs to the claims that explain them, so that one fault gives one finding.
-
 /** A wrong clock or certificate does not change any response. Failures of these checks therefore cannot explain a wrong response. */
 const CHECKS_WITHOUT_EFFECT: readonly CheckId[] = ['clock-skew', 'tls'];
 
@@ -32,11 +29,9 @@ interface Cause {
   readonly failures: readonly JudgedCase[];
 }
 
-/** Returns the names of the claim's suspects of one kind, such as `node`. */
 const suspectsOfKind = ({ finding }: Claim, kind: string): readonly string[] =>
   finding.culprits.filter(({ factor }) => factor === kind).map(({ level }) => level);
 
-/** Returns the providers that a chat went to, as far as the response or the route shows them. */
 function calledProviders(testCase: JudgedCase): readonly string[] {
   const served = dataString(testCase, 'servedProvider');
   return served === undefined ? providersOf(testCase) : [served];
@@ -65,11 +60,9 @@ function passesThroughSuspects(view: RunView, testCase: JudgedCase, claim: Claim
   );
 }
 
-/** True if the second test failed with the same code at the same line of the spec file. */
 const sameFailure = (first: JudgedCase, second: JudgedCase): boolean =>
   isFailedCase(second) && first.verdict.code === second.verdict.code && dataNumber(first, 'line') === dataNumber(second, 'line');
 
-/** True if one of the cause's failures has the same kind of error as this test. */
 function showsSameError(testCase: JudgedCase, { claim, failures }: Cause): boolean {
   if (!hasError(testCase)) return false;
   if (failedOnlyByTiming(testCase)) return failures.some(failedOnlyByTiming);
@@ -80,7 +73,6 @@ function showsSameError(testCase: JudgedCase, { claim, failures }: Cause): boole
     !isChat(failure) ||
     providers.some((provider) => providersOf(failure).includes(provider)) ||
     testCase.verdict.code === failure.verdict.code;
-  // `basis.status` is the HTTP status of the response that decided a test case.
   return failures.some(
     (failure) => failure.basis !== undefined && failure.basis.status === testCase.basis?.status && isComparable(failure),
   );
@@ -141,7 +133,6 @@ export function attachSpecsToClaims(view: RunView, claims: readonly Claim[]): re
     const added = tests.filter((testCase) => !alreadyExplained.has(testCase));
     for (const testCase of added) alreadyExplained.add(testCase);
     const explains = [...claim.explains, ...added.map(({ id }) => id)];
-    // `restsOn` keeps the original test cases as the proof of the cause. The specs are only its effects.
     return withSkippedSpecs(view, added.length === 0 ? claim : { ...claim, explains, restsOn: claim.restsOn ?? claim.explains });
   });
 }

@@ -5,23 +5,19 @@ import { memoizePerObject } from '../../model/once.js';
 import { SPECS_CHECK, type Spec } from '../../model/spec.js';
 import { specOf } from '../../specs/spec-of.js';
 
-// A spec is a test that the user wrote. It runs as test cases of the check `specs`, and this file selects and inspects those test cases.
-// `testCase.cell` holds the name of the spec (`part`), the node, and whether the test went through the balancer (`entry`).
-
 export const specOfCase = ({ ctx }: RunView, { cell }: JudgedCase): Spec | undefined => specOf(ctx.cluster, cell);
 
-/** Returns the test cases of all specs. Without declared specs there are none, even if a user's own check has the id `specs`. */
+/** Without declared specs there are none, even if a user's own check has the id `specs`. */
 export const specCases = (view: RunView): readonly JudgedCase[] =>
   view.ctx.cluster.specs === undefined ? [] : casesOfCheck(view, SPECS_CHECK);
 
 export const casesBySpec = memoizePerObject((view: RunView) => groupedBy(specCases(view), ({ cell }) => cell.part));
 
-/** Returns the run without the test cases and responses of specs. The built-in rules cannot know which responses a spec expects. */
+/** The built-in rules cannot know which responses a spec expects. */
 export function withoutSpecs<V extends RunView>(view: V): V {
   if (specCases(view).length === 0) return view;
   const otherCases = view.cells.filter(({ cell }) => cell.check !== SPECS_CHECK);
   const otherResponses = generalEvidenceIn(view.seen);
-  // A run from several machines has one nested view for each machine (`vantages`).
   return { ...view, cells: otherCases, seen: otherResponses, ...(view.vantages && { vantages: view.vantages.map(withoutSpecs) }) };
 }
 
@@ -41,6 +37,5 @@ export function mayBeCausedByNodes(testCase: JudgedCase, nodes: readonly string[
   return (origin !== undefined && nodes.includes(origin)) || (failing.length > 0 && failing.every((node) => nodes.includes(node)));
 }
 
-/** True if the test went through the balancer, and the balancer did not name the node that served it. */
 export const isOnUnknownNode = (testCase: JudgedCase): boolean =>
   testCase.cell.entry === 'balancer' && servingNodeOf(testCase) === undefined;

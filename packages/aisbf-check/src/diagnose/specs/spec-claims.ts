@@ -27,7 +27,6 @@ function shortened(name: string, max: number): string {
   return characters.length <= max ? name : `${characters.slice(0, max - 1).join('')}…`;
 }
 
-/** True if this file proposed the claim. */
 export const isSpecClaim = ({ rule }: Claim): boolean => rule === RULE;
 
 const specNamesOf = (failures: readonly JudgedCase[]): readonly string[] => unique(failures.flatMap(({ cell }) => cell.part ?? []));
@@ -43,7 +42,6 @@ function factsOf(failures: readonly JudgedCase[]): readonly string[] {
   return facts.length <= MAX_FACTS ? facts : [...facts.slice(0, MAX_FACTS), `${facts.length} expectations fail in all`];
 }
 
-/** Suggests a command that repeats the failed request if that is possible, and otherwise one that runs the whole spec again. */
 function nextCommand(view: RunView, failures: readonly JudgedCase[]): string {
   const testCase = failures.find(({ cell }) => cell.entry === 'direct') ?? failures[0];
   const decisiveKey = testCase?.verdict.evidence[0];
@@ -93,17 +91,13 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
     variants: [kind, limit],
     values: { specsFail: titleStart, answerers },
   } as const;
-  // `aliased` means that the alternative suspects (`rivals`) fit the failures equally well.
   return makeClaim(RULE, { ...commonFields, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });
 }
 
 const groupKeyOf = ({ failures, scope }: ScopedFailures): string =>
   scope === undefined ? `spec ${failures[0]?.cell.part}` : `${isCache(scope)} ${suspectsName(scope.suspects)}`;
 
-/**
- * Returns claims (proposed findings) for the failures of the user's specs that no built-in rule explains. There is one claim for each
- * component with which failures correlate, and one for each spec whose failures correlate with none.
- */
+/** There is one claim for each component with which failures correlate, and one for each spec whose failures correlate with none. */
 export function claimsForSpecs(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
   const scoped = [...casesBySpec(view).values()].flatMap((tests) => {
     const failures = tests.filter((testCase) => isFailedCase(testCase) && !explained.has(testCase.id));

@@ -9,28 +9,21 @@ import type { Explanation, FindingDefinition } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, failuresOfNodes } from '../effects.js';
 import { areAllAmongFailures } from '../match-queries.js';
 
-// Defines the findings for nodes that do not enforce authentication as declared.
-// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
-// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
-// The result code `let-in` means that a node accepted a request that it must reject.
-
 const callerNames = (cases: readonly JudgedCase[]): string | undefined =>
   joinDistinct(cases, ({ cell }) =>
     cell.part?.startsWith('no-token') === true ? 'a caller without a token' : 'a caller with a made-up token',
   );
 
-/** True if a node without authentication accepted a caller that has no valid token. */
 const acceptsCallerWithoutValidToken = (testCase: JudgedCase, view: RunView): boolean =>
   failedWith(testCase, 'let-in') && testCase.cell.identity === undefined && isOnNodeWithoutAuth(view, testCase);
 
-/** The side effects and evidence that both findings about disabled authentication share. */
 const authenticationOff: Explanation = {
   explains(match) {
     const followsFromDisabledAuth = failsWith(
       'refused',
       'let-in',
       'unexpected-status',
-      'garbage', // A malformed response.
+      'garbage',
       'row-not-seen',
       'token-unknown',
       'usage-not-written',
@@ -128,7 +121,6 @@ export const nodeAcceptsForbiddenCallers = {
     codes: ['let-in'],
     where: (testCase, view) =>
       isOfCheck(testCase, 'auth-matrix') && hasAcceptedIdentity(view, testCase) && !isOnNodeWithoutAuth(view, testCase),
-    // Only nodes that check tokens count when deciding whether every node is affected.
     comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
     facts: ({ failures }) =>
       failures.map(({ cell: { identity, part: endpoint } }) => factIfDefined`${identity} is accepted at ${endpoint}`),

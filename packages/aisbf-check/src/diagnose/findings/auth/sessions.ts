@@ -4,15 +4,9 @@ import { factIfDefined, joinDistinct, nodeNames } from '../../describe/fact-text
 import { wholeClusterSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
-// Defines the findings for nodes that do not accept each other's dashboard sessions.
-// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
-// `facts` returns the lines of evidence. A `factIfDefined` template is undefined if one of its values is missing.
-// Each of the `variants` overrides parts of the finding in a special case.
-
 /** True for the sub-test that tries the sessions of other nodes on one node. Its result field `honours` lists the nodes whose sessions worked. */
 const isSessionComparison = ({ cell }: JudgedCase): boolean => cell.part === 'honoured';
 
-/** True if no group of nodes that accept each other's sessions is a majority. */
 const lacksMajority = (view: RunView): boolean =>
   view.cells.some((testCase) => failedWith(testCase, 'differs-no-majority') && isSessionComparison(testCase));
 
@@ -81,7 +75,7 @@ export const sessionsNotShared = {
   },
   variants: {
     'two-nodes': {
-      // Either of the 2 nodes may be the wrong one, so each is also listed as an alternative suspect (rival).
+      // Either of the 2 nodes may be the wrong one.
       when: ({ nodes }) => nodes.length === 2,
       suspects: ({ suspects }) => suspects,
       rivals: ({ suspects }) => suspects.map((suspect) => [suspect]),

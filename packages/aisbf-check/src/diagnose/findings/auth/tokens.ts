@@ -16,12 +16,6 @@ import { isUserTokenUnknown } from '../../facts/other-database.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases } from '../effects.js';
 
-// Defines the findings for tokens and users that the nodes reject, or that differ from their declaration.
-// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
-// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
-// Each of the `variants` overrides parts of the finding in a special case. Code in other files chooses whatever has no `detect`.
-// If 2 findings explain the same failures, the one that `outranks` the other is reported.
-
 const effectsOfDeactivation = ({ view, cases }: Match): readonly JudgedCase[] => [
   ...cases.filter((testCase) => isUserTokenUnknown(view, testCase)),
   ...view.cells.filter(

@@ -30,12 +30,6 @@ import { blockedCases } from '../effects.js';
 import { suggestResendingChat } from '../next-commands.js';
 import { failingStreamsWording, noUpstreamAfterWaitWording, noUpstreamWording, UPSTREAM_ERRORS } from './likely-causes.js';
 
-// Defines the findings for a balancer that is unreachable, or that fails requests which the nodes serve.
-// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
-// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
-// `variants` override parts of a finding. All variants whose `when` holds are applied, and then the first whose `refinesWhen` holds.
-
-/** Returns the test cases of the chats and reads that went through the balancer. */
 const trafficOf = ({ view, cases }: Match): readonly JudgedCase[] => cases.filter((testCase) => balancerTrafficCases(view).has(testCase));
 
 const someTrafficPasses = (match: Match): boolean => trafficOf(match).some(isPassedCase);
@@ -66,7 +60,6 @@ function failsOnlyThroughBalancer(testCase: JudgedCase, view: RunView): boolean 
   );
 }
 
-/** Returns what distinguishes the failing chats from those that pass, such as their path. */
 const scopeOfFailingChats = memoizePerObject((match: Match) =>
   scopeOfChats(match.view, [
     ...match.failures.filter(({ cell }) => cell.route !== undefined),
@@ -123,7 +116,6 @@ export const balancerFails = {
       firstCheck:
         'Check which nodes the balancer considers healthy, and read its error log. A health check of /health without a token gets 401.',
     },
-    // A rule elsewhere chooses this variant, so it has no condition.
     rejects: {
       title: "Every request from here is rejected at the balancer's address",
       symptom: null,

@@ -8,11 +8,6 @@ import {
   UPSTREAM_ERRORS,
 } from './likely-causes.js';
 
-// Defines the findings for errors that the balancer generates itself: gateway errors, rate limits and time-outs.
-// Diagnosis rules elsewhere choose a finding and one of its `variants`, which override its fields, and fill in the {placeholders}.
-// `likely` lists possible causes, `firstCheck` is the first troubleshooting step, and `fix` says where the correction belongs (`harness` is
-// the setup of this tool). Where 2 findings explain the same failures, `outranks` says which one is reported.
-
 const NO_UPSTREAM_TITLE = 'The balancer reports no available node for some requests';
 
 export const balancerReturnsErrors = {

@@ -8,15 +8,9 @@ import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from './likely-causes.js';
 
-// Defines the findings for a balancer that changes, repeats or misdelivers requests and responses.
-// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
-// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
-// `likely` lists possible causes, and `firstCheck` is the first troubleshooting step.
-
 /** True for the sub-test `kept`, in which one caller reads a private URL and other callers read it afterwards. Only a cache fails that test. */
 const isFromCache = ({ cell }: JudgedCase): boolean => cell.part === 'kept';
 
-/** Describes who received another caller's response, and how often. */
 function describeMisdelivery(testCase: JudgedCase): string | undefined {
   const share = factIfDefined`${joinDistinct(testCase, 'misdelivered')} of ${joinDistinct(testCase, 'of')} requests`;
   return factIfDefined`${joinDistinctWithAnd(testCase, 'readers')} got what only ${dataString(testCase, 'owner')} may read (GET ${dataString(testCase, 'path')}): ${share}`;

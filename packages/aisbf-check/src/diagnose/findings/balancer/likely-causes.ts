@@ -1,6 +1,5 @@
 import type { PossibleCause, Variant } from '../definition.js';
 
-// Possible causes and wordings that several findings about the balancer share. Each cause comes with a `check` that confirms it.
 // A run cannot distinguish the balancer from a proxy in front of it or behind it, so those proxies are possible causes too.
 
 export const PROXY_BEHIND_BALANCER: PossibleCause = {
@@ -34,7 +33,7 @@ export const UPSTREAM_ERRORS = ['server-error', 'timeout', 'no-connection', 'bro
 const NO_UPSTREAM_CHECK =
   "Read the balancer's statistics: has it ejected nodes, or is its queue full? A health check of /health without a token gets 401.";
 
-/** The wording for an immediate "no upstream" error. A balancer without a healthy node responds at once, so ejected nodes come first. */
+/** A balancer without a healthy node responds at once, so ejected nodes come first. */
 export const noUpstreamWording: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [EJECTED_NODES, NO_ROUTE, FULL_QUEUE] };
 
 /** A constant delay before the error points to a time-out, either in the queue or while connecting. */

@@ -19,11 +19,6 @@ import { balancerSuspect, settingSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { someFailureHasData } from '../match-queries.js';
 
-// Defines the findings for a balancer whose upstreams differ from the declared nodes, or that cannot reach one.
-// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
-// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
-// Each of the `variants` overrides parts of the finding in a special case, and `values` fill the {placeholders}.
-
 const upstreamNames = ({ failures }: Match): string | undefined =>
   joinDistinct(failures, (testCase) => Object.keys(dataObject(testCase, 'upstreams')));
 

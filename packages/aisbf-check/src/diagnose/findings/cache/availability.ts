@@ -19,21 +19,6 @@ import type { FindingDefinition, Wording } from '../definition.js';
 import { suggestRedisCli } from '../next-commands.js';
 import { hasRedisFailurePattern, isCacheMiss, isRedisHealth } from './redis-cases.js';
 
-// Defines the findings for a shared Redis that is unreachable or slow. A finding is a diagnosed problem, which is derived from the results of
-// a run's test cases (`view`). In its titles, "here" is the machine that runs the checks, as opposed to the nodes.
-//
-// `detect` says when a finding is reported:
-// - `codes` (result codes) and `where` select the failed test cases, the `failures`. `component` names what is blamed for them.
-// - `when` is a further condition on all these failures together.
-// - `explains` returns other test cases that are only side effects, such as late chats, so that they get no finding of their own.
-// - `facts` are lines of evidence. A line that is built with the tag `factIfDefined` is dropped if one of its values is missing.
-//   `joinDistinct(failures, 'late')` lists the values of the field `late` in the data of the failures.
-// - `next` is the command that the user should run next.
-//
-// Each of the `variants` overrides parts of the finding. A variant applies if its `when` holds, or if its own `detect` matches.
-// If several apply, they are merged in the order of definition, so a later one wins.
-// `likely` lists possible causes, each with a way to confirm it. `symptom: null` means that none of the common symptoms applies.
-
 const UNREACHABLE_CAUSES: Wording['likely'] = [
   { cause: 'Redis is down, or drops connections', check: "`redis-cli PING` fails on a node's machine too" },
   {
@@ -42,27 +27,23 @@ const UNREACHABLE_CAUSES: Wording['likely'] = [
   },
 ];
 
-/** True if the node needed its cache for one of the test case's requests. */
 const needsRedis = ({ seen: observations }: RunView, { verdict: result }: JudgedCase): boolean =>
   result.evidence.some((requestKey) => {
     const request = observations.get(requestKey)?.question;
     return request?.kind === 'http' && request.needsCache === true;
   });
 
-/** True if requests are late on every node and with more than 1 provider. */
 function isLateEverywhere(view: RunView): boolean {
   const late = casesDelayedByStore(view);
   const countDistinct = (kind: 'node' | 'provider'): number => new Set(late.flatMap(({ factors }) => factors[kind] ?? [])).size;
   return countDistinct('provider') > 1 && countDistinct('node') === probedNodesOf(view).length;
 }
 
-/** Returns a line of evidence if the nodes, too, seem to wait for Redis. */
 function waitingNodesFact(view: RunView): string | undefined {
   const late = casesDelayedByStore(view);
   return factIf(late.length > 0, `${late.some(isChat) ? 'chats' : 'listings of models'} are late or unanswered: nodes wait for Redis`);
 }
 
-/** Compares the duration of the chats that ran during a stall of Redis with that of the other chats. */
 function stalledChatsFact(failures: readonly JudgedCase[]): string | undefined {
   // In the result's data, `chatsMs.met` is the duration of chats during a stall, and `chatsMs.others` is the duration of other chats.
   const stalledChatsMs = (testCase: JudgedCase) => numberAtKey(dataObject(testCase, 'chatsMs'), 'met');
@@ -142,7 +123,6 @@ export const cacheUnreachable = {
       firstCheck: 'See who holds the connections (`CLIENT LIST`), and compare their number with `maxclients`.',
     },
     'in-part': {
-      // Redis refused connections, and failed only for some probes, in separate outages, or for every nth probe.
       when: ({ view, failures }) =>
         failures.some((testCase) => hasErrorClass(testCase, 'store-refused')) &&
         hasRedisFailurePattern(view, 'some', 'outages', 'every-nth'),

@@ -3,12 +3,6 @@ import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailure
 import { scanKeysCommand } from '../../describe/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
-// Defines the findings for cache keys that environments or users share by mistake.
-// `detect` says when a finding is reported. Its `codes` and `where` select the failed test cases (`failures`).
-// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
-// An environment is another AISBF deployment that uses the same Redis, such as staging.
-
-/** Returns the key prefixes in Redis that no environment declares. */
 const strayPrefixes = ({ failures }: Match): readonly string[] =>
   distinctValues(failures, (testCase) => Object.keys(dataObject(testCase, 'prefixes')));
 

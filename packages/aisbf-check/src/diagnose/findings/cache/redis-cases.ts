@@ -3,13 +3,10 @@ import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { PatternName } from '../../../model/pattern-name.js';
 import { failurePatternAt } from '../../facts/failure-patterns.js';
 
-// Predicates that the findings about Redis share.
-
 export const isRedisHealth = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'redis-health');
 
 export const isCacheMiss = (testCase: JudgedCase): boolean => failedWith(testCase, 'key-nowhere', 'not-served-from-cache');
 
-/** True if the failed probes of Redis follow one of these patterns, such as outages. */
 export function hasRedisFailurePattern(view: RunView, ...patterns: readonly PatternName[]): boolean {
   const pattern = failurePatternAt(view, 'store', 'redis');
   return pattern !== undefined && patterns.includes(pattern);

@@ -19,12 +19,6 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { affectedCacheReads } from '../effects.js';
 import { faultyNode } from '../match-queries.js';
 
-// Defines the findings for nodes that do not use the shared response cache as declared.
-// `detect` says when a finding is reported. Its `codes` and `where` select failed test cases, and `when` is a further condition on them.
-// `explains` returns the test cases that are only side effects, and `facts` returns the lines of evidence.
-// Each of the `variants` overrides parts of the finding in a special case.
-// The code `key-nowhere` means that a chat left no entry in Redis. `key-elsewhere` means that the entry is under an unexpected prefix.
-
 const RESPONSE_PREFIX_CHECK =
   "Set response_cache.redis_key_prefix in every node's aisbf.json (declared: {expectedPrefix}); the cache prefix is a setting of its own.";
 
@@ -124,7 +118,7 @@ export const nodeUsesAnotherCache = {
         },
       ],
     },
-    // With only 1 node, the run cannot distinguish (`aliased`) a faulty node from a wrong prefix setting, which is the alternative suspect.
+    // With only 1 node, the run cannot tell a faulty node from a wrong prefix setting.
     'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: () => [[responsePrefixSuspect]] },
     'unreadable-entries': {
       title: '{suspect} and the other nodes do not share cached responses',
@@ -223,7 +217,6 @@ export const responsePrefixIsDefault = {
   },
   values: { expectedPrefix: listFromFailures('expectedPrefix') },
   variants: {
-    // With only 1 node, the node itself is an alternative suspect.
     'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: ({ nodes }) => [nodes.map(nodeSuspect)] },
   },
 } as const satisfies FindingDefinition;

@@ -7,17 +7,10 @@ import { someFailureHasData } from '../match-queries.js';
 import { suggestRedisCli } from '../next-commands.js';
 import { hasRedisFailurePattern, isCacheMiss } from './redis-cases.js';
 
-// Defines the findings for a shared Redis that refuses writes or loses keys.
-// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
-
-/** Returns a line of evidence that quotes the error messages of Redis. The result data stores the messages as `words`. */
 const redisErrorFact = (failures: readonly JudgedCase[]): string | undefined =>
   factIfDefined`Redis said: ${joinDistinct(failures, 'words')}`;
 
-/**
- * Returns the side effects of refused writes, which get no finding of their own.
- * Vanished keys are a side effect too: a full Redis evicts keys, and a new replica drops its keys.
- */
+/** Vanished keys are an effect too: a full Redis evicts keys, and a new replica drops its keys. */
 const effectsOfRefusedWrites = ({ view, cases }: Match): readonly JudgedCase[] => [
   ...cases.filter((testCase) => isCacheMiss(testCase) || failedWith(testCase, 'keys-vanish')),
   ...cacheCasesBlockedByRedis(view),
@@ -76,7 +69,6 @@ export const cacheRefusesWrites = {
         'Run `redis-cli CLUSTER INFO`. AISBF needs one server that holds all keys: move the nodes and redis.url to a Redis without cluster mode.',
     },
     'in-part': {
-      // The error message names no known cause. The failed probes of Redis may follow any of the listed patterns.
       when: ({ view, failures }) =>
         failures.some((testCase) => dataFieldIs(testCase, 'cause', 'unknown')) &&
         hasRedisFailurePattern(view, 'some', 'outages', 'every-nth', 'stopped', 'always'),
@@ -94,7 +86,6 @@ export const cacheLacksReplicas = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck: 'Run `redis-cli INFO replication`: which replica is missing, or lags more than min-replicas-max-lag?',
-  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['cache-refuses-writes'],
   detect: {
     component: 'redis',

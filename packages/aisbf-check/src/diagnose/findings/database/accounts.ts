@@ -11,10 +11,6 @@ import { blockedCases } from '../effects.js';
 import { suggestDoctor } from '../next-commands.js';
 import { isNodesAccountRejected, nodesAccountProbes, unusedDatabaseDetection } from './unused-database.js';
 
-// Defines the findings for accounts that MySQL or Redis rejects, or that lack a permission.
-// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
-// The "nodes' account" is the MySQL login that the nodes use. This tool has its own login, in the setting `mysql.url`.
-
 const EVERY_ACCOUNT_ADVICE =
   'On the MySQL server, check what changed for all accounts: does it demand TLS now (`require_secure_transport`), or accept other client hosts only?';
 
@@ -34,7 +30,6 @@ function rejectsEveryAccount(view: RunView): boolean {
 const failedWrites = ({ view, cases }: Match): readonly JudgedCase[] =>
   cases.filter((testCase) => isErrorOfEveryNode(view, testCase) || failedWith(testCase, 'usage-not-written'));
 
-/** Returns the rejected logins that the finding `nodes-account-rejected` quotes as evidence. */
 function quotedRejections({ view, failures, suspects }: Match): readonly JudgedCase[] {
   // Only the variant `since-restart` can match the whole cluster. Its failures are missing rows, and not rejected logins.
   if (suspects.includes(wholeClusterSuspect)) return nodesAccountProbes(view);
@@ -51,18 +46,14 @@ function demandsTls(view: RunView, testCase: JudgedCase): boolean {
   return isAcceptedOverTls || storeErrorMatches(testCase, /insecure transport/);
 }
 
-/** The parts of a detection that several variants about the nodes' account share. */
 const nodesAccountExplanation: Explanation = {
   suspects: () => [nodesAccountSuspect],
-  // Lists the side effects of the failures. A side effect gets no finding of its own.
   explains: ({ view }) => effectsOfFailedDbLookups(view),
   facts: ({ view, failures }) => [factIfDefined`MySQL said: ${storeMessages(failures)}`, failedLookUpsFact(view)],
   next: suggestDoctor,
-  // The report counts the failures among all test cases of the same checks.
   comparedWith: 'same-checks',
 };
 
-/** Detects that MySQL or Redis denies access to an account of the cluster file, with the given class of error. */
 const accessDenied = (errorClass: ErrorClass): Detection => ({
   component: 'setting',
   where: (testCase) => isAccessError(testCase, errorClass),
@@ -152,7 +143,6 @@ export const nodesAccountRejected = {
         explains: (match) => [...match.cases.filter(isNodesOwnError), ...blockedCases(match)],
       },
     },
-    // A variant with `refinesWhen` is applied last, whichever `detect` matched.
     'tls-only': {
       refinesWhen: (match) => quotedRejections(match).some((testCase) => demandsTls(match.view, testCase)),
       title: 'MySQL requires TLS, and the nodes connect without it',

@@ -32,14 +32,9 @@ import type { FindingDefinition, Match, PossibleCause, Wording } from '../defini
 import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads } from '../effects.js';
 import { suggestDoctor } from '../next-commands.js';
 
-// Defines the findings for a MySQL server that the nodes cannot reach, or that the machine of this tool ("here") cannot reach.
-// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
-
-/** True if a made-up token got an unexpected status. The field `part` names the step of a check. */
 const mishandlesMadeUpToken = (testCase: JudgedCase): boolean =>
   failedWith(testCase, 'unexpected-status') && testCase.cell.part?.startsWith('wrong-token') === true;
 
-/** Returns the side effects of an unreachable MySQL, which get no finding of their own. */
 function effectsOfUnreachableDatabase({ view, failures, cases }: Match): readonly JudgedCase[] {
   const rejectsStatements = failures.some(failsWith('query-failed'));
   const isEffectOfRejectedStatement = (testCase: JudgedCase): boolean =>
@@ -56,7 +51,6 @@ function effectsOfUnreachableDatabase({ view, failures, cases }: Match): readonl
   ];
 }
 
-/** Returns a condition: some failure has an error message of MySQL that matches the pattern. */
 const serverSaid =
   (pattern: RegExp) =>
   ({ failures }: Match): boolean =>
@@ -82,13 +76,11 @@ const failedTokenProbes = (failures: readonly JudgedCase[]): readonly JudgedCase
 
 const declaresNodesAccount = (view: RunView): boolean => view.ctx.cluster.mysql?.nodesAccount !== undefined;
 
-/** Returns a shell command that repeats the first failed request with a user's token. */
 function resendTokenProbe({ view, failures }: Match): string | undefined {
   const { node, identity } = userTokenProbes(view, failures)[0]?.cell ?? {};
   return node === undefined || identity === undefined ? undefined : identityProbeCommand(view, node, identity);
 }
 
-/** Returns a line of evidence on whether the nodes serve users while MySQL is unreachable from here. */
 function userRequestsFact(view: RunView): string | undefined {
   if (userCasesIfNonePassed(view).length > 0) return 'requests of users fail on the nodes as well';
   const servesUsers = userTokenProbes(view, view.cells).some(isPassedCase);
@@ -167,7 +159,6 @@ export const databaseUnreachable = {
       title: 'The shared MySQL refuses statements',
       firstCheck: 'Look for the quoted error in the log of MySQL, or of the proxy in front of it.',
     },
-    // A variant with `refinesWhen` is applied last, after the variants with `when`.
     galera: {
       refinesWhen: serverSaid(/WSREP/),
       adviceFits: 'any',
@@ -251,7 +242,6 @@ export const noNodeReachesDatabase = {
       const respondsFromHere = casesOfCheck(view, 'shared-database').some(isPassedCase) && !view.cells.some(isUnreachableFromHere);
       return respondsFromHere && lookUps.every((lookUp) => failsOrHangs(lookUp) || isOnUnreachableNode(view, lookUp));
     },
-    // All nodes share one finding.
     combine: true,
     suspects: () => [mysqlSuspect],
     explains: (match) => [
@@ -272,14 +262,12 @@ export const noNodeReachesDatabase = {
       ];
     },
     next: resendTokenProbe,
-    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   },
   values: { node: ({ nodes }) => nodes[0] },
   variants: {
     'account-unknown': {
       // Without the nodes' account, the run cannot tell an unreachable server from a rejected login.
-      // So the account is a rival suspect, and `aliased` says that both suspects fit the failures.
       when: ({ view }) => !declaresNodesAccount(view),
       attribution: 'aliased',
       rivals: () => [[nodesAccountSuspect]],

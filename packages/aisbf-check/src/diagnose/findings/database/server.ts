@@ -22,12 +22,8 @@ import { blockedCases } from '../effects.js';
 import { areAllAmongFailures, someFailureHasCode, someFailureHasData } from '../match-queries.js';
 import { suggestSql } from '../next-commands.js';
 
-// Defines the findings for a MySQL server that is slow, locked, read-only or out of connections.
-// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
-
 const isDatabaseStateCase = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'database-state');
 
-/** True if the test case checks that one node uses the shared database. */
 const isSharedDatabaseCaseOfNode = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'shared-database') && hasNode(testCase);
 
 const isReadOnlyServer = (testCase: JudgedCase): boolean => isDatabaseStateCase(testCase) && dataFlag(testCase, 'readOnly');
@@ -46,7 +42,6 @@ function lateLookUpsFact(view: RunView): string {
   return failedLookUpsFact(view, late.some(hasNode) ? late : []);
 }
 
-/** Returns the side effects of a slow MySQL, which get no finding of their own. */
 function effectsOfSlowDatabase(match: Match): readonly JudgedCase[] {
   const { view, cases } = match;
   // A node writes the usage of every chat to its database, so any request can be late. A slow database explains no errors, though.
@@ -78,7 +73,6 @@ export const databaseConnectionLimit = {
       const refusing = failures.filter((testCase) => dataNumber(testCase, 'refused') > 0);
       const limited = failures.filter((testCase) => dataNumber(testCase, 'maxConnections') > 0);
       return [
-        // A `factIfDefined` line is undefined if one of its values is missing. The fallback omits the setting.
         factIfDefined`${mysqlSaid(failures)} (to ${joinDistinct(failures, 'setting')})` ?? mysqlSaid(failures),
         factIfDefined`by its own count it refused ${highestWithUnit(refusing, 'refused', 'connection')} during this run`,
         factIfDefined`${joinDistinct(limited, 'openConnections')} connections were open at the end, of ${joinDistinct(limited, 'maxConnections')}`,
@@ -86,7 +80,6 @@ export const databaseConnectionLimit = {
       ];
     },
     next: suggestSql('SELECT user, host, command, time FROM information_schema.processlist ORDER BY user, host'),
-    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   },
   values: { setting: listFromFailures('setting') },
@@ -126,7 +119,6 @@ export const databaseInterruptsNodes = {
   fix: 'infrastructure',
   firstCheck:
     "Find who sends KILL: a watchdog such as pt-kill, an event (`SHOW EVENTS`), a proxy. Watch `SHOW GLOBAL STATUS LIKE 'Com_kill'`.",
-  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['database-unreachable', 'no-node-reaches-database'],
   detect: {
     component: 'mysql',
@@ -196,8 +188,7 @@ export const databaseReadOnly = {
       firstCheck: 'Write the address of the primary, to which the nodes write, into {suspect}.',
     },
     'by-its-variables': {
-      // The server's variables say that it is read-only, and no usage row arrives.
-      // Either the nodes cannot write, or `mysql.url` names a lagging replica. `aliased` says that both suspects fit the failures.
+      // Either the nodes cannot write, or `mysql.url` names a lagging replica.
       detect: {
         component: 'mysql',
         codes: ['usage-not-written'],

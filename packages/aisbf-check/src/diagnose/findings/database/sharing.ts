@@ -26,10 +26,6 @@ import {
   unusedDatabaseDetection,
 } from './unused-database.js';
 
-// Defines the findings for nodes that do not use the shared MySQL database.
-// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
-
-/** The command that shows which server and schema a connection reaches. The second argument says which credentials to use. */
 const identifyServer = suggestSql(
   'SELECT @@hostname, @@port, @@read_only, DATABASE()',
   "mysql.url, then with those of the node's aisbf.json",
@@ -48,7 +44,6 @@ function rejectedTokensFact({ view, cases }: Match): string | undefined {
   return factIfDefined`${countText(rejected, 'user token')} rejected as unknown there`;
 }
 
-/** Returns the evidence that nodes miss rows of the declared database. A canary row is a temporary row that this run inserted. */
 function missingRowFacts(match: Match): readonly (string | undefined)[] {
   const nodesWith = (code: ResultCode) => nodeNames(match.cases.filter(failsWith(code)));
   return [
@@ -60,14 +55,12 @@ function missingRowFacts(match: Match): readonly (string | undefined)[] {
   ];
 }
 
-/** Returns the side effects of a node's use of another database. A side effect gets no finding of its own. */
 const effectsOfOtherDatabase = (match: Match): readonly JudgedCase[] => [
   ...match.cases.filter((testCase) => isEffectOfOtherDatabase(match.view, testCase)),
   ...affectedBalancerChats(match, (chat) => isUserTokenUnknown(match.view, chat)),
   ...affectedBalancerReads(match),
 ];
 
-/** True if the only evidence is that no node knows any user's token. */
 const isShownOnlyByTokens = ({ view, failures }: Match): boolean =>
   failures.some((testCase) => probesIfAllUsersUnknown(view).has(testCase));
 
@@ -84,7 +77,6 @@ export const nodeOnAnotherDatabase = {
     component: 'node',
     where: missesSharedRow,
     when: ({ view }) => !seesSeveralSchemas(view),
-    // The finding applies only if some nodes are unaffected. Only nodes that can show their database are compared.
     onNodes: 'some',
     comparable: canShowDatabase,
     explains: effectsOfOtherDatabase,
@@ -98,7 +90,7 @@ export const nodeOnAnotherDatabase = {
       firstCheck:
         "Compare the address of the database in {suspect}'s aisbf.json (mysql_host, mysql_port) with another node's. If they differ, run `SHOW REPLICA STATUS` there: it is a replica or a copy.",
     },
-    // With only one node, the whole cluster is a rival suspect. `aliased` says that the run cannot tell the two apart.
+    // With only one node, the run cannot tell the node from the whole cluster.
     'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: () => [[wholeClusterSuspect]] },
     'by-tokens': {
       // A token is a row of the database. If one node lacks a token that the other nodes have, that node reads another database.

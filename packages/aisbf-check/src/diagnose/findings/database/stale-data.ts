@@ -9,13 +9,9 @@ import { isOnOtherDatabase, isOnTokenCheckingNode } from '../../facts/node-of-ca
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads } from '../effects.js';
 
-// Defines the findings for nodes that serve outdated data after a change in the database.
-// A finding's `detect` selects the failed test cases that show the problem, and its `facts` are the lines of evidence.
-
 const isAboutRevokedToken = (testCase: JudgedCase): boolean =>
   isOfCheck(testCase, 'revocation') && dataFieldIs(testCase, 'change', 'switched-off', 'deleted');
 
-/** Returns a line of evidence that a node did not show a change to a token or a rotation (a group of providers) in time. */
 function lateChangeFact(testCase: JudgedCase, changedItem: 'token' | 'rotation'): string | undefined {
   const seconds = highestInSeconds(testCase, 'withinMs');
   const change = dataString(testCase, 'change')?.replaceAll('-', ' ');
@@ -49,7 +45,6 @@ function showsStaleConfiguration(testCase: JudgedCase, view: RunView): boolean {
   return isUnknownUserRoute(testCase) && isChat(testCase) && passesOnSomeNode(view, testCase);
 }
 
-/** Returns the side effects of outdated user configuration, which get no finding of their own. */
 function effectsOfStaleConfiguration(match: Match): readonly JudgedCase[] {
   const { failures, cases, isOnEveryNode } = match;
   const identities = new Set(failures.map(({ cell }) => cell.identity));
@@ -81,7 +76,6 @@ export const nodeKeepsRevokedTokens = {
     component: 'node',
     codes: ['change-not-seen'],
     where: (testCase, view) => isAboutRevokedToken(testCase) && !isOnOtherDatabase(view, testCase),
-    // Only nodes that check tokens count for the title "Every node ...".
     comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
     facts: ({ failures }) => [
       ...failures.map((testCase) => lateChangeFact(testCase, 'token')),

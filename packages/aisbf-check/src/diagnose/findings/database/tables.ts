@@ -14,10 +14,6 @@ import { blockedCases } from '../effects.js';
 import { faultyNode } from '../match-queries.js';
 import { suggestSql } from '../next-commands.js';
 
-// Defines the findings for MySQL tables that are unusable, lose rows or have the wrong schema.
-// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
-
-/** Matches the shell comment at the end of a suggested command. */
 const TRAILING_COMMENT = /; # .*$/;
 
 /** Returns a shell command that prints the newest usage row, sends a chat, and prints the newest row again. */
@@ -49,7 +45,6 @@ export const databaseTableUnusable = {
     component: 'mysql',
     codes: ['table-unreadable'],
     when: ({ view }) => !isMysqlIntermittent(view),
-    // Lists the side effects of the failures. A side effect gets no finding of its own.
     explains: (match) => [
       ...match.cases.filter((testCase) => isNodesOwnError(testCase) || failedWith(testCase, 'query-failed')),
       ...blockedCases(match),
@@ -130,7 +125,6 @@ export const schemaBehind = {
       ...cases.filter((testCase) => hasCode(testCase, 'query-failed') || isErrorOfEveryNode(view, testCase)),
       ...userCasesIfNonePassed(view),
     ],
-    // A `factIfDefined` line is undefined if one of its values is missing.
     facts: ({ failures }) => [
       factIfDefined`missing: ${joinDistinct(failures, 'missing', '; ')}` ?? 'a query of the expected tables failed',
     ],

@@ -9,10 +9,6 @@ import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads, failu
 import { areAllAmongFailures } from '../match-queries.js';
 import { suggestHealthRequest } from '../next-commands.js';
 
-// Defines the findings for nodes with a different configuration, release or clock.
-// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
-// A finding without `detect` is detected by code elsewhere.
-
 const NO_MAJORITY_ADVICE =
   'Compare the configuration files of these nodes, or declare the right value (`consistency:` with `expect: equal`).';
 
@@ -35,7 +31,6 @@ const skewFacts = ({ failures }: Match) =>
     return factIfDefined`by the Date of its responses ${node ?? store} is ${describeSkew(testCase)} ${referenceClocks}`;
   });
 
-/** Returns the test cases that fail because a node belongs to another environment. */
 const effectsOfForeignNode = (match: Match): readonly JudgedCase[] => [
   ...failuresOfNodes(match),
   ...affectedBalancerChats(match, isFailedCase),
@@ -48,7 +43,6 @@ function rejectedIdentitiesFact({ cases }: Match): string | undefined {
   return factIfDefined`${nodeNames(probes)} rejects all ${probes.length} declared identities as unknown, global tokens and users alike; other nodes accept them`;
 }
 
-/** A neighbour is another environment, such as staging. It can be compared only if the cluster file gives it a `probe`. */
 function unprobedNeighboursFact({ view }: Match): string | undefined {
   const names = view.ctx.cluster.neighbours.filter(({ probe }) => probe === undefined).map(({ name }) => name);
   return factIf(names.length > 0, `${names.join(', ')} could not be compared: add neighbours[].probe`);
@@ -198,7 +192,6 @@ export const clockSkew = {
     codes: ['clock-skewed'],
     // The flag `tie` is set if the clocks disagree without a majority. The variant `tie` handles that case.
     where: (testCase) => !dataFlag(testCase, 'tie'),
-    // Each wrong clock gets its own finding.
     combine: false,
     facts: skewFacts,
     next: suggestHealthRequest,
@@ -254,6 +247,5 @@ export const releaseTooOld = {
   symptom: null,
   fix: 'harness',
   firstCheck: 'Update AISBF to have everything tested: aisbf-check supports {oldest} to {newest}.',
-  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['schema-behind'],
 } as const satisfies FindingDefinition;

@@ -24,9 +24,6 @@ import {
 import { areAllAmongFailures } from '../match-queries.js';
 import { suggestHealthRequest } from '../next-commands.js';
 
-// Defines the findings for nodes, or proxies in front of them, that return errors or wrong responses.
-// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
-
 /** True for the main test case of the health check. The additional test cases of that check have a name in `part`. */
 const isHealthProbe = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'node-health') && testCase.cell.part === undefined;
 
@@ -44,7 +41,6 @@ const failsEveryChat = (view: RunView, node = ''): boolean =>
 /** A completely broken node can still pass a few test cases by accident: at most 1 for every 10 failures. */
 const FAILURES_PER_ACCIDENTAL_PASS = 10;
 
-/** True if the node passes more test cases than it could by accident. */
 function isPartlyWorking({ cases }: Match): boolean {
   const relevantCases = cases.filter(showsWhetherNodeResponds);
   const passCount = relevantCases.filter(isPassedCase).length;
@@ -52,7 +48,6 @@ function isPartlyWorking({ cases }: Match): boolean {
   return passCount * FAILURES_PER_ACCIDENTAL_PASS > failureCount;
 }
 
-/** Returns the paths of the failed requests, without their query strings. */
 const requestPaths = ({ view, failures }: Match): readonly string[] =>
   distinctValues(failures, (testCase) => decisiveExchange(view, testCase)?.request.path.replace(/\?.*/, ''));
 
@@ -66,7 +61,6 @@ export const nodeUnhealthy = {
   firstCheck: 'Read the whole response of {suspect} to its health check, and its log at that moment.',
   detect: {
     component: 'node',
-    // The code `garbage` means a malformed response.
     codes: ['garbage', 'unexpected-status', 'internal-error', 'gateway-error', 'unexpected-content', 'too-slow'],
     where: isHealthProbe,
     when: ({ view, failures }) =>
@@ -74,7 +68,6 @@ export const nodeUnhealthy = {
         const isSpecificToNode = passesOnSomeNode(view, testCase) || hasOneNode(view);
         return isSpecificToNode && !isOnNodeWithoutAuth(view, testCase) && !isProxyError(view, testCase);
       }),
-    // Lists the side effects of the failures. A side effect gets no finding of its own.
     explains: (match) => [
       ...failuresOfNodes(match),
       ...chatsFailingWithNodes(match),
@@ -84,7 +77,6 @@ export const nodeUnhealthy = {
     facts({ view, cases }) {
       const failing = cases.filter(isFailedCase);
       return [
-        // The contract is this tool's description of the API of an AISBF release.
         factIfDefined`responses of ${nodeNames(failing)} do not match the contract: ${resultCodes(failing)}`,
         ...errorResponseFacts(view, failing),
       ];
@@ -95,7 +87,6 @@ export const nodeUnhealthy = {
     partly: {
       when: isPartlyWorking,
       next: ({ view, nodes: [node = ''] }) => healthLoopCommand(view, node),
-      // The report counts the failures among all test cases of the same checks.
       comparedWith: 'same-checks',
       title: '{suspect} returns malformed responses to some requests',
       firstCheck:
@@ -135,7 +126,6 @@ export const nodeCompletionsFail = {
     'one-provider': {
       when: ({ failures }) => distinctValues(failures, providerOf).length === 1,
       // With only one provider, the run cannot tell a broken node from a broken link to that provider.
-      // So the link is a rival suspect, and `aliased` says that both suspects fit the failures.
       attribution: 'aliased',
       rivals: ({ failures, suspects }) => [[...suspects, ...distinctValues(failures, providerOf).map(providerSuspect)]],
     },
@@ -155,7 +145,6 @@ export const nodeListingFails = {
   detect: {
     component: 'node',
     codes: ['unexpected-status', 'garbage'],
-    // `basis.author` is the component that produced the failing response.
     where: (testCase) => isOfCheck(testCase, 'node-models', 'same-inventory') && testCase.basis?.author === 'node',
     when(match) {
       const isRepeatable = match.failures.some((testCase) => failsRepeatedly(match.view, testCase));
@@ -189,7 +178,6 @@ export const nodeMisdeliversResponses = {
   },
   detect: {
     component: 'node',
-    // One of several concurrent requests got the response that belongs to another one.
     codes: ['anothers-answer'],
     where: ({ cell }) => cell.part === 'concurrent',
     // Such a node may also store a wrong response in the shared cache, or return a wrong response from the cache.

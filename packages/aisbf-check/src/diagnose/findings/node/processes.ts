@@ -27,23 +27,17 @@ import { affectedBalancerChats, casesServedByNodes, effectsOfLostRequests } from
 import { someFailureHasData } from '../match-queries.js';
 import { suggestDoctor } from '../next-commands.js';
 
-// Defines the findings for nodes with several worker processes, and for declared nodes that are really one process.
-// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
-
 const MAX_PROCESS_FACTS = 5;
 
 const processFacts = ({ failures }: Match): readonly string[] => firstDistinctLines(MAX_PROCESS_FACTS, reasonsOf(failures));
 
-/** True if some identical requests get server errors. The field `differsIn` says how the workers of a node differ. */
 const differsInErrors = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'differsIn', 'errors');
 
-/** These patterns of failure depend on the time or on the load. */
 const TIME_AND_LOAD_PATTERNS: readonly (PatternName | undefined)[] = ['outages', 'stopped', 'by-load', 'by-rate'];
 
 /** True if the errors depend on the time, the load or a store, and so not on which worker takes the request. */
 function hasOtherCause(view: RunView, testCase: JudgedCase): boolean {
   if (TIME_AND_LOAD_PATTERNS.includes(nodePatternOf(view, testCase))) return true;
-  // Look for failures on the link from this node to MySQL or Redis. The `site` of such failures lists the 2 ends of the link.
   const failureOrigins = failureOriginsIn(requestSeriesOfRun(view));
   return failureOrigins.some(({ site: [from, to] }) => from.id === testCase.cell.node && to?.kind === 'store');
 }
@@ -63,7 +57,6 @@ const unknownTokensOf = (match: Match): readonly JudgedCase[] => [
   ...match.cases.filter((testCase) => isEffectOfOtherDatabase(match.view, testCase)),
 ];
 
-/** Returns the test cases that fail because the workers of a node behave differently. */
 function effectsOfDifferentWorkers(match: Match): readonly JudgedCase[] {
   const { cases } = match;
   const comparisons = cases.filter((testCase) => isOfCheck(testCase, 'same-inventory', 'same-version', 'consistency', 'node-models'));
@@ -75,7 +68,6 @@ function effectsOfDifferentWorkers(match: Match): readonly JudgedCase[] {
   ];
 }
 
-/** Returns a function that writes one line of evidence for each failure: "3 of 20 responses <description>". */
 const shareOfResponses =
   (description: string) =>
   ({ failures }: Match) =>
@@ -161,7 +153,6 @@ export const nodeWorkersDiffer = {
   symptom: 'change-not-visible',
   fix: 'infrastructure',
   firstCheck: 'List the processes that serve the address of {suspects}, and compare their start times and start logs.',
-  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['node-has-several-processes'],
   detect: {
     component: 'node',
@@ -170,7 +161,6 @@ export const nodeWorkersDiffer = {
     explains: effectsOfDifferentWorkers,
     facts: shareOfResponses("that depend on a user's token reject it as unknown; the same token is accepted in the others"),
     next: ({ view, nodes: [node = ''] }) => tokenLoopCommand(view, node),
-    // The report counts the failures among all test cases of the same checks.
     comparedWith: 'same-checks',
   },
   variants: {

@@ -1,10 +1,6 @@
 import type { FindingDefinition } from '../definition.js';
 import { ENDPOINT_CHECK, providerCallsTitle } from './wording.js';
 
-// Defines the findings for model providers that fail always or intermittently, or return malformed responses.
-// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
-// The diagnosis may also pick one of a finding's `variants`, which overrides some fields.
-
 const LINK_ADVICE =
   'From the machine of {node}, connect to the endpoint of {provider} twenty times: name lookup, route, proxy. If all succeed, look at its status page.';
 
@@ -14,7 +10,6 @@ const CAUSES_OF_FAILED_CALLS = [
   { cause: 'Its endpoint or type is configured wrongly', check: "compare them with the provider's documentation" },
 ] as const;
 
-/** The variant for failures whose error can be named in the title. */
 const NAMED_ERROR_VARIANT = { title: providerCallsTitle('fail with {error}'), likely: CAUSES_OF_FAILED_CALLS } as const;
 
 export const providerDown = {
@@ -50,7 +45,6 @@ export const providerDown = {
   adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;
 
-/** A provider fails, but its rotations still work. A rotation is a route that spreads chats over several providers, its members. */
 export const providerDownCovered = {
   id: 'provider-down-covered',
   title: providerCallsTitle('fail; rotations have a healthy member'),
@@ -87,7 +81,6 @@ export const providerIntermittent = {
   fix: 'route-policy',
   likely: CAUSES_OF_SOME_FAILED_CALLS,
   firstCheck: 'Count the errors of {suspect} in the logs of all nodes, and compare their times with its status page.',
-  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['node-cannot-reach-provider', 'node-disabled-provider', 'provider-down', 'provider-down-covered', 'node-drops-connections'],
   variants: {
     stopped: { title: 'Calls to provider {suspect} began to fail during the run', likely: CAUSES_OF_FAILED_CALLS },

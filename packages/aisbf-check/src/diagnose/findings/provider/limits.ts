@@ -1,9 +1,5 @@
 import type { FindingDefinition } from '../definition.js';
 
-// Defines the findings for model providers that exceed a latency or cost limit.
-// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
-// The diagnosis may also pick one of a finding's `variants`, which overrides some fields.
-
 export const providerSlow = {
   id: 'provider-slow',
   title: 'Provider {suspect} responds too slowly on every node',
@@ -15,7 +11,6 @@ export const providerSlow = {
   layer: 'provider',
   symptom: null,
   fix: 'route-policy',
-  // A rotation is an AISBF route that spreads chats over several providers, its members.
   firstCheck: "Time one request to the provider's endpoint itself; give its rotations a faster first member.",
   variants: {
     'blocks-nodes': {

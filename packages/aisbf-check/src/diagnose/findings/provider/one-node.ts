@@ -1,9 +1,5 @@
 import type { FindingDefinition } from '../definition.js';
 
-// Defines the findings for model providers that fail, or are disabled, on one node only.
-// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
-// The diagnosis may also pick one of a finding's `variants`, which overrides some fields.
-
 export const nodeCannotReachProvider = {
   id: 'node-cannot-reach-provider',
   title: 'Provider {provider} fails through {node} only',

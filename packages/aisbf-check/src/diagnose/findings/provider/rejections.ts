@@ -1,10 +1,6 @@
 import type { FindingDefinition } from '../definition.js';
 import { providerCallsTitle } from './wording.js';
 
-// Defines the findings for model providers that reject calls, or that the nodes refuse to call.
-// This file holds only texts and classification. The diagnosis detects each problem elsewhere, and fills in the {placeholders}.
-// The diagnosis may also pick one of a finding's `variants`, which overrides some fields.
-
 export const providerRateLimits = {
   id: 'provider-rate-limits',
   title: {
@@ -22,7 +18,6 @@ export const providerRateLimits = {
       check: "its log has the rejections, and the provider's has none",
     },
   ],
-  // A rotation is an AISBF route that spreads chats over several providers, its members.
   firstCheck: "Look at the provider's quota, and spread the load over other members of the rotations.",
 } as const satisfies FindingDefinition;
 
@@ -101,7 +96,6 @@ export const providerUnavailable = {
   fix: 'route-policy',
   firstCheck: 'Open the providers page of the dashboard: is {suspect} switched off, over a usage limit, or in cooldown?',
   variants: {
-    // An operator has disabled the provider manually.
     hand: {
       title: 'Provider {suspect} is switched off by hand on every node',
       firstCheck: 'Switch {suspect} on again in the dashboard, or take it out of the routes and rotations that name it.',

@@ -15,9 +15,6 @@ import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-
 import type { Explanation, FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases, casesServedByNodes, effectsOfLostRequests } from '../effects.js';
 
-// Defines the findings for large requests that are refused, and for response bodies that are corrupted, truncated or endless.
-// A finding's `detect` selects the failed test cases that show the problem. Its `variants` override some fields in special cases.
-
 const NODE_LIMIT_ADVICE =
   'Look for a limit on request bodies in front of the nodes, or lower entry.maxBodyBytes: {declared} bytes are declared.';
 
@@ -31,7 +28,6 @@ function sizeFacts({ failures }: Match): readonly (string | undefined)[] {
   ];
 }
 
-/** Returns a predicate that is true if the response behind the first failure has this HTTP status. */
 const isRefusedWith =
   (status: number) =>
   ({ failures: [firstFailure] }: Match): boolean =>
@@ -43,7 +39,6 @@ const endlessResponses = ({ view: { cells: allTestCases } }: Match): readonly Ju
 
 const MAX_QUOTED_MESSAGES = 3;
 
-/** The evidence and the next command for responses that never end, from a node or from the balancer. */
 const endlessEvidence: Explanation = {
   facts({ failures }) {
     const messages = failures.map((testCase) => dataString(testCase, 'message'));
@@ -52,7 +47,6 @@ const endlessEvidence: Explanation = {
   next({ view, failures }) {
     const { seen: observationsByKey } = view;
     const requests = failures.flatMap(({ verdict }) => {
-      // `verdict.evidence` lists the keys of the requests behind a result.
       const [firstRequestKey = ''] = verdict.evidence;
       const { question: request } = observationsByKey.get(firstRequestKey) ?? {};
       return request ?? [];
@@ -61,7 +55,6 @@ const endlessEvidence: Explanation = {
     const getRequest = requests.find((request) => request.kind === 'http' && request.method === 'GET');
     return getRequest?.kind === 'http' ? responseLengthCommand(view, getRequest) : undefined;
   },
-  // The report counts the failures among all test cases of the same checks.
   comparedWith: 'same-checks',
 };
 
@@ -98,7 +91,7 @@ export const requestSizeLimited = {
         component: 'node',
         codes: ['size-refused'],
         onNodes: 'some',
-        // Lists the side effects. The balancer sends only some requests to such a node, so the balancer's size tests may be inconclusive.
+        // The balancer sends only some requests to such a node, so its size tests may be inconclusive.
         explains: (match) => allSizeCases(match).filter((testCase) => !hasNode(testCase) && !hasCode(testCase, 'size-refused')),
         facts: sizeFacts,
         comparedWith: 'same-checks',
@@ -110,7 +103,6 @@ export const requestSizeLimited = {
       firstCheck: NODE_LIMIT_ADVICE,
       detect: { component: 'node', codes: ['size-refused'], onNodes: 'all', explains: allSizeCases, facts: sizeFacts },
     },
-    // The next 2 variants replace only `firstCheck`, whichever `detect` matched.
     'no-buffer': {
       refinesWhen: isRefusedWith(500),
       firstCheck:
@@ -149,7 +141,6 @@ export const responsesCorrupted = {
       detect: {
         component: 'node',
         codes: ['truncated'],
-        // The code `garbage` means a malformed response.
         explains: (match) => [...match.cases.filter(failsWith('garbage')), ...affectedBalancerChats(match, failsWith('garbage'))],
       },
     },
@@ -204,7 +195,6 @@ export const responsesWithoutEnd = {
   detect: {
     component: 'node',
     codes: ['too-long'],
-    // `attributed` means that no other suspect fits the failures.
     attribution: 'attributed',
     explains: (match) => [...endlessResponses(match), ...blockedCases(match), ...affectedBalancerReads(match)],
     ...endlessEvidence,
@@ -236,7 +226,6 @@ export const nodeLongResponsesStall = {
   fix: 'infrastructure',
   firstCheck:
     'From here, ping {suspects} with full packets that may not be fragmented (`ping -M do -s 1472 HOST`), then compare the MTU of every hop: VPN, overlay network, tunnel. If they are cut instead, look for a full disk or buffer of the proxy in front.',
-  // The diagnosis prefers this finding to the listed ones, if they explain the same failures.
   outranks: ['node-drops-connections'],
   detect: {
     component: 'node',

@@ -9,20 +9,12 @@ import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-
 import type { FindingDefinition, Match } from '../definition.js';
 import { suggestResendingChat } from '../next-commands.js';
 
-// Defines the findings for streamed responses that are buffered or truncated.
-// `detect` selects failed test cases (`codes`, `where`) and groups them by `component`. A group that satisfies `when` is a match, and becomes
-// a finding. `explains` lists the test cases that are only its effects, `facts` its evidence, and `next` a command for the user to run.
-// `joinDistinct` reads a named field from the data of a test result, and `testCase.cell` says what was tested.
-
-/** The number of streams that a finding describes as examples. */
 const MAX_BALANCER_EXAMPLES = 1;
 const MAX_NODE_EXAMPLES = 3;
 
-/** True if the same stream works when it is requested from the nodes directly. */
 const isCausedByBalancer = (testCase: JudgedCase, view: RunView): boolean =>
   passesOnSomeNode(view, testCase) && !failsDirectlyToo(view, testCase);
 
-/** Returns the test cases in which the balancer only relays the failure of a node. */
 function relayedByBalancer(view: RunView, hasSameFailure: (testCase: JudgedCase) => boolean): readonly JudgedCase[] {
   const { cells: allTestCases } = view;
   return allTestCases.filter((testCase) => isThroughBalancer(testCase) && hasSameFailure(testCase) && failsDirectlyToo(view, testCase));
@@ -37,7 +29,6 @@ function describeTruncatedStream(view: RunView, testCase: JudgedCase): string {
   return `a stream ended after ${arrivalsMs.length} chunks and ${Math.round(arrivalsMs.at(-1) ?? 0)} ms, before it was complete`;
 }
 
-/** Describes the same stream from one node that completes it, for comparison. */
 function describeCompleteStream({ view, failures }: Match): readonly string[] {
   const passingCases = failures.flatMap((testCase) => sameCaseOnEachNode(view, testCase).find(isPassedCase) ?? []);
   const descriptions = passingCases.map(

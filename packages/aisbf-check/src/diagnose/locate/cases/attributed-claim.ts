@@ -16,16 +16,12 @@ import type { Claim } from '../../rule.js';
 import type { Attribution } from './attribution.js';
 import { mayBeChance } from './observations.js';
 
-// Turns an attribution, the statistically most likely cause of some failures, into a finding with texts and evidence.
-// An attribution blames some suspects (`culprits`) for some test cases (`cells`). A suspect has a kind (`factor`: node) and a name (`level`: aisbf-2).
-
 const factorsOf = (suspects: readonly Suspect[]): readonly FactorName[] => unique(suspects.map(({ factor }) => factor));
 
 /** Formats suspects for a sentence, such as `nodes a, b with route quick`. Several suspects of one factor are a group that fails together. */
 function formatSuspects(suspects: readonly Suspect[]): string {
   const parts = factorsOf(suspects).map((factor) => {
     const levels = suspects.filter((suspect) => suspect.factor === factor).map(({ level }) => level);
-    // Shortens a long list to "a and 3 others".
     const names = joinNamesShort(levels);
     // The name of an entry, `balancer`, needs no noun before it.
     if (factor === 'entry') return names;
@@ -35,10 +31,7 @@ function formatSuspects(suspects: readonly Suspect[]): string {
   return parts.join(' with ');
 }
 
-/**
- * A "pair" is a cause that combines 2 factors, such as a node and a route. The first factor selects the text variant of the finding.
- * The default text is about nodes. A vantage is a machine that sent the requests.
- */
+/** The first factor of a pair selects the variant. The default text is about nodes. */
 const PAIR_VARIANTS = {
   node: undefined,
   identity: 'identity',
@@ -47,7 +40,6 @@ const PAIR_VARIANTS = {
   entry: undefined,
   vantage: 'vantage',
 } as const;
-/** The text variants for a pair that is tied with a rival, which is another cause that explains the same failures. */
 const TIED_PAIR_VARIANTS = {
   node: 'tied',
   identity: 'identity-tied',
@@ -67,10 +59,8 @@ function experimentFor(pair: readonly Suspect[], rival: readonly Suspect[]) {
   return { factor, kept: formatSuspects(kept), changed: formatSuspects(changed) };
 }
 
-/** Returns the finding for culprits of 1 or 2 factors. */
 function correlationFinding({ culprits, rivals }: Attribution, factor: (typeof countedFactors)[number]): NamedFinding {
   const isPair = factorsOf(culprits).length > 1;
-  // A phrase such as "on aisbf-3 as admin".
   const location = suspectsLocationPhrase(culprits);
   const [firstRival] = rivals;
   if (firstRival === undefined)
@@ -121,10 +111,7 @@ function areServerErrors(view: RunView, { cells }: Attribution): boolean {
   return failures.length > 0 && errorResponsesOf(view, failures).filter(isBareServerError).length === failures.length;
 }
 
-/**
- * Adds a provider as a rival if only routes are blamed and all their failures used that provider. The route and the provider are then
- * indistinguishable (`aliased`). The provider is not added if it is known to have completed a chat.
- */
+/** If all failures of the blamed routes used one provider that completed no chat, the run cannot tell the routes from that provider. */
 function withConfoundedProvider(view: RunView, attribution: Attribution): Attribution {
   const { culprits, cells, rivals, kind } = attribution;
   if (culprits.length === 0 || culprits.some(({ factor }) => factor !== 'route')) return attribution;
@@ -138,7 +125,6 @@ function withConfoundedProvider(view: RunView, attribution: Attribution): Attrib
   return { ...attribution, kind: kind === 'attributed' ? 'aliased' : kind, rivals: [...rivals, [providerSuspect(provider)]] };
 }
 
-/** Chooses the finding by the kind of the first culprit. */
 function findingOf(attribution: Attribution): NamedFinding {
   const checks = summarizeChecks(failedChecksOf(attribution));
   if (attribution.kind === 'everything')
@@ -181,7 +167,6 @@ const describePossiblyAffected = ({ doubtful }: Attribution): readonly string[] 
 
 const RULE = 'attribution';
 
-/** True if a claim (a proposed finding) comes from the statistical attribution, and not from a hand-written rule. */
 export const isAttributed = ({ rule }: Claim): boolean => rule === RULE;
 
 /** Converts a statistical attribution to a claim, so that it is counted, waived and reported like the claims of rules. */
@@ -194,7 +179,6 @@ export function attributedClaim(view: RunView, initialAttribution: Attribution):
     facts: [
       describeCodes(attribution),
       ...definiteReasonsOf(attribution),
-      // Quotes the error messages of the failed responses.
       ...errorResponseFacts(view, attribution.cells),
       ...describeRepeats(attribution),
       ...describePossiblyAffected(attribution),

@@ -9,9 +9,6 @@ import { type Located, type LocatedCause, locate } from '../locate.js';
 import { type ComparedFactor, isBlockedByCooldown, isFailure, mayBeChance, observationsOf } from './observations.js';
 import { componentsOf, isComponent, WHOLE_CLUSTER_SUSPECT } from './suspect-components.js';
 
-// Applies the statistical engine (`locate`) to the failed test cases that no hand-written rule explains, and merges the causes that it finds.
-// A suspect is a component with a kind (`factor`, such as node) and a name (`level`, such as aisbf-2). A store is MySQL or Redis.
-
 /** The statistically most likely cause of some failures that no rule explains. */
 export interface Attribution {
   /**
@@ -19,13 +16,10 @@ export interface Attribution {
    * With `everything`, all requests fail. With `unattributed`, no cause was found.
    */
   readonly kind: 'attributed' | 'aliased' | 'ambiguous' | 'everything' | 'unattributed';
-  /** The suspects that are blamed. */
   readonly culprits: readonly Suspect[];
-  /** Other sets of suspects that could explain the same failures. */
   readonly rivals: readonly (readonly Suspect[])[];
   /** The suspects whose membership in a failing group is uncertain. */
   readonly doubtful: readonly Suspect[];
-  /** The failed test cases that the cause explains. */
   readonly cells: readonly JudgedCase[];
 }
 
@@ -68,7 +62,6 @@ const isEverything = (suspects: readonly Suspect[]): boolean => suspects.some(({
 /** The lowest failure rate that counts as "everything fails". Below it, failures without a component stay unattributed. */
 const MIN_TOTAL_FAILURE_RATE = 0.95;
 
-/** Converts a cause that the engine located into an attribution to components of the cluster. */
 function attributionOf(located: Located<ComparedFactor>, cells: readonly JudgedCase[], storesOf: StoresOf): Attribution {
   const { kind, doubtful, rate } = located;
   const suspectsOf = (cause: LocatedCause<ComparedFactor>): readonly Suspect[] => componentsOf(cause, cells, storesOf);
@@ -108,7 +101,6 @@ export function mergeBySuspects(attributions: readonly Attribution[]): readonly 
   return [...bySuspects.values()];
 }
 
-/** Replaces attributions that together name every node with one attribution to "everything". */
 function mergeAllNodes(attributions: readonly Attribution[], nodes: ReadonlySet<string>): readonly Attribution[] {
   const nodeAttributions = attributions.filter(({ culprits }) => culprits.every(({ factor }) => factor === 'node'));
   const blamedNodes = new Set(nodeAttributions.flatMap(({ culprits }) => culprits.map(({ level }) => level)));
@@ -129,7 +121,6 @@ function withSameResponses(found: readonly Attribution[], cases: readonly Judged
   const attributedCases = new Set(found.flatMap((one) => one.cells));
   const unattributedByResponse = groupedBy(
     cases.filter((testCase) => isFailure(testCase) && !attributedCases.has(testCase)),
-    // The first entry of `evidence` is the key of the request that decided the result.
     ({ verdict }) => verdict.evidence[0],
   );
   return found.map((attribution) => ({
@@ -141,12 +132,9 @@ function withSameResponses(found: readonly Attribution[], cases: readonly Judged
   }));
 }
 
-/** The factors by which the statistical engine compares test cases. */
 export const CASE_COMPARISON_OPTIONS: LocateOptions<ComparedFactor> = {
   factors: [...countedFactors, 'store', 'check'],
-  // Several nodes may fail as a group.
   grouped: 'node',
-  // A check cannot be a cause. It only limits where a cause is visible.
   scope: 'check',
 };
 
@@ -165,7 +153,6 @@ function mergeStoresWithNodes(attributions: readonly Attribution[], storesOf: St
     if (nodes.size === 1) continue;
     const hasSeveralNodes = nodes.size > 1;
     const storeName = store.culprits[0]?.level;
-    // `byCheck` lists the stores that the check itself needs, apart from the lookup of a token.
     const needsStore = (testCase: JudgedCase): boolean => storesOf(testCase).byCheck.some((name) => name === storeName);
     const failsOnlyAtStore = ({ cells }: Attribution): boolean => cells.every(needsStore);
     const nodeAttributions = result
@@ -181,11 +168,7 @@ function mergeStoresWithNodes(attributions: readonly Attribution[], storesOf: St
   return result;
 }
 
-/**
- * Merges a failing provider into a failing identity, if only that identity uses the provider.
- *
- * @param cases all compared test cases, including those that passed
- */
+/** Merges a failing provider into a failing identity, if only that identity uses the provider. `cases` includes those that passed. */
 function mergePrivateProviders(attributions: readonly Attribution[], cases: readonly JudgedCase[]): readonly Attribution[] {
   const result = [...attributions];
   for (const attribution of attributions) {
@@ -205,12 +188,7 @@ function mergePrivateProviders(attributions: readonly Attribution[], cases: read
   return result;
 }
 
-/**
- * Finds what the failed test cases have in common, by comparing them with those that passed. Returns one attribution for each cause,
- * however many checks it affects. Failures without a cause come last, as `unattributed`.
- *
- * @param storesOf returns the shared stores that a test case needs (default: none)
- */
+/** Returns one attribution for each cause, however many checks it affects. Failures without a cause come last, as `unattributed`. */
 export function attributeRemainder(
   cases: readonly JudgedCase[],
   storesOf: StoresOf = () => ({ byCheck: [], byToken: [] }),

@@ -18,10 +18,6 @@ import type { StoresOf } from '../../facts/needed-stores.js';
 import { possibleServingProviders, selfIdentifyingProviders } from '../../facts/served-provider.js';
 import type { LevelExposure, Observation } from '../observation.js';
 
-// Converts test results into observations, the input of the statistical search for causes. An observation says that `failed` out of `of`
-// requests failed, and which components those requests passed through (`met`). A component has a kind (`factor`, such as node) and a name
-// (`level`, such as aisbf-2). `dataNumber`, `dataObject` and `dataString` read a named field from the data of a test result.
-
 /** The factors by which test cases are compared: the components on their path, and the check, because a cause may affect only one check. */
 export type ComparedFactor = (typeof countedFactors)[number] | 'store' | 'check';
 
@@ -30,20 +26,18 @@ interface Counts {
   readonly of: number;
 }
 
-/** Reads request counts from result data. Checks report their failures under either `failed` or `lost`. */
+/** Checks report their failures under either `failed` or `lost`. */
 const countsIn = (entry: Json): Counts => ({
   failed: Math.max(numberAtKey(entry, 'failed'), numberAtKey(entry, 'lost')),
   of: numberAtKey(entry, 'of'),
 });
 
-/** The context that is needed to find the components on the path of a test case. */
 interface Paths {
   readonly storesOf: StoresOf;
-  /** The providers that identify themselves in all their completions. */
   readonly selfIdentifying: ReadonlySet<string>;
 }
 
-/** Returns the nodes that a test case involves. A read from the shared cache also involves the node that wrote the entry. */
+/** A read from the shared cache also involves the node that wrote the entry. */
 function involvedNodes(testCase: JudgedCase, node: string | undefined): readonly string[] {
   const writer = dataString(testCase, 'writer');
   return node !== undefined ? [node] : unique([...levelsOf(testCase, 'node'), ...(writer === undefined ? [] : [writer])]);
@@ -59,14 +53,13 @@ function involvedLevels(
   return factor === 'provider' ? possibleServingProviders(testCase, selfIdentifying) : unique(levelsOf(testCase, factor));
 }
 
-/** Returns the components that a test case passed through. If several of one kind are possible, each gets an equal probability (`share`). */
+/** If several components of one kind are possible, each gets an equal share. */
 function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Paths): readonly LevelExposure<ComparedFactor>[] {
   const levels = countedFactors.flatMap((factor) => {
     const factorLevels = involvedLevels(testCase, factor, node, paths);
     return factorLevels.map((level) => ({ factor, level, share: 1 / factorLevels.length }));
   });
   const { check, part = '' } = testCase.cell;
-  // The stores (MySQL, Redis) that the check itself needs, and the stores in which the node looks up the token.
   const { byCheck: checkStores, byToken: tokenStores } = paths.storesOf(testCase);
   return [
     ...levels,
@@ -77,13 +70,12 @@ function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Path
   ];
 }
 
-/** True if the request went through a balancer that does not name the node it chose. */
 const hasUnknownNode = (testCase: JudgedCase): boolean => testCase.cell.entry === 'balancer' && servingNodeOf(testCase) === undefined;
 
 /** A single request can fail with these result codes by chance. */
 const CHANCE_CODES: readonly ResultCode[] = [
   'no-answer',
-  'garbage', // A malformed response.
+  'garbage',
   'unexpected-status',
   'unexpected-content',
   'refused',
@@ -102,11 +94,7 @@ export const mayBeChance = (testCase: JudgedCase): boolean =>
 /** A failure that cannot be random counts as this many failed requests. */
 const CERTAIN_FAILURE_WEIGHT = 3;
 
-/**
- * Converts a test case to observations. It uses the request counts of the result if there are any, per node if possible.
- *
- * @param unknown `['node']` if any node may have served the requests, otherwise empty
- */
+/** `unknown` is `['node']` if any node may have served the requests. */
 function toObservations(testCase: JudgedCase, unknown: readonly 'node'[], paths: Paths): readonly Observation<ComparedFactor>[] {
   // Counts are ignored if they contradict the result. For example, a test case that passed may have counted expected rejections.
   const matchesResult = (counts: readonly Counts[]): boolean => {
@@ -141,13 +129,10 @@ const isSkippedAsSlow = (testCase: JudgedCase): boolean => dataString(testCase, 
 const impliesFailure = (testCase: JudgedCase): boolean =>
   isStoreFailure(testCase) || isBlockedByCooldown(testCase) || isSkippedAsSlow(testCase);
 
-/** True if the test case failed or implies a failure, so that the search must find a cause for it. */
 export const isFailure = (testCase: JudgedCase): boolean => hasFailed(testCase) || impliesFailure(testCase);
 
-/** True if the test case is evidence for or against a component. */
 export const isInformativeCase = (testCase: JudgedCase): boolean => isConclusive(testCase) || impliesFailure(testCase);
 
-/** Converts test cases to the input of the statistical engine: failure counts by factor level, each paired with its test case. */
 export function observationsOf(
   cases: readonly JudgedCase[],
   storesOf: StoresOf,

@@ -14,9 +14,6 @@ import { neededStores } from '../../facts/needed-stores.js';
 import { type Attribution, attributeRemainder, mergeBySuspects } from './attribution.js';
 import { isBlockedByCooldown, isFailure, isInformativeCase } from './observations.js';
 
-// Finds causes for the "remainder": the failures that no hand-written rule explains. The result is a list of attributions. Each blames
-// `culprits` (a kind, `factor`, and a name, `level`), lists alternative suspects (`rivals`), and holds the explained test cases (`cells`).
-
 /** Returns the unexplained test cases of each check that has an unexplained failure. Passed test cases are included for comparison. */
 export function unexplainedCasesOf({ cells: testCases }: RunView, explained: ReadonlySet<CaseId>): readonly JudgedCase[] {
   const unexplained = testCases.filter(({ id }) => !explained.has(id));
@@ -26,7 +23,7 @@ export function unexplainedCasesOf({ cells: testCases }: RunView, explained: Rea
 
 /** True if an attribution is worth reporting although its test cases are only inconclusive. */
 function isWorthReporting({ kind, culprits, rivals, cells: testCases }: Attribution): boolean {
-  // AISBF suspends a failing provider for a while (cooldown). That is reported only if every possible cause involves a node.
+  // A cooldown is reported only if every possible cause involves a node.
   if (testCases.every(isBlockedByCooldown))
     return [culprits, ...rivals].every((suspects) => suspects.some(({ factor }) => factor === 'node'));
   // The other inconclusive test cases, such as a failed query, are reported only if MySQL or Redis is certainly the cause.
@@ -53,7 +50,6 @@ function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly A
   return [{ kind: 'attributed', culprits: [{ factor: 'store', level: 'mysql' }], rivals: [], doubtful: [], cells: errors }];
 }
 
-/** Finds the most likely causes of the failures that no rule explains. */
 export function attributionsOf(view: RunView, explained: ReadonlySet<CaseId>): readonly Attribution[] {
   const remainder = unexplainedCasesOf(view, explained);
   if (remainder.length === 0) return [];

@@ -4,10 +4,6 @@ import type { Suspect } from '../../../model/finding.js';
 import type { StoresOf } from '../../facts/needed-stores.js';
 import type { ComparedFactor } from './observations.js';
 
-// Decides which components of the cluster are the suspects for a statistically located cause. Causes and suspects both consist of a kind (`factor`,
-// such as node) and a name (`level`, such as aisbf-2). The factor `entry` is how a request entered the cluster: `direct` or `balancer`.
-
-/** The suspect that stands for the whole cluster. */
 export const WHOLE_CLUSTER_SUSPECT: Suspect = { factor: 'everything', level: '*' };
 
 const balancer: Suspect = { factor: 'entry', level: 'balancer' };
@@ -20,9 +16,7 @@ export const isComponent = ({ factor, level }: Levels[number]): boolean =>
 
 const allUseBalancer = (cases: readonly JudgedCase[]): boolean => cases.length > 0 && cases.every(({ cell }) => cell.entry === 'balancer');
 
-/** Returns the single node, balancer, provider or store that all these test cases depend on, if there is one. */
 function sharedComponentOf(cases: readonly JudgedCase[], storesOf: StoresOf): Suspect | undefined {
-  /** Returns a suspect if every test case has exactly one level of the factor, and it is the same level. */
   const sharedSuspect = (factor: Suspect['factor'], levelsOf: (testCase: JudgedCase) => readonly string[]): Suspect | undefined => {
     const levelLists = cases.map((testCase) => levelsOf(testCase));
     if (levelLists.some((levels) => levels.length !== 1)) return undefined;
@@ -41,10 +35,7 @@ function sharedComponentOf(cases: readonly JudgedCase[], storesOf: StoresOf): Su
   );
 }
 
-/**
- * Translates a cause from the statistical engine into suspects. If the cause is a node with a store (MySQL or Redis), only the node is blamed,
- * because the store works for the other nodes. If the cause names no component, a component that all the test cases share is blamed.
- */
+/** Of a node with a store, only the node is blamed, because the store works for the other nodes. */
 export function componentsOf(cause: Levels, cases: readonly JudgedCase[], storesOf: StoresOf): readonly Suspect[] {
   const componentLevels = cause.filter(isComponent);
   const hasNode = componentLevels.some(({ factor }) => factor === 'node');
