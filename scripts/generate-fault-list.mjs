@@ -1,9 +1,9 @@
-// Part of `scripts/generate.mjs`: lists the faults that have a file in packages/lab/src/faults, in the order of docs/faults.md.
+// Part of `scripts/generate.mjs`: lists the faults that have a file in packages/lab/src/faults, in the order of docs/reference/faults.md.
 import { readdirSync, readFileSync } from 'node:fs';
 import { path, writeGenerated } from './generated.mjs';
 
 const FOLDER = 'packages/lab/src/faults';
-const PAGE = 'docs/faults.md';
+const PAGE = 'docs/reference/faults.md';
 
 const documented = [...readFileSync(path(PAGE), 'utf8').matchAll(/^\| `([a-z0-9-]+)[:`]/gm)].map(([, id]) => id);
 

@@ -11,7 +11,7 @@ const CORE = 'packages/aisbf-check/src';
 const GENERATORS = {
   'generate-findings': [`${CORE}/diagnose/findings`, `${CORE}/report/words.ts`, 'docs/index/findings.md'],
   'generate-check-index': [`${CORE}/checks`, `${CORE}/run/vitest/check-names.ts`, 'docs/index/checks.md'],
-  'generate-fault-list': ['docs/faults.md', 'packages/lab/src/faults'],
+  'generate-fault-list': ['docs/reference/faults.md', 'packages/lab/src/faults'],
   'generate-fault-traces': ['fixtures/corpus', 'packages/lab/src/reproduce/fault-traces.ts'],
 };
 

@@ -91,8 +91,8 @@ test('reports rejected credentials only for the account that they belong to', { 
   expect(by(all, 'mysql-canary')).toMatchObject({ state: 'ok' });
 });
 
-test('the suggested grants match docs/grants.md', () => {
-  const page = readFileSync(new URL('../../docs/grants.md', import.meta.url), 'utf8').replaceAll(/\s+/g, ' ');
+test('the suggested grants match docs/reference/grants.md', () => {
+  const page = readFileSync(new URL('../../docs/reference/grants.md', import.meta.url), 'utf8').replaceAll(/\s+/g, ' ');
   const contract = contractFor('aisbf-0.99', '0.99.87');
   const reader = [...readGrants(contract, 'aisbf', 'check_reader'), trafficGrant('aisbf', 'check_reader')];
   for (const line of [...reader, ...writeGrants('aisbf', 'check_writer')]) expect(page).toContain(line);

@@ -12,10 +12,8 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const read = (name: string): string => readFileSync(`${root}${name}`, 'utf8');
 const pages = [
   'README.md',
-  ...readdirSync(`${root}docs`)
-    .filter((name) => name.endsWith('.md'))
-    .map((name) => `docs/${name}`),
-];
+  ...['docs', 'docs/reference', 'docs/internals'].flatMap((folder) => readdirSync(`${root}${folder}`).map((name) => `${folder}/${name}`)),
+].filter((name) => name.endsWith('.md'));
 
 interface Shown {
   readonly page: string;
@@ -70,11 +68,11 @@ describe('the commands in the pages', () => {
 });
 
 test('the playbook has a row for each symptom, with a command, its findings and a fault that shows it', () => {
-  const table = read('docs/playbook.md');
-  const faults = read('docs/faults.md');
+  const table = read('docs/reference/playbook.md');
+  const faults = read('docs/reference/faults.md');
   for (const [name, symptom] of Object.entries(SYMPTOM_WORDS)) {
     const row = table.split('\n').find((line) => line.startsWith(`| ${symptom} |`));
-    const findings = [...(row ?? '').matchAll(/\]\(findings\/([a-z-]+)\.md\)/g)].map(([, id = '']) => id);
+    const findings = [...(row ?? '').matchAll(/\]\(\.\.\/findings\/([a-z-]+)\.md\)/g)].map(([, id = '']) => id);
     expect(findings.length).toBeGreaterThan(1);
     for (const id of findings) expect(definitionOf(id).symptom).toBe(name);
     const [, fault = ''] = /--fault ([a-z-]+)/.exec(row ?? '') ?? [];

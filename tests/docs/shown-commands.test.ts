@@ -42,34 +42,37 @@ describe('a command shown in a page', () => {
   });
 });
 
-describe.skipIf(lacking.length > 0).each(['docs/playbook.md', 'docs/fleet.md', 'README.md'])('%s shows what its commands print', (name) => {
-  const file = fileURLToPath(new URL(`../../${name}`, import.meta.url));
-  const page = readFileSync(file, 'utf8');
-  const shown = shownCommands(page);
-  const labOf = ({ inLab, faults, contract }: ShownCommand) =>
-    inLab ? `in a lab of ${contract} with ${faults.join(' and ') || 'no fault'}` : 'by itself';
-  const outputs = new Map<ShownCommand, string>();
+describe.skipIf(lacking.length > 0).each(['docs/reference/playbook.md', 'docs/fleet.md', 'README.md'])(
+  '%s shows what its commands print',
+  (name) => {
+    const file = fileURLToPath(new URL(`../../${name}`, import.meta.url));
+    const page = readFileSync(file, 'utf8');
+    const shown = shownCommands(page);
+    const labOf = ({ inLab, faults, contract }: ShownCommand) =>
+      inLab ? `in a lab of ${contract} with ${faults.join(' and ') || 'no fault'}` : 'by itself';
+    const outputs = new Map<ShownCommand, string>();
 
-  it('has shown commands', () => expect(shown.length).toBeGreaterThan(0));
+    it('has shown commands', () => expect(shown.length).toBeGreaterThan(0));
 
-  const labs = [...new Set(shown.map(labOf))];
-  const taken = writes ? labs : drawSample(labs, SAMPLE, seed);
+    const labs = [...new Set(shown.map(labOf))];
+    const taken = writes ? labs : drawSample(labs, SAMPLE, seed);
 
-  test.each(taken)(`%s (${sampleText(taken.length, labs.length, seed)})`, { timeout: TIMEOUT_MS }, async (lab) => {
-    const commands = shown.filter((command) => labOf(command) === lab);
-    const printed = await runShown(commands);
-    for (const [at, command] of commands.entries()) outputs.set(command, (printed[at] ?? '').trimEnd());
-    if (writes) {
-      writeFileSync(
-        file,
-        withOutputs(
-          page,
-          shown.map((command) => newOutput(command, outputs.get(command))),
-        ),
-      );
-      return;
-    }
-    const missing = commands.map((command, at) => ({ script: command.script, missing: missingLines(command.output, printed[at] ?? '') }));
-    expect(missing.filter((one) => one.missing.length > 0)).toEqual([]);
-  });
-});
+    test.each(taken)(`%s (${sampleText(taken.length, labs.length, seed)})`, { timeout: TIMEOUT_MS }, async (lab) => {
+      const commands = shown.filter((command) => labOf(command) === lab);
+      const printed = await runShown(commands);
+      for (const [at, command] of commands.entries()) outputs.set(command, (printed[at] ?? '').trimEnd());
+      if (writes) {
+        writeFileSync(
+          file,
+          withOutputs(
+            page,
+            shown.map((command) => newOutput(command, outputs.get(command))),
+          ),
+        );
+        return;
+      }
+      const missing = commands.map((command, at) => ({ script: command.script, missing: missingLines(command.output, printed[at] ?? '') }));
+      expect(missing.filter((one) => one.missing.length > 0)).toEqual([]);
+    });
+  },
+);

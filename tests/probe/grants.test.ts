@@ -3,7 +3,7 @@ import type { Lab } from '../../packages/lab/src/lab.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { diagnoseByThem, expectEnough, makeAccounts } from './support/documented-grants.js';
 
-describe('the grants of docs/grants.md, on MariaDB and Redis', () => {
+describe('the grants of docs/reference/grants.md, on MariaDB and Redis', () => {
   let lab: Lab;
   beforeAll(async () => {
     lab = await startLab({ nodes: 2, engine: 'native' });

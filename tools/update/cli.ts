@@ -12,7 +12,7 @@ const UPDATES: Tasks = {
     ],
   },
   outputs: {
-    description: 'the command outputs that README.md and docs/playbook.md show',
+    description: 'the command outputs that README.md and docs/reference/playbook.md show',
     steps: [BUILD_STEP, [...VITEST, 'tests/docs/shown-commands.test.ts']],
     env: { AISBF_CHECK_WRITE_DOCS: '1' },
   },

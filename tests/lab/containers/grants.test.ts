@@ -7,7 +7,7 @@ import { describeDocker } from './support/when-docker.js';
 
 const MINUTES = 60_000;
 
-describeDocker('the grants of docs/grants.md, on MySQL and Valkey', () => {
+describeDocker('the grants of docs/reference/grants.md, on MySQL and Valkey', () => {
   it('are enough for every check', { timeout: 4 * MINUTES }, async () => {
     await using lab = await startLab({ nodes: 2, engine: 'docker', containers: { database: 'mysql', cache: 'valkey' } });
     const docker = await connectDocker();

@@ -6,7 +6,7 @@ import type { Lab } from '../../../packages/lab/src/lab.js';
 import { runAndReplay } from '../../support/live-and-replay.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 
-const page = new URL('../../../docs/grants.md', import.meta.url);
+const page = new URL('../../../docs/reference/grants.md', import.meta.url);
 
 /** The code blocks of the page in that language, word for word. */
 async function blocks(language: string): Promise<readonly string[]> {

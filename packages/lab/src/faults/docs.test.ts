@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { knownFaults } from './registry.js';
 
-it('docs/faults.md has a row for every fault, marked R where released nodes can show it', async () => {
-  const text = await readFile(join(import.meta.dirname, '../../../../docs/faults.md'), 'utf8');
+it('docs/reference/faults.md has a row for every fault, marked R where released nodes can show it', async () => {
+  const text = await readFile(join(import.meta.dirname, '../../../../docs/reference/faults.md'), 'utf8');
   const rows = new Map([...text.matchAll(/^\| `([a-z-]+)(?::[A-Z/]+)?`( R)? \|/gm)].map((match) => [match[1], match[2] !== undefined]));
   expect(rows).toEqual(new Map(knownFaults.map(({ id, released }) => [id, released])));
 });

@@ -12,7 +12,7 @@ const INTRODUCTION = `# Variations
 <!-- Generated from packages/lab/src/variations: npx vitest run --project unit variations/docs -u -->
 
 A variation is a legitimate difference of a healthy cluster, the counterpart of a [fault](faults.md). The diagnosis must end with exit code 0 and report
-nothing, or the one warning that is named here. [The score](lab.md#the-score-of-variations) tests that, alone and beside faults.
+nothing, or the one warning that is named here. [The score](../lab.md#the-score-of-variations) tests that, alone and beside faults.
 
     npm run setup -- --variations
     npx --no-install aisbf-check lab --variation api-only -- diagnose
@@ -31,7 +31,7 @@ const labelledIds = (label: string, ids: readonly string[] = []): readonly strin
 
 function expectedWarningText({ says, maySay }: Variation): string {
   const id = says ?? maySay;
-  return id === undefined ? 'nothing' : `${says === undefined ? 'nothing, or ' : ''}[${id}](findings/${id}.md)`;
+  return id === undefined ? 'nothing' : `${says === undefined ? 'nothing, or ' : ''}[${id}](../findings/${id}.md)`;
 }
 
 function tableRow(variation: Variation): string {
@@ -43,10 +43,10 @@ function tableRow(variation: Variation): string {
   return `| \`${id}\`${fakeOnly ? '' : ' R'} | ${cluster} | ${proof.text} | ${expectedWarningText(variation)} | ${faults} |`;
 }
 
-it('docs/variations.md lists every variation', async () => {
+it('docs/reference/variations.md lists every variation', async () => {
   const head = ['| variation | cluster | proof | reported | faults |', '|---|---|---|---|---|'];
   const sections = variationGroups.map(({ title, variations }) => [`## ${title}`, '', ...head, ...variations.map(tableRow)].join('\n'));
-  await expect(`${[INTRODUCTION, ...sections].join('\n\n')}\n`).toMatchFileSnapshot(join(DOCS, 'variations.md'));
+  await expect(`${[INTRODUCTION, ...sections].join('\n\n')}\n`).toMatchFileSnapshot(join(DOCS, 'reference/variations.md'));
 });
 
 it('no two variations or faults have the same id', () => {

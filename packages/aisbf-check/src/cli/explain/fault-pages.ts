@@ -1,14 +1,14 @@
 import { LAB_NEEDED, NO_SYMPTOM, type Page } from './page.js';
 
 /**
- * Matches the row of a fault in `docs/faults.md`: `` | `ID:TARGET` R | what is wrong | injected by | proven by | ``.
+ * Matches the row of a fault in `docs/reference/faults.md`: `` | `ID:TARGET` R | what is wrong | injected by | proven by | ``.
  * The optional mark `R` means that real, released AISBF nodes can show the fault too.
  */
 const FAULT_ROW = /^\| `([a-z0-9-]+)(:[A-Z/]+)?`([^|]*)\|([^|]*)\|([^|]*)\|([^|]*)\|$/;
 /** Matches a row of the symptom table in the same file: `| symptom | ids |`. */
 const SYMPTOM_ROW = /^\| ([^|`]+) \| ((?:`[a-z0-9-]+`(?:, )?)+) \|$/gm;
 
-/** Maps each fault id to its symptom, given the text of `docs/faults.md`. */
+/** Maps each fault id to its symptom, given the text of `docs/reference/faults.md`. */
 export function symptomsOfFaults(markdown: string): ReadonlyMap<string, string> {
   const symptomByFault = new Map<string, string>();
   for (const [, symptom = '', idList = ''] of markdown.matchAll(SYMPTOM_ROW)) {
@@ -17,7 +17,7 @@ export function symptomsOfFaults(markdown: string): ReadonlyMap<string, string> 
   return symptomByFault;
 }
 
-/** Builds an `explain` page for each fault that the lab can inject, given the text of `docs/faults.md`. */
+/** Builds an `explain` page for each fault that the lab can inject, given the text of `docs/reference/faults.md`. */
 export function faultPages(markdown: string): readonly Page[] {
   const symptoms = symptomsOfFaults(markdown);
   return markdown.split('\n').flatMap((line) => {

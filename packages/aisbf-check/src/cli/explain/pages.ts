@@ -52,9 +52,10 @@ export function allPages(docs: string = docsFolder()): readonly Page[] {
   const pages = [
     ...readMarkdownFiles(join(docs, 'findings')).map(({ id, text }) => findingPage(id, text)),
     ...[...checkPages()].map(([id, file]) => checkPage({ id, text: readFileSync(file, 'utf8') })),
-    ...faultPages(readDoc('faults.md')),
+    ...faultPages(readDoc('reference/faults.md')),
     ...faqPages(readDoc('faq.md')),
     ...readMarkdownFiles(docs).map(guidePage),
+    ...readMarkdownFiles(join(docs, 'reference')).map(guidePage),
   ];
   return [...pages, ...symptomPages(pages)];
 }
