@@ -32,7 +32,7 @@ import { tls } from './verify/tls/check.js';
 import { balancerParity } from './watch/balancer-parity/check.js';
 import { redisHealth } from './watch/redis-health/check.js';
 
-/** The checks are ordered from a single node's own responses to what a client sees. Add a new check here. */
+/** The checks are ordered from a single node's own responses to what a client sees. */
 const builtIn = [
   nodeHealth,
   nodeModels,
@@ -68,7 +68,6 @@ const builtIn = [
   specs,
 ] as const;
 
-/** Every check of this package. */
 export const allChecks: readonly Check[] = builtIn;
 
 type KindOf<C> = C extends Check<infer K> ? K : never;
@@ -76,5 +75,4 @@ type KindOf<C> = C extends Check<infer K> ? K : never;
 /** The union of the result codes and data of all built-in checks. */
 export type BuiltInKind = KindOf<(typeof builtIn)[number]>;
 
-/** Returns the built-in check with this id, if there is one. */
 export const checkById = (id: string): Check | undefined => allChecks.find((check) => check.id === id);

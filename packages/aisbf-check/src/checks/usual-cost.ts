@@ -1,10 +1,6 @@
 /**
- * Estimates what each test case sends to the nodes and the balancer if the cluster is healthy. A healthy run repeats nothing, so this is far
- * below the upper bound. `usual-cost.test.ts` compares the sum with what the checks really send.
- *
- * `costOfReads(n)` stands for n requests other than chats, and `costOfChats(n)` for n chats. Their optional second argument is a label.
- * Several test cases may share a request, so costs with the same label are counted once.
- * A check may have several kinds of test cases. The field `part` names the kind.
+ * Estimates what each test case sends to the nodes and the balancer if the cluster is healthy. A healthy run repeats nothing, so this is
+ * far below the upper bound. `usual-cost.test.ts` compares the sum with what the checks really send.
  */
 
 import { balancerRootRequests } from '../engine/balancer/balancer-roots.js';
@@ -35,7 +31,6 @@ const WATCHED_SHARE = 2 / 3;
 
 const noRequests: Estimate = () => [];
 
-/** Applies an estimate only if the run may send chats, which cost money. */
 const ifSpending =
   (estimate: Estimate): Estimate =>
   (testCase, ctx) =>
@@ -43,7 +38,6 @@ const ifSpending =
 
 const mayWrite = (ctx: CheckContext): boolean => isEffectAllowed(ctx, 'mutates') && testUserOf(ctx.cluster) !== undefined;
 
-/** Estimates this many requests, but only if the run may change the cluster's data. */
 const readsIfChangesAllowed =
   (requests: number): Estimate =>
   (_testCase, ctx) =>
@@ -87,13 +81,12 @@ const identities: Estimate = ({ node, part }) => {
 const routeChat: Estimate = (testCase, ctx) => {
   const { node, route } = testCase;
   const model = ctx.contract.parseModel(ctx.cluster.routes.find(({ id }) => id === route)?.model ?? '');
-  // A rotation or an autoselect chooses among providers. Each of those providers first gets a direct chat as a control.
+  // Each provider of a rotation or an autoselect first gets a direct chat as a control.
   const needsControls = node !== undefined && model !== undefined && providerRoutingKind(model) !== 'direct';
   return [usualRouteChatCost(testCase), ...(needsControls ? usualControlChatsCost(ctx, node) : [])];
 };
 
 const privateResponses: Estimate = ({ part }, ctx) => {
-  // In a `kept` round, the requests are sent one after another. In a `concurrent` round, they overlap.
   const kind = part === 'kept' ? 'kept' : 'concurrent';
   return [
     balancerRootCost(ctx),
@@ -104,7 +97,6 @@ const privateResponses: Estimate = ({ part }, ctx) => {
   ];
 };
 
-/** The estimate of each built-in check, by its id. */
 const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'node-health': nodeHealth,
   'node-models': endpointRead,

@@ -22,7 +22,6 @@ const checkSchema = z.looseObject({
 /** True if an exported value is meant to be a check, even if it lacks a field. Other exported objects, such as shared settings, do not count. */
 export function looksLikeCheck(value: unknown): value is object {
   if (typeof value !== 'object' || value === null) return false;
-  // `cells` lists the test cases of a check, and `judge` evaluates one.
   const listsCases = 'cells' in value && typeof value.cells === 'function';
   const hasJudge = 'judge' in value;
   if ('id' in value) return hasJudge || listsCases;
@@ -33,7 +32,6 @@ export function looksLikeCheck(value: unknown): value is object {
 /** True if a value is a valid check, in the current format or in that of earlier releases. */
 export const isCheck = (value: unknown): value is Check | EarlierCheck => checkSchema.safeParse(value).success;
 
-/** Describes the missing and invalid fields of a check, for an error message. */
 export function describeInvalidFields(value: object): string {
   const { error } = checkSchema.safeParse(value);
   const descriptions = (error?.issues ?? []).map(({ path, message }) => {

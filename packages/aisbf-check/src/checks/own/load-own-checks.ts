@@ -19,7 +19,7 @@ const HIDDEN_FILE = /^(\.|~\$)/;
 
 const isCheckFile = (name: string): boolean => SOURCE_FILE.test(name) && !TEST_OR_DECLARATION_FILE.test(name) && !HIDDEN_FILE.test(name);
 
-/** Returns the paths of the check files in a folder, sorted by name. A missing folder has none. */
+/** A missing folder has none. */
 async function filesIn(folder: string): Promise<readonly string[]> {
   try {
     const entries = await readdir(folder, { withFileTypes: true });
@@ -49,14 +49,14 @@ async function exportsOf(file: string): Promise<readonly unknown[]> {
   }
 }
 
-/** Sets the check's id on all of its test cases (`cells`), so that they are never evaluated by another check. */
+/** Sets the check's id on all of its test cases, so that they are never evaluated by another check. */
 const withCheckIdOnCases = (check: Check): Check => ({
   // A custom check that copies a built-in one may replace its reasons, so it must not inherit the setting that those asked for.
   ...omit(check, ['missingSetting']),
   cells: (ctx) => check.cells(ctx).map((testCase) => ({ ...testCase, check: check.id })),
 });
 
-/** Loads and validates the checks of one file. A helper file, which only exports code for other files, has none. */
+/** A helper file, which only exports code for other files, has none. */
 async function checksIn(file: string): Promise<readonly Check[]> {
   const bytes = await readConfigurationBytes(file).catch((cause: unknown) => {
     throw new OwnCheckError(file, whyUnreadable(cause), 'make the file readable', cause);

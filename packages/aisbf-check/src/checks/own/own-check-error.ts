@@ -1,4 +1,3 @@
-/** Reports a file with custom checks that cannot be used. The CLI exits with 78 (configuration error). */
 export class OwnCheckError extends Error {
   override readonly name = 'OwnCheckError';
   readonly exitCode = 78;

@@ -15,7 +15,6 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Layer, TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 
-/** The result codes and data of the checks `latency` and `cost`. */
 export interface LimitKind {
   readonly code: 'too-slow' | 'too-expensive' | ChatKind['code'];
   readonly data: ChatKind['data'] & {
@@ -35,11 +34,9 @@ export interface RouteLimit {
   readonly id: string;
   readonly title: string;
   readonly layer: Layer;
-  /** The version of the check. Raise it when the meaning of a result changes. */
   readonly version: number;
   /** The key of the cluster file that declares the limit. */
   readonly declares: DeclarationName;
-  /** Returns the limit from a route's `expect` section, or undefined if the route declares none. */
   limitOf(expect: Expectation): number | undefined;
   /** Compares a chat that otherwise passed with the limit. */
   judge(response: LimitedResponse, limit: number): TestResult<LimitKind>;
@@ -47,7 +44,6 @@ export interface RouteLimit {
   needsConfirmation?(observation: Observation, limit: number): boolean;
 }
 
-/** The response that is compared with a limit. `meaning` is its parsed content. */
 export interface LimitedResponse {
   readonly observation: Observation;
   readonly meaning: ChatMeaning;
@@ -60,7 +56,6 @@ const parsedResponseOf = (observation: Observation): ChatMeaning | undefined => 
   return http === undefined ? undefined : reading.meaning;
 };
 
-/** Repeats the chat if its response needs confirmation. Returns the repetition if it completed. */
 function* confirmResponse(
   { needsConfirmation }: RouteLimit,
   { question: request, observation }: NonNullable<RouteChat['sent']>,
@@ -72,7 +67,6 @@ function* confirmResponse(
   return parsedResponseOf(repetition)?.code === 'completed' ? repetition : undefined;
 }
 
-/** Evaluates one test case: gets the route's chat and, if that chat passed, compares its response with the limit. */
 function* judgeLimit(limit: RouteLimit, ctx: CheckContext, testCase: TestCase): Judging<TestResult<LimitKind>> {
   const { verdict: chatResult, sent } = yield* judgeRouteChat(ctx, testCase);
   if (chatResult.status === 'not-evaluated') return chatResult;
@@ -111,13 +105,9 @@ export function routeLimitCheck(limit: RouteLimit): Check<LimitKind> {
       if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
       return routesWithLimit(ctx).length === 0 ? missingSettingReason(limit.declares) : undefined;
     },
-    // The permission `spends` allows requests that cost money.
     needs: () => [['spends']],
-    // `cells` lists the test cases.
     cells: (ctx) => chatCases(ctx, limit.id, routesWithLimit(ctx)),
-    // Each test case is one chat, so a small budget may skip some test cases.
     isChatOfEach: true,
-    // The upper bound of a test case's cost: first in total, then split into parts that test cases may share.
     worstCase: (testCase, ctx) => chatCost(ctx, testCase),
     worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
     // `route-matrix` sends the same requests, so a plan counts them once.

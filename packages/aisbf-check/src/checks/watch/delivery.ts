@@ -9,7 +9,6 @@ import { destinationName } from '../../model/key.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { TestResult } from '../../model/test-result.js';
 
-/** The result codes of the delivery test, which checks that compressed and long responses arrive intact from a node or the balancer. */
 export interface DeliveryKind {
   readonly code: 'wrong-encoding' | 'truncated';
   readonly data: Readonly<Record<never, never>>;
@@ -28,7 +27,6 @@ const ATTEMPTS = 3;
 const MAX_VARIANTS = 3;
 /** Each attempt sends the request under test and a control, which is the same request without compression or padding. */
 const REQUESTS_PER_ATTEMPT = 2;
-/** The maximum number of requests that the test sends to one destination. */
 export const DELIVERY_REQUESTS = MAX_VARIANTS * REQUESTS_PER_ATTEMPT * ATTEMPTS;
 
 /** One kind of response to test, and the code that is reported if it is unreadable. */
@@ -45,11 +43,9 @@ const withGzip = (request: HttpRequest): HttpRequest => ({
   headers: { 'accept-encoding': 'gzip' },
 });
 
-/** Gives a repetition its own key, because requests with equal keys are sent only once. */
 const repeated = (request: HttpRequest, nth: number): HttpRequest =>
   nth === 0 ? request : { ...request, key: `${request.key} attempt ${nth + 1}` };
 
-/** Returns the variants to test: a short compressed response, and, if an identity may chat, a long one with and without compression. */
 function variantsFor(ctx: CheckContext, target: Destination): readonly Variant[] {
   const root = (to: Destination): HttpRequest => getRequest(ctx, { to, bearer: asNobody, path: ctx.contract.endpoints.root.path });
   const compressed = (control: Variant['control']): Variant => ({

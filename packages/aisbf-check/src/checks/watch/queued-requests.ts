@@ -12,11 +12,9 @@ import { PAUSE_MS } from '../../patterns/pauses.js';
 /** A delay counts as queueing if it is below this multiple of the time that the blocking request takes on other nodes. */
 const MAX_FACTOR_OVER_CONTROLS = 2;
 
-/** Returns a key that is equal for requests with the same method, path and identity, whatever their destination. */
 export const requestKindOf = ({ request: { method, path, factors } }: Exchange): string =>
   `${method} ${path.split('?')[0]} ${factors.identity}`;
 
-/** Returns a test of whether a request was in flight while the same node handled a dashboard login of this run. */
 export function overlapsLogin(ctx: CheckContext, exchanges: readonly Exchange[]): (exchange: Exchange) => boolean {
   const logins = exchanges.filter(({ request }) => request.path === ctx.contract.dashboard.login.path);
   const loginsByNode = groupBy(logins, ({ request }) => destinationName(request.to));

@@ -18,7 +18,7 @@ import { requestKindOf } from './queued-requests.js';
 import { confirmSuspect, MAX_CONFIRMATION_ROUNDS } from './window.js';
 
 // A run sends its requests in bursts, so a failure or delay may depend on the time, the load or the kind of request. Repeating one read at
-// a steady pace separates these causes. "Component" means a node or the balancer.
+// a steady pace separates these causes.
 
 const READ_INTERVAL_MS = 200;
 /** The maximum number of repetitions of a read that failed. */
@@ -38,7 +38,7 @@ const LONG_RESPONSE_BYTES = 4 * MAX_BYTES;
 /** A read is slow if it takes this many times as long as on other components. */
 const SLOWDOWN_FACTOR = 2;
 
-/** Whether reads may be repeated. A read-only run is meant to be quick, so it repeats nothing. */
+/** A read-only run is meant to be quick, so it repeats nothing. */
 export const mayRepeatReads = (ctx: CheckContext): boolean => isEffectAllowed(ctx, 'spends') && ctx.cluster.limits.observeMs > 0;
 
 /** Returns the maximum number of repeated reads for one component, including the reads to the components that it is compared with. */
@@ -53,7 +53,6 @@ function isRepeatable({ request: { effect, bearer, jar: cookieJar, health, bodyB
   return http === undefined || bodyBytes(http) <= MAX_BYTES;
 }
 
-/** Copies a read for the destination `to`. `nth` gives the copy a key of its own, so that it is really sent. */
 function repeatedRead(request: HttpRequest, to: Destination, nth: string, pauseMs = READ_INTERVAL_MS): HttpRequest {
   const parts = { ...pick(request, ['bearer', 'method', 'path', 'body', 'fresh']), to };
   const metadata = { ...pick(request, ['needsCache']), factors: factorsOf(to, request.bearer), pauseMs };

@@ -6,7 +6,6 @@ import { detectConstantSlowness } from '../../patterns/slowness.js';
 
 /**
  * Returns the nodes that are slow on every new connection while other nodes are not. That already explains any other delay of such a node.
- * @param all all requests of the run, with their responses
  */
 export function slowNodesIn(all: readonly Exchange[]): ReadonlySet<string> {
   const reads = all.filter(({ request }) => {

@@ -1,8 +1,3 @@
-/**
- * Builds the access matrix: every kind of caller combined with every class of endpoints, and the request (probe) that tests each pair.
- * The contract, which describes the AISBF release under test, says whether a node must accept or reject that request.
- */
-
 import type { Identity } from '../../../cluster-file/cluster.js';
 import { type AccessRule, accessRule, type Caller, type EndpointClass } from '../../../contracts/access.js';
 import type { CheckContext } from '../../../engine/check.js';
@@ -20,14 +15,12 @@ export interface Client {
 const WITHOUT_TOKEN: Client = { caller: 'nobody', bearer: asNobody };
 const WITH_WRONG_TOKEN: Client = { caller: 'stranger', bearer: { kind: 'wrong' } };
 
-/** Each test case has a label (`part`), such as `no-token-global`. The label has one of these prefixes if the caller is not a declared identity. */
 const PART_PREFIXES = { nobody: 'no-token', stranger: 'wrong-token' } as const;
 
 const asClient = (identity: Identity): Client => ({ caller: identity.kind, bearer: asIdentity(identity.id), identity });
 
 const clients = (ctx: CheckContext): readonly Client[] => [...ctx.cluster.identities.map(asClient), WITHOUT_TOKEN, WITH_WRONG_TOKEN];
 
-/** Returns the `part` that identifies this caller and endpoint class in a test case. */
 export const accessPartName = ({ caller }: Client, endpoint: EndpointClass): string =>
   caller === 'nobody' || caller === 'stranger' ? `${PART_PREFIXES[caller]}-${endpoint}` : endpoint;
 
@@ -87,18 +80,17 @@ function probeOf(ctx: CheckContext, node: string, { client, endpoint, name }: Ac
 const isNeededFirst = ({ client, endpoint }: Access): boolean =>
   client.caller !== 'stranger' && (endpoint === 'global' || endpoint === 'own' || endpoint === 'own-chat');
 
-/** Returns the probe for an entry. Probes that should be rejected are sent last, because they may trigger brute-force protection. */
+/** Probes that should be rejected are sent last, because they may trigger brute-force protection. */
 export function accessProbe(ctx: CheckContext, node: string, access: Access): HttpRequest {
   const probe = probeOf(ctx, node, access);
   const shouldBeAccepted = access.rule.refusal === undefined;
   return shouldBeAccepted || isNeededFirst(access) ? probe : { ...probe, afterChats: true };
 }
 
-/** Returns all entries of the matrix. An entry is left out if the contract has no rule for it, or if no declared user fits its path. */
+/** An entry is left out if the contract has no rule for it, or if no declared user fits its path. */
 export const accessMatrix = (ctx: CheckContext): readonly Access[] =>
   clients(ctx).flatMap((client) => ENDPOINT_CLASSES.flatMap((endpoint) => accessFor(ctx, client, endpoint) ?? []));
 
-/** Returns the entry that a test case with this identity and part stands for. */
 export function accessOf(ctx: CheckContext, identity: string | undefined, part: string | undefined): Access | undefined {
   const declaredIdentity = identity === undefined ? undefined : identityOf(ctx.cluster, identity);
   const candidates = declaredIdentity === undefined ? [WITHOUT_TOKEN, WITH_WRONG_TOKEN] : [asClient(declaredIdentity)];

@@ -1,8 +1,3 @@
-/**
- * Evaluates one test case of `auth-matrix` against the contract, which describes how the AISBF release behaves.
- * A `Judging` generator yields requests for the runner to send, and is resumed with their responses.
- */
-
 import { meetsAccess, showsAccessGranted } from '../../../contracts/access.js';
 import type { ResponseView } from '../../../contracts/contract.js';
 import { refusalText } from '../../../contracts/refusals.js';
@@ -20,7 +15,7 @@ import type { AuthMatrixKind } from './kind.js';
 /** True for a node's generic 500 page. A bug in released versions returns it for every chat of a user who has an account tier. */
 const isGenericServerError = (view: ResponseView): boolean => view.status === 500 && view.body.trim() === 'Internal Server Error';
 
-/** Reads the caller's account tier from MySQL. Returns undefined unless the release has the bug with tiers. */
+/** Returns undefined unless the release has the bug with tiers. */
 function* tierOf(ctx: CheckContext, { client }: Access): Judging<Reading<string> | undefined> {
   const usersQuery = ctx.contract.inventoryQueries.find(({ id }) => id === 'users');
   if (!ctx.contract.quirks.has('tier-fails') || usersQuery === undefined || ctx.cluster.mysql === undefined) return undefined;
@@ -36,14 +31,12 @@ const CALLER_NAMES = { nobody: 'a caller without a token', stranger: 'a caller w
 const callerName = ({ client: { caller, identity } }: Access): string =>
   caller === 'nobody' || caller === 'stranger' ? CALLER_NAMES[caller] : (identity?.id ?? caller);
 
-/** Tests whether a node accepts or rejects a caller on a class of endpoints as the release's contract prescribes. */
 export function* judgeAccess(ctx: CheckContext, node: string, access: Access): Judging<TestResult<AuthMatrixKind>> {
   const { client, rule, endpoint } = access;
   const request = accessProbe(ctx, node, access);
   const { view, reading: interpretation } = yield* sendUnlessRateLimited(request);
   const { status } = view;
   const evidence = [request.key];
-  // `refusal` is the reason for which the node rejected the caller. `rule.refusal` is the reason that the contract prescribes, if any.
   const { refusal } = interpretation;
   const refusalSuffix = refusal === undefined ? '' : ` ${refusalText(refusal)}`;
   const summary = `${node} responds to ${callerName(access)} with ${status}${refusalSuffix} at ${request.method} ${request.path}`;
@@ -66,7 +59,6 @@ export function* judgeAccess(ctx: CheckContext, node: string, access: Access): J
     const reason = `${summary}: it has the tier ${tier.value}, on which ${ctx.contract.release} fails`;
     return fail('tier-blocked', reason, [...evidence, ...tier.evidence], { ...data, tier: tier.value });
   }
-  // The code `garbage` means that the status is plausible, but the body is not.
   if (status === rule.status || (status >= 200 && status < 300))
     return fail('garbage', `${summary} with an unexpected body`, evidence, data);
   return fail('unexpected-status', `${summary} instead of ${rule.status}`, evidence, data);

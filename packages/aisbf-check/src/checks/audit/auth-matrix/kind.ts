@@ -1,13 +1,11 @@
 import type { Identity } from '../../../cluster-file/cluster.js';
 import type { EndpointClass } from '../../../contracts/access.js';
 
-/** The result codes and data of the `auth-matrix` check, which tests each caller on each class of endpoints. */
 export interface AuthMatrixKind {
   /** `let-in` means that a node accepted a caller that it must reject. `tier-blocked` means that it fails on the user's account tier. */
   readonly code: 'let-in' | 'tier-blocked' | 'internal-error';
   readonly data: {
     readonly endpoint: EndpointClass;
-    /** The kind of the declared identity that sent the request. */
     readonly kind: Identity['kind'];
     /** The rejection that the contract prescribes, or `let in` if the caller should be accepted. */
     readonly wanted: string;

@@ -8,10 +8,6 @@ import type { Change, ConvergenceRequest, Watcher } from '../../../model/probe-r
 import type { ProbeResult, TestResult } from '../../../model/test-result.js';
 import { canaryVanishedResult } from '../../verify/shared-database/canary-row.js';
 
-// Evaluates a convergence probe, which makes changes one after the other (such as revoking a token) and polls the nodes after each.
-// A `Watcher` describes how one node is polled.
-
-/** The result codes and data of checks that change shared state and expect every node to show the change. */
 export interface ChangeKind {
   readonly code: 'change-not-seen' | 'row-vanished';
   readonly data: {
@@ -21,7 +17,6 @@ export interface ChangeKind {
     readonly withinMs: number;
     /** When the node showed each change, or null if it never did. */
     readonly changes: readonly { readonly change: string; readonly shownMs: number | null }[];
-    /** The kind of the identity that the node rejected. */
     readonly kind: 'user';
   };
 }
@@ -40,7 +35,6 @@ export interface ChangeRules {
   readonly requiresAccess?: true;
 }
 
-/** Returns when a node showed each of the changes. */
 const timingsOf = (changes: readonly Change[], outcomes: readonly ChangeOutcome[], node: string): ChangeKind['data']['changes'] =>
   changes.map(({ name }) => {
     const changeOutcome = outcomes.find((outcome) => outcome.name === name);
@@ -51,7 +45,6 @@ const timingsOf = (changes: readonly Change[], outcomes: readonly ChangeOutcome[
 const matchedNoRow = (outcome: Outcome): boolean =>
   outcome.kind === 'answered' && outcome.answer.kind === 'sql' && outcome.answer.affected === 0;
 
-/** Returns the result for a change that could not be made, or undefined if it was made. */
 function judgeFailedWrite({ make: writeRequest }: Change, outcome: Outcome): ProbeResult | undefined {
   const noResponse = withoutResponse(writeRequest, outcome);
   // A write that fails says nothing about the nodes, so it is inconclusive rather than a failure.
@@ -93,13 +86,12 @@ function* judgeMissedChange(
   if (rules.requiresAccess === true && refusal !== undefined)
     return fail('refused', `${node} rejected the request for the change: ${refusal}`, evidence, { refusal, status, kind: 'user' });
   const statusReason = `${node} returned ${status} to the request for the change`;
-  // A poll normally gets 200 or 403, so with these statuses only the body can be wrong. The code for that is `garbage`.
+  // A poll normally gets 200 or 403, so with these statuses only the body can be wrong.
   return status === 200 || status === 403
     ? fail('garbage', `${statusReason}, with an unexpected body`, evidence, { status })
     : fail('unexpected-status', statusReason, evidence, { status });
 }
 
-/** Returns the result for the first change that a node did not show, or undefined if it showed all. */
 function* judgeFirstMissed(
   changes: readonly Change[],
   outcomes: readonly ChangeOutcome[],

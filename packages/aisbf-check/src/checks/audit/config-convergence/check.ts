@@ -1,5 +1,3 @@
-/** The `config-convergence` check. Its `Judging` generators yield requests for the runner to send, and return a test result. */
-
 import { hasReloadedConfig } from '../../../contracts/dashboard.js';
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
 import { whyChangesAreForbidden } from '../../../engine/convergence.js';
@@ -20,10 +18,7 @@ import { maxSeriesRequests } from './series.js';
 
 const CHECK = 'config-convergence';
 
-/**
- * Returns an inconclusive result if the node may still serve a cached listing. A missing change then proves nothing.
- * The `Watcher` holds the requests that polled the node: first the `reloads` of its configuration, then the request for the `listing`.
- */
+/** A missing change proves nothing if the node may still serve a cached listing. */
 function* inconclusiveIfCached(ctx: CheckContext, { node, first: reloads = [], ask: listing }: Watcher): Judging<ProbeResult | undefined> {
   if (node !== undefined && (yield* hasSeveralWorkers(ctx, node))) {
     const reason = `a reload reaches one worker of ${node}, and another one may show a cached listing`;
@@ -45,7 +40,6 @@ function* judgeNode(ctx: CheckContext, user: DashboardUser, node: string): Judgi
   const { lost: lostAttempts, landed: storedAttempt } = yield* saveAndRemoveRotation(ctx, user);
   const lostOnNode = lostAttempts.find(({ anchor: savedOn }) => savedOn === node);
   if (lostOnNode !== undefined) return yield* judgeLostChange(lostOnNode);
-  // `needMissing` skips the test case. Its first argument names the missing prerequisite.
   if (storedAttempt === undefined)
     return needMissing('a save that reached the declared database', 'no dashboard saved into the declared database');
   const { question: saveAndRemove, anchor: savedOn } = storedAttempt;
@@ -71,19 +65,15 @@ export const configConvergence: Check<ConfigConvergenceKind> = defineCheck({
       return missingSettingReason('dashboard', 'needs the dashboard login of the dedicated test user');
     return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : whyChangesAreForbidden(ctx);
   },
-  // The check needs the permission to change data.
   needs: () => [['mutates']],
-  // Lists the test cases.
   cells(ctx) {
     const identity = dashboardTestUser(ctx)?.identity.id ?? '';
     return probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id, identity }));
   },
-  // All test cases use the same requests, so the plan counts them once, under this group name.
   sharesCost: () => 'series',
   worstCase(_testCase, ctx) {
     // Each node gets 1 login, and up to `CONNECTIONS.most` new connections that detect its worker processes.
     const requestsPerNode = 1 + CONNECTIONS.most;
-    // The save is tried on one node after another, on at most `MAX_ANCHORS` nodes.
     const saveRequests = MAX_ANCHORS * maxSeriesRequests(ctx);
     return { requests: probedNodes(ctx.cluster).length * requestsPerNode + saveRequests, completions: 0 };
   },

@@ -1,5 +1,3 @@
-/** The `config-convergence` check saves a temporary rotation on a user's dashboard. This file finds that user, and leftovers of killed runs. */
-
 import type { DashboardAccount, Identity } from '../../../cluster-file/cluster.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { writableUsers } from '../../../engine/nodes.js';
@@ -13,16 +11,14 @@ const LEFTOVER_MINUTES = 10;
 /** One run removes at most this many leftovers. The next run removes more. */
 export const MAX_LEFTOVERS = 8;
 
-/** A SQL condition that matches the rows of one user. Its parameter is the username. */
+/** The one parameter is the username. */
 export const OWNED_BY_USER_SQL = 'user_id IN (SELECT id FROM users WHERE username = ?)';
 
-/** A user's dashboard account together with the same user's API identity. */
 export interface DashboardUser {
   readonly account: DashboardAccount;
   readonly identity: Identity;
 }
 
-/** The dedicated test user with its dashboard login; undefined if the cluster file lacks either. */
 export function dashboardTestUser(ctx: CheckContext): DashboardUser | undefined {
   for (const identity of writableUsers(ctx)) {
     const account = ctx.cluster.dashboards?.find(({ username }) => username === identity.username);
@@ -31,7 +27,6 @@ export function dashboardTestUser(ctx: CheckContext): DashboardUser | undefined 
   return undefined;
 }
 
-/** Returns the query for rotations that killed runs left in the database. */
 export const leftoversRequest = ({ identity }: DashboardUser): SqlRequest =>
   sqlRequest({
     title: 'rotations left by killed runs',

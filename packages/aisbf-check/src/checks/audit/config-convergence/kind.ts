@@ -1,6 +1,5 @@
 import type { ChangeKind } from './changes.js';
 
-/** The result codes and data of the `config-convergence` check, which tests that a dashboard change reaches every node. */
 export interface ConfigConvergenceKind {
   readonly code: ChangeKind['code'];
   readonly data: ChangeKind['data'] & {

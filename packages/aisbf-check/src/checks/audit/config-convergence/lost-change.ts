@@ -1,8 +1,3 @@
-/**
- * Explains why a change on a node's dashboard did not reach the database of the cluster file. A `SaveSeries` holds the requests that save
- * a rotation and then remove it. In the `Judging` generators, `yield* observe(request)` returns the outcome of a request.
- */
-
 import { classifySaveResponse } from '../../../contracts/dashboard.js';
 import { responseView } from '../../../contracts/http-response.js';
 import { type Judging, observe } from '../../../engine/judging.js';
@@ -13,11 +8,9 @@ import type { ConfigConvergenceKind } from './kind.js';
 import { pollsOfLostRemoval, saveOutcomeIn } from './saves.js';
 import type { SaveSeries } from './series.js';
 
-/** Evaluates a removal that the node confirmed while the database still held the rotation after `waitedMs`. */
 function* judgeLostRemoval(series: SaveSeries, waitedMs: number): Judging<TestResult<ConfigConvergenceKind>> {
   const { anchor: node, kept: queryAfterRemoval, question: request } = series;
   const { outcome } = yield* observe(queryAfterRemoval);
-  // `withoutResponse` returns a test result only if the request got no response.
   const readFailure = withoutResponse(queryAfterRemoval, outcome);
   if (readFailure !== undefined) return readFailure;
   const evidence = [queryAfterRemoval.key, request.key];
@@ -29,13 +22,11 @@ function* judgeLostRemoval(series: SaveSeries, waitedMs: number): Judging<TestRe
   return fail('change-not-seen', reason, evidence, { change: 'removed', withinMs, stored: false });
 }
 
-/** Returns the test result for a series whose save or removal did not reach the database. */
 export function* judgeLostChange(series: SaveSeries): Judging<TestResult<ConfigConvergenceKind>> {
   const { anchor: node, save, stored: queryAfterSave, question: request } = series;
   const observation = yield* observe(request);
   const removal = pollsOfLostRemoval(observation);
   if (removal !== undefined) return yield* judgeLostRemoval(series, removal.lastMs);
-  // `made` is the outcome of the request that made the change.
   const saveOutcome = saveOutcomeIn(observation)?.made;
   const noResponse = withoutResponse(request, observation.outcome) ?? withoutResponse(save, saveOutcome);
   if (noResponse !== undefined) return noResponse;
@@ -46,7 +37,6 @@ export function* judgeLostChange(series: SaveSeries): Judging<TestResult<ConfigC
   const saveResult = classifySaveResponse(responseView(saveOutcome.answer));
   if (saveResult === 'refused' || (status !== 200 && saveResult === 'unknown'))
     return fail('unexpected-status', `${node} did not save on its dashboard (${status})`, evidence, { status, expected: 200 });
-  // The code `garbage` means that the status is right, but the body is not.
   if (saveResult === 'unknown') return fail('garbage', `${node} returned an unexpected response to a save`, evidence, { status });
   const read = yield* observe(queryAfterSave);
   const readFailure = withoutResponse(queryAfterSave, read.outcome);

@@ -1,8 +1,3 @@
-/**
- * Finds a node whose dashboard writes to the database of the cluster file. Each attempt (a `SaveSeries`) makes 2 changes: it saves a rotation
- * and removes it. After each change, the database and the nodes are polled. The `Judging` generators yield requests for the runner to send.
- */
-
 import type { CheckContext } from '../../../engine/check.js';
 import { end, type Judging, observe } from '../../../engine/judging.js';
 import { needMissing } from '../../../engine/results.js';
@@ -17,7 +12,7 @@ import { type SaveSeries, saveSeries } from './series.js';
 /** The save is tried on at most this many nodes. The node on whose dashboard it is made is called the anchor. */
 export const MAX_ANCHORS = 3;
 
-/** Returns the ids of rotations that killed runs left behind. Ends the test case if the database cannot be read. */
+/** Ends the test case if the database cannot be read. */
 function* leftoversOf(user: DashboardUser): Judging<readonly string[]> {
   const { question: request, outcome } = yield* observe(leftoversRequest(user));
   const noResponse = withoutResponse(request, outcome);
@@ -31,14 +26,12 @@ type ChangeOutcome = ConvergenceResponse['changes'][number];
 const changesIn = ({ outcome }: Observation): readonly ChangeOutcome[] =>
   outcome.kind === 'answered' && outcome.answer.kind === 'convergence' ? outcome.answer.changes : [];
 
-/** Returns the outcome of the save, which is the first change of the series, or undefined if it was not attempted. */
 export const saveOutcomeIn = (observation: Observation): ChangeOutcome | undefined => changesIn(observation)[0];
 
-/** Returns the result of polling the database for a change. Among the polled targets (`watched`), only the database has no `node`. */
+/** Among the polled targets, only the database has no `node`. */
 const databasePolls = (change: ChangeOutcome | undefined): ChangeOutcome['watched'][number] | undefined =>
   change?.watched.find(({ node }) => node === undefined);
 
-/** Returns the database polls if the node confirmed the removal but the database never showed it (`shown`). Otherwise returns undefined. */
 export function pollsOfLostRemoval(observation: Observation): ChangeOutcome['watched'][number] | undefined {
   const [, removal] = changesIn(observation);
   const polls = databasePolls(removal);
@@ -56,8 +49,8 @@ export interface Saves {
 }
 
 /**
- * Saves and removes a rotation on one node's dashboard after another, until both changes reach the declared database. Ends the test case
- * if no dashboard accepts the login. `sharedAcrossCases` runs this once per account for all test cases.
+ * Saves and removes a rotation on one node's dashboard after another, until both changes reach the declared database. Ends the test case if
+ * no dashboard accepts the login.
  */
 export const saveAndRemoveRotation = sharedAcrossCases(
   ({ account }: DashboardUser) => account.id,
@@ -66,7 +59,6 @@ export const saveAndRemoveRotation = sharedAcrossCases(
     const { value: nodesWithLogin, evidence } = yield* logInToDashboards(ctx, user.account);
     if (nodesWithLogin.length === 0) {
       const closedResult = yield* skipIfDashboardsBlocked(ctx, user.account);
-      // `needMissing` skips the test case. Its first argument names the missing prerequisite.
       end(closedResult ?? needMissing('a session', `no node accepts the login of ${user.account.id}`, evidence));
     }
     const lost: SaveSeries[] = [];

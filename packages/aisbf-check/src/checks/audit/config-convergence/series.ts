@@ -1,8 +1,3 @@
-/**
- * Builds the requests (probes) that save a rotation on one node's dashboard and remove it again. After each of these 2 changes, watchers
- * poll the database and every node until the change appears.
- */
-
 import type { CheckContext } from '../../../engine/check.js';
 import { convergenceWindowMs } from '../../../engine/convergence.js';
 import { probedNodes } from '../../../engine/nodes.js';
@@ -25,27 +20,24 @@ const rotationQuery = ({ identity }: DashboardUser, id: string, name: ChangeName
     nth: name,
   });
 
-/** Returns a watcher that polls the user's model listing on a node. */
 function nodeWatcher(ctx: CheckContext, { account, identity }: DashboardUser, node: string, id: string, name: ChangeName): Watcher {
   const listed = (present: boolean): ResponseCondition => ({ kind: 'item', list: 'data', key: 'id', value: `rotation/${id}`, present });
   return {
     node,
-    // The watcher sends `first` before each poll. Without this reload, the node would keep serving its cached configuration.
+    // Without this reload, the node would keep serving its cached configuration.
     first: [reloadRequest(ctx, node, account, `${id} ${name}`)],
-    // The watcher repeats this request. `nth` gives the request a different key for each of the 2 changes.
+    // `nth` gives the request a different key for each of the 2 changes.
     ask: getRequest(ctx, {
       to: toNode(node),
       bearer: asIdentity(identity.id),
       path: `/api/u/${encodeURIComponent(identity.username ?? '')}/models`,
       nth: `${id} ${name}`,
     }),
-    // `until` matches the new state, and `meanwhile` the old state.
     until: listed(name === 'saved'),
     meanwhile: listed(name !== 'saved'),
   };
 }
 
-/** Describes one change: the request that makes it (`make`), and the watchers that wait for it. */
 function changeOf(ctx: CheckContext, user: DashboardUser, id: string, name: ChangeName, make: HttpRequest): Change {
   const nodes = probedNodes(ctx.cluster).map((node) => nodeWatcher(ctx, user, node.id, id, name));
   const stored = (present: boolean): ResponseCondition => ({ kind: 'rows', present });
@@ -59,7 +51,6 @@ function changeOf(ctx: CheckContext, user: DashboardUser, id: string, name: Chan
 
 /** The probes that save an empty rotation on one node's dashboard, remove it again, and verify both changes. */
 export interface SaveSeries {
-  /** The node whose dashboard is used. */
   readonly anchor: string;
   readonly save: HttpRequest;
   /** Reads whether the declared database has the rotation after the save. */
@@ -70,10 +61,7 @@ export interface SaveSeries {
   readonly question: ConvergenceRequest;
 }
 
-/**
- * Returns the probes for one attempt on the dashboard of the node `anchor`.
- * @param leftovers the ids of rotations left by killed runs, which are removed first
- */
+/** @param leftovers the ids of rotations left by killed runs, which are removed first */
 export function saveSeries(ctx: CheckContext, user: DashboardUser, anchor: string, leftovers: readonly string[]): SaveSeries {
   const { account, identity } = user;
   const id = `${TEST_ROTATION_PREFIX}${digest([ctx.seed, anchor])}`;
@@ -103,7 +91,7 @@ export function saveSeries(ctx: CheckContext, user: DashboardUser, anchor: strin
   };
 }
 
-/** Returns the maximum number of requests in a `SaveSeries`. Each node is reloaded and polled for each change, and reloaded again at the end. */
+/** Each node is reloaded and polled for each change, and reloaded again at the end. */
 export function maxSeriesRequests(ctx: CheckContext): number {
   const nodes = probedNodes(ctx.cluster).length;
   const requestsPerPoll = 2;

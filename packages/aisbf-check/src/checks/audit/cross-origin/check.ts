@@ -1,5 +1,3 @@
-/** The `cross-origin` check. Its `Judging` generators yield requests for the runner to send, and return a test result. */
-
 import { httpResponseOf, responseView } from '../../../contracts/http-response.js';
 import { balancerRootRequests } from '../../../engine/balancer/balancer-roots.js';
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
@@ -16,7 +14,6 @@ const CHECK = 'cross-origin';
 const ORIGIN = 'https://aisbf-check.example';
 const HEADER = 'access-control-allow-origin';
 
-/** The result codes and data of the `cross-origin` check. */
 export interface CrossOriginKind {
   readonly code: 'origin-doubled';
   /** `allowedOrigins` holds the joined values of the header. */
@@ -28,7 +25,6 @@ type Result = TestResult<CrossOriginKind>;
 /** Returns a `GET /` as a browser sends it for a script of another site. */
 function crossOriginRequest({ contract }: CheckContext, to: Destination): HttpRequest {
   const requestFields = { to, bearer: asNobody, method: 'GET', path: contract.endpoints.root.path, headers: { origin: ORIGIN } } as const;
-  // `factors` labels the request with its target and caller, for the diagnosis.
   return { kind: 'http', key: requestKey(requestFields), effect: 'read', factors: factorsOf(to, asNobody), ...requestFields };
 }
 
@@ -49,7 +45,7 @@ function* judgeTarget(ctx: CheckContext, to: Destination): Judging<Result> {
 /** `balancer-parity` sends these `GET /` requests one after the other. This check waits for them, so that it does not disturb their order. */
 const sequentialBalancerRequests = (ctx: CheckContext): readonly HttpRequest[] => balancerRootRequests(ctx).filter(({ inTurn }) => inTurn);
 
-/** Tests the balancer. If a node already sends several values, the balancer only passes them on and does not fail. */
+/** If a node already sends several values, the balancer only passes them on and does not fail. */
 function* judgeBalancer(ctx: CheckContext): Judging<Result> {
   yield* observeAll(sequentialBalancerRequests(ctx));
   const result = yield* judgeTarget(ctx, { kind: 'balancer' });
@@ -59,7 +55,6 @@ function* judgeBalancer(ctx: CheckContext): Judging<Result> {
   return notApplicable('inconclusive', 'a node sends several values itself', result.evidence, { because: 'nodes-fail-too' });
 }
 
-/** Tests that neither a node nor the balancer sends several `Access-Control-Allow-Origin` values, which browsers reject. */
 export const crossOrigin: Check<CrossOriginKind> = defineCheck({
   id: CHECK,
   title: 'the balancer and every node name at most one allowed origin to browsers',
@@ -67,9 +62,7 @@ export const crossOrigin: Check<CrossOriginKind> = defineCheck({
   severity: 'warning',
   version: 1,
   notApplicable: ({ cluster }) => (probedNodes(cluster).length === 0 ? 'every node is drained' : undefined),
-  // The check needs no permissions.
   needs: () => [[]],
-  // Lists the test cases: one for each node, and one for the balancer (`entry`) if there is one.
   cells: ({ cluster }) => [
     ...probedNodes(cluster).map(({ id }) => ({ check: CHECK, node: id })),
     ...(cluster.entry === undefined ? [] : [{ check: CHECK, entry: 'balancer' as const }]),

@@ -31,9 +31,7 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
     if ((ctx.cluster.dashboards ?? []).length === 0) return missingSettingReason('dashboard');
     return probedNodes(ctx.cluster).length < 2 ? 'it needs two nodes, and only one is probed' : undefined;
   },
-  // The check needs no permissions.
   needs: () => [[]],
-  // Lists the test cases.
   cells({ cluster }) {
     const accounts = (cluster.dashboards ?? []).map(({ id }) => ({ check: CHECK, identity: id }));
     const nodeCases = probedNodes(cluster).flatMap(({ id: node }) =>
@@ -50,7 +48,6 @@ export const dashboardSession: Check<DashboardSessionKind> = defineCheck({
     requests: part === STICKY ? 1 + SESSION_CONNECTIONS : maxSessionRequests(probedNodes(ctx.cluster).length),
     completions: 0,
   }),
-  // Evaluates one test case. The generator yields the requests that the runner must send.
   *judge({ node = '', identity, part }, ctx) {
     const account = ctx.cluster.dashboards?.find(({ id }) => id === identity);
     if (account === undefined) return needMissing('a dashboard identity', `${identity} is not declared`);

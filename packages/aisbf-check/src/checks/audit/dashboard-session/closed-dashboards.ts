@@ -10,7 +10,7 @@ import type { ProbeResult } from '../../../model/test-result.js';
 /** A node never returns these statuses for a login. They come from a proxy that blocks the dashboard, for all or for some addresses. */
 const BLOCKED_STATUSES: readonly number[] = [401, 403, 404, 405];
 
-/** Returns a "not applicable" result if the dashboard is blocked on every node, which must be deliberate. Otherwise returns undefined. */
+/** A dashboard that is blocked on every node must be blocked deliberately. */
 export function* skipIfDashboardsBlocked(ctx: CheckContext, account: DashboardAccount): Judging<ProbeResult | undefined> {
   const requests = probedNodes(ctx.cluster).map(({ id }) => loginRequest(ctx, id, account));
   const logins = yield* together(requests.map((request) => attempt(answered(request))));

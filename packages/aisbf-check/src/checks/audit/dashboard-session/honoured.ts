@@ -9,16 +9,12 @@ import type { DashboardSessionKind } from './kind.js';
 import { logInToDashboards } from './open-dashboards.js';
 import { acceptsOwnSession, logInAndTrySessions, type SessionGroup } from './sessions.js';
 
-/** Returns the group that contains more than half of the nodes, if there is one. */
 function majorityOf(groups: readonly SessionGroup[]): SessionGroup | undefined {
   const nodeCount = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
   return groups.find(({ nodes }) => nodes.length * 2 > nodeCount);
 }
 
-/**
- * Tests whether a node accepts the dashboard sessions that a few nodes (the issuers) created. Nodes that accept the same sessions form a
- * group. A node outside the majority group fails. The generator yields requests for the runner to send.
- */
+/** Nodes that accept the same sessions form a group. A node outside the majority group fails. */
 export function* judgeSessionAccepted(
   ctx: CheckContext,
   node: string,
@@ -26,7 +22,6 @@ export function* judgeSessionAccepted(
 ): Judging<TestResult<DashboardSessionKind>> {
   const { anchors: issuers, accepted: outcomeByNode, groups } = yield* logInAndTrySessions(ctx, account);
   const outcome = outcomeByNode.get(node);
-  // The node's sessions could not be tested. `verdict` is the test result that says why.
   if (outcome?.kind === 'ended') return outcome.verdict;
   const acceptedIssuers = outcome?.value ?? [];
   const evidence = issuers.map((issuer) => sessionRequest(ctx, node, account, issuer).key);

@@ -1,4 +1,3 @@
-/** The result codes and data of the `dashboard-session` check, which tests that a login on one node is valid on the others. */
 export interface DashboardSessionKind {
   readonly code: 'login-failed' | 'session-refused' | 'session-lost' | 'differs-no-majority';
   readonly data: {

@@ -9,7 +9,6 @@ import type { TestResult } from '../../../model/test-result.js';
 import { skipIfDashboardsBlocked } from './closed-dashboards.js';
 import type { DashboardSessionKind } from './kind.js';
 
-/** Tests whether an account can log in to the dashboard of a node. The generator yields requests for the runner to send. */
 export function* judgeLogin(ctx: CheckContext, node: string, account: DashboardAccount): Judging<TestResult<DashboardSessionKind>> {
   const request = loginRequest(ctx, node, account);
   const { http, view } = yield* sendUnlessRateLimited(request);
@@ -18,7 +17,6 @@ export function* judgeLogin(ctx: CheckContext, node: string, account: DashboardA
   const loginResult = classifyLoginResponse(view, headers['location']);
   if (loginResult === 'logged-in') return pass(`${account.id} can log in to the dashboard of ${node}`, evidence, { status });
   if (loginResult === 'refused') return fail('login-failed', `${node} rejects the login of ${account.id}`, evidence, { status });
-  // If the dashboards are deliberately blocked, this returns the result that says so.
   const blockedResult = yield* skipIfDashboardsBlocked(ctx, account);
   if (blockedResult !== undefined) return blockedResult;
   const summary = `${node} returns ${status} to the login of ${account.id}`;

@@ -8,10 +8,6 @@ import { loginRequest } from '../../../engine/probes/dashboard.js';
 import { answered } from '../../../engine/responses.js';
 import { sharedAcrossCases } from '../../../engine/shared.js';
 
-/**
- * Logs in to the dashboard of every node, once per run and account. Returns the ids of the nodes that accept the account (`value`) and the
- * keys of the login requests (`evidence`).
- */
 export const logInToDashboards = sharedAcrossCases(
   ({ id }: DashboardAccount) => id,
   function* (ctx: CheckContext, account): Judging<Reading<readonly string[]>> {

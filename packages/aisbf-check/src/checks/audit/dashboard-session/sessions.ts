@@ -1,8 +1,3 @@
-/**
- * Finds out which nodes accept each other's dashboard sessions. The `Judging` generators yield requests for the runner to send.
- * `end` stops a test case with a result, and `attempt` catches that result instead.
- */
-
 import type { DashboardAccount } from '../../../cluster-file/cluster.js';
 import { classifySessionResponse } from '../../../contracts/dashboard.js';
 import type { CheckContext } from '../../../engine/check.js';
@@ -18,7 +13,7 @@ import { logInToDashboards } from './open-dashboards.js';
 /** An anchor is a node that issues a session. That session is presented to all nodes. 3 anchors are enough to find a majority. */
 export const MAX_ANCHORS = 3;
 
-/** Returns whether the node accepts the session that the request carries. Ends the test case if the response shows neither. */
+/** Ends the test case if the response is neither an acceptance nor a refusal. */
 function* accepts(request: HttpRequest): Judging<boolean> {
   const { http, view } = yield* sendUnlessRateLimited(request);
   const { status, headers } = http;
@@ -33,7 +28,6 @@ function* accepts(request: HttpRequest): Judging<boolean> {
   );
 }
 
-/** Returns the anchors whose sessions the node accepts. */
 function* acceptedBy(ctx: CheckContext, node: string, account: DashboardAccount, anchors: readonly string[]): Judging<readonly string[]> {
   // Sends all requests at once. The loop then reads the stored responses.
   yield* observeAll(anchors.map((issuer) => sessionRequest(ctx, node, account, issuer)));
@@ -42,7 +36,6 @@ function* acceptedBy(ctx: CheckContext, node: string, account: DashboardAccount,
   return accepted;
 }
 
-/** Returns whether a node accepts the session of its own login, or undefined if the response does not show it. */
 export function* acceptsOwnSession(ctx: CheckContext, node: string, account: DashboardAccount): Judging<boolean | undefined> {
   const outcome = yield* attempt(accepts({ ...sessionRequest(ctx, node, account, node), isOptional: true }));
   return outcome.kind === 'value' ? outcome.value : undefined;
@@ -54,9 +47,7 @@ export interface SessionGroup {
   readonly nodes: readonly string[];
 }
 
-/** How every node responded to the sessions of one account. */
 export interface Sessions {
-  /** The nodes that issued the sessions. */
   readonly anchors: readonly string[];
   /** For each node, the anchors whose sessions it accepts, or the result that explains why this is unknown. */
   readonly accepted: ReadonlyMap<string, Attempt<readonly string[]>>;
@@ -75,10 +66,7 @@ function groupsOf(accepted: Sessions['accepted']): readonly SessionGroup[] {
   return [...groups.values()];
 }
 
-/**
- * Logs an account in, takes the first nodes that accept the login as anchors, and presents their sessions to all nodes. Ends the test case
- * if no node accepts the login. `sharedAcrossCases` runs this once per account for all test cases.
- */
+/** Ends the test case if no node accepts the login. */
 export const logInAndTrySessions = sharedAcrossCases(
   ({ id }: DashboardAccount) => id,
   function* (ctx: CheckContext, account): Judging<Sessions> {

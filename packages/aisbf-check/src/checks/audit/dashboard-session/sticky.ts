@@ -1,5 +1,3 @@
-/** Tests sticky dashboard sessions. The `Judging` generators yield requests for the runner to send. */
-
 import type { DashboardAccount } from '../../../cluster-file/cluster.js';
 import { classifyLoginResponse, classifySessionResponse, type SessionMeaning } from '../../../contracts/dashboard.js';
 import type { CheckContext } from '../../../engine/check.js';
@@ -14,13 +12,12 @@ import type { DashboardSessionKind } from './kind.js';
 /** The number of new connections to test. A balancer that picks one of 2 nodes at random passes all 10 by luck in only 0.1% of runs. */
 export const SESSION_CONNECTIONS = 10;
 
-/** Sends the login and returns whether it succeeded. No response counts as a failure. */
+/** No response counts as a failure. */
 function* logsIn(request: HttpRequest): Judging<boolean> {
   const login = yield* attempt(answered(request));
   return login.kind === 'value' && classifyLoginResponse(login.value.view, login.value.http.headers['location']) === 'logged-in';
 }
 
-/** Requests a dashboard page with the session, and returns whether the session was accepted (`honoured`), `refused`, or neither. */
 function* trySession(request: HttpRequest): Judging<SessionMeaning> {
   const page = yield* attempt(answered(request));
   return page.kind === 'value' ? classifySessionResponse(page.value.view, page.value.http.headers['location']) : 'unknown';

@@ -7,13 +7,11 @@ import type { IsolationKind } from './kind.js';
 import { globalRoutesOf } from './same-id.js';
 import { judgeTenants, tenantsCost, whyNoTenantCases } from './tenants.js';
 
-/** Returns a test case for each route to a global rotation or autoselect (a named group of models that all users share). */
 function tenantCases(ctx: CheckContext): readonly TestCase[] {
   if (whyNoTenantCases(ctx) !== undefined) return [];
   return globalRoutesOf(ctx).map(({ route }) => ({ check: CHECK, route: route.id, part: 'tenants' }));
 }
 
-/** Returns a test case for each node. Only these test cases have a `node`. */
 function concurrentCases(ctx: CheckContext): readonly TestCase[] {
   if (whyNoConcurrentClients(ctx) !== undefined) return [];
   return probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id, part: 'concurrent' }));

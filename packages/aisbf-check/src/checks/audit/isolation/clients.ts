@@ -9,8 +9,6 @@ import { toNode } from '../../../engine/probes/http.js';
 import { memoizePerObject } from '../../../model/once.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 
-// Chooses the clients that send chats at the same time, to test that a node does not swap their responses.
-
 /** A run has at most this many chats in flight, so more clients would not help. */
 const MAX_CLIENTS = 4;
 
@@ -19,11 +17,10 @@ export interface ConcurrentClient {
   readonly identity: Identity;
   readonly model: ModelRef;
   readonly provider: string;
-  /** The id of the route in the cluster file. */
   readonly route: string;
 }
 
-/** Picks at most one client for each identity, from its first route to a provider that is still unused. The result is cached for the run. */
+/** Picks at most one client for each identity, from its first route to a provider that is still unused. */
 export const concurrentClients = memoizePerObject((ctx: CheckContext): readonly ConcurrentClient[] => {
   const clientsByIdentity = new Map<string, ConcurrentClient>();
   for (const route of routesExpectedToSucceed(ctx.cluster)) {
@@ -41,9 +38,7 @@ export const concurrentClients = memoizePerObject((ctx: CheckContext): readonly 
   return [...clientsByIdentity.values()].slice(0, MAX_CLIENTS);
 });
 
-/** Returns why concurrent chats cannot be tested, or undefined if they can. */
 export const whyNoConcurrentClients = (ctx: CheckContext): SkipReason | undefined =>
-  // `company` names the hint that says how to declare 2 such users.
   concurrentClients(ctx).length < 2 ? missingSettingReason('company', 'needs two users with routes to different providers') : undefined;
 
 /** Returns an ordinary chat that shows whether the client's provider works on this node. The check `route-matrix` sends the same chat. */

@@ -6,7 +6,6 @@ import { omitUndefined } from '../../../model/omit-undefined.js';
 import { type ConcurrentClient, clientControlChat, concurrentClients } from './clients.js';
 import { CHATS_PER_CLIENT, type MarkedChat, markedChat } from './marked-chats.js';
 
-/** A completed chat whose prompt told the model to repeat a unique word. */
 export interface CompletedChat extends MarkedChat {
   readonly text: string;
   /** The provider that the response names. */
@@ -14,7 +13,6 @@ export interface CompletedChat extends MarkedChat {
   readonly observation: Observation;
 }
 
-/** Sends a chat. Returns undefined if it does not complete. */
 function* sendMarkedChat(chat: MarkedChat): Judging<CompletedChat | undefined> {
   const { question: request } = chat;
   const observation = yield* observe(request);
@@ -23,7 +21,7 @@ function* sendMarkedChat(chat: MarkedChat): Judging<CompletedChat | undefined> {
   return { ...chat, text: completion.text, observation, ...omitUndefined({ servedBy: completion.servedBy }) };
 }
 
-/** Sends the chats numbered `from` up to `to` (exclusive) of all these clients concurrently, and returns those that completed. */
+/** The chat numbered `to` is not sent. */
 function* sendAtOnce(
   ctx: CheckContext,
   node: string,
@@ -36,7 +34,6 @@ function* sendAtOnce(
   return results.filter((chat) => chat !== undefined);
 }
 
-/** Returns the clients whose provider completes an ordinary chat on this node. */
 function* readyClients(ctx: CheckContext, node: string): Judging<readonly ConcurrentClient[]> {
   const clients = yield* together(
     concurrentClients(ctx).map(function* (client): Judging<ConcurrentClient | undefined> {

@@ -12,10 +12,7 @@ import { type CompletedChat, sendConcurrentChats } from './concurrent-chats.js';
 import type { IsolationKind } from './kind.js';
 import { CHATS_PER_CLIENT, markedChat, markedChatsIn } from './marked-chats.js';
 
-// Tests that a node does not swap the responses of simultaneous chats. Each chat is "marked": its prompt tells the model to repeat a unique
-// word. The field `question` of a chat holds its HTTP request.
-
-/** Returns the maximum cost for one node. Each client sends 1 ordinary chat, which shows that its provider works, and its marked chats. */
+/** Each client sends 1 ordinary chat, which shows that its provider works, and its marked chats. */
 export function concurrentCost(ctx: CheckContext): Cost {
   const chats = isEffectAllowed(ctx, 'spends') ? concurrentClients(ctx).length * (CHATS_PER_CLIENT + 1) : 0;
   return { requests: chats, completions: chats };
@@ -25,7 +22,6 @@ const identityIdsOf = (responses: readonly CompletedChat[]): readonly string[] =
   ...new Set(responses.map(({ client }) => client.identity.id)),
 ];
 
-/** A response that went to the wrong client. */
 interface Misdelivery {
   readonly response: CompletedChat;
   /** The identity that the response was meant for, and the node to which that identity sent its request. */
@@ -34,7 +30,6 @@ interface Misdelivery {
   readonly evidence: readonly string[];
 }
 
-/** Finds a response that contains the unique word of another chat. */
 function misdeliveryByWord(ctx: CheckContext, responses: readonly CompletedChat[]): Misdelivery | undefined {
   for (const response of responses) {
     const intendedChat = markedChatsIn(ctx, response.text).find(({ word }) => word !== response.word);
@@ -45,7 +40,7 @@ function misdeliveryByWord(ctx: CheckContext, responses: readonly CompletedChat[
   return undefined;
 }
 
-/** Finds a response that names another client's provider. No 2 clients use the same provider. */
+/** A provider identifies a client, because no 2 clients use the same one. */
 function misdeliveryByProvider(ctx: CheckContext, responses: readonly CompletedChat[]): Misdelivery | undefined {
   for (const response of responses) {
     const { servedBy, client, node, question: request } = response;
@@ -57,19 +52,16 @@ function misdeliveryByProvider(ctx: CheckContext, responses: readonly CompletedC
   return undefined;
 }
 
-/** True if the response provably belongs to its client, by the unique word or by the provider. */
 const belongsToItsClient = ({ text, word, servedBy, client }: CompletedChat): boolean =>
   text.includes(word) || servedBy === client.model.id;
 
 const overlapInTime = (a: Observation, b: Observation): boolean => a.atMs <= b.atMs + b.durationMs && b.atMs <= a.atMs + a.durationMs;
 
-/** True if chats of 2 different clients were in flight at the same time. */
 const anyOverlap = (responses: readonly CompletedChat[]): boolean =>
   responses.some((chat) =>
     responses.some((other) => other.client.identity.id !== chat.client.identity.id && overlapInTime(chat.observation, other.observation)),
   );
 
-/** Looks for a client whose chat was skipped because the cluster file does not declare the user's role, and returns that chat's result. */
 function* missingRoleResult(ctx: CheckContext, node: string): Judging<TestResult<ChatKind> | undefined> {
   const chats = yield* fromExistingResponses(ctx, (replayContext) =>
     together(
@@ -83,7 +75,6 @@ function* missingRoleResult(ctx: CheckContext, node: string): Judging<TestResult
   return results.find(isSkippedForMissingSetting);
 }
 
-/** Evaluates each client's first marked chat from the existing responses. Returns the reason for the first failure, if there is one. */
 function* firstFailureReason(ctx: CheckContext, node: string): Judging<string | undefined> {
   const firstChats = concurrentClients(ctx).flatMap((client) => markedChat(ctx, node, client, 0));
   const results = yield* fromExistingResponses(ctx, (replayContext) =>
@@ -93,7 +84,6 @@ function* firstFailureReason(ctx: CheckContext, node: string): Judging<string | 
   return evaluated.find(({ status }) => status === 'fail')?.reason;
 }
 
-/** Tests that clients who send prompts to a node concurrently each get the response to their own prompt. */
 export function* judgeConcurrent(ctx: CheckContext, node: string): Judging<TestResult<IsolationKind>> {
   if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('responses to the wrong client show in completions');
   const responses = yield* sendConcurrentChats(ctx, node);

@@ -1,10 +1,10 @@
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
 
-/** The result codes and data of the `isolation` check. `anothers-answer` means that a response went to the wrong client. */
+/** `anothers-answer` means that a response went to the wrong client. */
 export interface IsolationKind {
   readonly code: 'anothers-answer' | 'not-declared' | ChatKind['code'];
   readonly data: ChatKind['data'] & {
-    /** The id that a user's rotation or autoselect (a named group of models) shares with a global one, and that user's name. */
+    /** The id that a user's rotation or autoselect shares with a global one, and that user's name. */
     readonly id: string;
     readonly username: string;
     /** The identities that sent concurrent prompts to a node. */

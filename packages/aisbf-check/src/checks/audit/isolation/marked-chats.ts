@@ -8,25 +8,20 @@ import { memoizePerObject } from '../../../model/once.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import { type ConcurrentClient, concurrentClients } from './clients.js';
 
-// Builds marked chats. The prompt of such a chat tells the model to repeat a unique word, so a response shows which request it belongs to.
-
 /** Each client sends this many chats, so that they overlap with those of other clients. */
 export const CHATS_PER_CLIENT = 3;
 
-/** A unique word is an `m` followed by this many hexadecimal digits. */
 const MARKER_DIGITS = 20;
 const MARKER_WORD = new RegExp(`m[0-9a-f]{${MARKER_DIGITS}}`, 'g');
 
-/** A marked chat that a client sends to a node. */
+/** A chat whose prompt tells the model to repeat a unique word, so that a response shows which request it belongs to. */
 export interface MarkedChat {
   readonly node: string;
   readonly client: ConcurrentClient;
   readonly word: string;
-  /** The request that carries the prompt. */
   readonly question: HttpRequest;
 }
 
-/** Returns a list with the nth marked chat of a client on a node, or an empty list if that chat cannot be sent. */
 export function markedChat(ctx: CheckContext, node: string, client: ConcurrentClient, nth: number): readonly MarkedChat[] {
   const { identity, model, provider } = client;
   const word = `m${digest([saltedSeed(ctx), node, identity.id, nth, 'concurrent'], MARKER_DIGITS)}`;
@@ -38,7 +33,6 @@ export function markedChat(ctx: CheckContext, node: string, client: ConcurrentCl
   return [{ node, client, word, question: { ...request, chat: { ...chat, atOnce: true } } }];
 }
 
-/** Maps each unique word of the run to its chat. */
 const markedChatsByWord = memoizePerObject((ctx: CheckContext): ReadonlyMap<string, MarkedChat> => {
   const all = probedNodes(ctx.cluster).flatMap(({ id }) =>
     concurrentClients(ctx).flatMap((client) =>
@@ -48,6 +42,5 @@ const markedChatsByWord = memoizePerObject((ctx: CheckContext): ReadonlyMap<stri
   return new Map(all.map((chat) => [chat.word, chat]));
 });
 
-/** Returns the chats whose unique words occur in the text. */
 export const markedChatsIn = (ctx: CheckContext, text: string): readonly MarkedChat[] =>
   (text.match(MARKER_WORD) ?? []).flatMap((word) => markedChatsByWord(ctx).get(word) ?? []);

@@ -5,8 +5,8 @@ import { sqlRequest } from '../../../engine/probes/sql.js';
 import type { Outcome } from '../../../model/observation.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
 
-// Rotations and autoselects are named groups of models. Users can define their own, with the same id as a global one. Nodes cache responses
-// by that id alone (see docs/internals/aisbf 5.3), so such a user may get the responses of other clients.
+// A user's rotation or autoselect can have the same id as a global one. Nodes cache responses by that id alone (see docs/internals/aisbf
+// 5.3), so such a user may get the responses of other clients.
 
 /** A route that uses a global rotation or autoselect, which the nodes' configuration files define. */
 export interface GlobalRoute {
@@ -14,14 +14,13 @@ export interface GlobalRoute {
   readonly model: Exclude<ModelRef, { readonly kind: 'provider' }>;
 }
 
-/** Returns the declared routes that use a global rotation or autoselect. */
 export const globalRoutesOf = (ctx: CheckContext): readonly GlobalRoute[] =>
   ctx.cluster.routes.flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     return model?.kind === 'rotation' || model?.kind === 'autoselect' ? [{ route, model }] : [];
   });
 
-/** Builds the SQL query for users with a rotation or autoselect of this id. Asking a node instead would make it cache the users' configuration. */
+/** Asking a node instead of MySQL would make it cache the users' configuration. */
 export const tenantsRequest = (id: string): SqlRequest =>
   sqlRequest({
     title: `users with a rotation or autoselect ${id}`,
@@ -37,7 +36,6 @@ export interface Tenant {
   readonly kind: 'user-rotation' | 'user-autoselect';
 }
 
-/** Returns the users in the query's result, or undefined if the query failed. */
 export function tenantsIn(outcome: Outcome): readonly Tenant[] | undefined {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return undefined;
   return outcome.answer.rows.map(({ username, kind }) => ({

@@ -15,10 +15,6 @@ import type { TestResult } from '../../../model/test-result.js';
 import type { IsolationKind } from './kind.js';
 import { type GlobalRoute, globalRoutesOf, type Tenant, tenantsIn, tenantsRequest } from './same-id.js';
 
-// Tests for a cache leak between users. Rotations and autoselects are named groups of models. A "tenant" is a user whose own rotation or
-// autoselect has the same id as a global one, so that both may share entries in the response cache.
-
-/** Returns why routes with equal ids cannot be tested, or undefined if they can. */
 export function whyNoTenantCases(ctx: CheckContext): SkipReason | undefined {
   if (ctx.cluster.mysql === undefined) return missingSettingReason('mysql', 'needs MySQL to find users whose routes have the same id');
   if (ctx.contract.requiredColumns['user_rotations'] === undefined) return { why: 'this release has no user rotations' };
@@ -30,7 +26,7 @@ const MAX_PROVIDER_CHATS = 16;
 /** The assumed maximum of other requests, such as the query for tenants. */
 const MAX_READS = 8;
 
-/** Returns the maximum cost for one route. Each identity may send an original chat and a tenant's chat. */
+/** Each identity may send an original chat and a tenant's chat. */
 export function tenantsCost(ctx: CheckContext): Cost {
   const chats = isEffectAllowed(ctx, 'spends') ? MAX_PROVIDER_CHATS + 2 * ctx.cluster.identities.length : 0;
   return { requests: MAX_READS + chats, completions: chats };
@@ -44,7 +40,6 @@ interface OriginalChat {
   readonly completion: Completion;
 }
 
-/** Returns the first chat over the global route that completes for an identity other than `excluded`. */
 function* originalChat(ctx: CheckContext, { route, model }: GlobalRoute, excluded: Identity): Judging<OriginalChat | undefined> {
   if (route.expect.streaming === true) return undefined;
   const otherIdentities = route.identities.flatMap((id) => identityOf(ctx.cluster, id) ?? []).filter(({ id }) => id !== excluded.id);
@@ -79,7 +74,6 @@ function tenantChatRequest(
 const reachesNoProvider = (ctx: CheckContext, { kind }: Tenant): boolean =>
   ctx.contract.quirks.has(kind === 'user-rotation' ? 'user-rotation-fails' : 'user-autoselect-fails');
 
-/** Tests whether one user (the tenant) gets the cached response of another identity from the global route with the same id. */
 function* judgeTenant(ctx: CheckContext, globalRoute: GlobalRoute, tenant: Tenant): Judging<TestResult<IsolationKind>> {
   const { route, model } = globalRoute;
   const { id } = model;
@@ -124,7 +118,6 @@ function* judgeTenant(ctx: CheckContext, globalRoute: GlobalRoute, tenant: Tenan
   return yield* sendAndJudgeChat(ctx, request, data);
 }
 
-/** Tests whether users whose rotation or autoselect has the same id as a global route get the responses of other clients. */
 export function* judgeTenants(ctx: CheckContext, routeId: string | undefined): Judging<TestResult<IsolationKind>> {
   const globalRoute = globalRoutesOf(ctx).find((candidate) => candidate.route.id === routeId);
   if (globalRoute === undefined) return needMissing('a route', `${routeId} does not use a rotation or autoselect`);
@@ -140,7 +133,6 @@ export function* judgeTenants(ctx: CheckContext, routeId: string | undefined): J
   if (!isEffectAllowed(ctx, 'spends'))
     return spendsNotAllowed(`${tenants.length} users have a rotation or autoselect ${id}, what they are served is shown by a completion`);
   const attempts = yield* together(tenants.map((tenant) => attempt(judgeTenant(ctx, globalRoute, tenant))));
-  // An attempt that ended early holds its test result in `verdict`.
   const results = attempts.map((tried): TestResult<IsolationKind> => (tried.kind === 'value' ? tried.value : tried.verdict));
   return worst(results) ?? needMissing('a user', 'no user was judged');
 }

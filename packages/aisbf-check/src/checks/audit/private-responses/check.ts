@@ -22,12 +22,10 @@ export const privateResponses: Check<PrivateResponsesKind> = defineCheck({
   version: 1,
   notApplicable({ cluster }) {
     if (isAuthenticationOff(cluster)) return AUTHENTICATION_OFF;
-    // `entry` is the balancer's section of the cluster file.
     if (cluster.entry === undefined) return missingSettingReason('entry');
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
   },
-  needs: () => [[]], // The check only reads, so it needs no permission.
-  // There are 2 test cases through the balancer: `kept` finds responses kept in a cache, and `concurrent` finds mixed-up concurrent requests.
+  needs: () => [[]],
   cells: () => [
     { check: CHECK, entry: 'balancer', part: 'kept' },
     { check: CHECK, entry: 'balancer', part: 'concurrent' },

@@ -2,14 +2,11 @@ import { z } from 'zod';
 import { type Exchange, type ExchangeWithResponse, hasResponse } from '../../../contracts/exchange.js';
 import { responseView } from '../../../contracts/http-response.js';
 
-// Decides whether a response holds protected content, which only one identity (its owner) may read.
-
-/** Returns the 2xx responses. The status alone does not show that a client got protected content: see {@link holdsContent}. */
+/** The status alone does not show that a client got protected content: see {@link holdsContent}. */
 export const successesIn = (exchanges: readonly Exchange[]): readonly ExchangeWithResponse[] =>
   exchanges.filter(hasResponse).filter(({ http: { status } }) => status >= 200 && status < 300);
 
 const jsonObjectSchema = z.record(z.string(), z.unknown());
-/** Returns the top-level field names of a JSON object body. Any other body has none. */
 function fieldsOf({ http }: ExchangeWithResponse): readonly string[] {
   const parsed = jsonObjectSchema.safeParse(responseView(http).json);
   return parsed.success ? Object.keys(parsed.data) : [];

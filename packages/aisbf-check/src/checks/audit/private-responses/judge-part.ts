@@ -16,8 +16,6 @@ import type { PrivateResponsesKind } from './kind.js';
 import { type ProtectedPath, protectedPaths } from './protected-paths.js';
 import { type Part, protectedPathRound, type Round, sendingOrderOf } from './rounds.js';
 
-// Each protected path is requested through the balancer by its owner, who may read it, and by other clients, whom the nodes reject.
-
 type Result = TestResult<PrivateResponsesKind>;
 
 const MAX_QUOTED_CHARS = 80;
@@ -31,7 +29,6 @@ function isLimitedOrBanned(ownerExchanges: readonly Exchange[], otherExchanges: 
 
 const clientNameOf = (bearer: Bearer): string => (bearer.kind === 'identity' ? bearer.id : 'a client without a token');
 
-/** True if every responding node rejects this client on the path. It is called only if the balancer returned a success. */
 function* isRefusedByNodes(ctx: CheckContext, { path }: ProtectedPath, bearer: Bearer): Judging<boolean> {
   const nodes = probedNodes(ctx.cluster);
   const observations = yield* observeAll(nodes.map(({ id }) => getRequest(ctx, { to: toNode(id), bearer, path })));
@@ -41,7 +38,6 @@ function* isRefusedByNodes(ctx: CheckContext, { path }: ProtectedPath, bearer: B
 
 const CACHE_HEADERS = ['age', 'x-cache', 'x-cache-status', 'cf-cache-status', 'cache-status', 'x-varnish', 'via', 'cache-control'];
 
-/** Returns the distinct cache-related headers of the responses, as `name: value`. */
 const cacheHeadersOf = (responses: readonly HttpResponse[]): readonly string[] => {
   const found = responses.flatMap(({ headers }) =>
     CACHE_HEADERS.flatMap((name) => (headers[name] === undefined ? [] : [`${name}: ${headers[name]}`])),
@@ -49,7 +45,6 @@ const cacheHeadersOf = (responses: readonly HttpResponse[]): readonly string[] =
   return [...new Set(found)].slice(0, CACHE_HEADERS.length);
 };
 
-/** Evaluates one protected path by comparing what its owner and the other clients got through the balancer. */
 function* judgeRound(ctx: CheckContext, { subject: protectedPath, own: ownerRequests, foreign: otherRequests }: Round): Judging<Result> {
   const { path, owner } = protectedPath;
   const ownerObservations = yield* observeAll(ownerRequests);
@@ -64,7 +59,6 @@ function* judgeRound(ctx: CheckContext, { subject: protectedPath, own: ownerRequ
   const evidence = [...new Set([...evidenceRequests, ...otherRequests, ...ownerRequests].map(({ key }) => key))];
   // If the owner got the content, every success of another client is suspicious. Otherwise, only the successes that hold content are.
   const suspicious = ownerContent.length > 0 ? otherSuccesses : withContent;
-  // This collects the suspicious responses whose client is rejected when it calls the nodes directly.
   const unauthorized: ExchangeWithResponse[] = [];
   for (const bearer of protectedPath.others) {
     const received = suspicious.filter(({ request }) => clientNameOf(request.bearer) === clientNameOf(bearer));
@@ -115,7 +109,6 @@ function* judgeRound(ctx: CheckContext, { subject: protectedPath, own: ownerRequ
 /** A failure on any path decides the result. Otherwise a pass on one path is enough. */
 const STATUS_PRIORITY: readonly Result['status'][] = ['fail', 'pass', 'unknown', 'not-evaluated', 'not-applicable'];
 
-/** Tests whether the balancer gives a client responses that belong to another client, from a cache or under concurrency. */
 export function* judgePart(ctx: CheckContext, part: Part): Judging<Result> {
   // The check `balancer-parity` analyzes the order of these `GET /` requests. This check waits for them, so that it sends nothing in between.
   yield* observeAll(balancerRootRequests(ctx));

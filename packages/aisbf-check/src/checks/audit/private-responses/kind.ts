@@ -1,4 +1,3 @@
-/** The result codes and data of the `private-responses` check, which tests that the balancer keeps clients' responses apart. */
 export interface PrivateResponsesKind {
   /** `misdelivered` means that a client got another client's response. `error-replaced` means that a success page replaced a rejection. */
   readonly code: 'misdelivered' | 'error-replaced';

@@ -14,16 +14,14 @@ export interface ProtectedPath {
   readonly others: readonly Bearer[];
 }
 
-/** Describes a path that must be denied to a client without a token, and to `otherIdentity` if there is one. */
 function protectedPath(path: string, owner: Identity, otherIdentity: Identity | undefined): ProtectedPath {
   const others = otherIdentity === undefined ? [asNobody] : [asNobody, asIdentity(otherIdentity.id)];
   return { path, owner, others };
 }
 
 /**
- * Returns the paths to test: the global listing of rotations, and the provider listing of the dedicated test user. Listings are used because
- * they return 200, which caches store. The listings of real users are never read: after such a read, a node ignores changes to that user's
- * configuration until it restarts.
+ * Listings are used because they return 200, which caches store. The listings of real users are never read: after such a read, a node
+ * ignores changes to that user's configuration until it restarts.
  */
 export function protectedPaths({ cluster, contract }: CheckContext): readonly ProtectedPath[] {
   const [globalIdentity] = globalIdentities(cluster);
@@ -42,7 +40,7 @@ const QUERY_DIGEST_LENGTH = 12;
 export const withUniqueQuery = (ctx: CheckContext, path: string, label: string): string =>
   `${path}?aisbf-check=${digest([saltedSeed(ctx), path, label], QUERY_DIGEST_LENGTH)}`;
 
-/** Builds a GET through the balancer. It is sent after the run's chats, because many rejected requests may get this client banned. */
+/** The request is sent after the run's chats, because many rejected requests may get this client banned. */
 export const throughBalancer = (ctx: CheckContext, bearer: Bearer, path: string, nth: string): HttpRequest => ({
   ...getRequest(ctx, { to: { kind: 'balancer' }, bearer, path, nth }),
   afterChats: true,

@@ -3,18 +3,13 @@ import { asIdentity } from '../../../engine/probes/http.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import { type ProtectedPath, throughBalancer, withUniqueQuery } from './protected-paths.js';
 
-// Builds the requests that test whether the balancer leaks a protected response from its owner to other clients.
-
 /** The owner sends several requests, because a cache may store a response only from the second or third request on. */
 const OWNER_REQUESTS = 4;
 const REQUESTS_PER_OTHER_CLIENT = 3;
 
-/** The requests for one protected path (`subject`). */
 export interface Round {
   readonly subject: ProtectedPath;
-  /** The requests of the owner, who may read the path. */
   readonly own: readonly HttpRequest[];
-  /** The requests of the clients that may not read the path. */
   readonly foreign: readonly HttpRequest[];
 }
 
@@ -23,7 +18,6 @@ export type Part = 'kept' | 'concurrent';
 
 const indexes = (count: number): readonly number[] => Array.from({ length: count }, (_, nth) => nth);
 
-/** Makes the runner send this request only after earlier requests to the same path are done. */
 const sequential = (request: HttpRequest): HttpRequest => ({ ...request, inTurn: 'by-path' });
 
 /** The owner requests one URL several times, and then the others do. A shared cache would serve them the owner's response. */

@@ -40,11 +40,10 @@ function* findAcceptedSender(
   return tried;
 }
 
-/** Builds the result for a large request that was accepted. */
 const passResult = (large: Observation, bytes: number, declaredBytes: number): Result =>
   pass(`a request of ${bytes} bytes is accepted`, [large.question.key], { declared: declaredBytes });
 
-/** Finds the size limit after a refusal through the balancer. It also sends the request to nodes directly, to see whether the limit is theirs. */
+/** The request also goes to nodes directly, to see whether the limit is theirs. */
 function* judgeBalancer(ctx: CheckContext, identity: Identity, bytes: number, firstRefusal: Observation): Judging<Result> {
   const { data, what: limitText, evidence } = yield* findSizeLimit(ctx, BALANCER, identity, bytes, firstRefusal);
   const nodes = probedNodes(ctx.cluster).slice(0, MAX_NODES);
@@ -62,20 +61,15 @@ function* judgeBalancer(ctx: CheckContext, identity: Identity, bytes: number, fi
   return fail('size-refused', `through the balancer ${limitText}; the nodes accept it directly`, evidence, data);
 }
 
-/** Finds the size limit after a refusal by a node. */
 function* judgeNode(ctx: CheckContext, node: string, identity: Identity, bytes: number, firstRefusal: Observation): Judging<Result> {
   const { data, what: limitText, evidence } = yield* findSizeLimit(ctx, toNode(node), identity, bytes, firstRefusal);
   return fail('size-refused', `on ${node} ${limitText}`, evidence, data);
 }
 
-/** Returns the request size for each node: the declared size, or less if the total would be too large. */
+/** Each node gets less than the declared size if the total would be too large. */
 const bytesForNode = ({ cluster }: CheckContext, declaredBytes: number): number =>
   Math.min(declaredBytes, Math.max(SMALL_BODY_BYTES, Math.floor(MAX_TOTAL_BYTES / probedNodes(cluster).length)));
 
-/**
- * Checks that a request of the size declared for the balancer (`entry.maxBodyBytes` in the cluster file) is accepted. If it is not, the
- * check finds the limit and which component sets it.
- */
 export const requestSize: Check<RequestSizeKind> = defineCheck({
   id: CHECK,
   title: 'the balancer and every node accept requests of the declared size',
@@ -86,8 +80,7 @@ export const requestSize: Check<RequestSizeKind> = defineCheck({
     if (cluster.entry === undefined) return missingSettingReason('entry');
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
   },
-  needs: () => [[]], // The check only reads, so it needs no permission.
-  // There is one test case for the balancer, which has no `node`, and one for each node.
+  needs: () => [[]],
   cells: ({ cluster }) => [{ check: CHECK, entry: 'balancer' }, ...probedNodes(cluster).map(({ id }) => ({ check: CHECK, node: id }))],
   worstCase: ({ node }) => {
     const senderRequests = 2 * MAX_SENDERS; // Each sender may send a small and a large request.

@@ -1,4 +1,3 @@
-/** The result codes and data of the check `request-size`. */
 export interface RequestSizeKind {
   /** A body of the declared size is refused: by the balancer alone, or by every node as well. */
   readonly code: 'size-refused' | 'size-refused-by-nodes';

@@ -7,8 +7,6 @@ import type { Observation } from '../../../model/observation.js';
 import { shortenInMiddle } from '../../../model/shortened.js';
 import type { ProbeResult } from '../../../model/test-result.js';
 
-// Decides from a response whether the size of its request was accepted.
-
 /** Nodes report an error under `detail` or `error`, as a text or a list of fields. Gateways that return JSON use other names. */
 const errorDetailSchema = z.union([z.string().min(1), z.array(z.looseObject({ msg: z.string() })).min(1)]);
 const nodeErrorSchema = z.union([z.looseObject({ detail: errorDetailSchema }), z.looseObject({ error: errorDetailSchema })]);
@@ -34,14 +32,12 @@ const UNRELATED_FAILURES: Readonly<Record<number, UnrelatedFailure>> = {
 
 export const TIMEOUT: UnrelatedFailure = { because: 'timeout', description: 'no response came in time' };
 
-/** Returns the cause if a request failed for a reason other than its size. */
 export function unrelatedFailureOf(observation: Observation): UnrelatedFailure | undefined {
   const { outcome } = observation;
   if (outcome.kind === 'unanswered' && isTimeout(outcome.class)) return TIMEOUT;
   return UNRELATED_FAILURES[httpResponseOf(observation)?.status ?? 0];
 }
 
-/** Returns the result for a failure that neither proves nor excludes a size limit. */
 export const inconclusiveSizeResult = (
   { because, description }: UnrelatedFailure,
   sentBytes: number,
@@ -61,7 +57,6 @@ export function wasBodyRead(observation: Observation): boolean {
   return isNodeError(responseView(http).json);
 }
 
-/** Describes a response in a few words, for the message of a test result. */
 export function describeSizeResponse(observation: Observation): string {
   const { question: request, outcome } = observation;
   const { status, words: bodyText } = interpretResponse(request, outcome);

@@ -9,24 +9,18 @@ import type { RequestSizeKind } from './kind.js';
 import { describeSizeResponse, inconclusiveSizeResult, TOO_LARGE, unrelatedFailureOf, wasBodyRead } from './responses.js';
 import { SMALL_BODY_BYTES, sizedChat } from './sized-chat.js';
 
-// Finds the real limit on request bodies after a request of the size that the cluster file declares was refused.
-
 /** The refused size is divided by these numbers to narrow down the real limit. */
 const DIVISORS = [2, 4, 16, 64, 256] as const;
 /** The refused request is repeated this often, because a broken connection or a node that is down also makes a request fail. */
 const REPETITIONS = 3;
 
-/** The maximum number of requests that the search for a limit sends. */
 export const SEARCH_REQUESTS = REPETITIONS + DIVISORS.length;
 
-/** Returns the body sizes of these requests. */
 const bytesOf = (observations: readonly Observation[]): readonly number[] =>
   observations.flatMap(({ question: request }) => (request.kind === 'http' ? (request.bodyBytes ?? []) : []));
 
-/** A size limit that was found. */
 export interface SizeLimit {
   readonly data: RequestSizeKind['data'];
-  /** A description of the limit, with the sizes. */
   readonly what: string;
   readonly evidence: readonly string[];
 }

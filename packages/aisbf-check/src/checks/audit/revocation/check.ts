@@ -11,16 +11,13 @@ import { type ChangeKind, type ChangeRules, judgeChanges } from '../config-conve
 
 const CHECK = 'revocation';
 
-/** The rules for judging a node after each change to the token. */
 const tokenChangeRules: ChangeRules = {
-  // Each text completes the sentence "The node did not ...".
   expectations: {
     added: 'know a new token',
     'switched-off': 'reject a disabled token',
     'switched-on': 'know a token that was switched on again',
     deleted: 'reject a deleted token',
   } satisfies Record<ChangeName, string>,
-  // This is called for a response that fits neither the token's old state nor its new state.
   judgeUnexpected: ({ node, ask: pollRequest }, status) =>
     status >= 200 && status < 300
       ? unknown('inconclusive', `authentication is disabled on ${node}, so the probe proves nothing`, [pollRequest.key], {
@@ -43,8 +40,8 @@ export const revocation: Check<ChangeKind> = defineCheck({
     if (missing !== undefined) return missingSettingReason(missing);
     return probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : whyChangesAreForbidden(ctx);
   },
-  needs: () => [['mutates']], // Changing the token needs the permission to write.
-  // There is one test case for each node. The token is changed only once for all nodes, so all test cases are in one cost group.
+  needs: () => [['mutates']],
+  // The token is changed only once for all nodes.
   cells: (ctx) => probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id })),
   sharesCost: () => 'series',
   worstCase: (_testCase, ctx) => ({

@@ -10,10 +10,6 @@ import { evidenceOf, identifyNodeProcesses, maxRequestsPerNode } from './separat
 
 const CHECK = 'separate-processes';
 
-// A process is recognized by its fingerprint: the random order in which it lists HTTP methods. Result codes call the fingerprint a `mark`.
-// If fingerprints are not enough, failed logins decide, because each process counts them separately. They need the permission `mutates`.
-
-/** Returns a "skipped" result if one of these probes was not sent, because of a budget or because the run ended. */
 function skippedResult(responses: Responses, keys: readonly string[]): ProbeResult | undefined {
   for (const key of keys) {
     const outcome = responses.get(key)?.outcome;
@@ -23,7 +19,7 @@ function skippedResult(responses: Responses, keys: readonly string[]): ProbeResu
   return undefined;
 }
 
-/** Returns the result for a node whose process cannot be identified. The field `because` tells the report whether `mutates` would help. */
+/** The field `because` tells the report whether `mutates` would help. */
 function unidentifiedResult(
   ctx: CheckContext,
   node: string,
@@ -34,7 +30,7 @@ function unidentifiedResult(
   return notApplicable('not-declared', reason, evidence, { because: couldLoginsDecide ? 'no-process-mark' : 'no-login-count' });
 }
 
-/** Judges an address with several processes. Fewer processes than declared are no failure, because an idle worker may get no connection. */
+/** Fewer processes than declared are no failure, because an idle worker may get no connection. */
 function judgeSeveralProcesses(
   ctx: CheckContext,
   node: string,
@@ -91,9 +87,6 @@ function* judgeNode(ctx: CheckContext, node: string): Judging<TestResult<Separat
   }
 }
 
-/**
- * Checks that no two node addresses lead to the same process. Each node is one test case (`cells`), and no permission is required (`needs`).
- */
 export const separateProcesses: Check<SeparateProcessesKind> = defineCheck({
   id: CHECK,
   title: 'every node is a separate process',

@@ -1,4 +1,3 @@
-/** The result codes and data of the check `separate-processes`. */
 export interface SeparateProcessesKind {
   readonly code: 'one-process' | 'several-processes' | 'not-declared';
   readonly data: {
@@ -16,7 +15,6 @@ export interface SeparateProcessesKind {
   };
 }
 
-/** Says whether a node is a separate process. A process's "mark" is the random order in which it lists HTTP methods. */
 export type Separation =
   /** The node did not respond as AISBF does, so nothing is known. */
   | { readonly kind: 'unseen' }

@@ -26,13 +26,11 @@ const loginCountsOf = (ctx: CheckContext): LoginCounts => {
 /** The maximum number of groups (nodes that are one process) to identify. Any remaining suspects are reported as uncertain. */
 const MAX_GROUPS = 3;
 
-/** Derives a made-up user name that is unique to this run and to `owner`. */
 const loginName = (ctx: CheckContext, owner: string): string => `aisbf-check-${digest([ctx.seed, owner, 'login'], 10)}`;
 
 const logins = (ctx: CheckContext, node: string, name: string, from: number, to: number): readonly HttpRequest[] =>
   Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => failedLoginRequest(ctx, node, name, String(from + index)));
 
-/** Builds the logins numbered `from` to `to` under the name that all nodes share. */
 const sharedLogins = (ctx: CheckContext, node: string, from: number, to: number): readonly HttpRequest[] =>
   logins(ctx, node, loginName(ctx, 'every node'), from, to);
 
@@ -40,7 +38,6 @@ const sharedLogins = (ctx: CheckContext, node: string, from: number, to: number)
 const ownLogins = (ctx: CheckContext, node: string): readonly HttpRequest[] =>
   logins(ctx, node, loginName(ctx, node), 1, loginCountsOf(ctx).threshold);
 
-/** Builds a login on `target` under the name that was locked on `owner`. */
 const loginUnderOwnersName = (ctx: CheckContext, target: string, owner: string): HttpRequest =>
   failedLoginRequest(ctx, target, loginName(ctx, owner), `of ${owner}`);
 
@@ -78,11 +75,9 @@ function* groupsAmong(ctx: CheckContext, suspects: readonly string[]): Judging<r
   return groups;
 }
 
-/** Determines from failed logins which of these nodes are one process. */
 export function* proveByLogins(ctx: CheckContext, nodes: readonly string[]): Judging<ReadonlyMap<string, Separation>> {
   const { threshold, perNode } = loginCountsOf(ctx);
   const replies = new Map<string, readonly Reply[]>(nodes.map((node) => [node, []]));
-  // Sends the logins numbered `from` to `to` under the shared name, and adds the replies to `replies`.
   const send = function* (targets: readonly string[], from: number, to: number): Judging<void> {
     const newReplies = yield* together(targets.map((node) => tryLogins(sharedLogins(ctx, node, from, to))));
     for (const [index, node] of targets.entries()) replies.set(node, [...(replies.get(node) ?? []), ...(newReplies[index] ?? [])]);
@@ -126,7 +121,6 @@ export function loginEvidence(ctx: CheckContext, responses: Responses, node: str
   return keys.filter((key) => responses.get(key) !== undefined);
 }
 
-/** Returns the maximum number of logins for one node. */
 export function maxLoginsPerNode(ctx: CheckContext): number {
   const { threshold } = loginCountsOf(ctx);
   const underSharedName = threshold + 1;

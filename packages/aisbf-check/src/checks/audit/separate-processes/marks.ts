@@ -24,7 +24,6 @@ export type ProcessMark =
 const addressRequest = (ctx: CheckContext, node: string): HttpRequest =>
   getRequest(ctx, { to: toNode(node), bearer: asNobody, path: ctx.contract.dashboard.probe });
 
-/** Builds all requests from which a node's mark is read. */
 export const markRequests = (ctx: CheckContext, node: string): readonly HttpRequest[] => [
   ...methodOrderRequests(ctx, node, CONNECTIONS.most),
   addressRequest(ctx, node),
@@ -36,8 +35,8 @@ function* addressOf(request: HttpRequest): Judging<URL | undefined> {
 }
 
 /**
- * Returns the distinct method orders of each node. If any node has several workers, all nodes are read again on more connections, because
- * the number of workers is usually set for the whole cluster.
+ * If any node has several workers, all nodes are read again on more connections, because the number of workers is usually set for the whole
+ * cluster.
  */
 function* readOrdersByNode(ctx: CheckContext, nodes: readonly string[]): Judging<ReadonlyMap<string, readonly string[]>> {
   const readAll = (connections: number) => together(nodes.map((node) => distinctMethodOrders(ctx, node, connections)));
@@ -47,7 +46,7 @@ function* readOrdersByNode(ctx: CheckContext, nodes: readonly string[]): Judging
   return new Map(nodes.map((node, index) => [node, orders[index] ?? []]));
 }
 
-/** Reads the marks of all nodes. If two nodes list the same order, the addresses that the nodes report for themselves are compared too. */
+/** If two nodes list the same order, the addresses that the nodes report for themselves are compared too. */
 export function* readMarks(ctx: CheckContext, nodes: readonly string[]): Judging<ReadonlyMap<string, ProcessMark>> {
   const firstOrders = yield* together(nodes.map((node) => readMethodOrders(ctx, node, CONNECTIONS.first)));
   const listingNodes = nodes.filter((_, index) => firstOrders[index]?.every(({ methods }) => methods !== undefined));

@@ -1,5 +1,3 @@
-// Each AISBF process lists its 5 allowed HTTP methods in a random but fixed order, so an order serves as the fingerprint of a process.
-
 /** The number of orders in which 5 methods can be listed. */
 const POSSIBLE_ORDERS = 120;
 

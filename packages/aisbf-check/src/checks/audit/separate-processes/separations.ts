@@ -8,7 +8,6 @@ import type { Separation } from './kind.js';
 import { loginEvidence, maxLoginsPerNode, proveByLogins } from './logins.js';
 import { markRequests, type ProcessMark, readMarks } from './marks.js';
 
-/** Returns what a node's mark shows by itself. The mark is the random order in which a process lists HTTP methods. */
 function separationFromMark(mark: ProcessMark | undefined): Separation {
   if (mark === undefined || mark.kind === 'unseen') return { kind: 'unseen' };
   if (mark.kind === 'alone') return { kind: 'separate', by: 'mark' };
@@ -26,7 +25,6 @@ function canCountLogins(ctx: CheckContext, node: string, mark: ProcessMark | und
 
 /** Determines which nodes are one process: first from their marks, then from failed logins if the marks are ambiguous and writes are allowed. */
 export const identifyNodeProcesses = sharedAcrossCases(
-  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, Separation>> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
@@ -48,7 +46,7 @@ export const identifyNodeProcesses = sharedAcrossCases(
   },
 );
 
-/** Whether a request counts as evidence. An optional request that was never sent (`withheld`) does not. */
+/** An optional request that was never sent (`withheld`) does not. */
 function isEvidence({ key, isOptional }: HttpRequest, responses: Responses): boolean {
   const outcome = responses.get(key)?.outcome;
   return outcome !== undefined && !(isOptional && outcome.kind === 'withheld');
@@ -65,6 +63,5 @@ export const evidenceOf = (ctx: CheckContext, responses: Responses, node: string
 /** The number of requests is the same for every node, so any id will do to count them. */
 const ANY_NODE = '';
 
-/** Returns the maximum number of requests to one node. */
 export const maxRequestsPerNode = (ctx: CheckContext): number =>
   markRequests(ctx, ANY_NODE).length + (isEffectAllowed(ctx, 'mutates') ? maxLoginsPerNode(ctx) : 0);

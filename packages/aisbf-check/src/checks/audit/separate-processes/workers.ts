@@ -6,8 +6,6 @@ import { methodsRequest } from '../../../engine/probes/dashboard.js';
 import { answered } from '../../../engine/responses.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 
-// Counts the worker processes behind a node's address. Each process lists the allowed HTTP methods in its own random order.
-
 /** How many new connections are opened to a node. */
 export const CONNECTIONS = {
   /** The first connections show whether the node lists its methods at all. */
@@ -29,7 +27,6 @@ export const methodOrderRequests = (ctx: CheckContext, node: string, connections
   });
 
 export interface Order {
-  /** Whether the node responded at all. */
   readonly responded: boolean;
   /** The methods in the order of the `Allow` header. Undefined if the response is not AISBF's. */
   readonly methods: string | undefined;

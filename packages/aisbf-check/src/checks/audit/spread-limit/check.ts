@@ -9,7 +9,6 @@ import { exhaustingRequests, spreadRequests } from './requests.js';
 
 const CHECK = 'spread-limit';
 
-/** Checks whether a client's rate limit is counted per node or across the cluster, by sending requests until they are rejected. */
 export const spreadLimit: Check<SpreadLimitKind> = defineCheck({
   id: CHECK,
   title: "a client's rate limit is counted as the cluster file declares",
@@ -22,7 +21,6 @@ export const spreadLimit: Check<SpreadLimitKind> = defineCheck({
   },
   // The test uses up the limit, so it needs the permission `spends`.
   needs: () => [['spends']],
-  // There is one test case for the whole cluster.
   cells: () => [{ check: CHECK, part: 'counted' }],
   worstCase(_testCase, ctx) {
     const { rateLimit } = ctx.cluster;

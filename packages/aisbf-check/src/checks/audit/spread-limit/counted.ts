@@ -12,9 +12,7 @@ export interface CountedRequest {
   readonly key: string;
   readonly node: string;
   readonly isRejected: boolean;
-  /** When the request was sent. */
   readonly atMs: number;
-  /** When the response arrived. */
   readonly doneMs: number;
   /** The `Retry-After` of a rejection, in seconds. NaN if the response has no such header. */
   readonly retryAfter: number;
@@ -45,6 +43,6 @@ function* send(ctx: CheckContext, limit: RateLimit, request: HttpRequest): Judgi
   return { key, node, isRejected: status === 429, atMs, doneMs: atMs + durationMs, retryAfter };
 }
 
-/** Sends the requests concurrently. Ends the test case if one of them is neither served nor rate-limited. */
+/** Ends the test case if a request is neither served nor rate-limited. */
 export const sendCounted = (ctx: CheckContext, limit: RateLimit, requests: readonly HttpRequest[]): Judging<readonly CountedRequest[]> =>
   together(requests.map((request) => send(ctx, limit, request)));

@@ -10,7 +10,6 @@ import { confirmingRequests, exhaustingRequests, spreadRequests } from './reques
 
 /** `Retry-After` may be off by this many seconds: the node rounds the value up, and may add 1 more second. */
 const RETRY_AFTER_TOLERANCE_S = 2;
-/** A result cites at most this many requests as evidence. */
 const MAX_EVIDENCE = 20;
 
 /** The reasons for a mismatch, by how the limit is really counted. */
@@ -23,7 +22,6 @@ const rejectedOf = (requests: readonly CountedRequest[]): readonly CountedReques
 
 const nodesOf = (requests: readonly CountedRequest[]): readonly string[] => [...new Set(requests.map(({ node }) => node))];
 
-/** Counts the rejected requests (`refused`) and all requests (`of`) of each node. */
 const byNode = (requests: readonly CountedRequest[]): SpreadLimitKind['data']['byNode'] =>
   Object.fromEntries(
     nodesOf(requests).map((node) => {
@@ -44,7 +42,6 @@ function wasUsedBefore({ windowSeconds }: RateLimit, requests: readonly CountedR
   });
 }
 
-/** Milliseconds from the first request to the last. */
 function elapsedMs(requests: readonly CountedRequest[]): number {
   const times = requests.map(({ atMs }) => atMs);
   return Math.max(...times) - Math.min(...times);

@@ -1,4 +1,3 @@
-/** The result codes and data of the check `spread-limit`, which tests how a client's rate limit is counted. */
 export interface SpreadLimitKind {
   readonly code: 'limit-tighter' | 'limit-not-in-force' | 'limit-counted-otherwise' | 'not-declared';
   readonly data: {

@@ -5,22 +5,18 @@ import { toNode } from '../../../engine/probes/http.js';
 import { requestKey } from '../../../model/key.js';
 import type { Bearer, HttpRequest } from '../../../model/probe-request.js';
 
-// Builds the requests that test whether a client's rate limit is counted per node or across the cluster.
-
 /** The token of the identity that is reserved for testing the rate limit. */
 const RATE_LIMIT_TOKEN: Bearer = { kind: 'rate-limit' };
 
 /**
  * Returns a cheap path that counts towards the limit. A user's token requests a path that lists nothing. A global token requests the list
- * of rotations. `ctx.contract` describes the API of the AISBF release.
+ * of rotations.
  */
 const pathFor = (ctx: CheckContext, { identity: { username } }: RateLimit): string =>
   username === undefined ? ctx.contract.endpoints.rotations.path : ctx.contract.userProbe(username).path;
 
-/** Builds one request that counts towards the limit. `label` makes its key unique, because requests with equal keys are sent only once. */
 function limitedRequest(ctx: CheckContext, limit: RateLimit, node: string, label: string): HttpRequest {
   const parts = { to: toNode(node), bearer: RATE_LIMIT_TOKEN, method: 'GET' as const, path: pathFor(ctx, limit) };
-  // The diagnosis groups results by these properties. The request goes directly to the node, not through the balancer.
   const factors = { node, entry: 'direct' as const };
   return { kind: 'http', key: requestKey({ ...parts, nth: label }), effect: 'spends', factors, ...parts };
 }

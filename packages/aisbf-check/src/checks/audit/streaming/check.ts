@@ -12,7 +12,6 @@ const CHECK = 'streaming';
 /** A rotation is assumed to have at most this many providers. Each provider is tested with a direct chat before the rotation is streamed. */
 const MAX_PROVIDERS_PER_ROTATION = 16;
 
-/** Streams a chat over each suitable route, and checks that its chunks are complete and that no proxy buffers them. */
 export const streaming: Check<StreamingKind> = defineCheck({
   id: CHECK,
   title: 'streams arrive complete, in order and unbuffered, from every node and through the balancer',
@@ -25,9 +24,7 @@ export const streaming: Check<StreamingKind> = defineCheck({
       ? missingSettingReason('streaming', 'needs a route that streams, or a direct route to a provider')
       : undefined;
   },
-  // The check needs the permission to send chats, which cost money.
   needs: () => [['spends']],
-  // The test cases: each pair of route and identity on each node, and through the balancer (`cluster.entry`) if there is one.
   cells(ctx) {
     const pairs = streamPairs(ctx).map((pair) => ({ check: CHECK, ...pair }));
     const direct = probedNodes(ctx.cluster).flatMap(({ id }) => pairs.map((pair) => ({ ...pair, node: id, entry: 'direct' as const })));
@@ -48,7 +45,6 @@ export const streaming: Check<StreamingKind> = defineCheck({
     const completions = chatsPerNode * nodeCount + furtherStreams;
     return { requests: completions + probedNodes(ctx.cluster).length * readCountBeforeChat(ctx), completions };
   },
-  // The same cost as `worstCase`, but with the reads that several test cases share listed separately.
   worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(streaming.worstCase(testCase, ctx), testCase, ctx),
   *judge(testCase, ctx) {
     return isEffectAllowed(ctx, 'spends') ? yield* judgeStreams(ctx, testCase) : spendsNotAllowed('a stream is a completion');

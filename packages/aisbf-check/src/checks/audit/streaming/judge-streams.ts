@@ -30,25 +30,19 @@ import type { StreamingKind } from './kind.js';
 import { asStream, longestSpreadByNode, streamThroughBalancer, streamThroughNode } from './streams.js';
 import type { StreamTiming } from './timing.js';
 
-// Evaluates one test case of the check `streaming`. A test case without a node goes through the balancer.
-// `attempt(step)` returns the value of the step, or `kind: 'ended'` and a result (`verdict`) if the step gave up.
-
 type Result = TestResult<StreamingKind>;
 
-/** Streaming causes these failures if the same chat completes without streaming. `garbage` means a malformed response. */
+/** Streaming causes these failures if the same chat completes without streaming. */
 const STREAM_FAILURES: readonly string[] = ['garbage', 'upstream-failed', 'no-answer'];
 /** Any request may get these errors. Streaming is not their cause if other requests get them too. */
 const GENERAL_ERRORS: readonly string[] = ['gateway-error', 'internal-error'];
 
 /** Whether any request of the run that is not a stream got a 5xx from a node or a proxy. */
 const doOtherRequestsFail = sharedAcrossCases(
-  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (_ctx, _: undefined): Judging<boolean> {
-    // `afterAll` waits until the other test cases have their responses.
     const responses = yield* afterAll();
     return httpExchanges(responses.all()).some(({ request, reading }) => {
-      // `author` is the component that produced the response.
       const { status = 500, author } = reading;
       const isFromNodeOrProxy = author !== 'provider' && author !== 'unknown';
       return request.chat?.stream !== true && status >= 500 && isFromNodeOrProxy;
@@ -69,7 +63,6 @@ const asMissingNeed = (result: Result, need: string): Result =>
 /** A route is slow if its non-streaming chat takes longer than this. A slow route is streamed only if it declares streaming. */
 const MAX_UNDECLARED_CHAT_MS = 10_000;
 
-/** Returns the result of a test case that sends no stream, or undefined if a stream is to be sent. */
 function* whyNotStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }: RouteAndChat): Judging<Result | undefined> {
   if (!declaresStreaming(ctx, testCase) && globalIdentities(ctx.cluster).length === 0)
     return skippedForMissingSetting('global', 'no global identity is declared');
@@ -91,7 +84,7 @@ function* slowestNonStreamingChat(ctx: CheckContext, testCase: TestCase, chat: C
   return maxBy(yield* observeAll(completed), ({ durationMs }) => durationMs);
 }
 
-/** Evaluates a stream that did not complete. The test case fails only if streaming is the cause. The check `route-matrix` reports other causes. */
+/** The test case fails only if streaming is the cause. The check `route-matrix` reports other causes. */
 function* judgeFailed(ctx: CheckContext, testCase: TestCase, chat: Chat, result: TestResult<ChatKind>): Judging<Result> {
   if (result.status !== 'fail') return result;
 
@@ -99,7 +92,7 @@ function* judgeFailed(ctx: CheckContext, testCase: TestCase, chat: Chat, result:
     STREAM_FAILURES.includes(result.code) || (GENERAL_ERRORS.includes(result.code) && !(yield* doOtherRequestsFail(ctx, undefined)));
   if (isCausedByStreaming && !declaresStreaming(ctx, testCase)) {
     if (testCase.node !== undefined) return result;
-    // The balancer fails only if the stream completed on every node. `longestSpreadByNode` lists only the nodes with a completed stream.
+    // The balancer fails only if the stream completed on every node.
     const nodesWithCompletedStream = yield* longestSpreadByNode(ctx, chat);
     if (nodesWithCompletedStream.size === probedNodes(ctx.cluster).length) return result;
   }
@@ -117,7 +110,6 @@ function defectOf({ question: request, http }: StreamTiming): Result | undefined
     : fail('garbage', `the stream is truncated or malformed: ${defects.join(', ')}`, [request.key], { defects });
 }
 
-/** The providers behind a route, as far as they are known. */
 type ProviderData = Pick<Partial<ChatData>, 'provider' | 'candidates'>;
 
 function* judgeChat(ctx: CheckContext, testCase: TestCase, routeAndChat: RouteAndChat, providerData: ProviderData): Judging<Result> {
@@ -141,12 +133,10 @@ function* judgeChat(ctx: CheckContext, testCase: TestCase, routeAndChat: RouteAn
   return withData(yield* judgeTiming(ctx, testCase, chat, done), providerData);
 }
 
-/** Judges the streams of one route, as one identity, through one node or the balancer. */
 export function* judgeStreams(ctx: CheckContext, testCase: TestCase): Judging<Result> {
   const routeAndChat = routeAndChatOf(ctx, testCase);
   if (routeAndChat === undefined)
     return needMissing('a model in a known grammar', `the model of ${testCase.route} is not a valid model name`);
-  // The diagnosis groups results by these properties, such as the provider.
   const factors = yield* chatFactors(ctx, testCase, routeAndChat);
   const { provider, candidates } = factors;
   const providerData = omitUndefined({ provider, candidates });

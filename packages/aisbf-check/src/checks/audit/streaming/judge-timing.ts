@@ -20,9 +20,6 @@ import {
   type StreamTiming,
 } from './timing.js';
 
-// Detects buffering by comparing "spreads". The spread of a stream is the time between its first and its last chunk, and is near zero if
-// the stream was buffered. A test case without a node goes through the balancer.
-
 const compare = ({ node }: TestCase, spreadByNode: ReadonlyMap<string, number>, streams: readonly StreamTiming[]): Comparison =>
   node === undefined ? compareBalancer(spreadByNode, streams) : compareNode(node, spreadByNode, streams);
 
@@ -30,7 +27,6 @@ function* comparisonOf(ctx: CheckContext, testCase: TestCase, chat: Chat, stream
   return compare(testCase, yield* longestSpreadByNode(ctx, chat), streams);
 }
 
-/** A node is compared with at most this many other nodes. */
 const MAX_REFERENCE_NODES = 2;
 
 /**
@@ -100,11 +96,9 @@ export function* judgeTiming(
   streams: readonly StreamTiming[],
 ): Judging<TestResult<StreamingKind>> {
   const firstComparison = yield* comparisonOf(ctx, testCase, chat, streams);
-  // `isHeld` means that the streams look buffered. Such a suspicion is confirmed with more streams.
   const confirmed: ConfirmedComparison | undefined = firstComparison.isHeld
     ? yield* confirmComparison(ctx, testCase, chat, streams)
     : firstComparison;
-  // `elsewhereMs` is the spread on the reference nodes.
   const { elsewhereMs, isHeld, notSent = [] }: ConfirmedComparison = confirmed ?? firstComparison;
   const evidence = [...streams.map(({ question: request }) => request.key), ...notSent];
   const spreadMs = longestSpreadMs(streams);

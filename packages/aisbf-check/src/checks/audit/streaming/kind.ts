@@ -1,6 +1,5 @@
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
 
-/** The result codes and data of the check `streaming`. */
 export interface StreamingKind {
   readonly code: 'buffered' | 'not-declared' | ChatKind['code'];
   readonly data: ChatKind['data'] & {

@@ -2,7 +2,6 @@ import type { Route } from '../../../cluster-file/cluster.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { identityOf } from '../../../engine/nodes.js';
 
-/** The ids of a route and of an identity that streams over it. */
 export interface StreamPair {
   readonly identity: string;
   readonly route: string;
@@ -24,6 +23,5 @@ function streamingIdentities(ctx: CheckContext, { model, identities, expect }: R
   return firstWithAccess === undefined ? [] : [firstWithAccess];
 }
 
-/** Returns every pair of route and identity for which a stream is tested. */
 export const streamPairs = (ctx: CheckContext): readonly StreamPair[] =>
   ctx.cluster.routes.flatMap((route) => streamingIdentities(ctx, route).map((identity) => ({ identity, route: route.id })));

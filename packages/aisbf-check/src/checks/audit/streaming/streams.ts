@@ -14,15 +14,12 @@ import type { Destination, HttpRequest } from '../../../model/probe-request.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { compareBalancer, longestSpreadMs, MIN_UNBUFFERED_SPREAD_MS, type StreamTiming, streamTimingOf } from './timing.js';
 
-// Sends streamed chats and measures their "spread": the time from the first chunk to the last. A buffered stream has a spread near zero.
-
 /**
  * A stream whose chunks arrive all at once is sent up to this many times. A buffering proxy affects every try. A brief stall of this
  * process looks like buffering too, but rarely affects every try.
  */
 export const MAX_TRIES = 3;
 
-/** Returns the chat of a route as a stream, even if the route does not declare streaming. */
 export const asStream = ({ chat }: RouteAndChat): Chat => ({ ...chat, stream: true });
 
 /** The streams of one chat through one destination, each with a unique prompt. */
@@ -33,7 +30,6 @@ export interface Streams {
   readonly failed?: TestResult<ChatKind>;
 }
 
-/** Sends the first stream, and repeats it while `needsAnother` returns true, up to {@link MAX_TRIES} streams. */
 function* sendStreams(
   ctx: CheckContext,
   to: Destination,
@@ -67,10 +63,6 @@ interface ThroughNode {
   readonly chat: Chat;
 }
 
-/**
- * Streams a chat through one node, and repeats the stream while it looks buffered.
- * `sharedAcrossCases(keyOf, generator)` runs the generator once for each key, and gives all test cases the same result.
- */
 export const streamThroughNode = sharedAcrossCases(
   ({ node, chat }: ThroughNode) => JSON.stringify([node, chatKey(chat)]),
   function* (ctx, { node, chat }): Judging<Streams> {
@@ -80,7 +72,6 @@ export const streamThroughNode = sharedAcrossCases(
   },
 );
 
-/** Streams a chat through every node, and returns the longest spread of each node that completed a stream. */
 const measureLongestSpreads = sharedAcrossCases(chatKey, function* (ctx, chat: Chat): Judging<ReadonlyMap<string, number>> {
   const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
   const streams = yield* together(nodes.map((node) => attempt(streamThroughNode(ctx, { node, chat }))));
@@ -98,7 +89,6 @@ const measureLongestSpreads = sharedAcrossCases(chatKey, function* (ctx, chat: C
 export const longestSpreadByNode = (ctx: CheckContext, chat: Chat): Judging<ReadonlyMap<string, number>> =>
   fromExistingResponses(ctx, (readOnlyCtx) => measureLongestSpreads(readOnlyCtx, chat));
 
-/** The shortest spread among a node's streams. */
 export interface ShortestSpread {
   readonly spreadMs: number;
   /** The request keys of the streams that were not sent. The run ended early, or an earlier version of this tool sent fewer streams. */

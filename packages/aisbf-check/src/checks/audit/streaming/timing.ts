@@ -2,24 +2,19 @@ import type { HttpResponse } from '../../../model/observation.js';
 import { memoizePerObject } from '../../../model/once.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 
-// Compares the "spread" of streams, which is the time between the first and the last chunk, to find out whether a proxy buffers them.
-
 /** If all chunks of a stream arrive within this many milliseconds, the stream may have been buffered. */
 export const MIN_UNBUFFERED_SPREAD_MS = 50;
 /** An unbuffered stream has at least this share of the spread that it is compared with. */
 const MIN_UNBUFFERED_RATIO = 0.2;
 
-/** The timing of a completed stream. `pieces` is the number of its chunks. */
+/** `pieces` is the number of its chunks. */
 export interface StreamTiming {
-  /** The request that was sent. */
   readonly question: HttpRequest;
   readonly http: HttpResponse;
   readonly pieces: number;
-  /** The time until the first chunk. */
   readonly firstMs: number;
   /** The time between the first and the last chunk. */
   readonly spreadMs: number;
-  /** The longest wait between two chunks. */
   readonly maxGapMs: number;
 }
 
@@ -31,18 +26,15 @@ export function streamTimingOf(request: HttpRequest, http: HttpResponse): Stream
   return { question: request, http, pieces: arrivalsMs.length, firstMs, spreadMs, maxGapMs: Math.max(0, ...gaps) };
 }
 
-/** Returns the longest spread among the streams. */
 export const longestSpreadMs = (streams: readonly StreamTiming[]): number => Math.max(0, ...streams.map(({ spreadMs }) => spreadMs));
 
 /** Whether the chunks arrived gradually. A buffer delivers them at once, and a stall of this process shows as one long gap. */
 export const arrivedGradually = ({ spreadMs, maxGapMs }: StreamTiming): boolean =>
   spreadMs >= MIN_UNBUFFERED_SPREAD_MS && maxGapMs <= spreadMs / 2;
 
-/** The result of comparing the streams of a node or the balancer with the streams of other nodes. */
 export interface Comparison {
   /** The spread on the other nodes. Undefined if there is nothing to compare with. */
   readonly elsewhereMs: number | undefined;
-  /** Whether the chunks were held back in a buffer. */
   readonly isHeld: boolean;
 }
 

@@ -16,10 +16,6 @@ import type { AgreementKind } from './kind.js';
 import { alignWithRows } from './rows.js';
 import { type ItemOnNode, itemValue } from './value.js';
 
-// Builds checks that compare "items" across nodes. An item is a GET request and the part of its response that matters. Its `expect` says
-// what that part must match: the other nodes (`agree`), a declared value (`equal`) or the result of a SQL query (`rows`).
-
-/** Compares a node's value with the rows that the item's SQL statement returns. */
 function* judgeRows(
   ctx: CheckContext,
   { item: { sql, id }, params = [] }: AgreementItem,
@@ -40,7 +36,6 @@ function* judgeRows(
 export interface AgreementOptions {
   readonly id: string;
   readonly title: string;
-  /** Returns the items to compare. */
   readonly items: (ctx: CheckContext) => readonly AgreementItem[];
   /** The reason why the check does not apply if there are no items. */
   readonly none: SkipReason | string;
@@ -56,7 +51,6 @@ export function agreementCheck({ id, title, items, none: noItemsReason, namesRea
   );
   const itemsById = memoizePerObject((ctx: CheckContext) => new Map(applicableItems(ctx).map((entry) => [entry.item.id, entry])));
 
-  // `sharedAcrossCases` caches a generator under the key that its first argument returns. So each value is read once for all test cases.
   const readValue = sharedAcrossCases(({ node, subject: { item } }: ItemOnNode) => `${node}\n${item.id}`, itemValue);
   const compareAcrossNodes = sharedAcrossCases(
     ({ item }: AgreementItem) => item.id,
@@ -68,13 +62,11 @@ export function agreementCheck({ id, title, items, none: noItemsReason, namesRea
     },
   );
 
-  /** Evaluates one item on one node. The `part` of the test case is the item's id. */
   function* judgeItem({ node = '', part = '' }: TestCase, ctx: CheckContext): Judging<TestResult<AgreementKind>> {
     const agreementItem = itemsById(ctx).get(part);
     if (agreementItem === undefined) return notEvaluated('withheld', `${part} of ${node} was not requested`, [], { because: 'not-asked' });
     const { item } = agreementItem;
     const read = yield* attempt(readValue(ctx, { node, subject: agreementItem }));
-    // If the read failed, `verdict` holds the test result that says why.
     if (read.kind === 'ended') return { ...read.verdict, data: { ...read.verdict.data, item: item.id } };
     const { value, evidence } = read.value;
     const nodeValue: NodeItemValue = { item: item.id, node, value, evidence };
@@ -96,8 +88,7 @@ export function agreementCheck({ id, title, items, none: noItemsReason, namesRea
       if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
       return applicableItems(ctx).length === 0 ? 'agreement needs two nodes, and only one is probed' : undefined;
     },
-    needs: () => [[]], // The check only reads, so it needs no permission.
-    // There is one test case for each node and item.
+    needs: () => [[]],
     cells: (ctx) =>
       probedNodes(ctx.cluster).flatMap((node) =>
         applicableItems(ctx).map(({ item, reader }) => ({

@@ -11,15 +11,12 @@ import type { Json, TestResult } from '../../../model/test-result.js';
 import { identifyNodeProcesses } from '../../audit/separate-processes/separations.js';
 import type { AgreementKind } from './kind.js';
 
-// Compares the values that nodes return for one item, such as their list of models. The majority is counted in processes, because several
-// declared nodes may turn out to be the same process.
-
 /**
  * Maps each node that shares a process with other nodes to the first node of that process. Nodes that are not in the map count as separate
  * processes. No request is sent: the map is built from the responses that the check `separate-processes` got in this run.
  */
 const processByNode = sharedAcrossCases(
-  () => '', // The cache key is constant, so the map is built once in a run.
+  () => '',
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, string>> {
     const states = yield* fromExistingResponses(ctx, (readOnlyCtx) => identifyNodeProcesses(readOnlyCtx, undefined));
     const firstNodeOfProcess = new Map<string, string>();
@@ -37,27 +34,23 @@ const truncated = (value: Json): Json => {
   return text.length <= MAX_CHARS ? value : `${text.slice(0, MAX_CHARS)}…`;
 };
 
-/** The outcome of reading an item from a node. */
 export interface NodeValue {
   readonly node: string;
   readonly read: Attempt<Reading<Json>>;
 }
 
-/** Compares the values of the nodes, and ignores nodes that returned none. */
+/** The majority is counted in processes, because several declared nodes may turn out to be the same process. */
 export function* comparisonOf(ctx: CheckContext, reads: readonly NodeValue[]): Judging<Comparison> {
-  // A read has `ended` if it failed.
   const values = reads.flatMap(({ node, read }) => (read.kind === 'ended' ? [] : { node, value: read.value.value }));
   const processOf = yield* processByNode(ctx, undefined);
   return compareValues(values, reads.length, processOf);
 }
 
-/** One node's value of one item. */
 export interface NodeItemValue extends Reading<Json> {
   readonly item: string;
   readonly node: string;
 }
 
-/** Passes if a node has the same value as the majority of the nodes. */
 export function judgeAgainstMajority({ item, node, value, evidence }: NodeItemValue, comparison: Comparison): TestResult<AgreementKind> {
   const { asked: probedCount, answered: respondingCount, groups } = comparison;
   if (respondingCount > 1 && comparison.processes === 1) {

@@ -15,7 +15,7 @@ export interface AgreementItem {
   readonly params?: readonly SqlValue[];
 }
 
-/** Sorts the members of a rotation (a named group of models), because their order in the configuration files does not matter. */
+/** The order of a rotation's members in the configuration files does not matter. */
 const SORTED_MEMBERS =
   "sort_by([1].models[*].{provider: provider_id, model: name, weight: weight}, &join('/', [provider, model, to_string(weight)]))";
 

@@ -1,6 +1,5 @@
 import type { Json } from '../../../model/test-result.js';
 
-/** The result codes and data of checks that compare an item between nodes. */
 export interface AgreementKind {
   readonly code: 'differs' | 'differs-no-majority' | 'not-as-declared' | 'empty';
   readonly data: {

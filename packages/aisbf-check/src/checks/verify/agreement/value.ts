@@ -14,10 +14,7 @@ import type { Bearer, HttpRequest } from '../../../model/probe-request.js';
 import type { Json } from '../../../model/test-result.js';
 import type { AgreementItem } from './items.js';
 
-// Reads an item from a node. An item is a GET request and the part of its response that is compared between nodes. A `Reading` is a value
-// together with the keys of the requests that prove it.
-
-/** Applies the item's projection (a JMESPath expression) to a response. Ends the test case if that fails. */
+/** Ends the test case if the projection fails. */
 function applyProjection(json: unknown, { item, endpoint }: AgreementItem, evidence: readonly string[]): Json {
   if (item.project === undefined) return toJson(json);
   const projection = applyExpression(item.project, json);
@@ -27,11 +24,9 @@ function applyProjection(json: unknown, { item, endpoint }: AgreementItem, evide
     end(fail('garbage', `the projection of ${item.id} finds ${absence.text}`, evidence, { status: 200 }));
   if ('value' in projection) return projection.value;
   const reason = `the projection of ${item.id} cannot be applied to the response: ${projection.error}`;
-  // `garbage` is the result code for a response with an unusable body.
   return end(fail('garbage', reason, evidence, { status: 200 }));
 }
 
-/** Returns the token with which to read the item. For a `global` reader that is the first global token that the node accepts. */
 function* bearerOf(ctx: CheckContext, node: string, { reader, endpoint = 'providers' }: AgreementItem): Judging<Bearer> {
   if (reader.kind === 'nobody') return asNobody;
   if (reader.kind === 'global') return yield* readerOf(ctx, node, endpoint);
@@ -39,7 +34,6 @@ function* bearerOf(ctx: CheckContext, node: string, { reader, endpoint = 'provid
   return identity === undefined ? end(needMissing('an identity', `${reader.id} is not declared`)) : asIdentity(identity.id);
 }
 
-/** Returns an item's path, with `{username}` replaced by the name of the reading identity. It is cached for each run and item. */
 const pathOf = memoizePerObject((ctx: CheckContext) =>
   memoizePerObject(({ item, reader }: AgreementItem): string => {
     const username = reader.kind === 'identity' ? identityOf(ctx.cluster, reader.id)?.username : undefined;
@@ -47,7 +41,6 @@ const pathOf = memoizePerObject((ctx: CheckContext) =>
   }),
 );
 
-/** An item and the node from which to read it. */
 export interface ItemOnNode {
   readonly node: string;
   readonly subject: AgreementItem;
@@ -68,7 +61,7 @@ function* readVersion(ctx: CheckContext, request: HttpRequest, item: AgreementIt
   return { value: typeof version === 'string' && releaseOf(version) === release ? release : version, evidence };
 }
 
-/** Reads an item from one node and returns the value to compare. Ends the test case if the node does not return it. */
+/** Ends the test case if the node does not return the item. */
 export function* itemValue(ctx: CheckContext, { node, subject: agreementItem }: ItemOnNode): Judging<Reading<Json>> {
   const bearer = yield* bearerOf(ctx, node, agreementItem);
   const request = getRequest(ctx, { to: toNode(node), bearer, path: pathOf(ctx)(agreementItem) });

@@ -10,7 +10,6 @@ import type { HttpResponse, Observation } from '../../../model/observation.js';
  * The limit holds only while the server's event loop is not blocked.
  */
 const DATE_LAG_MS = 2_000;
-/** The resolution of a Date header. */
 const DATE_RESOLUTION_MS = 1_000;
 /** Redis and MySQL report their time in milliseconds. */
 const STORE_LAG_MS = 1;
@@ -92,7 +91,5 @@ export const skewOf = (clock: Bounds, other: Bounds): Skew => ({
 
 /** True if the clocks differ by more than `ms`, provided that neither reported a stale time. */
 export const seemToDifferByMoreThan = ({ low, high }: Skew, ms: number): boolean => low > ms || high < -ms;
-/** True if the clocks certainly differ by more than `ms`. */
 export const surelyDifferByMoreThan = ({ sureLow, sureHigh }: Skew, ms: number): boolean => sureLow > ms || sureHigh < -ms;
-/** True if the clocks differ by at most `ms`. */
 export const surelyAgreeWithin = ({ low, high }: Skew, ms: number): boolean => low >= -ms && high <= ms;

@@ -1,5 +1,3 @@
-/** The `clock-skew` check. It has one test case for each clock. Its `Judging` generators yield requests for the runner to send. */
-
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
 import { end, type Judging, observe } from '../../../engine/judging.js';
 import { probedNodes } from '../../../engine/nodes.js';
@@ -12,7 +10,6 @@ import { seemToDifferByMoreThan, surelyAgreeWithin, surelyDifferByMoreThan } fro
 import { type Clock, clockRequest, clocksOf, MAX_CLOCK_REQUESTS } from './clocks.js';
 import { compareClock } from './comparison.js';
 
-/** The result codes and data of the `clock-skew` check. */
 export interface ClockSkewKind {
   readonly code: 'clock-skewed';
   readonly data: {
@@ -31,17 +28,15 @@ export interface ClockSkewKind {
 
 const CHECK = 'clock-skew';
 
-/** Returns the clock that a test case is about. The test case names a node in `node`, and Redis or MySQL in `part`. */
 const clockOf = (ctx: CheckContext, testCase: TestCase): Clock | undefined =>
   clocksOf(ctx).find(({ kind, name }) =>
     kind === 'node' ? name === testCase.node : testCase.node === undefined && name === testCase.part,
   );
 
-/** Reads a clock for the first time. Ends the test case if its server does not respond. */
+/** Ends the test case if the clock's server does not respond. */
 function* readFirst(ctx: CheckContext, clock: Clock): Judging<void> {
   const request = clockRequest(ctx, clock, 0);
   if (request.kind === 'http') {
-    // `answered` ends the test case itself if no response arrives.
     yield* answered(request);
     return;
   }
@@ -53,7 +48,6 @@ function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockS
   yield* readFirst(ctx, clock);
   const { own: measured, others: otherClocks, ownClockSetMs: localClockAdjustmentMs } = yield* compareClock(ctx, clock);
   const { name } = clock;
-  // The evidence of a result is the list of request keys that it is based on.
   const evidence = measured?.readings.map(({ question: request }) => request.key) ?? [];
   if (measured?.bounds === undefined)
     return unknown('inconclusive', `${name} reports no time, or several`, evidence, { because: 'no-time' });
@@ -92,7 +86,7 @@ function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockS
   return pass(`${name} is within ${max} ms of ${otherClocks.length - skewed.length} other clocks`, evidence, { max });
 }
 
-/** Compares the clocks of the nodes, Redis and MySQL. A clock fails if it certainly differs from at least half of the others. */
+/** A clock fails if it certainly differs from at least half of the others. */
 export const clockSkew: Check<ClockSkewKind> = defineCheck({
   id: CHECK,
   title: 'the clocks of nodes and stores agree',
@@ -103,9 +97,7 @@ export const clockSkew: Check<ClockSkewKind> = defineCheck({
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     return clocksOf(ctx).length < 2 ? 'there is only one clock' : undefined;
   },
-  // The check needs no permissions.
   needs: () => [[]],
-  // Lists the test cases.
   cells: (ctx) => clocksOf(ctx).map(({ kind, name }) => (kind === 'node' ? { check: CHECK, node: name } : { check: CHECK, part: name })),
   worstCase: () => ({ requests: MAX_CLOCK_REQUESTS, completions: 0 }),
   *judge(testCase, ctx) {

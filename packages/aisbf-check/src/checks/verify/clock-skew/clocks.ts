@@ -1,4 +1,4 @@
-/** Lists the clocks of a cluster and builds the requests (probes) that read them. A node's time comes from its HTTP Date header. */
+/** A node's time comes from its HTTP Date header. */
 
 import type { CheckContext } from '../../../engine/check.js';
 import { probedNodes } from '../../../engine/nodes.js';
@@ -14,10 +14,8 @@ const MAX_IMMEDIATE_READINGS = 3;
 const DELAYED_READINGS = 2;
 /** Servers refresh their Date header once a second, so this pause includes a refresh. */
 const DATE_REFRESH_MS = 1_250;
-/** The maximum number of requests for one clock. */
 export const MAX_CLOCK_REQUESTS = MAX_IMMEDIATE_READINGS + DELAYED_READINGS;
 
-/** A server whose clock is compared with the others. */
 export interface Clock {
   readonly kind: 'node' | 'redis' | 'mysql';
   readonly name: string;
@@ -45,11 +43,10 @@ export function clockRequest(ctx: CheckContext, { kind, name }: Clock, nth: numb
   return getRequest(ctx, { to: toNode(name), bearer: asNobody, path: ctx.contract.endpoints.root.path, ...keySuffix });
 }
 
-/** Returns the probes for the immediate readings after the first. */
 export const immediateClockRequests = (ctx: CheckContext, clock: Clock): readonly ClockRequest[] =>
   Array.from({ length: MAX_IMMEDIATE_READINGS - 1 }, (_, index) => clockRequest(ctx, clock, index + 1));
 
-/** Returns the probes for the delayed readings. Redis and MySQL need none, because they never report a stale time. */
+/** Redis and MySQL need no delayed readings, because they never report a stale time. */
 export function delayedClockRequests(ctx: CheckContext, { kind, name }: Clock): readonly HttpRequest[] {
   if (kind !== 'node') return [];
   const delayedOptions = { to: toNode(name), bearer: asNobody, path: ctx.contract.endpoints.root.path, pauseMs: DATE_REFRESH_MS };

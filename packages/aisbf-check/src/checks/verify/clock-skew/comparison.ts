@@ -4,15 +4,12 @@ import { type Bounds, type Skew, seemToDifferByMoreThan, skewOf, surelyAgreeWith
 import { type Clock, delayedClockRequests, immediateClockRequests } from './clocks.js';
 import { type AllClockReadings, type ClockReadings, collectClockReadings } from './times.js';
 
-/** The skew of a clock relative to one other clock. */
 export interface Comparison {
-  /** The name of the other clock. */
   readonly name: string;
   readonly skew: Skew;
 }
 
 export interface ClockComparison {
-  /** The readings of the tested clock. */
   readonly own: ClockReadings | undefined;
   /** The skew of the tested clock relative to every other clock that reported a time. */
   readonly others: readonly Comparison[];
@@ -30,15 +27,12 @@ const compareWithOtherClocks = ({ all }: AllClockReadings, clock: Clock, bounds:
 /** True if the bounds of the skew are too wide to say whether it exceeds `max` milliseconds, so that another reading helps. */
 const isUndecided = ({ skew }: Comparison, max: number): boolean => !seemToDifferByMoreThan(skew, max) && !surelyAgreeWithin(skew, max);
 
-/** True if the clock seems to be behind, but a stale timestamp could explain that. `sureHigh` is the upper bound that allows for staleness. */
+/** True if the clock seems to be behind, but a stale timestamp could explain that. */
 const mayBeStale = ({ skew }: Comparison, max: number): boolean => skew.high < -max && skew.sureHigh >= -max;
 
 const countReadings = ({ all }: AllClockReadings): number => all.reduce((sum, { readings }) => sum + readings.length, 0);
 
-/**
- * Compares a clock with all others. Reads the clock again as long as a new reading could change the outcome.
- * The generator yields requests for the runner to send.
- */
+/** Reads the clock again as long as a new reading could change the outcome. */
 export function* compareClock(ctx: CheckContext, clock: Clock): Judging<ClockComparison> {
   const max = ctx.cluster.limits.maxClockSkewMs;
   // Both iterators run out after a few requests. A delayed request gives the server time to refresh a stale timestamp.

@@ -1,5 +1,3 @@
-/** Gathers the times that the nodes, Redis and MySQL have reported so far. A reading is one request for a server's time, with its outcome. */
-
 import { exchangeOf, hasResponse } from '../../../contracts/exchange.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { judgeJson } from '../../../engine/judge-json.js';
@@ -9,7 +7,6 @@ import type { Observation } from '../../../model/observation.js';
 import { type Bounds, boundsFrom } from './bounds.js';
 import { type Clock, clockRequest, clocksOf, delayedClockRequests, immediateClockRequests } from './clocks.js';
 
-/** The readings of one clock. */
 export interface ClockReadings {
   readonly clock: Clock;
   /** The readings whose requests were actually sent. */
@@ -41,16 +38,12 @@ function localClockAdjustmentMs(readings: readonly Observation[]): number {
   return starts.length === 0 ? 0 : Math.max(...starts) - Math.min(...starts);
 }
 
-/**
- * Waits until all test cases are idle, then collects the readings of all clocks. Callers run in a loop and pass the number of the iteration
- * (`_turn`). `sharedAcrossCases` uses `String(_turn)` as a cache key, so the result of each iteration is computed once for all test cases.
- */
+/** Waits until all test cases are idle. `_turn` is the cache key, so each turn of the callers' loop is computed once. */
 export const collectClockReadings = sharedAcrossCases(String, function* (ctx, _turn: number): Judging<AllClockReadings> {
   const responses = yield* afterAll();
   const all = clocksOf(ctx).map((clock): ClockReadings => {
     const requests = [clockRequest(ctx, clock, 0), ...immediateClockRequests(ctx, clock), ...delayedClockRequests(ctx, clock)];
     const observations = requests.flatMap(({ key }) => responses.get(key) ?? []);
-    // A `withheld` request was skipped.
     const readings = observations.filter(({ outcome }) => outcome.kind !== 'withheld');
     return { clock, readings, bounds: boundsFrom(readings.filter((reading) => isFromTargetClock(ctx, reading))) };
   });

@@ -15,7 +15,6 @@ const CHECK = 'database-state';
 /** An upper bound of the number of tables that the checks read. */
 const MAX_TABLES = 8;
 
-/** The test cases of this check, by their name (`part`), each with the maximum number of requests that it sends. */
 const MAX_REQUESTS_BY_PART = {
   connections: 3,
   locks: 4 + MAX_TABLES,
@@ -26,7 +25,6 @@ const MAX_REQUESTS_BY_PART = {
 const isPart = (part: string | undefined): part is keyof typeof MAX_REQUESTS_BY_PART =>
   part !== undefined && Object.hasOwn(MAX_REQUESTS_BY_PART, part);
 
-/** Tests the shared MySQL server itself: its connection limit, locks, whether it accepts writes, and its speed. */
 export const databaseState: Check<DatabaseStateKind> = defineCheck({
   id: CHECK,
   title: 'the shared database accepts connections, reads and writes without delay',
@@ -34,9 +32,7 @@ export const databaseState: Check<DatabaseStateKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (ctx.cluster.mysql === undefined ? missingSettingReason('mysql') : undefined),
-  // The check needs no permissions.
   needs: () => [[]],
-  // Lists the test cases.
   cells: () => Object.keys(MAX_REQUESTS_BY_PART).map((part) => ({ check: CHECK, part })),
   worstCase({ part }, ctx) {
     if (part === 'speed' && isEffectAllowed(ctx, 'spends'))

@@ -13,11 +13,10 @@ import { numericMysqlVariable } from './variables.js';
 /**
  * Tests whether MySQL hit its connection limit during the run. Either MySQL refused a connection of this tool, or its counter of refused
  * connections rose. Nodes open connections all the time, so the limit makes their requests fail intermittently.
- * The generator yields queries for the runner to send.
  */
 export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
   const [firstStatus, settings] = yield* observeAll([connectionsRequest('first'), settingsRequest]);
-  // Waits until the other checks are done, so that the 2 status queries enclose the run.
+  // The 2 status queries must enclose the run.
   const responses = yield* afterAll();
   const [refusedRequest] = mysqlRequestsFailedWith(responses, 'store-connection-limit');
   const lastStatus = yield* observe(connectionsRequest('last'));
@@ -33,7 +32,6 @@ export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
     ...omitUndefined({ maxConnections, openConnections }),
   };
   if (refusedRequest !== undefined) {
-    // `setting` is the key in the cluster file whose account was refused, such as `mysql.url`.
     const { message, setting = '' } = refusedRequest.outcome;
     return fail('connection-limit', `MySQL accepts no more connections through ${setting}: ${message}`, [refusedRequest.evidence], {
       ...data,

@@ -1,6 +1,5 @@
 import type { PatternName } from '../../../model/pattern-name.js';
 
-/** The result codes and data of the `database-state` check, which tests the shared MySQL server. */
 export interface DatabaseStateKind {
   readonly code:
     | 'connection-limit'
@@ -18,7 +17,6 @@ export interface DatabaseStateKind {
     | 'slow-writes'
     | 'slow';
   readonly data: {
-    /** The error message from MySQL. */
     readonly message: string;
     /** The cluster file key of the account that was refused. It is absent if only MySQL's own counter shows the refusals. */
     readonly setting: string;
@@ -27,7 +25,6 @@ export interface DatabaseStateKind {
     /** The connection limit, and the number of open connections at the end of the run. */
     readonly maxConnections: number;
     readonly openConnections: number;
-    /** The affected tables. */
     readonly tables: readonly string[];
     /** The only node whose chats leave no usage rows. */
     readonly faultyNode: string;

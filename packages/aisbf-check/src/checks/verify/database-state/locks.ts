@@ -1,7 +1,3 @@
-/**
- * Detects locked tables in MySQL. The `Judging` generators yield requests for the runner to send.
- */
-
 import { afterAll, type Judging, observe, observeAll } from '../../../engine/judging.js';
 import { bracketRequest } from '../../../engine/probes/bracket.js';
 import { tablesIn } from '../../../engine/probes/sql.js';
@@ -13,12 +9,10 @@ import type { DatabaseStateKind } from './kind.js';
 import { mysqlRequestsFailedWith } from './refusals.js';
 import { tableRequest, tokenLookupRequest } from './requests.js';
 
-/** Copies a statement with a new key, so that the runner sends it again. */
 const onNewConnection = (statement: SqlRequest): SqlRequest => ({ ...statement, key: `${statement.key} again`, fresh: true });
 
 /** Repeats a blocked statement at the end of the run and returns whether it succeeds now. A backup, for example, holds its lock briefly. */
 function* isReleased(request: ProbeRequest): Judging<boolean> {
-  // A `bracket` is a multi-step request. It writes test rows (`setup`), sends HTTP requests (`stimuli`) and removes the rows (`teardown`).
   const isWrite = request.kind === 'bracket' && request.setup.length > 0;
   if (request.kind !== 'sql' && !isWrite) return false;
   const retry =

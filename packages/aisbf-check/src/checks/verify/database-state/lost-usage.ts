@@ -1,8 +1,3 @@
-/**
- * A node writes one usage row to MySQL for each chat. This file finds out whether missing rows are the fault of one node.
- * The `Judging` generators yield requests for the runner to send.
- */
-
 import { sendAndJudgeChat } from '../../../engine/chat/chat-result.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observe } from '../../../engine/judging.js';
@@ -31,7 +26,6 @@ function nodesToTest(ctx: CheckContext) {
   return canCountChats && nodes.length > 1 && nodes.length <= MAX_NODES ? nodes : [];
 }
 
-/** Returns the maximum number of chats. The usage rows are counted before and after each one. */
 export const maxUsageChats = (ctx: CheckContext): number => ROUNDS * nodesToTest(ctx).length;
 
 interface ChatCount {
@@ -48,7 +42,6 @@ function* sendCountedChats(ctx: CheckContext): Judging<readonly ChatCount[]> {
     for (const { id: node } of nodesToTest(ctx)) {
       const probe = usageProbe(ctx, node, { nth: `usage of ${round}`, withinMs: ROW_WAIT_MS });
       if (probe === undefined) return [];
-      // The `bracket` counts the rows, sends the chat, and counts again.
       const { outcome } = yield* observe({ ...probe.bracket, isOptional: true });
       const newRows = usageRowsAdded(outcome);
       if (newRows === undefined) return [];
@@ -87,9 +80,7 @@ export function* judgeLostUsage(ctx: CheckContext): Judging<TestResult<DatabaseS
     return fail('usage-lost', `${lost.length} of ${counted.length} completed chats left no usage row`, evidence, {
       tables,
       failurePattern: 'some',
-      // The rows are lost on no particular node.
     });
   const reason = `${lost.length} chats through ${firstLost.node} completed and left no usage row; each of ${counted.length - lost.length} through other nodes left one`;
-  // `by-kind` is the pattern for losses that are limited to one node.
   return fail('usage-lost', reason, evidence, { tables, faultyNode: firstLost.node, failurePattern: 'by-kind' });
 }

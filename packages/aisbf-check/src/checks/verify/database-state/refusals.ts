@@ -6,7 +6,6 @@ import type { ProbeRequest, SqlRequest } from '../../../model/probe-request.js';
 interface Refusal {
   readonly outcome: Extract<Outcome, { kind: 'unanswered' }>;
   readonly request: ProbeRequest;
-  /** The key of the request, which a test result cites as its evidence. */
   readonly evidence: string;
   /** The statements that may have been refused. For a multi-step request (`bracket`), these are the writes of its setup. */
   readonly statements: readonly SqlRequest[];
@@ -17,12 +16,10 @@ function statementsOf(request: ProbeRequest): readonly SqlRequest[] {
   return request.kind === 'bracket' ? request.setup : [];
 }
 
-/** Returns the MySQL requests of all checks that failed with this error class. */
 export function mysqlRequestsFailedWith(responses: Responses, errorClass: ErrorClass): readonly Refusal[] {
   const refusals: Refusal[] = [];
   for (const { question: request, outcome } of responses.all()) {
     if (outcome.kind !== 'unanswered' || outcome.class !== errorClass) continue;
-    // `setting` is the key of the connection in the cluster file, such as `mysql.url`.
     if (outcome.setting?.startsWith('mysql')) refusals.push({ outcome, request, evidence: request.key, statements: statementsOf(request) });
   }
   return refusals;

@@ -1,8 +1,3 @@
-/**
- * The SQL requests of the `database-state` check. A request's key is derived from its SQL, and requests with equal keys are sent only once.
- * `nth` changes the key, so that a statement can be repeated.
- */
-
 import { sqlRequest } from '../../../engine/probes/sql.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
 

@@ -1,8 +1,3 @@
-/**
- * Looks for a cause of HTTP 500 errors in the tables that the nodes need. The `Judging` generators yield requests for the runner to send.
- * An `Exchange` is a request with its outcome: `lost` is the error class if it failed, and `reading` interprets the response or error.
- */
-
 import { type Exchange, exchangeOf, httpExchanges } from '../../../contracts/exchange.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observe, observeAll, type Responses, together } from '../../../engine/judging.js';
@@ -16,13 +11,11 @@ import type { DatabaseStateKind } from './kind.js';
 
 type Result = TestResult<DatabaseStateKind> | undefined;
 
-/** Returns the tables that the nodes need. The `contract` describes the cluster's AISBF release. */
 const tablesOf = ({ contract }: CheckContext): readonly string[] => Object.keys(contract.requiredColumns);
 
 /** Returns the maximum number of queries: each table is read once, and may be searched for malformed rows. */
 export const maxTableRequests = (ctx: CheckContext): number => 2 * tablesOf(ctx).length;
 
-/** Returns the MySQL account to read with: the account of the nodes if the cluster file declares it, otherwise this tool's `read` account. */
 const accountForReads = ({ cluster }: CheckContext): SqlRequest['account'] =>
   cluster.mysql?.nodesAccount === undefined ? 'read' : 'nodes';
 
@@ -34,7 +27,6 @@ function* readTable(ctx: CheckContext, table: string): Judging<Exchange<SqlReque
 /** These errors concern the connection or the statement, not a particular table. */
 const INTERRUPTED = /connection|interrupted|shutdown|deadlock/i;
 
-/** Returns a failure if some tables are denied to the nodes' account or cannot be read at all. */
 function* judgeReadable(ctx: CheckContext): Judging<Result> {
   const reads = yield* together(tablesOf(ctx).map((table) => readTable(ctx, table)));
   // If no table can be read, the cause is the server or the account, not a table.
@@ -65,7 +57,6 @@ function malformedRowsRequest(ctx: CheckContext, table: string, usernames: reado
   });
 }
 
-/** Returns a failure if a user whose requests failed has a row with malformed JSON. */
 function* judgeRows(ctx: CheckContext, errors: readonly Exchange[]): Judging<Result> {
   const failingIdentityIds = errors.map(({ request }) => request.factors.identity ?? '');
   const usernames = [...new Set(failingIdentityIds.flatMap((id) => identityOf(ctx.cluster, id)?.username ?? []))].toSorted();
@@ -83,7 +74,6 @@ function* judgeRows(ctx: CheckContext, errors: readonly Exchange[]): Judging<Res
   return undefined;
 }
 
-/** Returns the HTTP 500 responses that came from a node or its store, not from a provider or a proxy. */
 export const internalErrorsIn = (responses: Responses): readonly Exchange[] =>
   httpExchanges(responses.all()).filter(({ reading }) => reading.status === 500 && ['node', 'store'].includes(reading.author));
 

@@ -1,8 +1,3 @@
-/**
- * Tests that chats leave usage rows in MySQL. It counts the rows of one user and provider before and after the run's chats.
- * The `Judging` generators yield requests for the runner to send.
- */
-
 import { uniqBy } from 'es-toolkit';
 import { z } from 'zod';
 import { type ExchangeWithResponse, hasResponse, httpExchanges } from '../../../contracts/exchange.js';
@@ -34,7 +29,6 @@ export interface UsageBefore {
   readonly atMs: number;
 }
 
-/** Counts the usage rows of one user and provider before the run's chats. */
 export function* countUsageBeforeChats(ctx: CheckContext): Judging<UsageBefore | undefined> {
   const counted = chatForUsageCounting(ctx);
   if (counted === undefined) return undefined;
@@ -59,8 +53,8 @@ const minExpectedRows = (chats: readonly ExchangeWithResponse[]): number =>
   ).length;
 
 /**
- * True if another check found no new row after a single chat. Such a check uses a `bracket`: a request that counts the rows `before` and
- * after it sends the chat (`stimuli`). The total count can hide this loss, because other routes add rows for the same provider.
+ * True if another check found no new row after a single chat. The total count can hide this loss, because other routes add rows for the
+ * same provider.
  */
 const hasChatWithoutRow = (responses: Responses): boolean =>
   [...responses.all()].some(

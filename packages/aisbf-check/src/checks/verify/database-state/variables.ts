@@ -1,6 +1,6 @@
 import type { Observation } from '../../../model/observation.js';
 
-/** Returns a variable from the response to `SHOW VARIABLES` or `SHOW STATUS`, or undefined if it is missing. `name` must be in lower case. */
+/** `name` must be in lower case. */
 export function mysqlVariable({ outcome }: Observation, name: string): string | undefined {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return undefined;
   const row = outcome.answer.rows.find((candidate) => String(candidate['Variable_name']).toLowerCase() === name);

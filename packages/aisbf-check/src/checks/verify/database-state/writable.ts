@@ -1,8 +1,3 @@
-/**
- * Tests whether the shared MySQL database accepts writes. The `Judging` generators yield requests for the runner to send, and get back
- * each request (`question`) with its outcome.
- */
-
 import type { CheckContext } from '../../../engine/check.js';
 import { afterAll, type Judging, observe, type Responses } from '../../../engine/judging.js';
 import { isEffectAllowed } from '../../../engine/nodes.js';
@@ -21,10 +16,7 @@ const READ_ONLY_VARIABLES = ['read_only', 'super_read_only', 'innodb_read_only']
 /** The values of a flag that is off. Undefined means that the server does not have the variable. */
 const OFF_VALUES = ['OFF', '0', undefined];
 
-/**
- * True if the run wrote a test row. Test rows are written in the `setup` of a multi-step request (`bracket`), with the `write` account.
- * If that worked although the server at `mysql.url` is read-only, that server is only a replica.
- */
+/** If a test row was written although the server at `mysql.url` is read-only, that server is only a replica. */
 const hasAcceptedWrites = (responses: Responses): boolean =>
   [...responses.all()].some(
     ({ question: request, outcome }) =>
@@ -40,7 +32,7 @@ function* judgeNodesWritePrivilege(ctx: CheckContext): Judging<TestResult<Databa
   return fail('nodes-cannot-write', `MySQL denies writes to the nodes' account: ${message}`, [request.key], { message, setting });
 }
 
-/** Tests whether the database accepts writes. A demoted primary looks healthy to a client that only reads. */
+/** A demoted primary looks healthy to a client that only reads. */
 export function* judgeWritable(ctx: CheckContext): Judging<TestResult<DatabaseStateKind>> {
   const usageBefore = yield* countUsageBeforeChats(ctx);
   const settings = yield* observe(settingsRequest);
@@ -67,7 +59,7 @@ export function* judgeWritable(ctx: CheckContext): Judging<TestResult<DatabaseSt
   if (!isReadOnly) return usageFailure ?? pass('MySQL takes writes', evidence);
   if (hasAcceptedWrites(responses)) return pass('mysql.url is a read-only replica of the server that takes writes', evidence);
   const reason = 'the server of mysql.url is read-only: a replica, or nodes cannot write either';
-  // Only writing a test row (a canary) could decide between these 2 cases. The result names the setting or permission that is missing for it.
+  // Only writing a canary row could decide between these 2 cases.
   const missingSetting = settingMissingForCanary(ctx);
   const lacksOnlyPermission = missingSetting === undefined && !isEffectAllowed(ctx, 'mutates');
   const skipped = lacksOnlyPermission ? mutatesNotAllowed(reason) : skippedForMissingSetting(missingSetting ?? 'writeUrl', reason);

@@ -8,8 +8,8 @@ import type { CountedChat } from '../shared-database/usage-rows.js';
 export type ResponseKeyOf = (nth?: string) => string | undefined;
 
 /**
- * Returns a function that computes the Redis key under which a node caches the response to a chat through the balancer. The key depends on
- * the provider's endpoint URL, so this generator yields a request that reads the URL from a node. Without Redis or the URL, no key is known.
+ * The key depends on the provider's endpoint URL, so this generator yields a request that reads the URL from a node. Without Redis or the
+ * URL, no key is known.
  */
 export function* responseKeys(ctx: CheckContext, { identity, model }: CountedChat): Judging<ResponseKeyOf> {
   const [node] = probedNodes(ctx.cluster);

@@ -1,5 +1,3 @@
-/** The `duplicate-chats` check. Its `Judging` generators yield requests for the runner to send, and return a test result. */
-
 import { chatCost } from '../../../engine/chat/chat-cases.js';
 import { judgeRouteChat, routeAndChatOf } from '../../../engine/chat/route-chat.js';
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
@@ -27,11 +25,10 @@ type Result = TestResult<DuplicateChatsKind>;
 const MAX_EXTRA_REQUESTS = 10;
 const MAX_REQUESTS_PER_ROUND = 8;
 
-/** Sends one chat of a route through the balancer and counts its usage rows. More than 1 row suggests a retry, which is then confirmed. */
+/** More than 1 row suggests a retry, which is then confirmed. */
 function* judgeRoute(ctx: CheckContext, testCase: TestCase): Judging<Result> {
   const routeAndChat = routeAndChatOf(ctx, testCase);
   if (routeAndChat === undefined) return needMissing('a route', 'there is no such route');
-  // `keyOf` returns the key of a chat's response in the response cache.
   const keyOf = yield* responseKeys(ctx, routeAndChat.chat);
   const { verdict: chatResult, sent } = yield* withRowsCounted(routeAndChat.chat, keyOf(), judgeRouteChat(ctx, testCase));
   if (sent === undefined) return chatResult;
@@ -78,9 +75,7 @@ export const duplicateChats: Check<DuplicateChatsKind> = defineCheck({
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     return casesWithOneUsageRow(ctx, CHECK).length === 0 ? missingSettingReason('directRoute') : undefined;
   },
-  // The check needs the permission to spend tokens.
   needs: () => [['spends']],
-  // Lists the test cases.
   cells: (ctx) => casesWithOneUsageRow(ctx, CHECK),
   worstCase(testCase, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };

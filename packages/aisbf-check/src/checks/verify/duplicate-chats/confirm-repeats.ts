@@ -1,7 +1,4 @@
-/**
- * Confirms that the balancer retries chats. Each execution of a chat leaves one usage row in MySQL, but other clients with the same token
- * add rows too. The `Judging` generators yield requests for the runner to send.
- */
+/** Each execution of a chat leaves one usage row in MySQL, but other clients with the same token add rows too. */
 
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observe } from '../../../engine/judging.js';
@@ -34,9 +31,7 @@ export const CONFIRMATION_ROUNDS = 2;
 
 /** The first counted chat, with everything needed to send more chats like it. */
 export interface FirstCountedChat extends CountedChat {
-  /** Returns the key of a chat's response in the response cache. */
   readonly keyOf: ResponseKeyOf;
-  /** The duration of the chat. */
   readonly ms: number;
   readonly evidence: readonly string[];
 }
@@ -46,13 +41,11 @@ interface ChatTraces {
   readonly rows: number;
   /** The time between caching the response and its arrival at the client. */
   readonly cachedMs: number;
-  /** The keys of the requests, as evidence for the result. */
   readonly keys: readonly string[];
 }
 
 const NO_TRACES: ChatTraces = { rows: 0, cachedMs: 0, keys: [] };
 
-/** `nth` is a label that distinguishes the new chat from earlier chats. */
 const similarChatOptions = ({ identity, model }: FirstCountedChat, nth: string) => ({
   identity,
   model,
@@ -69,11 +62,9 @@ function* sendAndCount(first: FirstCountedChat, chat: HttpRequest | undefined, c
   return { rows, cachedMs, keys: [chat.key] };
 }
 
-/** Sends and counts one more chat through the balancer. */
 export const sendAnotherCountedChat = (ctx: CheckContext, first: FirstCountedChat, nth: string): Judging<ChatTraces> =>
   sendAndCount(first, chatRequest(ctx, { to: { kind: 'balancer' }, ...similarChatOptions(first, nth) }), first.keyOf(nth));
 
-/** Sends a chat directly to a node and counts its rows. If it leaves exactly 1 row, does the same through the balancer. */
 function* countDirectAndBalanced(
   ctx: CheckContext,
   first: FirstCountedChat,
@@ -95,7 +86,6 @@ function* countRowsWhileIdle(ctx: CheckContext, counted: CountedChat, waitMs: nu
   return before === undefined || after === undefined ? Number.POSITIVE_INFINITY : after - before;
 }
 
-/** Returns the inconclusive result for a chat whose retry would have been served from the response cache and left no row. */
 export function retryHiddenByCacheResult(
   { ms, evidence }: FirstCountedChat,
   rows: readonly number[],

@@ -1,8 +1,3 @@
-/**
- * Counts the usage rows in MySQL that one chat leaves. It uses a bracket: a multi-step request (probe) that counts the rows, sends the chat
- * (`stimuli`) and counts again. The `Judging` generators yield probes for the runner to send.
- */
-
 import type { Judging, Responses } from '../../../engine/judging.js';
 import { observe } from '../../../engine/judging.js';
 import { bracketRequest } from '../../../engine/probes/bracket.js';
@@ -12,7 +7,6 @@ import type { BracketRequest, HttpRequest, ProbeRequest } from '../../../model/p
 import { sqlCountOf } from '../shared-database/canary-row.js';
 import { type CountedChat, usageCountRequest } from '../shared-database/usage-rows.js';
 
-/** The limits of {@link extraRowWaitMs}. */
 const MIN_WAIT_MS = 300;
 const MAX_WAIT_MS = 3000;
 
@@ -35,7 +29,6 @@ export const rowCountingBracket = (counted: CountedChat, chat: HttpRequest, with
     after: [{ read: usageCountRequest(counted, chat.key), until: { kind: 'risen-by', column: 'n', by: 2 }, withinMs }],
   });
 
-/** Returns the number of new usage rows, or undefined if they could not be counted. */
 export function* newUsageRows(bracket: BracketRequest): Judging<number | undefined> {
   const { outcome } = yield* observe(bracket);
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;

@@ -1,8 +1,6 @@
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
 
-/** The result codes and data of the `duplicate-chats` check, which detects a balancer that retries chats. */
 export interface DuplicateChatsKind {
-  /** `executed-twice` means that one chat through the balancer was executed more than once. */
   readonly code: 'executed-twice' | ChatKind['code'];
   readonly data: ChatKind['data'] & {
     /** The number of usage rows that each chat through the balancer left. */

@@ -1,5 +1,3 @@
-/** Chooses the routes and users with which the `duplicate-chats` check counts how often a chat is executed. */
-
 import type { CheckContext } from '../../../engine/check.js';
 import { identityOf } from '../../../engine/nodes.js';
 import type { TestCase } from '../../../model/test-case.js';
@@ -20,7 +18,6 @@ export function casesWithOneUsageRow(ctx: CheckContext, check: string): readonly
     return identities.flatMap((identityId) => {
       const identity = identityOf(cluster, identityId);
       if (identity?.kind !== 'user' || identity.username === undefined) return [];
-      // The contract describes which models the AISBF release serves to this user.
       const isServed = contract.chatTarget(model, identity) !== undefined && contract.serves(model, identity);
       const isOwnProvider = model.kind === 'user-provider';
       const mayCallProvider = isOwnProvider || identity.role === 'admin';

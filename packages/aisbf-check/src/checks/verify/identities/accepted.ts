@@ -1,8 +1,3 @@
-/**
- * Tests that a node accepts the identities (API tokens) of the cluster file. The `Judging` generators yield requests for the runner to send.
- * A generator may exit early by throwing its test result, which `valueOrEarlyResult` catches.
- */
-
 import type { Identity } from '../../../cluster-file/cluster.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, valueOrEarlyResult } from '../../../engine/judging.js';
@@ -15,13 +10,11 @@ import type { IdentitiesKind } from './kind.js';
 
 function* judgeGlobal(ctx: CheckContext, node: string, { id }: Identity): Judging<TestResult<IdentitiesKind>> {
   const request = tokenProbe(ctx, toNode(node), asIdentity(id));
-  // Exits with a failure unless the response is the expected JSON.
   yield* jsonOf(ctx, request, ctx.contract.endpoints[ctx.contract.tokenProbe].schema);
   return pass(`${id} is accepted on the global path`, [request.key]);
 }
 
 function* judgeUser(ctx: CheckContext, node: string, { id, scope }: Identity, username: string): Judging<TestResult<IdentitiesKind>> {
-  // The `contract` describes the API of the cluster's AISBF release. It names a path of this user, and the status that a valid token gets.
   const { path, accepted: expected } = ctx.contract.userProbe(username);
   const request = getRequest(ctx, { to: toNode(node), bearer: asIdentity(id), path });
   const { view, reading: interpretation } = yield* sendUnlessRateLimited(request);
@@ -37,12 +30,10 @@ function* judgeUser(ctx: CheckContext, node: string, { id, scope }: Identity, us
   // The expected status may be a plain 400, which a proxy could send too, so the body must be the node's own JSON.
   if (ctx.contract.schemas['error-detail']?.safeParse(view.json).success === false)
     return fail('garbage', `${id} gets ${status}, but not from AISBF`, evidence, { status });
-  // `let-in` means that the node accepted a caller that it must reject.
   if (isMcpOnly) return fail('let-in', `${id} has the scope mcp and the API accepts it`, evidence, { status });
   return pass(`${id} is accepted on its user endpoint`, evidence, { status });
 }
 
-/** Tests whether a node accepts a declared identity: a global token on a global endpoint, a user's token on that user's endpoint. */
 export function* judgeIdentity(ctx: CheckContext, node: string, identity: Identity): Judging<TestResult<IdentitiesKind>> {
   const { id, kind, username } = identity;
   if (kind === 'global') return withData<IdentitiesKind>(yield* valueOrEarlyResult(judgeGlobal(ctx, node, identity)), { kind });

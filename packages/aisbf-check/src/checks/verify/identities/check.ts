@@ -12,7 +12,6 @@ import { judgeOpenNode } from './without-authentication.js';
 
 const CHECK = 'identities';
 
-// The `part` of a test case says what it tests. The parts `no-token` and `wrong-token` test that a node rejects an unknown caller.
 /** A node accepts a declared identity. */
 const ACCEPTED = 'accepted';
 /** A node belongs to this environment, and not to a neighbouring one such as staging. */
@@ -34,7 +33,6 @@ function casesWithAuthentication(ctx: CheckContext): readonly TestCase[] {
   return [...nodeCases, ...rowCases];
 }
 
-/** Returns the test cases. If authentication is off, only the unknown callers are tried. */
 function testCasesOf(ctx: CheckContext): readonly TestCase[] {
   if (isAuthenticationOff(ctx.cluster)) return probedNodes(ctx.cluster).flatMap(({ id }) => unknownCallerCases(id));
   return casesWithAuthentication(ctx);
@@ -46,10 +44,6 @@ function maxRequestsOf({ part }: TestCase, ctx: CheckContext): number {
   return part === ROW ? 2 : 1;
 }
 
-/**
- * Tests that each node accepts every declared identity, rejects a missing or made-up token, and does not belong to a neighbouring
- * environment. If MySQL is declared, it also compares each identity with its database row.
- */
 export const identities: Check<IdentitiesKind> = defineCheck({
   id: CHECK,
   title: 'every node accepts the declared identities and rejects unknown callers',
@@ -57,7 +51,7 @@ export const identities: Check<IdentitiesKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : undefined),
-  needs: () => [[]], // The check only reads, so it needs no permission.
+  needs: () => [[]],
   cells: testCasesOf,
   worstCase: (testCase, ctx) => ({ requests: maxRequestsOf(testCase, ctx), completions: 0 }),
   *judge({ node = '', identity: id = '', part }, ctx) {

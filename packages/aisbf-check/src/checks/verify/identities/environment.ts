@@ -8,7 +8,6 @@ import type { TestResult } from '../../../model/test-result.js';
 import { judgeIdentity } from './accepted.js';
 import type { IdentitiesKind } from './kind.js';
 
-/** Returns the names of the neighbours (other environments, such as staging) that declare a token (`probe`) for recognizing their nodes. */
 export const neighboursWithToken = ({ cluster }: CheckContext): readonly string[] =>
   cluster.neighbours.filter(({ probe }) => probe !== undefined).map(({ name }) => name);
 
@@ -18,7 +17,6 @@ export const neighboursWithToken = ({ cluster }: CheckContext): readonly string[
  */
 export function* judgeEnvironment(ctx: CheckContext, node: string): Judging<TestResult<IdentitiesKind>> {
   const attempts = yield* together(ctx.cluster.identities.map((identity) => attempt(judgeIdentity(ctx, node, identity))));
-  // An attempt that ended early, for example without a response, holds its test result in `verdict`.
   const results = attempts.map((tried) => (tried.kind === 'value' ? tried.value : tried.verdict));
   const accepted = results.find(({ status }) => status === 'pass');
   if (accepted !== undefined) return pass(`${node} knows identities of this environment`, accepted.evidence);
@@ -32,7 +30,6 @@ export function* judgeEnvironment(ctx: CheckContext, node: string): Judging<Test
   const requests = environments.map((name) => tokenProbe(ctx, toNode(node), { kind: 'neighbour', name } satisfies Bearer));
   const schema = ctx.contract.endpoints[ctx.contract.tokenProbe].schema;
   const replies = yield* together(requests.map((request) => attempt(jsonOf(ctx, request, schema))));
-  // A reply has a value only if the node accepted the token and returned the expected JSON.
   const acceptedIndex = replies.findIndex(({ kind }) => kind === 'value');
   const environment = environments[acceptedIndex];
   const request = requests[acceptedIndex];

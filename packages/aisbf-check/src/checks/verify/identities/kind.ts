@@ -1,11 +1,9 @@
 import type { Identity } from '../../../cluster-file/cluster.js';
 
-/** The result codes and data of the `identities` check, which tests the declared tokens on the nodes and in the database. */
 export interface IdentitiesKind {
   /** `let-in`: a node accepted a caller that it must reject. `of-neighbour`: a node belongs to another environment, such as staging. */
   readonly code: 'let-in' | 'token-required' | 'of-neighbour' | 'row-differs' | 'user-deactivated';
   readonly data: {
-    /** The kind of the declared identity. */
     readonly kind: Identity['kind'];
     /** The neighbouring environment that the node belongs to. */
     readonly environment: string;

@@ -32,7 +32,6 @@ export const withWrongToken: UnknownCaller = {
   expectedRefusal: 'unknown-token',
 };
 
-/** Tests whether a node rejects an unknown caller with AISBF's own error response. */
 export function* judgeUnknownCaller(
   ctx: CheckContext,
   node: string,

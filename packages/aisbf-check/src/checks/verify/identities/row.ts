@@ -6,7 +6,6 @@ import type { TestResult } from '../../../model/test-result.js';
 import type { IdentitiesKind } from './kind.js';
 import { isDeactivated, lookUpOwner, type TokenOwner, tokenOwnerRequest } from './token-owner.js';
 
-/** A property of an identity, with its value in the cluster file (`declared`) and in the database (`found`). */
 interface Difference {
   readonly property: IdentitiesKind['data']['property'];
   readonly declared: string;
@@ -16,7 +15,7 @@ interface Difference {
 /** A token's scope says whether it is valid for the API, for MCP or for `both`. A wider scope than declared is not a failure. */
 const scopeCovers = (found: string, declared: string): boolean => found === declared || found === 'both';
 
-/** Returns the first property that differs between the database and the cluster file. The owner is compared before the permissions. */
+/** The owner is compared before the permissions. */
 function differenceOf({ username, role, scope }: Identity, owner: TokenOwner): Difference | undefined {
   if (username !== undefined && username !== owner.username) return { property: 'username', declared: username, found: owner.username };
   if (role !== undefined && owner.role !== undefined && role !== owner.role) return { property: 'role', declared: role, found: owner.role };

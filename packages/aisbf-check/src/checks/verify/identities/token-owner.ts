@@ -7,7 +7,6 @@ import type { SqlRequest } from '../../../model/probe-request.js';
 /** The owner and permissions of a token, according to the declared database. */
 export interface TokenOwner {
   readonly username: string;
-  /** The `scope` column of the token: what the token may be used for. */
   readonly scope: string;
   /** Undefined where the release has no roles. */
   readonly role: string | undefined;
@@ -15,7 +14,7 @@ export interface TokenOwner {
   readonly isActive: boolean;
 }
 
-/** Builds the query for an identity's token and its user. It returns at most one row, because tokens are unique. */
+/** The query returns at most one row, because tokens are unique. */
 export function tokenOwnerRequest({ contract }: CheckContext, { id }: Identity): SqlRequest {
   const users = contract.requiredColumns['users'] ?? [];
   const columns = [
@@ -39,11 +38,9 @@ export type OwnerLookup =
   /** The database could not be read. */
   | { readonly kind: 'unread'; readonly why: string };
 
-/** Looks up the owner of an identity's token. */
 export function* lookUpOwner(ctx: CheckContext, identity: Identity): Judging<OwnerLookup> {
   const { outcome } = yield* observe(tokenOwnerRequest(ctx, identity));
   if (outcome.kind !== 'answered') {
-    // A `withheld` query was never sent. Any other query was sent and failed.
     const why = outcome.kind === 'withheld' ? outcome.detail : outcome.message;
     return { kind: 'unread', why };
   }
@@ -62,7 +59,7 @@ export function* lookUpOwner(ctx: CheckContext, identity: Identity): Judging<Own
   };
 }
 
-/** Whether the user is disabled in the database. Nodes then reject all of the user's tokens, even one that this run has just inserted. */
+/** Nodes reject all tokens of a deactivated user, even one that this run has just inserted. */
 export function* isDeactivated({ username = '' }: Pick<Identity, 'username'>): Judging<boolean> {
   const request = sqlRequest({
     title: `whether ${username} is active`,

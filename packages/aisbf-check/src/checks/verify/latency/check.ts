@@ -4,7 +4,6 @@ import { routeLimitCheck } from '../route-limit.js';
 /** The results cite no probes of their own, because `routeLimitCheck` adds the chats as evidence. */
 const NO_EVIDENCE: readonly string[] = [];
 
-/** Compares the duration of each route's chat with the route's `expect.maxLatencyMs`. */
 export const latency = routeLimitCheck({
   id: 'latency',
   title: 'every route responds within its latency limit, on every node and through the balancer',

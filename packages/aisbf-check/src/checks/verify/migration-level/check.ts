@@ -7,7 +7,6 @@ import { digest } from '../../../model/key.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { columnsRequest, missingColumns } from './columns.js';
 
-/** The result code and data of the `migration-level` check. */
 export interface MigrationLevelKind {
   readonly code: 'schema-incomplete';
   readonly data: {
@@ -21,7 +20,6 @@ export interface MigrationLevelKind {
 
 const CHECK = 'migration-level';
 
-/** Tests that one table has all required columns. */
 function* judgeTable(ctx: CheckContext, table: string): Judging<TestResult<MigrationLevelKind>> {
   const { question: request, outcome } = yield* observe(columnsRequest(ctx));
   const evidence = [request.key];
@@ -32,7 +30,6 @@ function* judgeTable(ctx: CheckContext, table: string): Judging<TestResult<Migra
   const rows = outcome.answer.rows.filter(({ t: tableName }) => String(tableName).toLowerCase() === table);
   const presentColumns = new Set(rows.map(({ c: columnName }) => String(columnName).toLowerCase()));
   const schemaGaps = yield* missingColumns(ctx, undefined);
-  // A table is `hidden` if the MySQL account may not read it. `verdict` is the test result that says so.
   const unreadable = schemaGaps?.hidden.find((hiddenTable) => hiddenTable.table === table);
   if (unreadable !== undefined) return unreadable.verdict;
   const missing = schemaGaps?.columns[table] ?? [];
@@ -47,7 +44,6 @@ function* judgeTable(ctx: CheckContext, table: string): Judging<TestResult<Migra
   return fail('schema-incomplete', `${problem}, which ${release} needs`, evidence, { table, fingerprint, missing: { [table]: missing } });
 }
 
-/** Tests, table by table, that the shared database has the columns that the AISBF release requires. */
 export const migrationLevel: Check<MigrationLevelKind> = defineCheck({
   id: CHECK,
   title: 'the shared database has every table and column that the release needs',
@@ -58,8 +54,7 @@ export const migrationLevel: Check<MigrationLevelKind> = defineCheck({
     if (ctx.cluster.mysql === undefined) return missingSettingReason('mysql');
     return Object.keys(ctx.contract.requiredColumns).length === 0 ? 'the contract names no columns' : undefined;
   },
-  needs: () => [[]], // The check only reads, so it needs no permission.
-  // There is one test case for each table, with the table's name as its `part`.
+  needs: () => [[]],
   cells: (ctx) => Object.keys(ctx.contract.requiredColumns).map((table) => ({ check: CHECK, part: table })),
   // One query lists the columns, and a second one may test whether unlisted columns are missing or only unreadable.
   worstCase: () => ({ requests: 2, completions: 0 }),

@@ -8,9 +8,7 @@ import type { Observation } from '../../../model/observation.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
 import type { ProbeResult } from '../../../model/test-result.js';
 
-// Finds out whether the database has the tables and columns that the AISBF release requires.
-
-/** Builds the query for the columns of the tables that this tool depends on. AISBF stores no schema version, so the columns identify it. */
+/** AISBF stores no schema version, so the columns identify it. */
 export function columnsRequest(ctx: CheckContext): SqlRequest {
   const tables = Object.keys(ctx.contract.requiredColumns);
   const placeholders = tables.map(() => '?').join(', ');
@@ -55,7 +53,6 @@ export interface MissingColumns {
  * whether the column is missing or access is denied.
  */
 export const missingColumns = sharedAcrossCases(
-  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<MissingColumns | undefined> {
     const listing = yield* observe(columnsRequest(ctx));

@@ -16,15 +16,13 @@ const CHECK = 'node-health';
 const CONNECTIONS = 'connections';
 const STEADY = 'steady';
 
-/** The endpoint that shows a node's health, and the tokens to try on it. */
 interface HealthProbe {
   readonly endpoint: NodeHealthKind['data']['endpoint'];
   readonly bearers: readonly Bearer[];
 }
 
-/** Chooses the endpoint and tokens. If the health endpoint needs a global token and none is declared, `GET /` is used instead. */
+/** If the health endpoint needs a global token and none is declared, `GET /` is used instead. */
 function healthProbeOf({ cluster, contract }: CheckContext): HealthProbe {
-  // The `contract` describes the API of the cluster's AISBF release, with its known deviations (`quirks`).
   // With `HEALTH_OPEN`, a proxy answers the health endpoint even for a dead node, so the version endpoint is used instead.
   const isServedByProxy = contract.quirks.has(HEALTH_OPEN);
   if (contract.endpoints.health.auth === 'open' && !isServedByProxy) return { endpoint: 'health', bearers: [asNobody] };
@@ -33,7 +31,6 @@ function healthProbeOf({ cluster, contract }: CheckContext): HealthProbe {
   return { endpoint: isServedByProxy ? 'version' : 'health', bearers: globals.map(({ id }) => asIdentity(id)) };
 }
 
-/** Passes if the node responds correctly to at least one of the tokens. */
 function* judgeHealth(ctx: CheckContext, node: string): Judging<TestResult<NodeHealthKind>> {
   const { endpoint, bearers } = healthProbeOf(ctx);
   const { path } = ctx.contract.endpoints[endpoint];
@@ -45,12 +42,6 @@ function* judgeHealth(ctx: CheckContext, node: string): Judging<TestResult<NodeH
   return pass(`${node} responds to ${path} as its contract says${fallbackNote}`, success.value.evidence, { endpoint });
 }
 
-/**
- * Tests each node in 3 test cases:
- * - Its health endpoint responds.
- * - It accepts every new connection (`connections`).
- * - It treats identical requests alike throughout the run (`steady`).
- */
 export const nodeHealth: Check<NodeHealthKind> = defineCheck({
   id: CHECK,
   title: 'every node responds to health as its contract says, accepts every new connection and treats equal requests alike',
@@ -58,8 +49,7 @@ export const nodeHealth: Check<NodeHealthKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : undefined),
-  needs: () => [[]], // The check needs no permission.
-  // These are the test cases. The one without a `part` tests the health endpoint.
+  needs: () => [[]],
   cells: (ctx) =>
     probedNodes(ctx.cluster).flatMap(({ id }) => [
       { check: CHECK, node: id },

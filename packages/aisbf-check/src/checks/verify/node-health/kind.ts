@@ -15,11 +15,9 @@ export type FailurePattern =
 /** How the workers behind one address differ: they use different databases or configuration files, or only some of them return errors. */
 export type DiffersIn = 'database' | 'configuration' | 'errors';
 
-/** The result codes and data of the `node-health` check. */
 export interface NodeHealthKind {
   /** `too-slow` means that all responses were slow, `pauses` that the node stalled at times, and `delayed` that one kind of read was late. */
   readonly code: 'too-slow' | 'pauses' | 'delayed' | DeliveryKind['code'];
-  /** A result sets only the fields that apply to it. */
   readonly data: {
     /** The requested endpoint. `root` is used if no declared identity may request `health`. */
     readonly endpoint: 'health' | 'version' | 'root';

@@ -4,13 +4,12 @@ import { nodeEndpoint } from '../../../engine/endpoint.js';
 import { globalIdentities, probedNodes } from '../../../engine/nodes.js';
 import { fail, notEvaluated, pass } from '../../../engine/results.js';
 
-/** The result code and data of the `node-models` check. `empty` means that a listing has no model. */
+/** `empty` means that a listing has no model. */
 export interface NodeModelsKind {
   readonly code: 'empty';
   readonly data: {
     /** The id of the listing endpoint. */
     readonly item: string;
-    /** The number of models in the listing. */
     readonly models: number;
   };
 }
@@ -18,7 +17,6 @@ export interface NodeModelsKind {
 const CHECK = 'node-models';
 const LISTINGS = ['models', 'models-v1', 'models-global'] as const satisfies readonly EndpointId[];
 
-/** Tests that each of the 3 model listings of each node responds and contains at least one model. */
 export const nodeModels: Check<NodeModelsKind> = defineCheck({
   id: CHECK,
   title: 'every node serves the model listings',
@@ -26,8 +24,7 @@ export const nodeModels: Check<NodeModelsKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (probedNodes(ctx.cluster).length === 0 ? 'every node is drained' : undefined),
-  needs: () => [[]], // The check only reads, so it needs no permission.
-  // There is one test case for each node and listing, with the listing as its `part`.
+  needs: () => [[]],
   cells: (ctx) => probedNodes(ctx.cluster).flatMap(({ id }) => LISTINGS.map((part) => ({ check: CHECK, node: id, part }))),
   // The test cases of one listing share their cost. Every node gets 1 request for the listing, and 1 for each global token to find a valid token.
   sharesCost: ({ part }) => part,

@@ -15,16 +15,14 @@ import { strayReaderCost } from './stray-reader.js';
 import { judgeStrayKeys } from './strays.js';
 
 const CHECK = 'prefix-isolation';
-/** Before a rotation (a group of models) is called, each of its members gets a direct chat. The cost estimate assumes at most this many. */
+/** Before a rotation is called, each of its members gets a direct chat. The cost estimate assumes at most this many. */
 const MAX_MEMBERS = 16;
 
 /** An allowance for the requests to one neighbour, apart from the chats with the members of its rotation. */
 const MAX_NEIGHBOUR_REQUESTS = 7;
 
-/** Returns the neighbours (other environments on this Redis) for which the cluster file declares a test chat (`probe`). */
 const probedNeighbours = ({ cluster }: CheckContext): readonly Neighbour[] => cluster.neighbours.filter(({ probe }) => probe !== undefined);
 
-/** Returns the neighbour that a test case is about. Its `part` is `declared`, `strays`, or else the name of a neighbour. */
 const neighbourOf = (ctx: CheckContext, { part }: TestCase): Neighbour | undefined =>
   part === 'declared' || part === 'strays' ? undefined : probedNeighbours(ctx).find(({ name }) => name === part);
 
@@ -75,10 +73,8 @@ export const prefixIsolation: Check<PrefixIsolationKind> = defineCheck({
     if (testCase.part === 'declared') return judgeDeclaredPrefixes(ctx);
     if (testCase.part === 'strays') return yield* judgeStrayKeys(ctx);
     const neighbour = neighbourOf(ctx, testCase);
-    // If the test case ends early, `attempt` returns the result as `verdict`.
     const outcome = yield* attempt(judgeNeighbourIfPossible(ctx, neighbour));
     const result: TestResult<PrefixIsolationKind> = outcome.kind === 'value' ? outcome.value : outcome.verdict;
-    // The factors tell the diagnosis which environment the result is about.
     return neighbour === undefined ? result : { ...result, factors: { environment: neighbour.name } };
   },
 });

@@ -4,8 +4,6 @@ import { fail, pass } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
 import type { PrefixIsolationKind } from './kind.js';
 
-// Compares the Redis key prefixes that the cluster file declares for this cluster and for its neighbours (other environments on that Redis).
-
 export const prefixesOf = (environment: { readonly cachePrefix?: string; readonly responsePrefix?: string }): readonly string[] =>
   [environment.cachePrefix, environment.responsePrefix].filter((prefix) => prefix !== undefined);
 
@@ -17,7 +15,7 @@ interface Overlap {
   readonly environment: string;
 }
 
-/** Returns each pair of our prefix and a neighbour's prefix in which one starts with the other. Overlaps within one environment are allowed. */
+/** Overlaps within one environment are allowed. */
 function findOverlaps(ctx: CheckContext): readonly Overlap[] {
   const ourPrefixes = ctx.cluster.redis === undefined ? [] : prefixesOf(ctx.cluster.redis);
   return ctx.cluster.neighbours.flatMap((neighbour) =>
@@ -29,7 +27,6 @@ function findOverlaps(ctx: CheckContext): readonly Overlap[] {
   );
 }
 
-/** Tests that the declared prefixes of different environments do not overlap. It reads only the cluster file. */
 export function judgeDeclaredPrefixes(ctx: CheckContext): TestResult<PrefixIsolationKind> {
   const prefixOverlaps = findOverlaps(ctx);
   const [first] = prefixOverlaps;

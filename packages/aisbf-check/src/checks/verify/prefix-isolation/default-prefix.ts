@@ -5,10 +5,6 @@ import type { Judging } from '../../../engine/judging.js';
 import type { PrefixIsolationKind } from './kind.js';
 import { PROVIDER_DISABLED_KEY_PREFIX, readOptionally } from './reads.js';
 
-// Finds other environments that may share cached responses with this cluster, because both use AISBF's default prefix in one Redis.
-// Each environment has 2 key prefixes: a cache prefix for provider state, and a response prefix for cached responses. "Neighbours" are the
-// other environments that the cluster file declares.
-
 /** This text follows the prefix in the key of a cached response (see docs/internals/aisbf 5.3). */
 const RESPONSE_KEY_START = 'endpoint:';
 const RESPONSE_KEY_PATTERN = String.raw`endpoint:.*\|model:`;

@@ -1,10 +1,8 @@
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
 
-/** The result codes and data of the `prefix-isolation` check, which tests that environments on one Redis keep their keys apart. */
 export interface PrefixIsolationKind {
   readonly code: 'prefixes-overlap' | 'stray-keys' | 'writes-into-ours' | ChatKind['code'];
   readonly data: ChatKind['data'] & {
-    /** The name of the neighbour, which is another environment on the same Redis. */
     readonly environment: string;
     /** Our declared prefix and the neighbour's, of which one starts with the other. */
     readonly ours: string;

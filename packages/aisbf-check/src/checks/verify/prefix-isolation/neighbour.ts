@@ -20,9 +20,6 @@ import {
 import { queryRedis } from '../shared-cache/redis.js';
 import type { PrefixIsolationKind } from './kind.js';
 
-// Sends a chat through a neighbour (another environment on the same Redis) and finds out under which prefix its response is cached.
-
-/** The chat, and the combined probe (`bracket`) that sent it and then looked up the expected keys in Redis. */
 interface SentChat extends CachedChat {
   /** The cache key without its prefix. */
   readonly unprefixedKey: string;
@@ -96,7 +93,7 @@ function* judgeByScanningRedis(
   });
 }
 
-/** Turns a neighbour's failure into an inconclusive result, because it is not a failure of this cluster. */
+/** A neighbour's failure is not a failure of this cluster. */
 const asNeighbourProblem = (environment: string, result: TestResult<PrefixIsolationKind>): TestResult<PrefixIsolationKind> =>
   result.status === 'fail'
     ? unknown('inconclusive', `${environment} could not be probed: ${result.reason}`, result.evidence, {
@@ -106,7 +103,6 @@ const asNeighbourProblem = (environment: string, result: TestResult<PrefixIsolat
       })
     : result;
 
-/** Tests that a neighbour (another environment on the same Redis) does not cache its responses under this cluster's prefix. */
 export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour: Neighbour): Judging<TestResult<PrefixIsolationKind>> {
   const { name: environment } = neighbour;
   const chatAttempt = yield* attempt(chatThrough(ctx, redis, neighbour));
@@ -118,7 +114,6 @@ export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour
   const chatOutcome = yield* sendAndJudgeChat(ctx, sent.chat);
   if (chatOutcome.status !== 'pass') return asNeighbourProblem(environment, chatOutcome);
   const evidence = [sent.bracket.key, sent.chat.key];
-  // `after` lists the Redis lookups that followed the chat.
   const ourEntryIndex = sent.bracket.after.length - 1;
   const ourTtl = ttlOf(sent, ourEntryIndex);
   if (ourTtl === undefined) return withData(whyNoTtl(sent, ourEntryIndex), { environment });

@@ -10,10 +10,7 @@ import { queryRedis } from '../shared-cache/redis.js';
  */
 export const PROVIDER_DISABLED_KEY_PREFIX = 'aisbf:provider_manual_disabled:global:';
 
-/**
- * Sends an optional Redis command: a failure does not end the test case. Returns undefined if Redis did not respond.
- * @param label distinguishes repetitions of a command, which would otherwise be sent only once
- */
+/** A failure of this command does not end the test case. */
 export function* readOptionally(command: RedisRequest['op'], label?: string): Judging<RedisResponse | undefined> {
   const response = yield* attempt(queryRedis({ ...redisRequest(command, label), isOptional: true }));
   return response.kind === 'value' ? response.value : undefined;

@@ -7,11 +7,8 @@ import { asNobody, getRequest, toNode } from '../../../engine/probes/http.js';
 import { globLiteral } from '../../../engine/probes/redis.js';
 import { PROVIDER_DISABLED_KEY_PREFIX, readOptionally } from './reads.js';
 
-// Finds the node that uses a stray key, which is a Redis key under a prefix that the cluster file does not declare.
-// For every chat, a node reads the provider's on/off switch (`PROVIDER_DISABLED_KEY_PREFIX`) under the prefix that the node really uses.
-// Redis reports each key's idle time, which is the time since its last use. If a chat through a node resets the idle time of the stray
-// switch key, that node uses the undeclared prefix.
-// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
+// For every chat, a node reads the provider's on/off switch under the prefix that the node really uses. So if a chat through a node resets
+// the idle time of a switch key under an undeclared prefix, that node uses that prefix.
 
 /** A key must be idle for this long to show a reset. Redis counts whole seconds, so a key that was just read may show 1. */
 const MIN_IDLE_SECONDS = 2;
@@ -28,7 +25,6 @@ const nodesToTest = ({ cluster }: CheckContext): readonly string[] =>
     .slice(0, MAX_NODES)
     .map(({ id }) => id);
 
-/** Returns the first declared chat in which a global token calls a single provider. Returns undefined if the run may not send chats (`spends`). */
 function findSingleProviderChat(ctx: CheckContext): Chat | undefined {
   if (!isEffectAllowed(ctx, 'spends')) return undefined;
   return ctx.cluster.routes.flatMap((route) => {
@@ -45,8 +41,7 @@ export function strayReaderCost(ctx: CheckContext): Cost {
 }
 
 /**
- * Returns whether a chat through the node resets the key's idle time. Returns undefined if the key is never idle or Redis does not report it.
- * @param label makes the requests of this call distinct (as `nth`), because the runner sends equal requests only once
+ * Returns whether a chat through the node resets the key's idle time, or undefined if the key is never idle or Redis does not report it.
  */
 function* doesChatReadKey(ctx: CheckContext, chat: Chat, key: string, node: string, label: string): Judging<boolean | undefined> {
   const to = toNode(node);

@@ -11,7 +11,6 @@ import { findPossibleSharers } from './default-prefix.js';
 import type { PrefixIsolationKind } from './kind.js';
 import { findStrayReader } from './stray-reader.js';
 
-/** Returns the Redis key prefixes that the cluster file declares, for this cluster and for other environments on the same Redis. */
 function declaredPrefixes({ cluster: { redis, neighbours } }: CheckContext): readonly string[] {
   const ourPrefixes = redis === undefined ? [] : prefixesOf(redis);
   return [...new Set([...ourPrefixes, ...neighbours.flatMap(prefixesOf)])];
@@ -20,14 +19,13 @@ function declaredPrefixes({ cluster: { redis, neighbours } }: CheckContext): rea
 /** Matches the keys that AISBF nodes write, under any prefix. Keys of other applications on the same Redis are ignored. */
 const NODE_KEY_PATTERN = String.raw`aisbf:|endpoint:.*\|model:|provider_models:|broker:(?:session|reply|request_queue)`;
 
-/** Builds the scan that counts the nodes' keys by prefix, before or after the chats of the run. */
 function countKeysRequest(ctx: CheckContext, when: 'before' | 'after'): RedisRequest {
   // The probe's id is derived from the command of earlier versions, which had no `like`. That way, stored records of old runs still match.
   const originalCommand = { name: 'count-by-prefix', prefixes: declaredPrefixes(ctx) } as const;
   return redisRequest({ ...originalCommand, like: NODE_KEY_PATTERN }, when, originalCommand);
 }
 
-/** True if a chat of this run got a response. Nodes write their keys only when they serve a chat. */
+/** Nodes write their keys only when they serve a chat. */
 function hasChatted(responses: Responses): boolean {
   for (const { question: request, outcome } of responses.all()) {
     if (request.kind === 'http' && request.chat !== undefined && outcome.kind === 'answered') return true;
@@ -63,7 +61,6 @@ export function* judgeStrayKeys(ctx: CheckContext): Judging<TestResult<PrefixIso
   const inUse = Object.entries(counts).filter(([, count]) => count > 0);
   const strays = inUse.filter(([prefix]) => !declared.has(prefix));
   const prefixesInUse = inUse.map(([prefix]) => prefix);
-  // These are other environments that may use the same default prefix as this cluster.
   const sharers = yield* findPossibleSharers(ctx, prefixesInUse);
   if (strays.length > 0) {
     const defaults = strays.flatMap(([prefix]) => matchingDefaultPrefix(ctx, prefix) ?? []);

@@ -12,12 +12,11 @@ const baseCheck = agreementCheck({
   none: 'this AISBF release has no listings to compare',
 });
 
-/** Compares the listings of all nodes. Each test case covers one listing (`part`) on one node. */
 export const sameInventory: Check<AgreementKind> = {
   ...baseCheck,
   *judge(testCase, ctx) {
     const result = yield* baseCheck.judge(testCase, ctx);
-    // A rotation is a named group of models. These extra reads give the diagnosis details about empty rotations, and do not change the result.
+    // These extra reads give the diagnosis details about empty rotations, and do not change the result.
     if (testCase.part === 'rotations' && testCase.node !== undefined) yield* attempt(readRotationsListedEmpty(ctx, testCase.node));
     return result;
   },

@@ -7,10 +7,7 @@ import { getRequest, toNode } from '../../../engine/probes/http.js';
 /** At most this many rotations are read on a node. They fit into the 5 requests that the cost estimate of `same-inventory` leaves unused. */
 const MAX_ROTATIONS = 5;
 
-/**
- * Reads the configuration of the rotations (named groups of models) that the node lists as empty, if a declared route needs them.
- * Nothing is returned: the responses go into the run record, where the diagnosis finds them.
- */
+/** Nothing is returned: the responses go into the record, where the diagnosis finds them. */
 export function* readRotationsListedEmpty(ctx: CheckContext, node: string): Judging<void> {
   const { cluster, contract } = ctx;
   const rotationListing = yield* nodeEndpoint(ctx, node, 'rotations');

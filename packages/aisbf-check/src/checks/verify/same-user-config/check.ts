@@ -32,7 +32,6 @@ const LISTINGS: readonly Listing[] = [
   { id: 'models', project: USER_MODEL_IDS },
 ];
 
-/** Describes how to read one listing as the user, and whether it must match database rows or agree between the nodes. */
 function comparisonItemFor(ctx: CheckContext, { id: identityId, username = '' }: Identity, listing: Listing): AgreementItem {
   const { table, column } = listing.storage ?? {};
   const isInDatabase = table !== undefined && ctx.cluster.mysql !== undefined && ctx.contract.requiredColumns[table] !== undefined;
@@ -59,11 +58,9 @@ export const sameUserConfig: Check<AgreementKind> = agreementCheck({
     const user = testUserOf(ctx.cluster);
     return user === undefined ? [] : LISTINGS.map((listing) => comparisonItemFor(ctx, user, listing));
   },
-  // This is the reason to report if there are no items.
   none: missingSettingReason(
     'testUser',
     "needs a dedicated test user, because reading a user's listings freezes that user's configuration on a node",
   ),
-  // Each test case names the identity that reads the listing.
   namesReader: true,
 });

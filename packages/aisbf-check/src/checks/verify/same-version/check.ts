@@ -3,13 +3,10 @@ import { agreementCheck } from '../agreement/check.js';
 import type { AgreementItem } from '../agreement/items.js';
 import type { AgreementKind } from '../agreement/kind.js';
 
-/** Describes what to compare: the field `version` of `GET /version`, read with a global token. */
 function versionItem({ cluster, contract }: CheckContext): AgreementItem {
   const { method, path } = contract.endpoints.version;
-  // Without a declared release, the nodes must agree with each other.
   const expectation = cluster.release === undefined ? { expect: 'agree' as const } : { expect: 'equal' as const, value: cluster.release };
   return {
-    // `project` selects the field of the response.
     item: { id: 'version', request: `${method} ${path}`, project: 'version', ...expectation },
     reader: { kind: 'global' },
     endpoint: 'version',
@@ -21,6 +18,5 @@ export const sameVersion: Check<AgreementKind> = agreementCheck({
   id: 'same-version',
   title: 'every node runs the declared release, or that of the majority',
   items: (ctx) => [versionItem(ctx)],
-  // This is the reason to report if there are no items.
   none: 'the contract has no version to compare',
 });

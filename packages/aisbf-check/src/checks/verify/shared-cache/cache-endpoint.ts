@@ -12,8 +12,6 @@ import { withoutResponse } from '../../../engine/without-response.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
 import { providerEndpoint } from './cached-chat.js';
 
-// Computes the Redis key of a cached chat response. The key contains the provider's endpoint (its URL), which must be looked up first.
-
 /** An identity and a model whose chat writes an entry to the response cache. */
 export interface CachedModel {
   readonly identity: Identity;
@@ -31,7 +29,6 @@ export function userEndpointRequest({ identity, model }: CachedModel): SqlReques
 
 const endpointRow = z.looseObject({ endpoint: z.string() });
 
-/** Reads the endpoint of a user's provider from the database. Ends the test case if that is not possible. */
 function* readUserEndpoint(ctx: CheckContext, chat: CachedModel): Judging<Reading<string>> {
   if (ctx.cluster.mysql === undefined)
     end(skippedForMissingSetting('mysql', `the endpoint of ${chat.model.id} is not known without the database`));
@@ -56,7 +53,6 @@ export function* cacheKeyEndpoint(ctx: CheckContext, node: string, chat: CachedM
   return { value: '', evidence: [] };
 }
 
-/** Returns the key under which the declared Redis stores the response to a chat. */
 export const responseKey = (
   ctx: CheckContext,
   redis: RedisTarget,

@@ -13,8 +13,6 @@ import type { Outcome } from '../../../model/observation.js';
 import type { BracketRequest, Destination, HttpRequest, RedisRequest, Until } from '../../../model/probe-request.js';
 import type { ProbeResult } from '../../../model/test-result.js';
 
-// Sends a chat and then looks in Redis for the entry that the node wrote to the response cache.
-
 /** How long to wait for the cache entry. A node sends the response before it writes the entry. */
 const CACHE_WRITE_TIMEOUT_MS = 2000;
 
@@ -22,7 +20,6 @@ const CACHE_WRITE_TIMEOUT_MS = 2000;
 export const TTL_KEY_MISSING = -2;
 export const TTL_NO_EXPIRY = -1;
 
-/** A chat, the probe that sends it and then reads Redis (`bracket`), and the outcome of that probe. */
 export interface CachedChat {
   readonly chat: HttpRequest;
   readonly bracket: BracketRequest;
@@ -32,7 +29,6 @@ export interface CachedChat {
 /** A key to look for after the chat. */
 export interface Entry {
   readonly key: string;
-  /** Whether to wait for the key to appear, or to read it only once. */
   readonly until: Until;
 }
 
@@ -69,13 +65,11 @@ export function* sendChatAndReadCache(ctx: CheckContext, to: Destination, chat: 
 const ttlOutcome = ({ outcome }: CachedChat, nth: number): Outcome | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? outcome.answer.after[nth]?.outcome : undefined;
 
-/** Returns the TTL of the nth key after the chat, or undefined if Redis did not report it. */
 export function ttlOf(sent: CachedChat, nth = 0): number | undefined {
   const found = ttlOutcome(sent, nth);
   return found?.kind === 'answered' && found.answer.kind === 'redis' ? found.answer.ttl : undefined;
 }
 
-/** Returns the result that explains why Redis did not report the TTL of the nth key. */
 export function whyNoTtl(sent: CachedChat, nth = 0): ProbeResult {
   const read = sent.bracket.after[nth]?.read;
   const noResponse = read === undefined ? undefined : withoutResponse(read, ttlOutcome(sent, nth));

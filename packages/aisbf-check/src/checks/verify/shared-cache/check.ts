@@ -13,7 +13,7 @@ import { cacheWritingChats, MAX_WRITERS } from './writers.js';
 
 const CHECK = 'shared-cache';
 
-/** Returns the tests that each node gets. The `read` test needs a second node, and a cache in Redis. */
+/** The `read` test needs a second node, and a cache in Redis. */
 const partsOf = ({ cluster }: CheckContext): readonly ('write' | 'read')[] =>
   probedNodes(cluster).length > 1 && !isResponseCacheInMysql(cluster) ? ['write', 'read'] : ['write'];
 
@@ -28,7 +28,6 @@ const SEARCH_REQUESTS = 2;
 
 /** Returns the maximum cost of the write test on one node, including the token probes of `nodesProbed` nodes. */
 function writeCost(ctx: CheckContext, nodesProbed: number): Cost {
-  // A writer is a chat that can put an entry into the cache.
   const writers = cacheWritingChats(ctx);
   // Before a rotation is called, a direct control chat tests each of its providers: at most one for each declared route.
   const hasIndirectWriter = writers.some(({ model }) => model.kind !== 'provider' && model.kind !== 'user-provider');
@@ -38,7 +37,6 @@ function writeCost(ctx: CheckContext, nodesProbed: number): Cost {
   return { requests: reads + MAX_WRITERS * REQUESTS_PER_WRITER + controls + SEARCH_REQUESTS, completions: writers.length + controls };
 }
 
-/** Checks that a chat through each node leaves an entry in the shared Redis, and that each node serves an entry that another node wrote. */
 export const sharedCache: Check<SharedCacheKind> = defineCheck({
   id: CHECK,
   title: 'every node writes to and reads from the shared response cache',
@@ -51,7 +49,6 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
     if (redis === undefined) return missingSettingReason('redis');
     return redis.responseCache === false ? 'redis.responseCache is false: there is no shared response cache' : undefined;
   },
-  // The permission `spends` allows requests that cost money. `cells` lists the test cases.
   needs: () => [['spends']],
   cells: (ctx) => probedNodes(ctx.cluster).flatMap(({ id }) => partsOf(ctx).map((part) => ({ check: CHECK, node: id, part }))),
   worstCase(testCase, ctx) {
@@ -61,7 +58,6 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
     // A read test is one chat, but it needs the write tests of all nodes first.
     return testCase.part === 'read' ? { requests: 1 + write.requests * nodes, completions: 1 + write.completions * nodes } : write;
   },
-  // The same upper bound in parts. A part with a name (`sharedAs`) is counted once for all test cases.
   worstCaseParts({ part }, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return [];
     const nodes = probedNodes(ctx.cluster).length;

@@ -7,10 +7,7 @@ import type { TestResult } from '../../../model/test-result.js';
 import type { SharedCacheKind } from './kind.js';
 import { judgeCacheWriteOnAllNodes, judgeRead, judgeRepetition } from './read.js';
 
-// Finds the node that causes cache misses. One node (the writer) caches a chat, and another (the reader) repeats it and should get a hit.
-
 type Result = TestResult<SharedCacheKind>;
-/** The node that causes the misses. `otherPairs` is a sentence for the report that gives the evidence. */
 type Attribution = Pick<SharedCacheKind['data'], 'faultyNode' | 'otherPairs'>;
 
 /** A node that repeated another node's chat, and whether it was served from the cache. */
@@ -45,9 +42,7 @@ function* isolateWithThirdNode(ctx: CheckContext, { reader, writer }: Pair, hits
   return retry.status === 'pass' ? { faultyNode: writer, otherPairs: `${reader} serves an entry of ${thirdNode}` } : undefined;
 }
 
-/** Finds the one node that explains all cache misses, or returns undefined if there is no such node. */
 const findFaultyNode = sharedAcrossCases(
-  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<Attribution | undefined> {
     const pairs = yield* together(probedNodes(ctx.cluster).map(({ id }) => pairOf(ctx, id)));
@@ -64,7 +59,7 @@ const findFaultyNode = sharedAcrossCases(
   },
 );
 
-/** Judges whether a node reads from the shared cache. A miss may be caused by the reader or the writer, and the other pairs show which. */
+/** A miss may be caused by the reader or the writer, and the other pairs show which. */
 export function* judgeReadAndWriter(ctx: CheckContext, node: string): Judging<Result> {
   const result = yield* readTestOf(ctx, node);
   if (!isMiss(result)) return result;

@@ -1,6 +1,5 @@
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
 
-/** The result codes and data of the check `shared-cache`, which tests that all nodes use one response cache in Redis. */
 export interface SharedCacheKind {
   readonly code:
     | 'cached-in-redis'

@@ -6,8 +6,6 @@ import { sharedAcrossCases } from '../../../engine/shared.js';
 import type { TestResult } from '../../../model/test-result.js';
 import type { SharedCacheKind } from './kind.js';
 
-// Compares how long the nodes' cache entries live. The "usual" TTL is the longest one among the other nodes.
-
 /** A TTL below this share of the usual TTL is too short. */
 const TOO_SHORT_RATIO = 0.7;
 /** A TTL of at least this share of the usual TTL counts as the same setting. */
@@ -23,13 +21,11 @@ interface Lifetime {
   readonly upperBound: number;
 }
 
-/** Returns the TTL of each node's entries, from the probes that this run has already sent. */
 function lifetimesIn(ctx: CheckContext, responses: Responses): ReadonlyMap<string, Lifetime> {
   const prefix = ctx.cluster.redis?.responsePrefix ?? '';
   const lifetimeByNode = new Map<string, Lifetime>();
   for (const { question: request, outcome, atMs, durationMs } of responses.all()) {
     const { node, entry: sentVia } = request.factors;
-    // A `bracket` probe sends chats (`stimuli`) and then reads Redis (`after`). Probes through the balancer are ignored.
     if (request.kind !== 'bracket' || node === undefined || sentVia !== 'direct') continue;
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
     // A chat that another check has already sent is reused, so its entry is as old as that chat.
@@ -47,7 +43,6 @@ function lifetimesIn(ctx: CheckContext, responses: Responses): ReadonlyMap<strin
 }
 
 const lifetimes = sharedAcrossCases(
-  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined) {
     return lifetimesIn(ctx, yield* afterAll());

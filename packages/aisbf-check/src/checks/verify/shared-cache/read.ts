@@ -13,11 +13,7 @@ import { TTL_KEY_MISSING, ttlOf } from './cached-chat.js';
 import type { SharedCacheKind } from './kind.js';
 import { type CacheWriteAttempt, type CacheWriteResult, judgeCacheWrite } from './write.js';
 
-// The read test of the shared cache: one node (the writer) has cached a chat, and another node must serve the same chat from the cache.
-
-/** Runs the write test on every node, and returns the results by node. */
 export const judgeCacheWriteOnAllNodes = sharedAcrossCases(
-  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<ReadonlyMap<string, CacheWriteResult>> {
     const written = probedNodes(ctx.cluster).map(function* ({ id }): Judging<readonly [string, CacheWriteResult]> {
@@ -40,7 +36,6 @@ const ROUNDING_MS = 500;
 /** Whether the entry's TTL may have run out before the reader responded. */
 function* mayHaveExpired(entry: CacheWriteAttempt, read: HttpRequest): Judging<boolean> {
   const ttl = ttlOf(entry) ?? TTL_KEY_MISSING;
-  // `entry.bracket` is the probe that sent the writer's chat and then read the TTL.
   const ttlLookup = yield* observe(entry.bracket);
   const repeated = yield* observe(read);
   const earliestExpiryMs = ttlLookup.atMs + 1000 * ttl - ROUNDING_MS;
@@ -55,13 +50,13 @@ export function* judgeRepetition(
   entry: CacheWriteAttempt,
 ): Judging<TestResult<SharedCacheKind>> {
   const data = { writer };
-  // The provider's endpoint is part of the cache key. `entry.writer` holds the identity and model of the cached chat.
+  // The provider's endpoint is part of the cache key.
   const endpoint = yield* attempt(cacheKeyEndpoint(ctx, node, entry.writer));
   if (endpoint.kind === 'value' && endpoint.value.value !== entry.endpoint) {
     const reason = `${node} and ${writer} have different endpoints, so they share no entry of that provider`;
     return unknown('inconclusive', reason, endpoint.value.evidence, { ...data, because: 'endpoint-differs' });
   }
-  // The repetition keeps the settings with which the runner protects providers. `sentinel` names a group of chats that are sent one at a time.
+  // The repetition keeps the settings with which the runner protects providers.
   const writersRequest = entry.chat;
   const { providers, sentinel } = writersRequest.chat ?? {};
   const group = sentinel === undefined ? {} : { sentinel };
@@ -90,7 +85,6 @@ export function* judgeRepetition(
   return fail('not-served-from-cache', `${node} calls the provider again for what ${writer} has cached`, evidence, data);
 }
 
-/** Judges whether a node serves a response that another node has put into the cache. */
 export function* judgeRead(ctx: CheckContext, node: string): Judging<TestResult<SharedCacheKind>> {
   const writeResults = yield* judgeCacheWriteOnAllNodes(ctx, undefined);
   const otherNodes = othersOf(ctx, node);

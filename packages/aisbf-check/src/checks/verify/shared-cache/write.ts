@@ -23,10 +23,6 @@ import type { SharedCacheKind } from './kind.js';
 import { queryRedis } from './redis.js';
 import { cacheWritingChats } from './writers.js';
 
-// The write test of the shared cache: a chat through a node must leave an entry in Redis, under the expected key and with an acceptable TTL.
-// Each `yield*` waits for responses, like `await`. `end` stops the test case with a result, like `throw`, and `attempt` catches that.
-// Test cases share probes: requesting a probe that was already sent returns its response, and sends nothing.
-
 /** A chat through a node, with the Redis key that its response cache entry should have. */
 export interface CacheWriteAttempt extends CachedChat {
   /** The identity and the model of the chat, taken from a declared route. */
@@ -36,7 +32,6 @@ export interface CacheWriteAttempt extends CachedChat {
   readonly key: string;
 }
 
-/** Sends the writer's chat, and then reads the TTL of the expected Redis key. */
 function* sendWriterChat(ctx: CheckContext, redis: RedisTarget, node: string, writer: CachedModel): Judging<CacheWriteAttempt> {
   const to = toNode(node);
   const { value: endpoint } = yield* cacheKeyEndpoint(ctx, node, writer);
@@ -44,7 +39,7 @@ function* sendWriterChat(ctx: CheckContext, redis: RedisTarget, node: string, wr
   return { writer, endpoint, key, ...(yield* sendChatAndReadCache(ctx, to, writer, [{ key, until: { kind: 'key-exists' } }])) };
 }
 
-/** Whether the chat completed. This reads the response of the chat that was already sent, and sends no new one. */
+/** This reads the response of the chat that was already sent, and sends no new one. */
 function* hasCompleted(ctx: CheckContext, { chat, outcome }: CachedChat): Judging<boolean> {
   if (outcome.kind !== 'answered') {
     // The attempt failed, possibly before its chat was sent. Another test case may send the same chat, so wait until all are idle.
@@ -113,7 +108,6 @@ function* judgeAbsent(
   if (keyUnderPrefix !== undefined) {
     const ttlResponse = yield* attempt(queryRedis(redisRequest({ name: 'ttl', key: keyUnderPrefix })));
     const ttl = ttlResponse.kind === 'value' ? ttlResponse.value.ttl : undefined;
-    // The prefix is right, so only the TTL is judged. `predicted: false` records that the rest of the key was not the expected one.
     if (ttl !== undefined && ttl !== TTL_KEY_MISSING) return withData(judgeTtl(redis, node, ttl, evidence), { predicted: false });
   }
   const keyUnderOtherPrefix = keys.find((one) => !one.startsWith(expectedPrefix));
@@ -138,7 +132,6 @@ function* judgeAbsent(
   return fail('key-nowhere', `a chat through ${node} left no entry in the declared Redis`, evidence, { expectedPrefix });
 }
 
-/** Evaluates the entry that a chat left: the chat must have completed, and the entry must exist with an acceptable TTL. */
 function* judgeEntry(
   ctx: CheckContext,
   redis: RedisTarget,
@@ -162,19 +155,16 @@ function* judgeEntry(
   return judgeTtl(redis, node, ttl, evidence);
 }
 
-/** The result of the write test on one node. */
 export interface CacheWriteResult {
   readonly verdict: TestResult<SharedCacheKind>;
   /** The entry, which another node should serve. It is set only if the write test passed. */
   readonly entry?: CacheWriteAttempt;
 }
 
-/** A {@link CacheWriteResult} with the writers that were not tried. */
 interface FirstWrite extends CacheWriteResult {
   readonly untried: readonly CachedModel[];
 }
 
-/** Runs the write test on a node, with the first of the writers whose chat completes. */
 function* runWriteTest(ctx: CheckContext, node: string, writers: readonly CachedModel[]): Judging<FirstWrite> {
   const { redis } = ctx.cluster;
   if (redis === undefined) end(skippedForMissingSetting('redis', 'no Redis is declared'));
@@ -190,7 +180,6 @@ function* tryWriteTest(ctx: CheckContext, node: string, writers: readonly Cached
   return written.kind === 'value' ? written.value : { verdict: written.verdict, untried: [] };
 }
 
-/** Runs a node's first write test, which stops at the first completed chat. All test cases share its result. */
 const firstWriteBy = sharedAcrossCases(nameAsKey, (ctx, node: string) => tryWriteTest(ctx, node, cacheWritingChats(ctx)));
 
 /** The codes of a write that left an entry somewhere in the declared Redis. */
@@ -199,7 +188,6 @@ const FOUND_IN_REDIS: readonly CacheWriteResult['verdict']['code'][] = ['ok', 'k
 export const isInRedis = ({ verdict }: CacheWriteResult): boolean => FOUND_IN_REDIS.includes(verdict.code);
 
 const isFirstWriteOfAnyNodeInRedis = sharedAcrossCases(
-  // The memoization key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<boolean> {
     return (yield* together(probedNodes(ctx.cluster).map(({ id }) => firstWriteBy(ctx, id)))).some(isInRedis);

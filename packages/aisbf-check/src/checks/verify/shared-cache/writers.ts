@@ -8,7 +8,6 @@ import type { CachedModel } from './cache-endpoint.js';
 /** The maximum number of routes to try on a node before its cache test is inconclusive. */
 export const MAX_WRITERS = 3;
 
-/** Ranks a model for sorting: providers first, then a user's own providers, rotations, and autoselects. */
 function kindRank(model: ModelRef): number {
   if (model.kind === 'provider') return 0;
   if (model.kind === 'user-provider') return 1;

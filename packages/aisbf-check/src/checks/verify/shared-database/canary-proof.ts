@@ -9,18 +9,12 @@ import { isDeactivated } from '../identities/token-owner.js';
 import { canaryVanishedResult, insertAndTryCanaryRow, sqlCountOf } from './canary-row.js';
 import type { SharedDatabaseKind } from './kind.js';
 
-/** The value of `rung`, the result field that says which database test decided. This test is named after the permission that it needs. */
 const CANARY_TEST = 'mutates' as const;
 
-/**
- * Judges whether a node knows a canary row: a token that this run has just inserted into the declared database. Returns undefined if the
- * run lacks the permission or the test user to insert the row.
- */
+/** Returns undefined if the run lacks the permission or the test user to insert the row. */
 export function* proveByCanaryRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
   const canary = yield* insertAndTryCanaryRow(ctx, undefined);
-  // A `withheld` probe was never sent.
   if (canary === undefined || canary.observation.outcome.kind === 'withheld') return undefined;
-  // The bracket is one compound probe: it inserts and counts the row (`before`), sends the token to each node (`stimuli`), and deletes the row.
   const { bracket, observation } = canary;
   const noResponse = withoutResponse(bracket, observation.outcome);
   if (noResponse !== undefined) return noResponse;
@@ -52,7 +46,6 @@ export function* proveByCanaryRow(ctx: CheckContext, node: string): Judging<Test
       status,
     });
   const data = { rung: CANARY_TEST, status, expected: 403, ...omitUndefined({ refusal }) };
-  // `garbage` is the result code for a response that this tool does not recognize.
   if (status === 403) return fail('garbage', `${node} rejects the canary token with an unexpected message`, evidence, data);
   return fail('unexpected-status', `${node} returns ${status} for the canary token`, evidence, data);
 }

@@ -11,10 +11,6 @@ import type { Observation, Outcome } from '../../../model/observation.js';
 import type { BracketRequest } from '../../../model/probe-request.js';
 import type { ProbeKind, TestResult } from '../../../model/test-result.js';
 
-// A canary row is a temporary API token that this tool inserts into the declared database. A node that accepts the token uses that database.
-// A "bracket" is one probe with ordered steps: `setup`, the reads in `before`, the requests under test (`stimuli`), and `teardown`.
-
-/** Builds one probe for all nodes: it inserts a token row into the declared database, tries the token on every node, and deletes the row. */
 function canaryBracket(ctx: CheckContext, identity: Identity): BracketRequest {
   const row = canaryTokenStatements(ctx, identity, 'shared-database');
   return bracketRequest({
@@ -34,7 +30,6 @@ export function sqlCountOf(outcome: Outcome | undefined): number | undefined {
   return count === undefined || count === null ? undefined : Number(count);
 }
 
-/** Returns the setting that the cluster file lacks for a canary row, or undefined if nothing is missing. */
 export function settingMissingForCanary(ctx: CheckContext): 'writeUrl' | 'testUser' | undefined {
   if (ctx.cluster.mysql?.writeUrl === undefined) return 'writeUrl';
   return writableUsers(ctx).length === 0 ? 'testUser' : undefined;
@@ -43,7 +38,7 @@ export function settingMissingForCanary(ctx: CheckContext): 'writeUrl' | 'testUs
 export const mayInsertCanary = (ctx: CheckContext): boolean =>
   isEffectAllowed(ctx, 'mutates') && settingMissingForCanary(ctx) === undefined;
 
-/** The probe that inserted a canary row, and its outcome. */
+/** A token row that this run inserts into the declared database. A node that knows the token uses that database. */
 export interface Canary {
   readonly identity: Identity;
   readonly bracket: BracketRequest;
@@ -60,7 +55,7 @@ function isUserMissing({ outcome }: Observation): boolean {
 
 /**
  * Inserts a canary row for the dedicated test user and tries the token on every node. Returns undefined if writes are not allowed or not
- * configured, or if the database lacks that user. The cache key is constant, so this happens once in a run.
+ * configured, or if the database lacks that user.
  */
 export const insertAndTryCanaryRow = sharedAcrossCases(
   () => '',
@@ -75,6 +70,6 @@ export const insertAndTryCanaryRow = sharedAcrossCases(
   },
 );
 
-/** Returns the result for a canary row that something else deleted. No node is at fault for that. */
+/** No node is at fault for a canary row that something else deleted. */
 export const canaryVanishedResult = (key: string): TestResult<{ readonly code: 'row-vanished'; readonly data: ProbeKind['data'] }> =>
   fail('row-vanished', 'a canary row in user_api_tokens was gone before this run deleted it', [key]);

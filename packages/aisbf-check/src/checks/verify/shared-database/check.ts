@@ -20,9 +20,6 @@ import { proveByUsageRow } from './usage-proof.js';
 import { chatThatWritesUsage } from './usage-rows.js';
 import { judgeVisibleSchemas } from './visible.js';
 
-// Checks that every node uses the MySQL database of the cluster file. The proof is a canary row (a token that this run inserts, which needs
-// the permission `mutates`) or the usage row that a chat writes (which needs the permission `spends`).
-
 const CHECK = 'shared-database';
 
 /** The statements delete leftover rows, and then insert, count and delete the canary row. */
@@ -36,17 +33,14 @@ const provingEffects = (ctx: CheckContext): readonly Effect[] => [
   ...(chatThatWritesUsage(ctx) === undefined ? [] : ['spends' as const]),
 ];
 
-/** Returns the failure of the read-only test, if any. That test finds out whether the node knows an existing token. */
 function failureByReading(existingTokenTest: Attempt<Reading<boolean>>, node: string): TestResult<SharedDatabaseKind> | undefined {
   if (existingTokenTest.kind === 'ended') return existingTokenTest.verdict;
   const { value: knowsToken } = existingTokenTest.value;
   if (knowsToken) return undefined;
   const reason = `${node} does not know a token that the declared database holds as active`;
-  // `rung` records which test decided.
   return fail('token-unknown', reason, existingTokenTest.value.evidence, { rung: 'read' });
 }
 
-/** Returns the result when no proof was possible, and names the permission or key that would allow one. */
 function unprovenResult(ctx: CheckContext, node: string): ProbeResult {
   const effects = provingEffects(ctx);
   const missingSetting = settingMissingForCanary(ctx);
@@ -58,7 +52,6 @@ function unprovenResult(ctx: CheckContext, node: string): ProbeResult {
   return needMissing(effects.join(' or '), reason, [], notAllowed.length === 0 ? {} : { allow });
 }
 
-/** Whether the database dropped the connection. */
 const isConnectionDropped = ({ code, data }: TestResult): boolean =>
   code === 'store-unreachable' && /ECONNRESET|Connection lost/.test(String(data['message']));
 
@@ -108,7 +101,6 @@ export const sharedDatabase: Check<SharedDatabaseKind> = defineCheck({
     // If the cluster file allows no proof, no permission would help. The remaining schema test needs none.
     return effectSets.length === 0 || isAuthenticationOff(ctx.cluster) ? [[]] : effectSets;
   },
-  // The test cases: one for each node, one for the schema, and one for the schemas that the nodes' account can see.
   cells: (ctx) => [
     ...probedNodes(ctx.cluster).map((node) => ({ check: CHECK, node: node.id })),
     { check: CHECK, part: 'schema' },

@@ -1,6 +1,5 @@
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
 
-/** The result codes and data of the check `shared-database`, which tests that every node uses the declared MySQL database. */
 export interface SharedDatabaseKind {
   readonly code:
     | 'token-unknown'

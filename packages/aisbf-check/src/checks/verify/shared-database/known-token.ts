@@ -12,9 +12,6 @@ import { withoutResponse } from '../../../engine/without-response.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
 import { sqlCountOf } from './canary-row.js';
 
-// The read-only test of a node's database: the node must know a user token that the declared database holds.
-
-/** Builds the query that counts the active rows with an identity's token: 0 or 1. */
 export function activeTokenRequest(ctx: CheckContext, identity: Identity): SqlRequest {
   const usersHaveActiveColumn = ctx.contract.requiredColumns['users']?.includes('is_active') ?? false;
   const condition = `t.token = ? AND t.is_active = 1${usersHaveActiveColumn ? ' AND u.is_active = 1' : ''}`;
@@ -26,9 +23,7 @@ export function activeTokenRequest(ctx: CheckContext, identity: Identity): SqlRe
   });
 }
 
-/** Returns the first user identity whose token is active in the declared database. Ends the test case if there is none. */
 const activeIdentity = sharedAcrossCases(
-  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<Reading<Identity>> {
     const users = userIdentities(ctx.cluster);
@@ -67,8 +62,6 @@ export function* knowsActiveToken(ctx: CheckContext, node: string): Judging<Read
         status,
       }),
     );
-  // `garbage` is the result code for a response that this tool does not recognize.
   const code = status === 403 || status === 401 ? 'garbage' : 'unexpected-status';
-  // `rung: 'read'` records that the read-only test decided.
   return end(fail(code, `${node} returns ${status} to a user token`, evidence, { rung: 'read', status, expected: 403 }));
 }

@@ -13,7 +13,6 @@ import { type ChangeName, changeNames, changeTokenAndPollNodes } from './token-l
  */
 const changesFor = (ctx: CheckContext): readonly ChangeName[] => (whyChangesAreForbidden(ctx) === undefined ? changeNames : ['added']);
 
-/** Returns the maximum number of requests that polling one node takes. */
 export const maxLateRowRequests = (ctx: CheckContext): number => changesFor(ctx).length * maxPollsWithin(convergenceWindowMs(ctx));
 
 /**
@@ -21,17 +20,14 @@ export const maxLateRowRequests = (ctx: CheckContext): number => changesFor(ctx)
  * a new token within the declared time, otherwise undefined.
  */
 export function* proveByLateRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
-  // This probe inserts a token and polls every node until the node knows it.
   const pollingProbe = yield* changeTokenAndPollNodes(ctx, changesFor(ctx));
   if (pollingProbe === undefined) return undefined;
   const { outcome } = yield* observe(pollingProbe);
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'convergence') return undefined;
   const added = outcome.answer.changes.find(({ name }) => name === 'added');
   const nodePolling = added?.watched.find((polling) => polling.node === node);
-  // The time until the node first responded that it knows the token.
   const shownMs = nodePolling?.shown?.cameMs;
   if (shownMs === undefined) return undefined;
   const reason = `${node} knows a new row of the declared database after ${(shownMs / 1000).toFixed(1)} s`;
-  // `rung` records which database test decided. `mutates` stands for the test that inserts a token.
   return pass(reason, [pollingProbe.key], { rung: 'mutates', shownMs });
 }

@@ -9,7 +9,6 @@ import type { ProbeResult, TestResult } from '../../../model/test-result.js';
 import { columnsRequest, missingColumns } from '../migration-level/columns.js';
 import type { SharedDatabaseKind } from './kind.js';
 
-/** Builds the queries that list the contents of the database. */
 export const inventoryRequests = (ctx: CheckContext): readonly SqlRequest[] =>
   ctx.contract.inventoryQueries.map(({ id, sql }) => sqlRequest({ title: `inventory ${id}`, sql }));
 
@@ -23,7 +22,6 @@ function failureOf({ question: request, outcome }: Observation): ProbeResult | u
   return withoutResponse(request, outcome);
 }
 
-/** Judges the database itself: the required columns must exist, and the queries that list its contents must succeed. */
 export function* judgeSchema(ctx: CheckContext): Judging<TestResult<SharedDatabaseKind>> {
   const columnsQuery = columnsRequest(ctx);
   const observations = yield* observeAll([columnsQuery, ...inventoryRequests(ctx)]);
@@ -34,7 +32,6 @@ export function* judgeSchema(ctx: CheckContext): Judging<TestResult<SharedDataba
     return fail('schema-incomplete', `the declared database lacks ${descriptions.join('; ')}`, [columnsQuery.key], { missing });
   }
   const queryFailures = observations.flatMap((observation) => failureOf(observation) ?? []);
-  // `hidden` lists the tables that the database account may not read.
   const accessFailures = columnReport?.hidden.map(({ verdict }) => verdict) ?? [];
   const result = worst([...queryFailures, ...accessFailures]);
   if (result !== undefined) return result;

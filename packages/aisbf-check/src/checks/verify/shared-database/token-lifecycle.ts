@@ -12,26 +12,22 @@ import type { Observation } from '../../../model/observation.js';
 import type { Change, ConvergenceRequest, HttpRequest, ResponseCondition, Step } from '../../../model/probe-request.js';
 import { isDeactivated } from '../identities/token-owner.js';
 
-// Changes a canary token (a temporary token that this run inserts into MySQL) and polls every node until it shows each change.
-
 /** The polling request uses a path that is closed to user tokens. The node's rejection shows whether it knows the token. */
 const TOKEN_KNOWN: ResponseCondition = { kind: 'refusal', refusal: 'user-token-on-global-path' };
 const TOKEN_UNKNOWN: ResponseCondition = { kind: 'refusal', refusal: 'unknown-token' };
 
-/** The changes that are made to the token, in order. */
 export const changeNames = ['added', 'switched-off', 'switched-on', 'deleted'] as const;
 export type ChangeName = (typeof changeNames)[number];
 
 const statementFor = (row: TokenRow, name: ChangeName): Step =>
   ({ added: row.insert, 'switched-off': row.setActive(0), 'switched-on': row.setActive(1), deleted: row.remove })[name];
 
-/** Builds the request that polls a node after one change. Each change gets a separate request key, because the responses differ. */
+/** Each change gets a separate request key, because the responses differ. */
 function pollingRequest(ctx: CheckContext, node: string, row: TokenRow, name: ChangeName): HttpRequest {
   const request = tokenProbe(ctx, toNode(node), { kind: 'ephemeral', name: row.ephemeral });
   return { ...request, key: `${request.key} ${name}` };
 }
 
-/** Describes one change. `make` is its SQL statement. Each node is polled with `ask` until its response turns from `meanwhile` into `until`. */
 function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
   const isKnown = name === 'added' || name === 'switched-on';
   return {
@@ -47,7 +43,6 @@ function changeOf(ctx: CheckContext, row: TokenRow, name: ChangeName): Change {
   };
 }
 
-/** Builds one compound probe for all nodes. It makes the changes to a canary token in order, and finally deletes the token. */
 function tokenLifecycleRequest(ctx: CheckContext, identity: Identity, names: readonly ChangeName[]): ConvergenceRequest {
   const ownerCheck = 'revocation';
   const descriptionSuffix = ' revocation';
@@ -61,14 +56,12 @@ function tokenLifecycleRequest(ctx: CheckContext, identity: Identity, names: rea
   });
 }
 
-/** Whether no row was inserted because the database lacks the user. */
 function isUserMissing({ outcome }: Observation): boolean {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'convergence') return false;
   const insert = outcome.answer.changes[0]?.made;
   return insert?.kind === 'answered' && insert.answer.kind === 'sql' && insert.answer.affected === 0;
 }
 
-/** Whether no node ever knew the token after it was added. */
 const isUnknownToAllNodes = ({ outcome }: Observation): boolean =>
   outcome.kind === 'answered' &&
   outcome.answer.kind === 'convergence' &&

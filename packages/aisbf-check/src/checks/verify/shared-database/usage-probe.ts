@@ -8,7 +8,6 @@ import type { BracketRequest, HttpRequest } from '../../../model/probe-request.j
 import { sqlCountOf } from './canary-row.js';
 import { chatThatWritesUsage, usageCountRequest } from './usage-rows.js';
 
-/** A chat, and the "bracket" around it: a compound probe that reads the database before and after it sends the chat. */
 export interface UsageProbe {
   readonly chat: HttpRequest;
   readonly bracket: BracketRequest;
@@ -37,11 +36,9 @@ export function usageProbe(ctx: CheckContext, node: string, { nth = 'usage', wit
   return { chat, bracket };
 }
 
-/** Returns the number of rows before the chat, or undefined if they could not be counted. */
 export const rowsBefore = (outcome: Outcome): number | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'bracket' ? sqlCountOf(outcome.answer.before[0]) : undefined;
 
-/** Returns the number of rows that the chat added, or undefined if they could not be counted. */
 export function usageRowsAdded(outcome: Outcome): number | undefined {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
   const [before, after] = [rowsBefore(outcome), sqlCountOf(outcome.answer.after[0]?.outcome)];

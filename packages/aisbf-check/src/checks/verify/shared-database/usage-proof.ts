@@ -7,11 +7,10 @@ import type { TestResult } from '../../../model/test-result.js';
 import type { SharedDatabaseKind } from './kind.js';
 import { usageProbe, usageRowsAdded } from './usage-probe.js';
 
-/** Judges whether a chat through a node writes its usage row to the declared database. Returns undefined if no user's chat may be sent. */
+/** Returns undefined if no user's chat may be sent. */
 export function* proveByUsageRow(ctx: CheckContext, node: string): Judging<TestResult<SharedDatabaseKind> | undefined> {
   const probe = usageProbe(ctx, node);
   if (probe === undefined) return undefined;
-  // The bracket is one compound probe: it counts the usage rows, sends the chat, and counts them again.
   const { chat, bracket } = probe;
   const { outcome } = yield* observe(bracket);
   const noResponse = withoutResponse(bracket, outcome);
@@ -24,7 +23,6 @@ export function* proveByUsageRow(ctx: CheckContext, node: string): Judging<TestR
     return unknown('inconclusive', `the chat that should leave a row did not complete: ${completion.reason}`, evidence, {
       chat: completion.code,
     });
-  // `risen` is the number of rows that the chat added. `rung` records which database test decided, and `spends` stands for this test.
   const risen = usageRowsAdded(outcome);
   if (risen === undefined) return unknown('store-unreachable', 'the usage rows could not be counted', evidence, { rung: 'spends' });
   const data = { rung: 'spends' as const, risen };

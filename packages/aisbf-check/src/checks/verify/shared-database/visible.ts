@@ -7,7 +7,7 @@ import type { SqlRequest } from '../../../model/probe-request.js';
 import type { TestResult } from '../../../model/test-result.js';
 import type { SharedDatabaseKind } from './kind.js';
 
-/** Builds the query for the AISBF schemas that the nodes' MySQL account can see. A schema is AISBF's if it has the table `markTable`. */
+/** A schema is AISBF's if it has the table `markTable`. */
 export const visibleSchemasRequest = (ctx: CheckContext): SqlRequest =>
   sqlRequest({
     title: "AISBF schemas that the nodes' account may see",

@@ -22,7 +22,7 @@ interface Defect {
   readonly problem?: string;
 }
 
-/** Returns the next certificate of the chain to expire. Expired ones are ignored: a chain that is still trusted does not need them. */
+/** Expired certificates are ignored: a chain that is still trusted does not need them. */
 function nextToExpire(chain: readonly Certificate[], nowMs: number): Certificate | undefined {
   return chain.filter((one) => !hasExpired(one, nowMs)).toSorted((a, b) => Date.parse(a.validTo) - Date.parse(b.validTo))[0];
 }

@@ -12,12 +12,10 @@ import type { TlsKind } from './kind.js';
 import { judgeTlsVersion } from './offer.js';
 
 const CHECK = 'tls';
-/** The test cases that compare TLS versions have this label in their field `part`. All other test cases check a certificate. */
 const VERSION_PART = 'offer';
 
 const isVersionCase = ({ node, part }: TestCase): boolean => node !== undefined && part === VERSION_PART;
 
-/** Returns the test cases that compare TLS versions. They need at least 2 nodes, and at least 1 that is probed over https. */
 function versionCases({ cluster }: CheckContext): readonly TestCase[] {
   const nodes = probedNodes(cluster);
   if (nodes.length < 2 || httpsNodes(cluster).length === 0) return [];
@@ -33,7 +31,6 @@ function* judgeAddress({ cluster }: CheckContext, testCase: TestCase): Judging<T
   return judgeCertificate(serverLabel, response, Date.parse(observation.at), cluster.limits.minCertificateDays, [request.key]);
 }
 
-/** Checks the certificate of every https address in the cluster file, and that all nodes offer the same TLS version. */
 export const tls: Check<TlsKind> = defineCheck({
   id: CHECK,
   title: 'every https address has a trusted certificate for its name that does not expire soon',
@@ -41,14 +38,12 @@ export const tls: Check<TlsKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (httpsDestinations(ctx).length === 0 ? 'no https address is declared' : undefined),
-  // No permission is needed.
   needs: () => [[]],
-  // Lists the test cases.
   cells(ctx) {
     const certificateCases = httpsDestinations(ctx).map((to) => ({ check: CHECK, ...testCaseFieldsOf(to) }));
     return [...certificateCases, ...versionCases(ctx)];
   },
-  // All version test cases use the same handshakes. The common label makes the cost estimate count these handshakes once.
+  // All version test cases use the same handshakes.
   sharesCost: (testCase) => (isVersionCase(testCase) ? VERSION_PART : undefined),
   worstCase: (testCase, ctx) => ({ requests: isVersionCase(testCase) ? httpsNodes(ctx.cluster).length : 1, completions: 0 }),
   judge: (testCase, ctx) => (isVersionCase(testCase) ? judgeTlsVersion(ctx, testCase.node ?? '') : judgeAddress(ctx, testCase)),

@@ -1,7 +1,5 @@
-/** What is wrong with a certificate. */
 export type CertificateDefect = 'certificate-expired' | 'certificate-wrong-name' | 'certificate-untrusted' | 'certificate-expires-soon';
 
-/** The result codes and data of the check `tls`. */
 export interface TlsKind {
   readonly code: CertificateDefect | 'tls-differs';
   readonly data: {

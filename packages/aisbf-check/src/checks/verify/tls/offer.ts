@@ -26,9 +26,7 @@ function* tlsVersionOf(ctx: CheckContext, node: string): Judging<string> {
 
 type Group = TlsKind['data']['groups'][number];
 
-/** Groups the nodes by TLS version, largest group first. */
 const groupNodesByVersion = sharedAcrossCases(
-  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<readonly Group[]> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
@@ -36,7 +34,6 @@ const groupNodesByVersion = sharedAcrossCases(
     const nodesByVersion = new Map<string, string[]>();
     for (const [index, node] of nodes.entries()) {
       const versionAttempt = versionAttempts[index];
-      // A node is left out if its version could not be determined.
       if (versionAttempt?.kind !== 'value') continue;
       const group = nodesByVersion.get(versionAttempt.value) ?? [];
       group.push(node);

@@ -1,7 +1,3 @@
-/**
- * Tests the balancer with `GET /` ("root") requests after idle periods. The `Judging` generators yield requests for the runner to send.
- */
-
 import { type Exchange, httpExchanges } from '../../../contracts/exchange.js';
 import { balancerRootRequest } from '../../../engine/balancer/balancer-roots.js';
 import { type RootRequest, sendRootRequests } from '../../../engine/balancer/root-request.js';
@@ -18,11 +14,9 @@ const MIN_PAUSE_MS = 1_000;
 /** After a pause, one request per node is sent concurrently, up to this limit, so that each node may get one. */
 const MAX_CONCURRENT_REQUESTS = 16;
 
-/** Returns the maximum number of requests that are sent after pauses. */
 export const requestsAfterPauses = ({ cluster }: CheckContext): number =>
   PAUSES_MS.length * Math.min(MAX_CONCURRENT_REQUESTS, probedNodes(cluster).length);
 
-/** Returns the concurrent requests of one round, each delayed by `pauseMs`. */
 const roundOf = (ctx: CheckContext, roundIndex: number, pauseMs: number): readonly HttpRequest[] =>
   Array.from({ length: requestsAfterPauses(ctx) / PAUSES_MS.length }, (_, index) => ({
     ...balancerRootRequest(ctx, `after-pause-${roundIndex + 1}-${index + 1}`),
@@ -39,7 +33,6 @@ const isBalancersError = ({ reading: { status = 0, author } }: Exchange): boolea
  * The pauses normally fit into the watch window. They extend the run only if the balancer has already returned an error.
  */
 export function* sendRootsAfterPauses(ctx: CheckContext): Judging<readonly RootRequest[]> {
-  // Waits until the other checks have sent their requests.
   const responses = yield* afterAll();
   const hasReturnedError = httpExchanges(responses.all()).some(isBalancersError);
   const sent: RootRequest[] = [];

@@ -15,15 +15,11 @@ import { judgeReach } from './reach.js';
 import { judgeResponses } from './responses.js';
 
 const CHECK = 'balancer-parity';
-/** The cluster file and the test cases call the balancer the `entry`, because clients enter the cluster there. */
 const entry = 'balancer' as const;
 const ROOT_BLOCKED_REASON = 'the balancer does not forward GET /, and no identity is declared whose chats could be sent instead';
 const EMPTY_CHAT_BLOCKED_REASON = 'the balancer does not forward GET /, and rejects an empty chat itself: only completions reach the nodes';
 
-/**
- * Sends many `GET /` ("root") requests through the balancer and compares them with the same requests to each node.
- * The `judge` generator evaluates one test case; it yields the requests that the runner must send.
- */
+/** Sends many `GET /` ("root") requests through the balancer and compares them with the same requests to each node. */
 export const balancerParity: Check<BalancerParityKind> = defineCheck({
   id: CHECK,
   title: 'the balancer responds like its nodes, and uses each of them and no other upstream',
@@ -34,14 +30,12 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
     if (cluster.entry === undefined) return missingSettingReason('entry');
     return probedNodes(cluster).length === 0 ? 'every node is drained' : undefined;
   },
-  // The check needs no permissions.
   needs: () => [[]],
-  // Lists the test cases: one per node tests that the node gets traffic (`reach`), and one evaluates the balancer's responses (`answers`).
   cells: (ctx) => [
     ...probedNodes(ctx.cluster).map(({ id }) => ({ check: CHECK, node: id, entry, part: 'reach' })),
     { check: CHECK, entry, part: 'answers' },
   ],
-  // All test cases use the same requests, so the plan counts them once.
+  // All test cases use the same requests.
   sharesCost: () => 'all',
   worstCase(_testCase, ctx) {
     const directRequests = probedNodes(ctx.cluster).reduce(
@@ -54,7 +48,6 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
     return { requests: directRequests + rootRequests + followUpRequests, completions: 0 };
   },
   *judge({ node }, ctx) {
-    // All test cases share this traffic. The function has no use for its second argument.
     const traffic = yield* sendRootTraffic(ctx, undefined);
     // `closedRoot` is set if the balancer blocks `GET /`. Chats without messages are sent instead, which needs a declared user.
     if (traffic.closedRoot !== undefined && traffic.sent.length === 0)
@@ -71,11 +64,9 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
 
     const result = judgeResponses(ctx, traffic);
     const nodes = probedNodes(ctx.cluster).map(({ id }) => toNode(id));
-    // Tests that the balancer delivers responses intact.
     const corrupted = result.status === 'pass' ? yield* judgeDelivery(ctx, { kind: entry }, nodes) : undefined;
     if (corrupted !== undefined) return corrupted;
     if (traffic.closedRoot !== undefined) return withData(result, { isRootClosed: true });
-    // `withDelayPattern` also examines the other checks' traffic through the balancer for late responses.
     if (result.status !== 'pass') return yield* withDelayPattern(ctx, result);
     // Some balancers fail only on connections that have been idle.
     const afterPauses = yield* sendRootsAfterPauses(ctx);

@@ -1,5 +1,3 @@
-/** Compares the `GET /` ("root") requests through the balancer (`balanced`) with the same requests sent directly to the nodes. */
-
 import { balancerRootRequests } from '../../../engine/balancer/balancer-roots.js';
 import { isEvidenceOfTarget, type RootRequest } from '../../../engine/balancer/root-request.js';
 import type { RootTraffic } from '../../../engine/balancer/root-traffic.js';
@@ -10,7 +8,6 @@ import { periodOf } from '../../../patterns/every-nth.js';
 /** The balancer counts as failing more often than its nodes if the probability of a coincidence is at most this. */
 const SIGNIFICANCE_LEVEL = 0.05;
 
-/** Returns a rate such as `{ failed: 2, of: 10 }`. A request has a `verdict` (a test result) only if it failed. */
 export const failureRateOf = (requests: readonly RootRequest[]): Rate => ({
   failed: requests.filter(({ verdict }) => verdict !== undefined).length,
   of: requests.length,
@@ -24,7 +21,6 @@ function failureSequence(ctx: CheckContext, { balanced }: RootTraffic): readonly
   return sequential.toSorted((a, b) => a.fromMs - b.fromMs).map(({ verdict }) => verdict !== undefined);
 }
 
-/** Compares the balancer's failure rate with that of the nodes, and looks for a periodic pattern. Returns a description (`words`) and result data. */
 export function compareWithNodes(ctx: CheckContext, traffic: RootTraffic) {
   const sequence = failureSequence(ctx, traffic);
   const period = sequence === undefined ? undefined : periodOf(sequence);

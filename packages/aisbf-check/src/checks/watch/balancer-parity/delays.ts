@@ -1,8 +1,3 @@
-/**
- * Detects a balancer that delays responses. Reads (requests other than chats) through the balancer are compared with control requests,
- * which go directly to the nodes. The `Judging` generators yield requests for the runner to send.
- */
-
 import { partition } from 'es-toolkit';
 import { type Exchange, hasResponse, httpExchanges } from '../../../contracts/exchange.js';
 import type { CheckContext } from '../../../engine/check.js';
@@ -32,7 +27,7 @@ export const maxDelayRequests = (ctx: CheckContext): number => maxRepeatedReads(
 
 const nodeOf = ({ exchange }: Sample): string | undefined => exchange?.http?.servedBy?.node;
 
-/** Finds the pattern of the delays. If all late responses came from one of several nodes, the delay is on the link to that node. */
+/** If all late responses came from one of several nodes, the delay is on the link to that node. */
 function delayIn(samples: readonly Sample[], controls: readonly Exchange[]): (Delay & { readonly node?: string }) | undefined {
   const lateNodes = new Set(lateWhileOthersFast(samples, controls, SLOW_THRESHOLDS_MS.response).map(nodeOf));
   const [node] = lateNodes;
@@ -63,7 +58,6 @@ export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Re
   const [viaBalancer, direct] = partition(reads.filter(hasResponse), ({ request }) => request.to.kind === 'balancer');
   if (result.code === 'too-slow') return withData(result, { delay: classifySlowness(viaBalancer, result.data.ms ?? 0) });
   const balancerObservations = observations.filter(({ question: request }) => request.factors.entry === 'balancer');
-  // A `site` is the target of a group of requests.
   const groups = groupRequestsBySite(balancerObservations, ctx.cluster);
   const samples = groups.find(({ site }) => site.every(({ kind }) => kind === 'balancer'))?.samples ?? [];
   if (result.status !== 'pass' || samples.some(({ failed }) => failed)) {
@@ -89,7 +83,6 @@ export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Re
   const node = pattern === 'pauses' && nodesWithEarlierPauses.size > 1 ? undefined : delay.node;
   const reason = `${lateRead.request.method} ${lateRead.request.path} through the balancer${node ? ` to ${node}` : ''}, compared with the nodes directly: ${detail}`;
   const evidence = late.map(({ key }) => key);
-  // A `fresh` request opens a new connection.
   const mayBeSlowToConnect = pattern === 'slow' && !node && lateRead.request.fresh;
   return fail('delayed', reason, evidence, {
     delay: mayBeSlowToConnect ? classifySlowness(viaBalancer, ms) : pattern,

@@ -23,7 +23,6 @@ function fakeClientAddress(name: string): string {
 
 /** With fewer requests, a token would often reach only one node by chance. */
 const MIN_REQUESTS_PER_TOKEN = 4;
-/** The number of hex digits in the query value that makes each client's URL unique. */
 const QUERY_DIGEST_LENGTH = 12;
 
 /**
@@ -56,7 +55,6 @@ export function isAffinityByToken(requests: readonly BalancedRequest[]): boolean
   });
 }
 
-/** Makes a request look as if it came from `address`. `fromAddress` selects one of this machine's source addresses, by number. */
 const fromClientAddress = (request: HttpRequest, address: string, nth: number): HttpRequest => ({
   ...request,
   headers: { 'x-forwarded-for': address, 'x-real-ip': address },
@@ -77,7 +75,6 @@ const freshClientChats = (ctx: CheckContext): readonly HttpRequest[] =>
 
 /** Finds out which nodes other clients reach through a sticky balancer. It is used only if a node got no request from this client. */
 export const probeAsFreshClients = sharedAcrossCases(
-  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<readonly BalancedRequest[]> {
     const { closedRoot, prints: nodeFingerprints } = yield* sendRootTraffic(ctx, undefined);

@@ -1,10 +1,8 @@
 import type { PatternName } from '../../../model/pattern-name.js';
 import type { DeliveryKind } from '../delivery.js';
 
-/** A failure rate, such as `{ failed: 2, of: 10 }`. */
 type FailureRate = { readonly failed: number; readonly of: number };
 
-/** The result codes and data of the `balancer-parity` check, which compares the balancer with the nodes behind it. */
 export interface BalancerParityKind {
   readonly code: 'node-not-reached' | 'unknown-upstream' | 'balancer-failed' | 'too-slow' | 'delayed' | DeliveryKind['code'];
   readonly data: FailureRate & {

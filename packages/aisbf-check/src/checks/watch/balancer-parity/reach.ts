@@ -1,8 +1,3 @@
-/**
- * Tests that the balancer forwards traffic to a node. `RootTraffic` holds the `GET /` requests through the balancer (`balanced`) and to each
- * node (`direct`). The `Judging` generators yield requests for the runner to send.
- */
-
 import { nodeRootRequest, requestsToReachAllNodes } from '../../../engine/balancer/balancer-roots.js';
 import type { BalancedRequest, RootTraffic } from '../../../engine/balancer/root-traffic.js';
 import type { CheckContext } from '../../../engine/check.js';
@@ -28,7 +23,6 @@ function* judgeWithOtherClients(ctx: CheckContext, traffic: RootTraffic, node: s
   const evidence = allRequests.map(({ request }) => request.key);
   const servingNodes = (requests: readonly BalancedRequest[]): readonly string[] => requests.flatMap(({ served }) => served?.node ?? []);
   const [reachedByThisClient, reached] = [tally(servingNodes(traffic.balanced)), tally(servingNodes(allRequests))];
-  // The serving node is recognized by the balancer's upstream header, or else by a response that only this node gives (`effect`).
   const by = allRequests.some(({ http }) => http?.servedBy !== undefined) ? ('header' as const) : ('effect' as const);
   const isStandby = ctx.cluster.nodes.find(({ id }) => id === node)?.standby;
   const data = { requests: allRequests.length, reached, by, ...omitUndefined({ standby: isStandby }) };
@@ -61,15 +55,13 @@ function* judgeWithOtherClients(ctx: CheckContext, traffic: RootTraffic, node: s
   return fail('node-not-reached', reason, evidence, data);
 }
 
-/** Counts the requests that reached each node. It is computed once, because the test cases of all nodes need the same counts. */
+/** The test cases of all nodes need the same counts. */
 const countReachedNodes = memoizePerObject(({ balanced }: RootTraffic) => ({
   evidence: balanced.map(({ request }) => request.key),
   reached: tally(balanced.flatMap(({ served }) => served?.node ?? [])),
 }));
 
-/** Tests whether the balancer forwards any request to this node. */
 export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: string): Judging<TestResult<BalancerParityKind>> {
-  // `unique` holds the nodes whose response differs from that of every other node.
   const { balanced, direct, unique, maybeNodes } = traffic;
   const isHeaderDeclared = ctx.cluster.entry?.upstreamHeader !== undefined;
   if (balanced.length === 0 && isHeaderDeclared) return noTrafficResult(traffic);
@@ -86,14 +78,12 @@ export function* judgeReach(ctx: CheckContext, traffic: RootTraffic, node: strin
   const inconclusive = (because: string, reason: string, extraEvidence: readonly string[] = []) =>
     unknown('inconclusive', reason, [...extraEvidence, ...evidence], { ...data, because });
 
-  // `maybeNodes` holds names from the upstream header that match no node's name, but may still belong to a declared node.
   if (maybeNodes.size > 0) {
     const upstreams = [...maybeNodes].toSorted();
     const reason = `cannot identify the upstream: the balancer names ${upstreams.join(', ')}, and no node in the cluster file has that name`;
     return skippedForMissingSetting('upstream', reason, evidence, { upstreams });
   }
   const respondsDirectly = direct.get(node)?.[0]?.http !== undefined;
-  // `isForeign` marks a response that matches the response of no node.
   const isNormalResponse = ({ http, verdict: failure, isForeign }: BalancedRequest) =>
     http?.status === 200 && failure === undefined && !isForeign;
   const namesUpstream = ({ http }: BalancedRequest) => http?.servedBy !== undefined;

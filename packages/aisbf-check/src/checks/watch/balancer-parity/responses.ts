@@ -1,8 +1,3 @@
-/**
- * Evaluates the balancer's responses to `GET /`. `RootTraffic` holds the requests through the balancer (`balanced`) and to each node
- * (`direct`). A request has a `verdict` (a test result) only if it failed. `isForeign` marks a response that no node gives.
- */
-
 import { requestsToReachAllNodes } from '../../../engine/balancer/balancer-roots.js';
 import type { RootRequest } from '../../../engine/balancer/root-request.js';
 import type { BalancedRequest, RootTraffic } from '../../../engine/balancer/root-traffic.js';
@@ -15,7 +10,6 @@ import { compareWithNodes, failureRateOf } from './comparison.js';
 import type { BalancerParityKind } from './kind.js';
 import { noTrafficResult, tally } from './tally.js';
 
-/** Returns the HTTP status or, without a response, the class of the error. */
 const outcomeName = ({ http, verdict }: BalancedRequest): string =>
   http === undefined ? (verdict?.data.class ?? 'no response') : String(http.status);
 
@@ -25,7 +19,6 @@ function failuresByNode(balanced: readonly BalancedRequest[]): BalancerParityKin
     names.map((name) => {
       const requests = balanced.filter(({ served }) => served?.node === name);
       const { failed, of } = failureRateOf(requests);
-      // `effect` means that the node was recognized by the content of its response, not by a header.
       const isInferred = requests.some(({ served }) => served?.by === 'effect');
       return [name, isInferred ? { failed, of, by: 'effect' as const } : { failed, of }];
     }),
@@ -36,7 +29,6 @@ function failuresByNode(balanced: readonly BalancedRequest[]): BalancerParityKin
 function unknownUpstreams({ balanced, maybeNodes }: RootTraffic): readonly string[] {
   const named = balanced.flatMap(({ http }) => {
     const { raw, node } = http?.servedBy ?? {};
-    // `raw` is the name in the header. `maybeNodes` holds the names that may belong to declared nodes.
     const isUnknown = raw !== undefined && node === undefined && !maybeNodes.has(raw);
     return isUnknown ? [raw] : [];
   });
@@ -52,7 +44,7 @@ function slowerThanEveryNode({ balanced, direct }: RootTraffic): { readonly ms: 
   const spansOf = (sent: readonly RootRequest[]) =>
     sent.flatMap(({ fromMs, http }) => (http ? { fromMs, toMs: fromMs + http.headersMs } : []));
   const balancerSpans = spansOf(balanced);
-  // The list has one entry for each node that is much faster than the balancer. `fewest` lowers the minimum sample size to 1.
+  // The list has one entry for each node that is much faster than the balancer.
   const comparisons = [...direct.values()].flatMap((sent) => detectConstantSlowness(balancerSpans, spansOf(sent), { fewest: 1 }) ?? []);
   const [first] = comparisons;
   if (first === undefined || comparisons.length !== direct.size) return undefined;
@@ -63,7 +55,6 @@ function slowerThanEveryNode({ balanced, direct }: RootTraffic): { readonly ms: 
 const coversSeveralNodes = (balanced: readonly BalancedRequest[]): boolean =>
   balanced.length >= MIN_SLOW_RESPONSES && new Set(balanced.flatMap(({ served }) => served?.node ?? [])).size > 1;
 
-/** Tests that every request through the balancer succeeds in time and is served by a node of the cluster file. */
 export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestResult<BalancerParityKind> {
   const { balanced } = traffic;
   if (balanced.length === 0) return noTrafficResult(traffic);

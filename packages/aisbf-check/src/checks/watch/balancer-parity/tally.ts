@@ -1,17 +1,13 @@
-/** Small helpers that the test cases of the `balancer-parity` check share. */
-
 import type { RootTraffic } from '../../../engine/balancer/root-traffic.js';
 import { notEvaluated, worst } from '../../../engine/results.js';
 import type { ProbeResult } from '../../../model/test-result.js';
 
-/** Counts the occurrences of each value. */
 export function tally(values: readonly string[]): Readonly<Record<string, number>> {
   const counts = new Map<string, number>();
   for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
   return Object.fromEntries(counts);
 }
 
-/** Returns the test result for a run in which no request through the balancer was usable: the worst result among them, or else "skipped". */
 export function noTrafficResult({ sent }: RootTraffic): ProbeResult {
   const results = sent.flatMap(({ verdict: result }) => result ?? []);
   return worst(results) ?? notEvaluated('withheld', 'the balancer was not probed', [], { because: 'not-asked' });

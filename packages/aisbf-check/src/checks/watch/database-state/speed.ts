@@ -1,8 +1,3 @@
-/**
- * Tests whether MySQL is slow. The `Judging` generators yield requests for the runner to send. Each `Observation` that they get back holds
- * the request (`question`) and its outcome. The evidence of a result lists the keys of the requests that it is based on.
- */
-
 import type { CheckContext } from '../../../engine/check.js';
 import { afterAll, type Judging, observe, type Responses } from '../../../engine/judging.js';
 import { identityOf } from '../../../engine/nodes.js';
@@ -28,7 +23,7 @@ const CLEARLY_FAST_MS = SLOW_THRESHOLDS_MS.response / 4;
 
 const median = (values: readonly number[]): number | undefined => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];
 
-/** Returns the shortest duration. Even a busy machine serves one of many requests fast, so a slow minimum shows a real delay. */
+/** Even a busy machine serves one of many requests fast, so a slow minimum shows a real delay. */
 const fastest = (values: readonly number[]): number | undefined => (values.length === 0 ? undefined : Math.min(...values));
 
 const tookMs = ({ outcome }: Observation): number | undefined =>
@@ -57,7 +52,6 @@ function* measureLogins(): Judging<{ readonly connectMs: number; readonly eviden
 const needsLookUp = ({ cluster }: CheckContext, { bearer }: HttpRequest): boolean =>
   bearer.kind === 'wrong' || (bearer.kind === 'identity' && identityOf(cluster, bearer.id)?.kind === 'user');
 
-/** Returns the fastest node response with a token lookup (`lookUpMs`) and without a lookup (`otherMs`). Chats are excluded. */
 function fastestNodeResponses(
   ctx: CheckContext,
   responses: Responses,
@@ -74,7 +68,7 @@ function fastestNodeResponses(
   return { lookUpMs: fastest(withLookUp), otherMs: fastest(withoutLookUp) };
 }
 
-/** Returns the fastest Redis response, for comparison. If Redis is slow from this machine too, MySQL is not the cause. */
+/** If Redis is slow from this machine too, MySQL is not the cause. */
 const fastestRedisMs = (responses: Responses): number | undefined =>
   fastest([...responses.all()].flatMap(({ question: request, durationMs }) => (request.kind === 'redis' ? [durationMs] : [])));
 
@@ -92,7 +86,6 @@ export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseState
   }
   const { connectMs: newConnectionMs, evidence: loginEvidence } = yield* measureLogins();
   evidence.push(...loginEvidence);
-  // Waits for the traffic of the other checks, which shows how fast the nodes respond.
   const responses = yield* afterAll();
   const statementMs = median(statementDurations) ?? 0;
   const ms = Math.max(statementMs, newConnectionMs);

@@ -1,8 +1,3 @@
-/**
- * Detects intermittent stalls of MySQL in 2 steps. First, the traffic of the run is searched for signs of stalls. Then extra rounds of
- * requests confirm the signs. The `Judging` generators yield requests for the runner to send.
- */
-
 import { type Exchange, hasResponse, httpExchanges } from '../../../contracts/exchange.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observe, observeAll, type Responses } from '../../../engine/judging.js';
@@ -28,16 +23,15 @@ const MIN_LATE_PERIODS = 2;
 /** Confirmation stops after this many rounds (about 5 s) without a late statement. */
 const MAX_QUIET_ROUNDS = 20;
 const ROUND_INTERVAL_MS = 200;
-/** A run observes the cluster for `observeMs`. During that time, MySQL is polled with at most this many statements. */
 const MAX_POLLS = 40;
 /** A stall is confirmed only if both the statements and the token lookups were late this often. */
 const MIN_LATE_STATEMENTS = 4;
 const MIN_LATE_LOOKUPS = 2;
 
-/** The maximum number of requests for detecting stalls. A round has 3 requests. */
+/** A round has 3 requests. */
 export const STALL_REQUESTS = 3 * MAX_CONFIRMATION_ROUNDS + MAX_POLLS;
 
-/** Returns the time span of a request. For a SQL statement, the span excludes the time to connect. */
+/** For a SQL statement, the span excludes the time to connect. */
 function spanOf({ question: { key }, outcome, atMs, durationMs }: Observation): TimeSpan & { readonly key: string } {
   let ms = 0;
   if (outcome.kind === 'answered') ms = outcome.answer.kind === 'sql' ? (outcome.answer.tookMs ?? 0) : durationMs;
@@ -47,10 +41,7 @@ function spanOf({ question: { key }, outcome, atMs, durationMs }: Observation): 
 /** The requests of one round: a node's page that needs no database (the baseline), a SQL statement, and a token lookup through the node. */
 type Round = Readonly<Record<'page' | 'statement' | 'lookUp', Observation>>;
 
-/**
- * Finds the pauses of the statements or of the token lookups. A pause is a period in which they were late while the page was fast.
- * In the result, `moments` is the number of pauses, and `elsewhere` is the number of periods in which only the page was late.
- */
+/** Finds the pauses of the statements or of the token lookups. A pause is a period in which they were late while the page was fast. */
 function pausesIn(rounds: readonly Round[], requestKind: 'statement' | 'lookUp') {
   // Each page is moved to the start time of the compared request, so that the two count as simultaneous.
   const pages = rounds.map((round) => spanOf({ ...round.page, atMs: round[requestKind].atMs }));
@@ -87,7 +78,6 @@ function suggestsStalls(ctx: CheckContext, responses: Responses): boolean {
   const lateThresholdMs = usualDurationMs(comparable) + LATE_NODE_MS;
   const late = comparable.filter(({ tookMs }) => tookMs >= lateThresholdMs);
   const responded = [...responses.all()].filter(({ outcome }) => outcome.kind === 'answered');
-  // `lateWhileOthersFast` returns the lookups that paused while other requests went through.
   const hasPaused = lateWhileOthersFast(late, responded.map(spanOf), PAUSE_MS).length > 1;
   return (hasPaused && ctx.cluster.limits.observeMs > 0) || countSeparateIncidents(late) >= MIN_LATE_PERIODS;
 }

@@ -7,11 +7,9 @@ import { fail, notApplicable, pass, worst } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
 import type { NodeHealthKind } from '../../verify/node-health/kind.js';
 
-/** Tests that the node serves each of several `GET /` requests, all on new connections. */
 export function* judgeConnections(ctx: CheckContext, node: string): Judging<TestResult<NodeHealthKind>> {
   const requests = connectionRequests(ctx, node);
   const attempts = yield* together(requests.map((request) => attempt(fetchJsonBody(ctx, request, 'root'))));
-  // An attempt ends early if the request fails, and then holds the test result in `verdict`.
   const failures = attempts.filter((tried) => tried.kind === 'ended').map(({ verdict }) => verdict);
   const lost = failures.filter(({ code }) => code === 'no-answer');
   const [firstLost] = lost;

@@ -17,17 +17,14 @@ import { watchNode } from './watch.js';
 // Detects a node that stalls briefly. The suspect is polled side by side with healthy nodes, the "controls", to rule out that this machine
 // or its network causes the delays.
 
-/** At most this many healthy nodes are used as controls. */
 export const MAX_PAUSE_CONTROLS = 2;
 /** A single request per round would too often miss a link that delays 1 packet in 10. */
 const REQUESTS_PER_ROUND = 3;
-/** The maximum number of extra requests for one node. */
 export const MAX_PAUSE_REQUESTS = MAX_CONFIRMATION_ROUNDS * REQUESTS_PER_ROUND;
 const ROUND_INTERVAL_MS = 250;
 /** Watching stops after this many rounds (6 s) without a pause. */
 const MAX_QUIET_ROUNDS = 25;
 
-/** Builds the `GET /` requests that one node gets in one round, each on a new connection. */
 const roundRequests = (ctx: CheckContext, node: string, round: number): readonly HttpRequest[] =>
   Array.from({ length: REQUESTS_PER_ROUND }, (_, nth) =>
     getRequest(ctx, {
@@ -40,7 +37,6 @@ const roundRequests = (ctx: CheckContext, node: string, round: number): readonly
     }),
   );
 
-/** Returns the requests that were sent to a node before the watching began. */
 type EarlierTraffic = (node: string) => readonly Exchange[];
 
 /**

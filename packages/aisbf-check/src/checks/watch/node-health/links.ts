@@ -50,7 +50,6 @@ export function* judgeLinks(
   const exchanges = unqueued.filter(({ request }) => request.path !== ctx.contract.endpoints.root.path);
   const suspectRead = findSuspectRead(exchanges, otherNodes.flatMap(earlierTraffic));
   if (suspectRead === undefined) return undefined;
-  // The read is repeated on this node and on the others, to confirm the delay and find its pattern.
   const delay = yield* repeatSlowRead(ctx, suspectRead, otherNodes.map(toNode), delayPatternOf);
   if (delay === undefined) return undefined;
   const { request } = suspectRead;

@@ -4,9 +4,6 @@ import { countFailureStreaks, countOutages } from '../../../patterns/outages.js'
 import { sampleOf } from '../../../patterns/sample.js';
 import { failsByRequestKind } from './traffic.js';
 
-// Finds the periods in which a node was down. An exchange is a request with its outcome: `http` holds the response, and `lost` the class of
-// the network error if there was none.
-
 /** These errors mean that no process accepted the connection, or that the process died while it was open. */
 const CONNECTION_FAILURES: readonly (string | undefined)[] = ['refused', 'reset', 'closed', 'connect-timeout', 'unreachable'];
 
@@ -18,7 +15,6 @@ export interface Outages {
   readonly lost: readonly Exchange[];
   /** The total number of requests. */
   readonly of: number;
-  /** The number of separate outages. */
   readonly outages: number;
   /** True if the node served the last request. */
   readonly isBack: boolean;
@@ -32,7 +28,6 @@ const isDown = (exchange: Exchange): boolean => CONNECTION_FAILURES.includes(exc
 
 const isServed = (exchange: Exchange): boolean => exchange.http !== undefined && !isDown(exchange);
 
-/** Converts the requests that were served or found the node down to a time series of successes and failures. */
 const samplesOf = (exchanges: readonly Exchange[]) =>
   exchanges.filter((exchange) => isDown(exchange) || isServed(exchange)).map((exchange) => sampleOf(exchange, isDown(exchange)));
 

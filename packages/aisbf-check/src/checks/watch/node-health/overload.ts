@@ -7,7 +7,6 @@ import { failsByRequestKind } from './traffic.js';
 const MIN_REJECTIONS = 3;
 
 export interface OverloadRejections {
-  /** The rejected requests. */
   readonly lost: readonly Exchange[];
   /** The total number of requests. */
   readonly of: number;
@@ -18,7 +17,6 @@ export interface OverloadRejections {
 /** True for a 503 that is not in AISBF's own format. AISBF's own 503 means that a provider is unavailable. */
 export const isTooBusy = ({ reading: response }: Exchange): boolean => response.status === 503 && response.meaning.code === 'gateway-error';
 
-/** Finds requests that a node rejected as too busy while it served others, and the concurrency limit behind that, if any. */
 export function overloadRejectionsOf(exchanges: readonly Exchange[]): OverloadRejections | undefined {
   const rejected = exchanges.filter(isTooBusy);
   const served = exchanges.filter((exchange) => exchange.http !== undefined && !isTooBusy(exchange));

@@ -14,13 +14,10 @@ import { mayRepeatReads } from '../repeated-reads.js';
 
 /** 16 calls are enough: if a provider fails 1 call in 5, at least one of them fails in 97% of runs. */
 const MAX_CALLS = 16;
-/** The pause before each repeated call. */
 const CALL_INTERVAL_MS = 200;
 
-/** Returns the maximum number of completions that {@link repeatCalls} spends. */
 export const maxRepeatedCalls = (ctx: CheckContext): number => (mayRepeatReads(ctx) ? MAX_CALLS : 0);
 
-/** Returns the node that a call passed through. `path` lists the components on the call's way. */
 const nodeOf = ({ path }: Exchange): string | undefined => path.find(({ kind }) => kind === 'node')?.id;
 const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
 const isProvidersFailure = (call: Exchange): boolean => call.reading.author === 'provider' && !isCompleted(call);

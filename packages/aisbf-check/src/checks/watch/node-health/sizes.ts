@@ -2,9 +2,6 @@ import type { Exchange } from '../../../contracts/exchange.js';
 import { bodyBytes } from '../../../contracts/http-response.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 
-// Detects a node whose responses get lost above a certain size. An exchange is a request with its outcome: `http` holds the response, and
-// `lost` the class of the network error if there was none.
-
 /** Headers vary in size and are transmitted like the body, so size comparisons allow this margin. */
 const HEADER_BYTES = 300;
 /** A single request may hang for unrelated reasons. */

@@ -26,9 +26,6 @@ import { slowTransferOf } from './transfer.js';
 import { watchNode, watchRequests } from './watch.js';
 import { findWorkerDisagreement, hasErrors } from './workers.js';
 
-// The `steady` test case of the check `node-health`: a node must treat identical requests alike. Each `judge...` helper looks for one
-// failure pattern in the node's exchanges (requests with their outcomes), and returns a failed result or undefined.
-
 /** A node's worker processes are sampled with this many connections. A bad worker that gets 1 in 8 connections is missed in 20% of runs. */
 export const WORKER_CONNECTIONS = 12;
 /** The number of further long responses that confirm a suspicion. */
@@ -51,7 +48,6 @@ function tokenLookupRequests(ctx: CheckContext, node: string): readonly HttpRequ
   }));
 }
 
-/** Returns a request with a long response, or undefined if no declared identity may chat. */
 function longRequest(ctx: CheckContext, node: string, nth?: number): HttpRequest | undefined {
   const [identity] = [...globalIdentities(ctx.cluster), ...userIdentities(ctx.cluster)];
   if (identity === undefined) return undefined;
@@ -61,7 +57,6 @@ function longRequest(ctx: CheckContext, node: string, nth?: number): HttpRequest
 const longRequestRepeats = (ctx: CheckContext, node: string): readonly HttpRequest[] =>
   Array.from({ length: LONG_RESPONSES }, (_, index) => longRequest(ctx, node, index + 1)).flatMap((request) => request ?? []);
 
-/** Waits for all other checks and indexes their traffic. The cache key is constant, so the test cases of all nodes share the result. */
 const trafficOfRun = sharedAcrossCases(
   () => '',
   function* (ctx, _: undefined) {
@@ -75,7 +70,6 @@ const trafficOfRun = sharedAcrossCases(
     const allExchanges = [...byNode.values()].flat();
     const hasFailures = allExchanges.some(({ http }) => http === undefined || http.status >= 500);
     const directToNodes = observations.filter(({ question: request }) => request.factors.entry === 'direct');
-    // A series is a list of requests that share a `site`. The site is a component, such as a node, and optionally one of its dependencies.
     const series = hasFailures ? groupRequestsBySite(directToNodes, ctx.cluster) : [];
     const seriesWithFailures = series.filter(
       ({ site: [, dependency], samples }) => dependency?.kind !== 'provider' && samples.some(({ failed }) => failed),
@@ -87,7 +81,7 @@ const trafficOfRun = sharedAcrossCases(
 
 const keysOf = (exchanges: readonly Exchange[]): readonly string[] => exchanges.map(({ request }) => request.key);
 
-/** Tests whether the node loses responses above a certain size. A single lost response is confirmed with more long ones. */
+/** A single lost response is confirmed with more long ones. */
 function* judgeSizes(
   ctx: CheckContext,
   node: string,
@@ -118,7 +112,7 @@ function* judgeSizes(
   });
 }
 
-/** Tests whether the node transfers long responses slowly. One slow transfer may be due to a pause, so it is confirmed with 2 more. */
+/** One slow transfer may be due to a pause, so it is confirmed with 2 more. */
 function* judgeTransfer(
   ctx: CheckContext,
   node: string,
@@ -135,7 +129,7 @@ function* judgeTransfer(
   return fail('too-slow', reason, keysOf(confirmations), { ms, othersMs, arrivedBytes: bytes, onLongResponses: true, delay: 'by-size' });
 }
 
-/** Tests whether the node went down during the run. It polls the node further if the earlier requests leave that open. */
+/** The node is polled further if the earlier requests leave it open whether it went down. */
 function* judgeOutages(ctx: CheckContext, node: string, earlierExchanges: readonly Exchange[]): Judging<Result | undefined> {
   const found = outagesOf(yield* watchNode(ctx, node, earlierExchanges));
   if (found === undefined) return undefined;
@@ -152,7 +146,6 @@ function* judgeOutages(ctx: CheckContext, node: string, earlierExchanges: readon
   });
 }
 
-/** Tests whether the node rejected requests with 503 because it was too busy. */
 function judgeOverload(node: string, exchanges: readonly Exchange[]): Result | undefined {
   const refusals = overloadRejectionsOf(exchanges);
   if (refusals === undefined) return undefined;
@@ -162,7 +155,6 @@ function judgeOverload(node: string, exchanges: readonly Exchange[]): Result | u
   return fail('unexpected-status', `${node} returned 503 to ${lost.length} of ${total} requests${when}`, keysOf(lost), data);
 }
 
-/** Tests whether the worker processes behind the node's address respond differently. */
 function judgeWorkers(ctx: CheckContext, node: string, exchanges: readonly Exchange[], doOtherNodesFail: boolean): Result | undefined {
   const disagreement = findWorkerDisagreement(ctx, exchanges, doOtherNodesFail);
   if (disagreement === undefined) return undefined;
@@ -244,11 +236,9 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
   return pass(`${node} responded alike to ${exchanges.length} requests`, successfulRoot.value.evidence, { of: exchanges.length });
 }
 
-/** Returns the maximum number of chat completions for one node. */
 export const maxSteadyCompletions = (ctx: CheckContext, node: string): number =>
   isFirstNode(ctx, node) && ctx.cluster.routes.length > 0 ? maxRepeatedCalls(ctx) : 0;
 
-/** Returns the maximum number of requests for one node. */
 export const maxSteadyRequests = (ctx: CheckContext, node: string): number =>
   maxSteadyCompletions(ctx, node) +
   tokenLookupRequests(ctx, node).length +

@@ -4,13 +4,11 @@ import type { Observation } from '../../../model/observation.js';
 import { pathRoot } from '../../../model/path-root.js';
 import { isUninformative } from '../../../patterns/series.js';
 
-// Selects and groups the exchanges (requests with their outcomes) that a run sent to the nodes.
-
 /** Returns the requests that went to a node directly, except those whose outcome says nothing about the node's health. */
 export const nodeExchanges = (observations: Iterable<Observation>): readonly Exchange[] =>
   httpExchanges(observations).filter((exchange) => exchange.request.to.kind === 'node' && !isUninformative(exchange));
 
-/** Groups the requests by node, in sending order. */
+/** Each node's requests are in sending order. */
 export function exchangesByNodeOf(observations: Iterable<Observation>): ReadonlyMap<string, readonly Exchange[]> {
   const byNode = new Map<string, Exchange[]>();
   for (const exchange of nodeExchanges(observations)) {
@@ -23,7 +21,6 @@ export function exchangesByNodeOf(observations: Iterable<Observation>): Readonly
   return byNode;
 }
 
-/** Returns the method and the start of the path, such as `POST /api/v1`. */
 const kindOf = ({ request: { method, path } }: Exchange): string => `${method} ${pathRoot(path)}`;
 
 /**

@@ -7,8 +7,6 @@ import { windowEndMs } from '../window.js';
 import { needsMoreOutagePolls } from './outages.js';
 import { nodeExchanges } from './traffic.js';
 
-// Polls a node with `GET /` to find out whether it goes down and comes back, or pauses.
-
 /** The limit of polls for a node is at least this high. At the short interval, 40 polls take 10 s. */
 const MIN_POLL_LIMIT = 40;
 const SHORT_INTERVAL_MS = 250;

@@ -16,7 +16,6 @@ export interface WorkerDisagreement {
   readonly of: number;
 }
 
-/** A request, and whether its response deviates from the normal one. */
 interface MarkedExchange {
   readonly exchange: Exchange;
   readonly deviates: boolean;
@@ -48,7 +47,6 @@ function markUnknownTokens(ctx: CheckContext, exchanges: readonly Exchange[], ki
   return marked.filter(({ exchange }) => recognizedSenders.has(senderOf(exchange)));
 }
 
-/** Marks the `GET /` listings of providers and rotations that differ from the most frequent one. */
 function markUnusualListings(ctx: CheckContext, exchanges: readonly Exchange[]): readonly MarkedExchange[] {
   const { path } = ctx.contract.endpoints.root;
   const listings = exchanges.filter(({ request, http }) => request.path === path && http?.status === 200 && isJson(http));
@@ -62,7 +60,6 @@ function markUnusualListings(ctx: CheckContext, exchanges: readonly Exchange[]):
   return listings.map((exchange) => ({ exchange, deviates: exchange.http?.body !== usualBody }));
 }
 
-/** Marks the server errors among the reads that were sent on new connections. */
 function markServerErrors(exchanges: readonly Exchange[]): readonly MarkedExchange[] {
   const marked = exchanges
     .filter(({ request }) => request.fresh === true && request.method === 'GET')

@@ -14,12 +14,10 @@ const CHECK = 'redis-health';
  */
 const MAX_WATCH_REQUESTS = 8;
 
-/** Maps the name of each test case (its `part`) to the function that evaluates it. */
 const JUDGES = { writes: judgeWrites, keys: judgeKeyRetention, latency: judgeLatency } as const;
 
 const isPart = (part: string | undefined): part is keyof typeof JUDGES => part !== undefined && part in JUDGES;
 
-/** Checks the shared Redis. Its 3 test cases share one watch: a background task that polls Redis throughout the run. */
 export const redisHealth: Check<RedisHealthKind> = defineCheck({
   id: CHECK,
   title: 'the shared Redis accepts writes, keeps its keys and responds in time',
@@ -27,8 +25,7 @@ export const redisHealth: Check<RedisHealthKind> = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: (ctx) => (ctx.cluster.redis === undefined ? missingSettingReason('redis') : undefined),
-  needs: () => [['mutates']], // Writing test keys needs the permission to change data.
-  // These are the test cases.
+  needs: () => [['mutates']],
   cells: () => Object.keys(JUDGES).map((part) => ({ check: CHECK, part })),
   worstCase: () => ({ requests: MAX_WATCH_REQUESTS + MAX_CONTROLS + MAX_ENTRIES, completions: 0 }),
   sharesCost: () => 'watch',

@@ -11,11 +11,9 @@ export interface CacheEntry {
 
 const keyOf = ({ op }: RedisRequest): string | undefined => (op.name === 'ttl' ? op.key : undefined);
 
-/** Returns the cache entries that were found in Redis after this run's chats, without duplicates. */
 export function cacheEntriesIn(responses: Responses): readonly CacheEntry[] {
   const entries = new Map<string, CacheEntry>();
   for (const { question: request, outcome, atMs, durationMs } of responses.all()) {
-    // A bracket is a probe that sends a chat and then reads Redis. `request.after` lists the reads, and `answer.after` lists their outcomes.
     if (request.kind !== 'bracket' || outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
     for (const [index, { outcome: readOutcome }] of outcome.answer.after.entries()) {
       const readRequest = request.after[index]?.read;

@@ -9,20 +9,15 @@ import { type CacheEntry, cacheEntriesIn } from './entries.js';
 import type { KeyLoss, RedisHealthKind } from './kind.js';
 import { watchRedis, watchUntilRunEnds } from './watch.js';
 
-// Tests whether Redis loses keys. A background task (the watch) writes canary keys during the run and notes which of them vanish.
-
 /** The maximum number of this run's cache entries that are looked up again at the end. */
 export const MAX_ENTRIES = 6;
 /** A missing entry that was due to expire within this time proves nothing. */
 const MIN_REMAINING_TTL_MS = 5_000;
 
-/** Whether a counter of Redis's INFO increased between the start and the end of the watch. */
 const hasIncreased = ({ said: info }: StoreWatch, field: string): boolean => Number(info?.now[field]) > Number(info?.before[field]);
 
-/** The cause to report if Redis's INFO shows no other. */
 const UNEXPLAINED_LOSS = 'deleted';
 
-/** Derives from Redis's INFO why keys were lost. */
 function causeOf(watch: StoreWatch): KeyLoss {
   const { said: info } = watch;
   if (info !== undefined && info.before['run_id'] !== info.now['run_id']) return 'restarted';
@@ -46,7 +41,6 @@ function* findLostEntries(
   return { lostAgesMs, evidence: reads.map(({ key }) => key) };
 }
 
-/** Builds the failure. `lostEntryAgesMs` has, for each lost cache entry, the time since it was last seen. */
 function keysLostResult(watch: StoreWatch, lostEntryAgesMs: readonly number[], evidence: readonly string[]): TestResult<RedisHealthKind> {
   const gone = watch.canaries.gone + lostEntryAgesMs.length;
   const firstAfterMs = Math.round(Math.min(...watch.canaries.goneAfterMs, ...lostEntryAgesMs));
@@ -54,7 +48,6 @@ function keysLostResult(watch: StoreWatch, lostEntryAgesMs: readonly number[], e
   return fail('keys-vanish', reason, evidence, { cause: causeOf(watch), gone, firstAfterMs, forMs: watch.forMs });
 }
 
-/** Judges whether Redis keeps keys until they expire. It uses this run's canary keys and the cache entries of its chats. */
 export function* judgeKeyRetention(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
   const { look: reportRequest, first: firstReport } = yield* watchUntilRunEnds(ctx);
   // If keys are lost and INFO shows the cause, there is no need to watch any longer.

@@ -1,6 +1,5 @@
 import type { PatternName } from '../../../model/pattern-name.js';
 
-/** The result codes and data of the check `redis-health`. */
 export interface RedisHealthKind {
   readonly code: 'writes-refused' | 'keys-vanish' | 'responds-late' | 'connection-lost' | 'not-permitted';
   readonly data: {

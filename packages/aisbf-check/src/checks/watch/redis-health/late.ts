@@ -7,16 +7,12 @@ import { quantile } from '../../../patterns/quantile.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
 import { NEARLY_ALL } from '../../../patterns/split.js';
 
-// Decides whether Redis itself caused its slow replies. The "watch" is a background task that polls Redis throughout the run. A "control" is
-// a request that needs no Redis: if it is quick during a slow reply, this machine and its network were fine.
-
 /** The timestamps of requests and of the Redis watch can be a few milliseconds apart. */
 const SLACK_MS = 10;
 
 /** The first polls of a watch read no key, so they are not comparable with the later ones. */
 const WARM_UP_POLLS = 3;
 
-/** The time span of a slow reply from Redis. */
 export type SlowReply = TimeSpan;
 
 /** Returns the replies that were slow, after subtracting the time for which this process was blocked. */
@@ -31,7 +27,7 @@ const spanOf = ({ atMs, durationMs }: Observation): TimeSpan => ({ fromMs: atMs,
 const isWithin = (inner: TimeSpan, outer: TimeSpan): boolean =>
   inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
 
-/** Whether a request can serve as a control: a SQL statement, or an HTTP read that needs no Redis. */
+/** A control needs no Redis. If it is quick during a slow reply, this machine and its network were fine. */
 function isControl({ question: request, outcome }: Observation): boolean {
   if (outcome.kind !== 'answered') return false;
   if (request.kind === 'sql') return true;
@@ -58,7 +54,6 @@ export interface LateReplyComparison {
 
 const median = (values: readonly number[]): number => quantile(values, 0.5);
 
-/** Sorts the slow replies into those that Redis provably caused and those that it provably did not. */
 export function compareWithControls(slowReplies: readonly SlowReply[], responses: Responses): LateReplyComparison {
   const all = [...responses.all()];
   const controls = all.filter(isControl).map(spanOf);
@@ -73,7 +68,6 @@ export function compareWithControls(slowReplies: readonly SlowReply[], responses
   };
 }
 
-/** Returns the median duration of the chats that overlapped a slow reply (`met`) and of the others. Undefined if either group is empty. */
 export function medianChatDurations(
   slowReplies: readonly SlowReply[],
   responses: Responses,
@@ -87,13 +81,9 @@ export function medianChatDurations(
 
 /** This many proven slow replies rule out chance. */
 const MIN_PROVEN = 3;
-/** This many proven slow replies must fall into the confirmation period, an extra phase in which Redis and the nodes are polled side by side. */
+/** This many proven slow replies must fall into the confirmation period. */
 const MIN_CONFIRMED = 2;
 
-/**
- * Whether the slow replies are proven to be caused by Redis.
- * @param slowDuringConfirmation the slow replies of the confirmation period
- */
 export function isProvenLate(
   slowReplies: readonly SlowReply[],
   slowDuringConfirmation: readonly SlowReply[],

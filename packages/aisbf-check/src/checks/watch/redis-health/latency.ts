@@ -12,16 +12,14 @@ import { watchRedis } from './watch.js';
 /** A failover closes each connection once, so fewer lost connections are not a failure. */
 const MIN_LOST_CONNECTIONS = 3;
 
-/** Whether the last 2 polls of Redis failed. */
 const hasStopped = ({ looks: polls = [] }: StoreWatch): boolean =>
   polls.length > 1 && polls.slice(-2).every(([_sentMs, _tookMs, _kind, failed]) => failed);
 
 /**
- * Judges whether the shared Redis responds in time. Redis counts as slow only if, during its slow replies, requests that need no Redis
- * completed and chats (which need Redis) did not. That rules out a busy machine and a slow connection from this machine.
+ * Redis counts as slow only if, during its slow replies, requests that need no Redis completed and chats (which need Redis) did not. That
+ * rules out a busy machine and a slow connection from this machine.
  */
 export function* judgeLatency(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
-  // A background task (the watch) polls Redis throughout the run. After slow replies it continues for a confirmation period.
   const { watch, late: slowReplies, again: slowDuringConfirmation, responses, evidence } = yield* watchRedis(ctx, undefined);
   const { replies, medianMs, forMs } = watch;
   const { times: lostConnections, words: errorMessages } = watch.lost;

@@ -13,10 +13,6 @@ import { PAUSE_MS } from '../../../patterns/pauses.js';
 import { mayRepeatReads } from '../repeated-reads.js';
 import { isProvenLate, lateReplies, type SlowReply } from './late.js';
 
-// The watch is a background task of the runner that polls Redis throughout the run. The command `watch` starts it, and `watched` returns a
-// report of what it has seen so far. If Redis seemed slow, a confirmation period follows, in which the nodes also get "control" requests.
-// Those need no Redis, so they show whether this machine or its network is slow instead.
-
 /** Redis is watched for at least this long, even in a short run. */
 const MIN_WATCH_MS = 500;
 /** After slow replies, Redis and the nodes are polled side by side for this long, while nothing else is in flight. */
@@ -44,16 +40,14 @@ export const canaryRequest = ({ cluster: { redis } }: CheckContext): RedisReques
 /** Everything that the watch has seen by the end of a run. */
 export interface WatchSummary {
   readonly watch: StoreWatch;
-  /** All slow replies. */
   readonly late: readonly SlowReply[];
   /** The slow replies of the confirmation period. Undefined if no confirmation was needed. */
   readonly again: readonly SlowReply[] | undefined;
-  /** The responses to all probes of the run. */
   readonly responses: Responses;
   readonly evidence: readonly string[];
 }
 
-/** Builds the control requests of a confirmation period. They get the root page, which needs neither Redis nor MySQL. */
+/** The root page needs neither Redis nor MySQL, so it shows whether this machine or its network is slow instead. */
 function controlRequests(ctx: CheckContext, firstNumber = 0): readonly HttpRequest[] {
   const nodes = probedNodes(ctx.cluster);
   const { path } = ctx.contract.endpoints.root;
@@ -66,7 +60,7 @@ function controlRequests(ctx: CheckContext, firstNumber = 0): readonly HttpReque
   });
 }
 
-/** Extracts the report from the response to a `watched` command. Ends the test case if there is none. */
+/** Ends the test case if the response has no report. */
 function reportIn({ outcome, question: request }: Observation): StoreWatch {
   const noResponse = withoutResponse(request, outcome);
   if (noResponse !== undefined) end(noResponse);
@@ -107,7 +101,7 @@ function* confirmAgain(
   return observation?.outcome.kind === 'answered' ? observation : undefined;
 }
 
-/** Starts the watch. Ends the test case if Redis does not respond. */
+/** Ends the test case if Redis does not respond. */
 function* beginWatch(ctx: CheckContext): Judging<Observation> {
   const startRequest = watchRequest();
   const start = yield* observe(startRequest);
@@ -126,11 +120,7 @@ export function* watchedSoFar(ctx: CheckContext): Judging<Pick<WatchSummary, 'wa
   return observation.outcome.kind === 'answered' ? { watch: reportIn(observation), evidence: [request.key] } : undefined;
 }
 
-/**
- * Watches Redis until all other probes of the run are done. Ends the test case if Redis does not respond.
- *
- * @returns `began`: the response to the start command; `look`: the request for the first report; `first`: that report
- */
+/** Ends the test case if Redis does not respond. */
 export function* watchUntilRunEnds(
   ctx: CheckContext,
 ): Judging<{ began: Observation; look: RedisRequest; first: StoreWatch; responses: Responses }> {
@@ -142,7 +132,7 @@ export function* watchUntilRunEnds(
 
 /** Watches Redis until the run ends, and for up to 2 confirmation periods if it seemed slow. All test cases share the result. */
 export const watchRedis = sharedAcrossCases(
-  () => '', // The cache key is constant, so this runs once.
+  () => '',
   function* (ctx, _: undefined): Judging<WatchSummary> {
     const { began: start, look: reportRequest, first: firstReport } = yield* watchUntilRunEnds(ctx);
     const firstSlowReplies = lateReplies(firstReport, start.atMs);

@@ -10,10 +10,6 @@ import { cacheEntriesIn } from './entries.js';
 import type { RedisHealthKind, WriteRefusal } from './kind.js';
 import { watchedSoFar, watchRedis, watchUntilRunEnds } from './watch.js';
 
-// Tests whether Redis accepts writes. A background task (the watch) writes temporary canary keys during the run, and keeps the error
-// messages of rejected writes in `writes.words`.
-
-/** Maps the first word of a Redis error to the cause. */
 const CAUSES: readonly { readonly pattern: RegExp; readonly cause: WriteRefusal }[] = [
   { pattern: REDIS_CLUSTER_ERROR, cause: 'cluster' },
   { pattern: /\bOOM\b/, cause: 'full' },
@@ -39,7 +35,6 @@ function refusalOf({ writes, said: infoSnapshots }: StoreWatch): { readonly caus
   return undefined;
 }
 
-/** Returns a failure if Redis rejected every canary key, for a reason other than this tool's account. */
 function judgeAllRefused(watch: StoreWatch, evidence: readonly string[]): TestResult<RedisHealthKind> | undefined {
   const refusal = refusalOf(watch);
   const { tried, refused, words: errorMessages } = watch.writes;
@@ -61,7 +56,6 @@ function* judgeEarlyRefusal(ctx: CheckContext): Judging<TestResult<RedisHealthKi
   return cacheEntriesIn(responses).length > 0 ? undefined : judgeAllRefused(report, [reportRequest.key]);
 }
 
-/** Judges whether the shared Redis accepts writes. */
 export function* judgeWrites(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
   const early = yield* judgeEarlyRefusal(ctx);
   if (early !== undefined) return early;
