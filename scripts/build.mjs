@@ -154,6 +154,7 @@ const FAKE_ENTRIES = [
 const LAB_ENTRIES = [
   'index',
   'commands/index',
+  'faults/toolkit',
   'reproduce/index',
   'scenarios/index',
   'vitest/index',

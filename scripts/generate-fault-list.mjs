@@ -12,7 +12,7 @@ function faultsIn(file) {
   const id = file.slice(0, -'.ts'.length);
   const name = id.replace(/-(.)/g, (_, letter) => letter.toUpperCase());
   if (documented.includes(id)) return [{ id, name }];
-  if (!/^export const \w+ = define(?:BuiltIn)?Fault\b/m.test(readFileSync(path(`${FOLDER}/${file}`), 'utf8'))) return [];
+  if (!/^export const \w+ = defineFault\b/m.test(readFileSync(path(`${FOLDER}/${file}`), 'utf8'))) return [];
   throw new Error(`Failed to list the fault in ${FOLDER}/${file}: ${PAGE} has no row for ${id}. Please add one.`);
 }
 

@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
  */
 const FORWARDED = {
   lab: 'aisbf-check-lab',
+  'lab/faults': 'aisbf-check-lab/faults',
   'lab/reproduce': 'aisbf-check-lab/reproduce',
   'lab/scenarios': 'aisbf-check-lab/scenarios',
   'lab/vitest': 'aisbf-check-lab/vitest',

@@ -26,18 +26,18 @@ test('a chat succeeds through the balancer', async ({ lab }) => {
 const withoutRotations = defineFault({
   id: 'node-without-rotations',
   title: 'a node has no rotation',
-  released: true,
-  at: 'node',
-  // These nodes restart with the configuration files that `setup` returns.
-  nodes: (_spec, node) => [node],
-  setup: (files) => ({ ...files, rotations: {} }),
+  worksOnRealNodes: true,
+  targetKind: 'node',
+  // These nodes restart with the configuration files that `editNodeConfig` returns.
+  nodesToRestart: (_spec, node) => [node],
+  editNodeConfig: (files) => ({ ...files, rotations: {} }),
   // `inject` fails unless this shows from outside that the fault is in force.
-  async prove({ lab, place }) {
-    const response = await fetch(lab.node(place).url);
-    const seen = await response.text();
-    return { inForce: seen.includes('"rotations":[]'), seen };
+  async proveActive({ lab, target }) {
+    const response = await fetch(lab.node(target).url);
+    const observed = await response.text();
+    return { isActive: observed.includes('"rotations":[]'), observed };
   },
-  expect: (_spec, node) => ({
+  expectedDiagnosis: (_spec, node) => ({
     symptom: 'dashboard change not visible to API',
     layer: 'node',
     culprits: [{ factor: 'node', level: node }],

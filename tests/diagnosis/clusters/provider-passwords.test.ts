@@ -19,21 +19,21 @@ const withPassword = (password: string, nodes: readonly string[]) =>
   defineFault({
     id: password,
     title: 'endpoints of providers have a password',
-    released: true,
-    at: 'node',
-    nodes: () => nodes,
-    setup: (setup) => ({
+    worksOnRealNodes: true,
+    targetKind: 'node',
+    nodesToRestart: () => nodes,
+    editNodeConfig: (setup) => ({
       ...setup,
       providers: mapValues(setup.providers, (provider) => ({
         ...provider,
         endpoint: provider.endpoint.replace('//', `//svc:${password}@`),
       })),
     }),
-    async prove({ lab, place }) {
-      const seen = JSON.stringify(lab.node(place).setup.current().providers);
-      return { inForce: seen.includes(password), seen };
+    async proveActive({ lab, target }) {
+      const observed = JSON.stringify(lab.node(target).setup.current().providers);
+      return { isActive: observed.includes(password), observed };
     },
-    expect: nodeOtherUpstream.expect,
+    expectedDiagnosis: nodeOtherUpstream.expect,
   });
 
 it('merged shards hold no password, name the node whose password differs, and find the entries of the response cache', async () => {

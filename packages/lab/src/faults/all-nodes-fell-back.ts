@@ -1,15 +1,21 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { proveUsesSqlite } from './observe/on-sqlite.js';
-import { allNodes } from './select-nodes.js';
-import { cutMysql, restoreMysql, stopAndDeleteSqlite } from './sqlite-fallback.js';
+import {
+  allNodes,
+  cutMysql,
+  defineFault,
+  expectedFinding,
+  proveUsesSqlite,
+  restoreMysql,
+  stopAndDeleteSqlite,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /**
  * Fault: MySQL was unreachable while the nodes started, so each fell back to a local SQLite file. Comparing nodes does not reveal this,
  * because all behave alike. The lab blocks MySQL during a restart. `proveActive` checks that every node has the file and sends nothing
  * to MySQL.
  */
-export const allNodesFellBack = defineBuiltInFault({
+export const allNodesFellBack = defineFault({
   id: 'all-nodes-fell-back',
   title: 'every node has fallen back from MySQL to a local SQLite file',
   worksOnRealNodes: true,

@@ -1,9 +1,14 @@
 import { pipeline } from 'node:stream/promises';
-import { type BalancerMiddleware, bufferRequest } from '../net/hop.js';
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedWarning, suspect } from './expect.js';
-import { removeBalancerMiddleware, setBalancerMiddleware } from './lab-access.js';
+import {
+  type BalancerMiddleware,
+  bufferRequest,
+  defineFault,
+  expectedWarning,
+  removeBalancerMiddleware,
+  send,
+  setBalancerMiddleware,
+  suspect,
+} from './toolkit.js';
 
 const HEADER = 'access-control-allow-origin';
 
@@ -24,7 +29,7 @@ const addCorsHeader: BalancerMiddleware = (request, response, forwardToNode) => 
  * Fault: the balancer adds a CORS header that the nodes already send. The lab injects it by installing that middleware in its balancer. The
  * proof sends a cross-origin request and finds the header twice.
  */
-export const balancerAddsCorsHeader = defineBuiltInFault({
+export const balancerAddsCorsHeader = defineFault({
   id: 'balancer-adds-cors-header',
   title: 'the balancer adds a second Access-Control-Allow-Origin',
   similarToFault: 'balancer-keeps-responses',

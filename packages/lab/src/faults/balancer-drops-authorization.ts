@@ -1,9 +1,4 @@
-import type { Lab } from '../lab.js';
-import { tokenCheckPath } from '../ready.js';
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { labGlobalToken } from './lab-access.js';
+import { defineFault, expectedFinding, type Lab, labGlobalToken, send, suspect, symptoms, tokenCheckPath } from './toolkit.js';
 
 const HEADER = 'Authorization';
 
@@ -16,7 +11,7 @@ async function statusWithValidToken(lab: Lab, url: string): Promise<number> {
  * Fault: the balancer strips the Authorization header. The lab's balancer has a switch for this. The proof sends a valid token: it must
  * always get 401 through the balancer, and never directly from a node.
  */
-export const balancerDropsAuthorization = defineBuiltInFault({
+export const balancerDropsAuthorization = defineFault({
   id: 'balancer-drops-authorization',
   title: 'the balancer does not pass the Authorization header on',
   worksOnRealNodes: true,

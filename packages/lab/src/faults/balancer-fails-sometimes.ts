@@ -1,7 +1,4 @@
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { addBalancerProxy, removeBalancerProxy } from './faulty-proxies.js';
+import { addBalancerProxy, defineFault, expectedFinding, removeBalancerProxy, send, suspect, symptoms } from './toolkit.js';
 
 /** The proof sends this many requests. Even if only 10% of requests fail, the chance that it sees no failure is 1 in 40,000. */
 const REQUESTS = 100;
@@ -19,7 +16,7 @@ async function countBadGateways(url: string): Promise<number> {
  * Fault: the balancer returns 502 for a random share of requests, regardless of client and node. The lab injects it with a proxy in front
  * of its balancer. The proof counts the 502 responses with and without that proxy.
  */
-export const balancerFailsSometimes = defineBuiltInFault({
+export const balancerFailsSometimes = defineFault({
   id: 'balancer-fails-sometimes',
   title: 'the balancer returns 502 for a share of all requests',
   worksOnRealNodes: true,

@@ -1,8 +1,15 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { addBalancerProxy, removeBalancerProxy } from './faulty-proxies.js';
-import { restoreProvider, setProviderBehaviour } from './lab-access.js';
-import { defaultLabProvider, sendUniqueChat } from './observe/chat.js';
+import {
+  addBalancerProxy,
+  defaultLabProvider,
+  defineFault,
+  expectedFinding,
+  removeBalancerProxy,
+  restoreProvider,
+  sendUniqueChat,
+  setProviderBehaviour,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /**
  * The provider's response time. It exceeds the proxy's longest timeout (`limitMs` below), but is well within the allowed latency of a chat.
@@ -13,7 +20,7 @@ const COMPLETION_MS = 900;
  * Fault: the balancer's timeout is shorter than the allowed latency of a chat. The lab slows a provider down and puts a proxy with a
  * short timeout in front of its balancer. The proof shows that a chat gets 504 through the proxy and 200 without it.
  */
-export const balancerGivesUpEarly = defineBuiltInFault({
+export const balancerGivesUpEarly = defineFault({
   id: 'balancer-gives-up-early',
   title: 'the balancer times out before nodes have responded',
   worksOnRealNodes: true,

@@ -1,7 +1,4 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { removeBalancerMiddleware, setBalancerMiddleware } from './lab-access.js';
-import { replyWithin } from './observe/reply.js';
+import { defineFault, expectedFinding, removeBalancerMiddleware, replyWithin, setBalancerMiddleware, suspect } from './toolkit.js';
 
 const TIMEOUT_MS = 1000;
 
@@ -12,7 +9,7 @@ const swallowRequest = (): boolean => true;
  * Fault: the balancer accepts requests and never forwards them. The lab installs a middleware in its balancer that takes over every request
  * and does nothing. The proof shows that `GET /` times out through the balancer and succeeds on every node.
  */
-export const balancerHangs = defineBuiltInFault({
+export const balancerHangs = defineFault({
   id: 'balancer-hangs',
   title: 'the balancer accepts requests and never responds',
   worksOnRealNodes: true,

@@ -1,8 +1,13 @@
-import { holdPort, type PortHold } from 'fake-aisbf/net';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { acceptsConnections } from './observe/tcp.js';
-import { sampleBalancerStatuses } from './observe/through-balancer.js';
+import {
+  acceptsConnections,
+  defineFault,
+  expectedFinding,
+  holdPort,
+  type PortHold,
+  sampleBalancerStatuses,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** The key under which the edit of the balancer's upstreams is stored (`put`), so that it can be undone (`drop`). */
 const EDIT_KEY = 'balancer-keeps-dead-node';
@@ -11,7 +16,7 @@ const EDIT_KEY = 'balancer-keeps-dead-node';
  * Fault: the balancer still sends requests to a retired node, which the cluster file does not list. The lab adds an upstream on a port
  * that it reserves and keeps closed. The proof shows that the port is closed and that some requests through the balancer fail.
  */
-export const balancerKeepsDeadNode = defineBuiltInFault<PortHold>({
+export const balancerKeepsDeadNode = defineFault<PortHold>({
   id: 'balancer-keeps-dead-node',
   title: 'the balancer sends requests to an upstream that is down',
   worksOnRealNodes: true,

@@ -1,8 +1,14 @@
-import { urlCachingMiddleware } from '../net/caching-hop.js';
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { labGlobalToken, removeBalancerMiddleware, setBalancerMiddleware } from './lab-access.js';
+import {
+  defineFault,
+  expectedFinding,
+  labGlobalToken,
+  removeBalancerMiddleware,
+  send,
+  setBalancerMiddleware,
+  suspect,
+  symptoms,
+  urlCachingMiddleware,
+} from './toolkit.js';
 
 /** The proof reads a URL this many times. That exceeds the maximum of `afterUses` below, so the response is certain to be cached. */
 const WARM_UP_READS = 6;
@@ -12,7 +18,7 @@ const WARM_UP_READS = 6;
  * `forSeconds`. The proof warms the cache with a token, then shows that a request without one gets 200 from the balancer and 401 from the
  * nodes.
  */
-export const balancerKeepsResponses = defineBuiltInFault({
+export const balancerKeepsResponses = defineFault({
   id: 'balancer-keeps-responses',
   title: 'the balancer caches authenticated responses and returns them to other clients',
   worksOnRealNodes: true,

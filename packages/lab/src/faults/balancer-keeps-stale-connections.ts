@@ -1,8 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { addBalancerProxy, removeBalancerProxy } from './faulty-proxies.js';
+import { addBalancerProxy, defineFault, expectedFinding, removeBalancerProxy, send, suspect, symptoms } from './toolkit.js';
 
 /** The size of the proxy's connection pool, which it uses round-robin. */
 const CONNECTIONS = 3;
@@ -25,7 +22,7 @@ async function refreshConnections(url: string): Promise<void> {
  * Fault: the balancer keeps idle connections longer than the nodes do, so after a pause the first request on each gets 502. A proxy in
  * front of the lab's balancer simulates this. The proof refreshes every connection, waits twice the idle limit, and expects all to fail.
  */
-export const balancerKeepsStaleConnections = defineBuiltInFault({
+export const balancerKeepsStaleConnections = defineFault({
   id: 'balancer-keeps-stale-connections',
   title: 'the balancer uses connections that the nodes have closed',
   worksOnRealNodes: true,

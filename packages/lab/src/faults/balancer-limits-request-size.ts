@@ -1,9 +1,13 @@
-import { MAX_BODY_BYTES } from '../files/cluster-document.js';
-import type { BalancerMiddleware } from '../net/hop.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { removeBalancerMiddleware, setBalancerMiddleware } from './lab-access.js';
-import { statusOfLargeRequest } from './observe/large-request.js';
+import {
+  type BalancerMiddleware,
+  defineFault,
+  expectedFinding,
+  MAX_BODY_BYTES,
+  removeBalancerMiddleware,
+  setBalancerMiddleware,
+  statusOfLargeRequest,
+  suspect,
+} from './toolkit.js';
 
 /** The proof's payload stays this far below the declared limit, which leaves room for the rest of the request body. */
 const MARGIN_BYTES = 1000;
@@ -27,7 +31,7 @@ const limitBodySize =
  * Fault: the balancer's body size limit is lower than the one that the cluster file declares. The proof sends a request just below the
  * declared limit, and expects 413 from the balancer but not from any node.
  */
-export const balancerLimitsRequestSize = defineBuiltInFault({
+export const balancerLimitsRequestSize = defineFault({
   id: 'balancer-limits-request-size',
   title: 'the balancer refuses large requests that the nodes accept',
   worksOnRealNodes: true,

@@ -1,10 +1,13 @@
-import { nodeOf } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedWarning, suspect } from './expect.js';
-import { directEndpoint } from './lab-access.js';
-import { acceptsConnections } from './observe/tcp.js';
-import { sampleBalancerStatuses } from './observe/through-balancer.js';
-import { allNodesIfAtLeast } from './select-nodes.js';
+import {
+  acceptsConnections,
+  allNodesIfAtLeast,
+  defineFault,
+  directEndpoint,
+  expectedWarning,
+  nodeOf,
+  sampleBalancerStatuses,
+  suspect,
+} from './toolkit.js';
 
 /** Returns the key under which the edit of the balancer's upstreams is stored (`put`), so that it can be undone (`drop`). */
 const editKeyFor = (target: string): string => `balancer-misses-node:${target}`;
@@ -13,7 +16,7 @@ const editKeyFor = (target: string): string => `balancer-misses-node:${target}`;
  * Fault: a healthy node is missing from the balancer's upstreams. The lab removes the node from that list, so it needs 2 nodes or more. The
  * proof closes the TCP proxy between the balancer and the node, and shows that no request fails.
  */
-export const balancerMissesNode = defineBuiltInFault({
+export const balancerMissesNode = defineFault({
   id: 'balancer-misses-node',
   title: 'a healthy node gets no traffic',
   worksOnRealNodes: true,

@@ -1,7 +1,4 @@
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { addBalancerProxy, removeBalancerProxy } from './faulty-proxies.js';
+import { addBalancerProxy, defineFault, expectedFinding, removeBalancerProxy, send, suspect, symptoms } from './toolkit.js';
 
 /** The proof sends this many concurrent requests, which exceeds the maximum of `burst` below. */
 const REQUESTS = 24;
@@ -16,7 +13,7 @@ async function countRejectedInBurst(url: string): Promise<number> {
  * Fault: a rate limiter in front of the balancer allows a burst and a few requests per second, and returns 429 beyond that. The lab injects
  * it as a proxy. The proof counts the 429 responses with and without that proxy.
  */
-export const balancerRateLimits = defineBuiltInFault({
+export const balancerRateLimits = defineFault({
   id: 'balancer-rate-limits',
   title: 'the edge limits how often clients may send requests',
   worksOnRealNodes: true,

@@ -1,18 +1,20 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Lab } from '../lab.js';
-import { duplicatingMiddleware } from '../net/repeating-hop.js';
-import { send } from '../send.js';
-import type { LabSpec, SpecIdentity } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
 import {
   countProviderCalls,
+  defineFault,
+  duplicatingMiddleware,
+  expectedFinding,
+  type Lab,
+  type LabSpec,
   removeBalancerMiddleware,
   restoreProvider,
+  type SpecIdentity,
+  send,
   setBalancerMiddleware,
   setProviderBehaviour,
-} from './lab-access.js';
+  suspect,
+} from './toolkit.js';
 
 /** Returns a user who has a private provider and is not the dedicated test user. The proof counts calls to that provider. */
 const findProviderOwner = ({ identities }: LabSpec): SpecIdentity | undefined =>
@@ -47,7 +49,7 @@ async function countCallsCausedByChat(lab: Lab, url: string): Promise<number> {
  * Fault: the balancer retries a request on a second node if the first has not responded after `afterMs`, even a chat completion. The lab
  * adds that retry to its balancer and slows providers down. The proof shows that 1 chat calls its provider twice through the balancer.
  */
-export const balancerRepeatsChats = defineBuiltInFault({
+export const balancerRepeatsChats = defineFault({
   id: 'balancer-repeats-chats',
   title: 'the balancer sends a slow chat to a second node as well',
   worksOnRealNodes: true,

@@ -1,9 +1,14 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { deleteRedisKeys } from './delete-redis-keys.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { formatKeyList, keysWrittenBy } from './observe/response-keys.js';
-import { allNodes } from './select-nodes.js';
-import { withResponsePrefix } from './setup-edits.js';
+import {
+  allNodes,
+  defineFault,
+  deleteRedisKeys,
+  expectedFinding,
+  formatKeyList,
+  keysWrittenBy,
+  suspect,
+  symptoms,
+  withResponsePrefix,
+} from './toolkit.js';
 
 /** AISBF uses this prefix if `response_cache.redis_key_prefix` is not set. */
 const DEFAULT_PREFIX = 'aisbf:response:';
@@ -12,7 +17,7 @@ const DEFAULT_PREFIX = 'aisbf:response:';
  * Fault: every node has a prefix for the general cache, but the response cache's prefix, a separate setting, still has its default. The
  * lab restarts the nodes with that setting. The proof watches which Redis keys each node writes for a chat.
  */
-export const defaultResponsePrefix = defineBuiltInFault({
+export const defaultResponsePrefix = defineFault({
   id: 'default-response-prefix',
   title: "the response cache's prefix was left at its default",
   worksOnRealNodes: true,

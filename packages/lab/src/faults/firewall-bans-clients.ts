@@ -1,15 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { addProxiesEverywhere, removeProxiesEverywhere } from './faulty-proxies.js';
+import { addProxiesEverywhere, defineFault, expectedFinding, removeProxiesEverywhere, send, suspect } from './toolkit.js';
 
 /**
  * Fault: a firewall in front of the whole cluster bans a client permanently after a number of requests. The lab injects it with proxies
  * that identify a client by its User-Agent. The proof sends requests under a new User-Agent until it is banned, then shows that another
  * client is still served.
  */
-export const firewallBansClients = defineBuiltInFault({
+export const firewallBansClients = defineFault({
   id: 'firewall-bans-clients',
   title: 'a firewall in front of balancer and nodes bans a client after a number of requests',
   worksOnRealNodes: true,

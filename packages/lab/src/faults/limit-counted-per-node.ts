@@ -1,14 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { NodeSetup } from '../files/node-files.js';
-import type { Lab } from '../lab.js';
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { labTempDir } from './lab-access.js';
-import { readNodeFile } from './observe/files.js';
-import { allNodes } from './select-nodes.js';
+import { allNodes, defineFault, expectedFinding, type Lab, labTempDir, type NodeSetup, readNodeFile, send, suspect } from './toolkit.js';
 
 const FAULT_ID = 'limit-counted-per-node';
 /** Identifies this fault's edit of the cluster file, so that `revert` can drop the edit. */
@@ -57,7 +50,7 @@ function withRateLimit(config: NodeSetup): NodeSetup {
  * the limit on every node and declares it. The proof exhausts the limit on one node and shows that a second node still serves the same
  * user.
  */
-export const limitCountedPerNode = defineBuiltInFault<Tokens>({
+export const limitCountedPerNode = defineFault<Tokens>({
   id: FAULT_ID,
   title: 'a client rate limit that is meant for the whole cluster is counted per node',
   worksOnRealNodes: false,

@@ -1,6 +1,4 @@
-import type { Lab } from '../lab.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
+import { defineFault, expectedFinding, type Lab, suspect, symptoms } from './toolkit.js';
 
 /** A column that a migration renames. */
 interface RenamedColumn {
@@ -23,7 +21,7 @@ function migratedColumn({ contract, spec }: Lab): RenamedColumn {
  * Fault: a migration that renames a column has not run on the shared database. The lab gives the column its old name. The proof shows that
  * the new name is missing from the table.
  */
-export const migrationBehind = defineBuiltInFault({
+export const migrationBehind = defineFault({
   id: 'migration-behind',
   title: 'the shared database lacks a column that this release reads',
   worksOnRealNodes: false,

@@ -1,9 +1,15 @@
 import { setTimeout } from 'node:timers/promises';
-import type { Lab } from '../lab.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { createHeldSessions, type HeldSessions, tryNodeLogin } from './mysql-sessions.js';
-import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
+import {
+  type BackgroundTask,
+  createHeldSessions,
+  defineFault,
+  expectedFinding,
+  type HeldSessions,
+  type Lab,
+  repeatInBackground,
+  suspect,
+  tryNodeLogin,
+} from './toolkit.js';
 
 interface FaultState {
   readonly sessions: HeldSessions;
@@ -41,7 +47,7 @@ async function occupyAllConnections({ open }: HeldSessions): Promise<void> {
  * Fault: another client holds every connection that the shared MySQL accepts. The lab lowers `max_connections` and keeps all slots
  * occupied. The proof shows that one more login gets "Too many connections".
  */
-export const mysqlConnectionLimit = defineBuiltInFault<FaultState>({
+export const mysqlConnectionLimit = defineFault<FaultState>({
   id: 'mysql-connection-limit',
   title: 'other clients hold every connection that the shared MySQL accepts',
   worksOnRealNodes: true,

@@ -1,9 +1,7 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { acceptsConnections } from './observe/tcp.js';
+import { acceptsConnections, defineFault, expectedFinding, suspect } from './toolkit.js';
 
 /** Fault: the shared MySQL stops while the nodes run. The proof shows that its port is closed and that every node is still running. */
-export const mysqlDown = defineBuiltInFault({
+export const mysqlDown = defineFault({
   id: 'mysql-down',
   title: 'the shared MySQL is down',
   worksOnRealNodes: true,

@@ -1,7 +1,4 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { sendsAnyData } from './observe/sends-any-data.js';
-import { acceptsConnections } from './observe/tcp.js';
+import { acceptsConnections, defineFault, expectedFinding, sendsAnyData, suspect } from './toolkit.js';
 
 const TIMEOUT_MS = 1000;
 
@@ -9,7 +6,7 @@ const TIMEOUT_MS = 1000;
  * Fault: the shared MySQL hangs, as on an unresponsive disk. The lab freezes its process. The proof shows that the port still accepts
  * connections but the server sends no greeting.
  */
-export const mysqlHangs = defineBuiltInFault({
+export const mysqlHangs = defineFault({
   id: 'mysql-hangs',
   title: 'the shared MySQL accepts connections and never responds',
   worksOnRealNodes: true,

@@ -1,7 +1,4 @@
-import type { Lab } from '../lab.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { createHeldSessions } from './mysql-sessions.js';
+import { createHeldSessions, defineFault, expectedFinding, type Lab, suspect, symptoms } from './toolkit.js';
 
 /** Sends an UPDATE that matches no row, with the nodes' account. Returns the error message, or undefined if it succeeds. */
 async function tryUpdate(lab: Lab): Promise<string | undefined> {
@@ -21,7 +18,7 @@ async function tryUpdate(lab: Lab): Promise<string | undefined> {
  * Fault: the primary's address leads to a read-only server, as after a failover. The lab sets `read_only`. The proof shows that the nodes'
  * account cannot run an UPDATE.
  */
-export const mysqlReadOnly = defineBuiltInFault({
+export const mysqlReadOnly = defineFault({
   id: 'mysql-read-only',
   title: 'the shared MySQL is read-only',
   worksOnRealNodes: true,

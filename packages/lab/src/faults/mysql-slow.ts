@@ -1,7 +1,4 @@
-import type { Lab } from '../lab.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { createHeldSessions } from './mysql-sessions.js';
+import { createHeldSessions, defineFault, expectedFinding, type Lab, suspect } from './toolkit.js';
 
 const SAMPLES = 3;
 /** On a healthy server, one account's login never takes this much longer than another's. */
@@ -32,7 +29,7 @@ async function measureExtraLoginMs(lab: Lab): Promise<number> {
  * Fault: every new MySQL connection is delayed, as when the server resolves client names through a slow DNS. The lab puts a sleep into
  * `init_connect`, which MySQL skips for root. The proof takes the median of 3 comparisons between the nodes' account and root.
  */
-export const mysqlSlow = defineBuiltInFault({
+export const mysqlSlow = defineFault({
   id: 'mysql-slow',
   title: 'the shared MySQL is slow to accept connections',
   worksOnRealNodes: true,

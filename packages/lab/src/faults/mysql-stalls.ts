@@ -1,7 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
+import { type BackgroundTask, defineFault, expectedFinding, repeatInBackground, suspect } from './toolkit.js';
 
 const PROOF_DURATION_MS = 5_000;
 const POLL_INTERVAL_MS = 50;
@@ -10,7 +8,7 @@ const POLL_INTERVAL_MS = 50;
  * Fault: the shared MySQL stalls repeatedly, as with a disk that is busy with backups or a starved host. The lab freezes and thaws its
  * process in a loop. The proof times `SELECT 1` for longer than one cycle, and expects both a fast and a stalled query.
  */
-export const mysqlStalls = defineBuiltInFault<BackgroundTask>({
+export const mysqlStalls = defineFault<BackgroundTask>({
   id: 'mysql-stalls',
   title: 'the shared MySQL stalls repeatedly',
   worksOnRealNodes: true,

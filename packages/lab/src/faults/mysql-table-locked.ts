@@ -1,8 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import type { Lab } from '../lab.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { createHeldSessions, type HeldSessions } from './mysql-sessions.js';
+import { createHeldSessions, defineFault, expectedFinding, type HeldSessions, type Lab, suspect } from './toolkit.js';
 
 const MAX_POLLS = 100;
 const POLL_INTERVAL_MS = 50;
@@ -20,7 +17,7 @@ const countBlockedMigrations = async ({ mysql }: Lab, table: string): Promise<nu
  * Fault: a migration waits for a transaction that was left open, and all readers of the table queue behind the migration. The lab opens one
  * session for the transaction and one for the migration. The proof finds the waiting migration in the process list.
  */
-export const mysqlTableLocked = defineBuiltInFault<HeldSessions>({
+export const mysqlTableLocked = defineFault<HeldSessions>({
   id: 'mysql-table-locked',
   title: 'a blocked migration blocks every reader of a table',
   worksOnRealNodes: true,

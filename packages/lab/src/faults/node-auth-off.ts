@@ -1,14 +1,20 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { countProviderCalls } from './lab-access.js';
-import { defaultLabProvider, sendUniqueChat, summarizeReply } from './observe/chat.js';
-import { onlyTargetNode } from './select-nodes.js';
+import {
+  countProviderCalls,
+  defaultLabProvider,
+  defineFault,
+  expectedFinding,
+  onlyTargetNode,
+  sendUniqueChat,
+  summarizeReply,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /**
  * Fault: one node has authentication disabled, which is AISBF's default. The lab restarts the node with that setting. The proof shows that
  * a chat without a token reaches the provider.
  */
-export const nodeAuthOff = defineBuiltInFault({
+export const nodeAuthOff = defineFault({
   id: 'node-auth-off',
   title: 'authentication is disabled on one node',
   worksOnRealNodes: true,

@@ -1,9 +1,13 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { addNodeProxy, removeNodeProxy } from './faulty-proxies.js';
-import { nodeUrls } from './lab-access.js';
-import { countStreamChunks } from './observe/stream.js';
-import { allNodesIfAtLeast } from './select-nodes.js';
+import {
+  addNodeProxy,
+  allNodesIfAtLeast,
+  countStreamChunks,
+  defineFault,
+  expectedFinding,
+  nodeUrls,
+  removeNodeProxy,
+  suspect,
+} from './toolkit.js';
 
 /** The proof requests several streams, because on a busy machine a single one may arrive in few chunks by chance. */
 const SAMPLE_STREAMS = 3;
@@ -12,7 +16,7 @@ const SAMPLE_STREAMS = 3;
  * Fault: a proxy in front of one node buffers streams until they are complete. The proof checks that streams through the proxy arrive in
  * fewer than half as many chunks as on the node's own port, which bypasses it.
  */
-export const nodeBuffersStreams = defineBuiltInFault({
+export const nodeBuffersStreams = defineFault({
   id: 'node-buffers-streams',
   title: 'a proxy in front of one node buffers streams until they are complete',
   worksOnRealNodes: true,

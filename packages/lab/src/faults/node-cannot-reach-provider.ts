@@ -1,13 +1,17 @@
-import type { Lab } from '../lab.js';
-import type { LabNode } from '../lab-parts.js';
-import { providerOf } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { splitNodeProviderTarget } from './define-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { providerEndpoint } from './lab-access.js';
-import { differsFromSomeNode } from './observe/differs-from-some-node.js';
-import { acceptsConnections } from './observe/tcp.js';
-import { clearProviderCooldown } from './provider-fault.js';
+import {
+  acceptsConnections,
+  clearProviderCooldown,
+  defineFault,
+  differsFromSomeNode,
+  expectedFinding,
+  type Lab,
+  type LabNode,
+  providerEndpoint,
+  providerOf,
+  splitNodeProviderTarget,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** Returns the TCP proxy that carries a node's outbound connections to a provider. */
 function proxyToProvider(lab: Lab, node: LabNode, provider: string) {
@@ -18,7 +22,7 @@ function proxyToProvider(lab: Lab, node: LabNode, provider: string) {
  * Fault: one node cannot connect to a healthy provider that the other nodes reach. The lab closes that node's proxy to the provider. The
  * proof connects to every node's proxy and to the provider itself.
  */
-export const nodeCannotReachProvider = defineBuiltInFault({
+export const nodeCannotReachProvider = defineFault({
   id: 'node-cannot-reach-provider',
   title: 'one node cannot reach one provider',
   worksOnRealNodes: true,

@@ -1,7 +1,13 @@
-import { type NodeTlsProxy, putBehindTls, removeTlsProxies } from './behind-tls.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { tryTlsHandshake } from './observe/certificate.js';
+import {
+  defineFault,
+  expectedFinding,
+  type NodeTlsProxy,
+  putBehindTls,
+  removeTlsProxies,
+  suspect,
+  symptoms,
+  tryTlsHandshake,
+} from './toolkit.js';
 
 const DAYS_SINCE_EXPIRY = 2;
 
@@ -9,7 +15,7 @@ const DAYS_SINCE_EXPIRY = 2;
  * Fault: one node's certificate expired 2 days ago, because its renewal did not run. The lab puts a TLS proxy in front of every node. The
  * proof shows that a client rejects this node's certificate as expired, and no other.
  */
-export const nodeCertificateExpired = defineBuiltInFault<readonly NodeTlsProxy[]>({
+export const nodeCertificateExpired = defineFault<readonly NodeTlsProxy[]>({
   id: 'node-certificate-expired',
   title: "a node's certificate has expired",
   worksOnRealNodes: true,

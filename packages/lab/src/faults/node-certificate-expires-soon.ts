@@ -1,7 +1,4 @@
-import { type NodeTlsProxy, putBehindTls, removeTlsProxies } from './behind-tls.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedWarning, suspect } from './expect.js';
-import { tryTlsHandshake } from './observe/certificate.js';
+import { defineFault, expectedWarning, type NodeTlsProxy, putBehindTls, removeTlsProxies, suspect, tryTlsHandshake } from './toolkit.js';
 
 const DAYS_LEFT = 5;
 const WEEK_MS = 7 * 86_400_000;
@@ -10,7 +7,7 @@ const WEEK_MS = 7 * 86_400_000;
  * Fault: one node's certificate expires within days, which affects no client yet. The lab puts a TLS proxy in front of every node. The
  * proof shows that all certificates are accepted and that only this one expires within a week.
  */
-export const nodeCertificateExpiresSoon = defineBuiltInFault<readonly NodeTlsProxy[]>({
+export const nodeCertificateExpiresSoon = defineFault<readonly NodeTlsProxy[]>({
   id: 'node-certificate-expires-soon',
   title: "a node's certificate expires within days",
   worksOnRealNodes: true,

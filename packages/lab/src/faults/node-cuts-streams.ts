@@ -1,15 +1,19 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { addNodeProxy, removeNodeProxy } from './faulty-proxies.js';
-import { nodeUrls } from './lab-access.js';
-import { isStreamComplete } from './observe/stream.js';
-import { allNodesIfAtLeast } from './select-nodes.js';
+import {
+  addNodeProxy,
+  allNodesIfAtLeast,
+  defineFault,
+  expectedFinding,
+  isStreamComplete,
+  nodeUrls,
+  removeNodeProxy,
+  suspect,
+} from './toolkit.js';
 
 /**
  * Fault: a proxy in front of one node truncates streams after a random number of bytes. The proof requests a stream through the proxy and
  * on the node's own port, which bypasses it.
  */
-export const nodeCutsStreams = defineBuiltInFault({
+export const nodeCutsStreams = defineFault({
   id: 'node-cuts-streams',
   title: 'a proxy in front of one node ends streams before they are complete',
   worksOnRealNodes: true,

@@ -1,12 +1,16 @@
 import { z } from 'zod';
-import type { Lab } from '../lab.js';
-import type { LabNode } from '../lab-parts.js';
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { splitNodeProviderTarget } from './define-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { labGlobalToken } from './lab-access.js';
-import { differsFromSomeNode } from './observe/differs-from-some-node.js';
+import {
+  defineFault,
+  differsFromSomeNode,
+  expectedFinding,
+  type Lab,
+  type LabNode,
+  labGlobalToken,
+  send,
+  splitNodeProviderTarget,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** A cooldown is the time for which nodes avoid a provider after it has failed. */
 const COOLDOWN_SECONDS = 3600;
@@ -29,7 +33,7 @@ async function fetchProviderHealth(lab: Lab, node: LabNode): Promise<Readonly<Re
  * keeps it until its deadline, even if the key is deleted or another node succeeds. The lab writes the key, lets only this node read it,
  * and deletes it. The proof shows that the key is gone and that this node, unlike the others, reports the provider as unavailable.
  */
-export const nodeDisabledProvider = defineBuiltInFault({
+export const nodeDisabledProvider = defineFault({
   id: 'node-disabled-provider',
   title: 'only one node keeps a provider disabled',
   worksOnRealNodes: true,

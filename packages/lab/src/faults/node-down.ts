@@ -1,13 +1,10 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { directEndpoint } from './lab-access.js';
-import { acceptsConnections } from './observe/tcp.js';
+import { acceptsConnections, defineFault, directEndpoint, expectedFinding, suspect, symptoms } from './toolkit.js';
 
 /**
  * Fault: a node is down. The lab kills its process and closes the TCP proxies (`wires`) through which clients and the balancer reach it.
  * The proof shows that the process has ended and that its ports refuse connections.
  */
-export const nodeDown = defineBuiltInFault({
+export const nodeDown = defineFault({
   id: 'node-down',
   title: 'a node does not run',
   worksOnRealNodes: true,

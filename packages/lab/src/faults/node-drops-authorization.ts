@@ -1,16 +1,22 @@
-import { tokenCheckPath } from '../ready.js';
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { addNodeProxy, removeNodeProxy } from './faulty-proxies.js';
-import { labGlobalToken, nodeUrls } from './lab-access.js';
-import { allNodesIfAtLeast } from './select-nodes.js';
+import {
+  addNodeProxy,
+  allNodesIfAtLeast,
+  defineFault,
+  expectedFinding,
+  labGlobalToken,
+  nodeUrls,
+  removeNodeProxy,
+  send,
+  suspect,
+  symptoms,
+  tokenCheckPath,
+} from './toolkit.js';
 
 /**
  * Fault: a proxy in front of one node strips the Authorization header. The proof shows that a valid token gets 401 through the proxy, but
  * not on the node's own port, which bypasses it.
  */
-export const nodeDropsAuthorization = defineBuiltInFault({
+export const nodeDropsAuthorization = defineFault({
   id: 'node-drops-authorization',
   title: 'a proxy in front of one node does not pass the Authorization header on',
   worksOnRealNodes: true,

@@ -1,14 +1,20 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { countProviderCalls } from './lab-access.js';
-import { defaultLabProvider, sendUniqueChat, summarizeReply } from './observe/chat.js';
-import { onlyTargetNode } from './select-nodes.js';
+import {
+  countProviderCalls,
+  defaultLabProvider,
+  defineFault,
+  expectedFinding,
+  onlyTargetNode,
+  sendUniqueChat,
+  summarizeReply,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /**
  * Fault: every chat on one node ends in an unhandled exception, while /health stays green. The lab restarts a fake node with this bug
  * switched on in its `quirks`. The proof shows that a chat gets 500 and never reaches the provider.
  */
-export const nodeErrors = defineBuiltInFault({
+export const nodeErrors = defineFault({
   id: 'node-errors',
   title: 'a node returns 500 to every chat, and 200 to health',
   worksOnRealNodes: false,

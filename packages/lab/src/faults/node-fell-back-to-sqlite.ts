@@ -1,15 +1,21 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { proveUsesSqlite } from './observe/on-sqlite.js';
-import { onlyTargetNode } from './select-nodes.js';
-import { cutMysql, restoreMysql, stopAndDeleteSqlite } from './sqlite-fallback.js';
+import {
+  cutMysql,
+  defineFault,
+  expectedFinding,
+  onlyTargetNode,
+  proveUsesSqlite,
+  restoreMysql,
+  stopAndDeleteSqlite,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /**
  * Fault: MySQL was unreachable while a node started, so the node uses a local SQLite file until its next restart, although it is
  * configured for MySQL. The lab blocks MySQL during a restart. The proof checks that the file exists and that the node sends nothing to
  * MySQL.
  */
-export const nodeFellBackToSqlite = defineBuiltInFault({
+export const nodeFellBackToSqlite = defineFault({
   id: 'node-fell-back-to-sqlite',
   title: 'MySQL was unreachable while a node started',
   worksOnRealNodes: true,

@@ -1,7 +1,4 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { nodeUrls } from './lab-access.js';
-import { replyWithin } from './observe/reply.js';
+import { defineFault, expectedFinding, nodeUrls, replyWithin, suspect, symptoms } from './toolkit.js';
 
 const RESET_EVERY_NTH = 3;
 const EXPECTED_RESETS = 2;
@@ -13,7 +10,7 @@ const TIMEOUT_MS = 2000;
  * through which clients and the balancer reach the node. The proof shows that exactly 2 of 6 connections through the clients' proxy fail,
  * while the node's own port responds.
  */
-export const nodeFlaps = defineBuiltInFault({
+export const nodeFlaps = defineFault({
   id: 'node-flaps',
   title: 'a node resets every third new connection',
   worksOnRealNodes: true,

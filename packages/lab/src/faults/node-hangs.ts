@@ -1,8 +1,4 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { directEndpoint } from './lab-access.js';
-import { replyWithin } from './observe/reply.js';
-import { acceptsConnections } from './observe/tcp.js';
+import { acceptsConnections, defineFault, directEndpoint, expectedFinding, replyWithin, suspect, symptoms } from './toolkit.js';
 
 const TIMEOUT_MS = 1000;
 /** After it is thawed, a node first works through the requests that queued up. The revert waits this long for it. */
@@ -14,7 +10,7 @@ const rootUrl = ({ host, port }: { readonly host: string; readonly port: number 
  * Fault: a node hangs. The lab freezes its process, so the kernel still accepts connections for it. The proof shows that the node's own
  * port is open and that `GET /` times out.
  */
-export const nodeHangs = defineBuiltInFault({
+export const nodeHangs = defineFault({
   id: 'node-hangs',
   title: 'a node accepts connections and never responds',
   worksOnRealNodes: true,

@@ -1,14 +1,10 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { requestWithUserToken } from './observe/chat.js';
-import { watchMysql } from './observe/mysql-log.js';
-import { onlyTargetNode } from './select-nodes.js';
+import { defineFault, expectedFinding, onlyTargetNode, requestWithUserToken, suspect, symptoms, watchMysql } from './toolkit.js';
 
 /**
  * Fault: a node caches token lookups forever, as a patch to relieve the database might. The lab restarts a fake node with this bug switched
  * on in its `quirks`. The proof sends the same user token twice and shows that the second request causes no MySQL statement.
  */
-export const nodeKeepsTokens = defineBuiltInFault({
+export const nodeKeepsTokens = defineFault({
   id: 'node-keeps-tokens',
   title: 'a node does not look a token up again once it has found it',
   worksOnRealNodes: false,

@@ -1,11 +1,15 @@
-import { logInToDashboard } from '../dashboard.js';
-import type { Lab } from '../lab.js';
-import { send } from '../send.js';
-import type { SpecIdentity } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { watchMysql } from './observe/mysql-log.js';
-import { onlyTargetNode } from './select-nodes.js';
+import {
+  defineFault,
+  expectedFinding,
+  type Lab,
+  logInToDashboard,
+  onlyTargetNode,
+  type SpecIdentity,
+  send,
+  suspect,
+  symptoms,
+  watchMysql,
+} from './toolkit.js';
 
 /** Returns the dedicated test user. */
 function findTestUser(lab: Lab): SpecIdentity {
@@ -19,7 +23,7 @@ function findTestUser(lab: Lab): SpecIdentity {
  * its `quirks`. The proof reloads the test user's configuration and lists that user's rotations (weighted groups of providers). It shows
  * that the node did not query MySQL for the rotations.
  */
-export const nodeKeepsUserConfig = defineBuiltInFault({
+export const nodeKeepsUserConfig = defineFault({
   id: 'node-keeps-user-config',
   title: "a node never reloads a user's configuration",
   worksOnRealNodes: false,

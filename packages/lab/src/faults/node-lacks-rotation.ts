@@ -1,9 +1,14 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { sendUniqueChat, summarizeReply } from './observe/chat.js';
-import { readNodeFile } from './observe/files.js';
-import { onlyTargetNode } from './select-nodes.js';
-import { withoutKey } from './setup-edits.js';
+import {
+  defineFault,
+  expectedFinding,
+  onlyTargetNode,
+  readNodeFile,
+  sendUniqueChat,
+  summarizeReply,
+  suspect,
+  symptoms,
+  withoutKey,
+} from './toolkit.js';
 
 /** Applications call this rotation (a weighted group of providers) by name. */
 const ROTATION = 'support-private-rotation';
@@ -12,7 +17,7 @@ const ROTATION = 'support-private-rotation';
  * Fault: one node lacks a rotation, as when the dashboard saved it only on the others. The lab restarts the node without it. The proof
  * reads the node's rotations.json and shows that a chat over the rotation gets "not found".
  */
-export const nodeLacksRotation = defineBuiltInFault({
+export const nodeLacksRotation = defineFault({
   id: 'node-lacks-rotation',
   title: "a node's rotations.json lacks a rotation the others have",
   worksOnRealNodes: true,

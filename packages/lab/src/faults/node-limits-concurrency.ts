@@ -1,9 +1,14 @@
-import { startConcurrencyLimitProxy } from '../net/busy-front.js';
-import type { ListeningServer } from '../net/http-server.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { directEndpoint, onLabStop } from './lab-access.js';
-import { replyWithin } from './observe/reply.js';
+import {
+  defineFault,
+  directEndpoint,
+  expectedFinding,
+  type ListeningServer,
+  onLabStop,
+  replyWithin,
+  startConcurrencyLimitProxy,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 const TIMEOUT_MS = 5000;
 /** The checker sends 4 concurrent requests, so it would not notice a higher limit. */
@@ -14,7 +19,7 @@ const BURST_REQUESTS = 24;
  * Fault: a node serves only a few concurrent requests and returns 503 beyond that. The lab puts a limiting proxy in front of the node. The
  * proof shows that some requests of a burst are rejected while a single request succeeds.
  */
-export const nodeLimitsConcurrency = defineBuiltInFault<ListeningServer>({
+export const nodeLimitsConcurrency = defineFault<ListeningServer>({
   id: 'node-limits-concurrency',
   title: 'a node returns 503 beyond a few requests at once',
   worksOnRealNodes: true,

@@ -1,10 +1,14 @@
-import { MAX_BODY_BYTES } from '../files/cluster-document.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { addNodeProxy, removeNodeProxy } from './faulty-proxies.js';
-import { nodeUrls } from './lab-access.js';
-import { statusOfLargeRequest } from './observe/large-request.js';
-import { allNodesIfAtLeast } from './select-nodes.js';
+import {
+  addNodeProxy,
+  allNodesIfAtLeast,
+  defineFault,
+  expectedFinding,
+  MAX_BODY_BYTES,
+  nodeUrls,
+  removeNodeProxy,
+  statusOfLargeRequest,
+  suspect,
+} from './toolkit.js';
 
 /** The proof's payload stays this far below the declared limit, which leaves room for the rest of the request body. */
 const MARGIN_BYTES = 1000;
@@ -13,7 +17,7 @@ const MARGIN_BYTES = 1000;
  * Fault: a proxy in front of one node still has a low body size limit, which was raised on the others. The proof sends a request just
  * below the limit that the cluster file declares, and expects 413 from the proxy but not on the node's own port.
  */
-export const nodeLimitsRequestSize = defineBuiltInFault({
+export const nodeLimitsRequestSize = defineFault({
   id: 'node-limits-request-size',
   title: 'a proxy in front of one node refuses large requests that the other nodes accept',
   worksOnRealNodes: true,

@@ -1,7 +1,4 @@
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { nodeUrls } from './lab-access.js';
+import { defineFault, expectedFinding, nodeUrls, send, suspect, symptoms } from './toolkit.js';
 
 const TIMEOUT_MS = 2000;
 
@@ -17,7 +14,7 @@ async function requestLongResponse(url: string, token: string, bytes: number): P
  * clients and the balancer reach the node. The proof shows that a long response arrives on the node's own port but not through the clients'
  * proxy. A short response still passes the proxy.
  */
-export const nodeLosesLongResponses = defineBuiltInFault({
+export const nodeLosesLongResponses = defineFault({
   id: 'node-loses-long-responses',
   title: 'long responses of a node never arrive',
   worksOnRealNodes: true,

@@ -1,14 +1,20 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { sendUniqueChat, summarizeReply } from './observe/chat.js';
-import { responseKeysWrittenByHost, watchRedis } from './observe/redis-monitor.js';
-import { onlyTargetNode } from './select-nodes.js';
+import {
+  defineFault,
+  expectedFinding,
+  onlyTargetNode,
+  responseKeysWrittenByHost,
+  sendUniqueChat,
+  summarizeReply,
+  suspect,
+  symptoms,
+  watchRedis,
+} from './toolkit.js';
 
 /**
  * Fault: one node caches responses in its own memory, by configuration or because Redis was unreachable when it started. The lab restarts
  * the node with that setting. The proof shows that a chat succeeds without the node writing a response to Redis.
  */
-export const nodeMemoryCache = defineBuiltInFault({
+export const nodeMemoryCache = defineFault({
   id: 'node-memory-cache',
   title: "a node's response cache is in its own memory",
   worksOnRealNodes: true,

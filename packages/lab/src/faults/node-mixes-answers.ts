@@ -1,12 +1,16 @@
 import { randomUUID } from 'node:crypto';
-import type { Lab } from '../lab.js';
-import type { LabNode } from '../lab-parts.js';
-import { send } from '../send.js';
-import type { SpecProvider } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { labGlobalToken } from './lab-access.js';
-import { onlyTargetNode } from './select-nodes.js';
+import {
+  defineFault,
+  expectedFinding,
+  type Lab,
+  type LabNode,
+  labGlobalToken,
+  onlyTargetNode,
+  type SpecProvider,
+  send,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** The proof sends at most this many pairs of chats before it concludes that responses are not swapped. */
 const MAX_ATTEMPTS = 8;
@@ -32,7 +36,7 @@ async function fetchResponderName(lab: Lab, node: LabNode, { id, model }: SpecPr
  * Fault: a node swaps the responses of concurrent requests, as if it kept the caller in a shared variable. The lab restarts a fake node
  * with this bug switched on in its `quirks`. The proof calls 2 providers concurrently and expects each caller to get the other's response.
  */
-export const nodeMixesAnswers = defineBuiltInFault({
+export const nodeMixesAnswers = defineFault({
   id: 'node-mixes-answers',
   title: 'a node returns responses to the wrong client under concurrent requests',
   worksOnRealNodes: false,

@@ -1,8 +1,4 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedWarning, suspect } from './expect.js';
-import { nodeUrls } from './lab-access.js';
-import { statusOfLargeRequest } from './observe/large-request.js';
-import { allNodesIfAtLeast } from './select-nodes.js';
+import { allNodesIfAtLeast, defineFault, expectedWarning, nodeUrls, statusOfLargeRequest, suspect } from './toolkit.js';
 
 /** This many bytes take more than 1 s through a throttled proxy, and a few milliseconds otherwise. */
 const PAYLOAD_BYTES = 30_000;
@@ -14,7 +10,7 @@ const MIN_EXTRA_MS = 500;
  * through which clients and the balancer reach the node. The proof times a large request through the clients' proxy and on the node's own
  * port.
  */
-export const nodeNarrowLink = defineBuiltInFault({
+export const nodeNarrowLink = defineFault({
   id: 'node-narrow-link',
   title: 'a node sends only a few thousand bytes a second',
   worksOnRealNodes: true,

@@ -1,12 +1,16 @@
 import { randomBytes } from 'node:crypto';
-import { sqlStringLiteral } from '../files/seed-sql.js';
-import type { SecondMysql } from '../lab-parts.js';
-import type { Mariadb } from '../stores/mariadb.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { requestWithUserToken } from './observe/chat.js';
-import { watchMysql } from './observe/mysql-log.js';
-import { onlyTargetNode } from './select-nodes.js';
+import {
+  defineFault,
+  expectedFinding,
+  type Mariadb,
+  onlyTargetNode,
+  requestWithUserToken,
+  type SecondMysql,
+  sqlStringLiteral,
+  suspect,
+  symptoms,
+  watchMysql,
+} from './toolkit.js';
 
 const CATCH_UP_SECONDS = 20;
 
@@ -33,7 +37,7 @@ async function startReplication(replica: Mariadb, primary: Mariadb): Promise<voi
  * Fault: one node missed a failover and still uses a server that is now a lagging, read-only replica. The lab starts a real replica and
  * restarts the node on it. The proof finds the node in the replica's query log, and checks that replication runs with a delay.
  */
-export const nodeOnLaggingReplica = defineBuiltInFault<SecondMysql>({
+export const nodeOnLaggingReplica = defineFault<SecondMysql>({
   id: 'node-on-lagging-replica',
   title: 'a node uses a read-only replica that lags behind',
   worksOnRealNodes: true,

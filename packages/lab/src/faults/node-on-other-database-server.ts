@@ -1,18 +1,22 @@
-import { productionSeed } from '../files/seed-sql.js';
-import type { SecondMysql } from '../lab-parts.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { requestWithUserToken } from './observe/chat.js';
-import { mysqlAccountsUsedBy } from './observe/database.js';
-import { watchMysql } from './observe/mysql-log.js';
-import { onlyTargetNode } from './select-nodes.js';
+import {
+  defineFault,
+  expectedFinding,
+  mysqlAccountsUsedBy,
+  onlyTargetNode,
+  productionSeed,
+  requestWithUserToken,
+  type SecondMysql,
+  suspect,
+  symptoms,
+  watchMysql,
+} from './toolkit.js';
 
 /**
  * Fault: one node uses a clone of the database on another server. Schema name, users and tokens are equal, so the fault shows only when
  * data changes. The lab seeds a second server and restarts the node on it. The proof finds the node in the clone's query log and not in the
  * log of the shared server, which the cluster file declares.
  */
-export const nodeOnOtherDatabaseServer = defineBuiltInFault<SecondMysql>({
+export const nodeOnOtherDatabaseServer = defineFault<SecondMysql>({
   id: 'node-on-other-database-server',
   title: 'a node uses a clone of the database on another server',
   worksOnRealNodes: true,

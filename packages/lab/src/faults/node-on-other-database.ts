@@ -1,9 +1,14 @@
 import { randomBytes } from 'node:crypto';
-import { schemaSeed, sqlStringLiteral } from '../files/seed-sql.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { mysqlAccountsUsedBy } from './observe/database.js';
-import { onlyTargetNode } from './select-nodes.js';
+import {
+  defineFault,
+  expectedFinding,
+  mysqlAccountsUsedBy,
+  onlyTargetNode,
+  schemaSeed,
+  sqlStringLiteral,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 interface OtherSchema {
   readonly schema: string;
@@ -15,7 +20,7 @@ interface OtherSchema {
  * Fault: one node uses another schema on the same MySQL server. The lab creates the schema and an account that can see no other schema,
  * because a node that sees 2 AISBF schemas falls back to SQLite. The proof shows in MySQL's query log that the node uses only that account.
  */
-export const nodeOnOtherDatabase = defineBuiltInFault<OtherSchema>({
+export const nodeOnOtherDatabase = defineFault<OtherSchema>({
   id: 'node-on-other-database',
   title: 'a node uses another database of the same server',
   worksOnRealNodes: true,

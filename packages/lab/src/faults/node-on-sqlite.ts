@@ -1,13 +1,10 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { deleteSqliteFile, proveUsesSqlite } from './observe/on-sqlite.js';
-import { onlyTargetNode } from './select-nodes.js';
+import { defineFault, deleteSqliteFile, expectedFinding, onlyTargetNode, proveUsesSqlite, suspect, symptoms } from './toolkit.js';
 
 /**
  * Fault: one node is configured to use a local SQLite file instead of the shared MySQL. The lab restarts it with that setting. The proof
  * checks that the file exists and that the node sends nothing to MySQL.
  */
-export const nodeOnSqlite = defineBuiltInFault({
+export const nodeOnSqlite = defineFault({
   id: 'node-on-sqlite',
   title: "a node's database is a local file",
   worksOnRealNodes: true,

@@ -1,9 +1,14 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { deleteRedisKeys } from './delete-redis-keys.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { formatKeyList, keysWrittenBy } from './observe/response-keys.js';
-import { onlyTargetNode } from './select-nodes.js';
-import { withResponsePrefix } from './setup-edits.js';
+import {
+  defineFault,
+  deleteRedisKeys,
+  expectedFinding,
+  formatKeyList,
+  keysWrittenBy,
+  onlyTargetNode,
+  suspect,
+  symptoms,
+  withResponsePrefix,
+} from './toolkit.js';
 
 const OTHER_PREFIX = 'aisbf:blue:response:';
 
@@ -11,7 +16,7 @@ const OTHER_PREFIX = 'aisbf:blue:response:';
  * Fault: one node's response cache uses a different key prefix than the others. The lab restarts the node with that prefix. The proof
  * watches which Redis keys the node writes for a chat.
  */
-export const nodeOtherPrefix = defineBuiltInFault({
+export const nodeOtherPrefix = defineFault({
   id: 'node-other-prefix',
   title: "a node's response-cache prefix differs",
   worksOnRealNodes: true,

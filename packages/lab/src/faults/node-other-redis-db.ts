@@ -1,7 +1,4 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { sendUniqueChat } from './observe/chat.js';
-import { onlyTargetNode } from './select-nodes.js';
+import { defineFault, expectedFinding, onlyTargetNode, sendUniqueChat, suspect, symptoms } from './toolkit.js';
 
 const OTHER_DB = 1;
 
@@ -9,7 +6,7 @@ const OTHER_DB = 1;
  * Fault: one node keeps its caches in another database number of the shared Redis, under the same keys. The lab restarts the node with
  * that setting. The proof sends a chat and finds its response in that database.
  */
-export const nodeOtherRedisDb = defineBuiltInFault({
+export const nodeOtherRedisDb = defineFault({
   id: 'node-other-redis-db',
   title: "a node's caches are in another database of the shared Redis",
   worksOnRealNodes: true,

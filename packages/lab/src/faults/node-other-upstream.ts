@@ -1,10 +1,16 @@
-import type { Lab } from '../lab.js';
-import type { SpecProvider } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { countProviderCalls } from './lab-access.js';
-import { defaultLabProvider, sendUniqueChat, summarizeReply } from './observe/chat.js';
-import { onlyTargetNode } from './select-nodes.js';
+import {
+  countProviderCalls,
+  defaultLabProvider,
+  defineFault,
+  expectedFinding,
+  type Lab,
+  onlyTargetNode,
+  type SpecProvider,
+  sendUniqueChat,
+  summarizeReply,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** Returns a second provider of the same type as the lab's default provider, so that it speaks the same protocol. */
 function findSubstituteProvider(lab: Lab): SpecProvider {
@@ -19,7 +25,7 @@ function findSubstituteProvider(lab: Lab): SpecProvider {
  * Fault: one node's providers.json points a provider at another endpoint. The lab restarts the node with a second provider's endpoint in
  * its place. The proof sends a chat and counts which of the two received it.
  */
-export const nodeOtherUpstream = defineBuiltInFault({
+export const nodeOtherUpstream = defineFault({
   id: 'node-other-upstream',
   title: 'a node calls another endpoint for a provider of the same id',
   worksOnRealNodes: true,

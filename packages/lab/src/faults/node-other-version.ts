@@ -1,16 +1,21 @@
-import { DEFAULT_RELEASE, releaseBefore } from 'fake-aisbf/releases';
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { labGlobalToken } from './lab-access.js';
-import { differsFromSomeNode } from './observe/differs-from-some-node.js';
-import { onlyTargetNode } from './select-nodes.js';
+import {
+  DEFAULT_RELEASE,
+  defineFault,
+  differsFromSomeNode,
+  expectedFinding,
+  labGlobalToken,
+  onlyTargetNode,
+  releaseBefore,
+  send,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** The previous release, which works with the same tables and files. */
 const PREVIOUS_RELEASE = releaseBefore(DEFAULT_RELEASE);
 
 /** Fault: an upgrade skipped one node. The lab restarts it on the previous release. The proof compares `/version` of all nodes. */
-export const nodeOtherVersion = defineBuiltInFault({
+export const nodeOtherVersion = defineFault({
   id: 'node-other-version',
   title: 'a node runs another version',
   worksOnRealNodes: true,

@@ -1,10 +1,15 @@
-import type { RotationJson } from '../files/node-files.js';
-import type { Lab } from '../lab.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { countProviderCalls } from './lab-access.js';
-import { sendUniqueChat, summarizeReply } from './observe/chat.js';
-import { onlyTargetNode } from './select-nodes.js';
+import {
+  countProviderCalls,
+  defineFault,
+  expectedFinding,
+  type Lab,
+  onlyTargetNode,
+  type RotationJson,
+  sendUniqueChat,
+  summarizeReply,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** Applications call this rotation (a weighted group of providers) by name. */
 const ROTATION = 'support-private-rotation';
@@ -32,7 +37,7 @@ function preferredProvider(lab: Lab): string {
  * Fault: one node has different weights for a rotation, so it prefers another provider. The lab restarts it with the weights reversed. The
  * proof shows that a chat over the rotation succeeds without calling the usual first choice.
  */
-export const nodeOtherWeights = defineBuiltInFault({
+export const nodeOtherWeights = defineFault({
   id: 'node-other-weights',
   title: "a node has other weights for a rotation's members",
   worksOnRealNodes: true,

@@ -1,9 +1,14 @@
 import { createHash, randomBytes } from 'node:crypto';
-import type { LabNode } from '../lab-parts.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { readNodeFile } from './observe/files.js';
-import { allNodesIfAtLeast, onlyTargetNode } from './select-nodes.js';
+import {
+  allNodesIfAtLeast,
+  defineFault,
+  expectedFinding,
+  type LabNode,
+  onlyTargetNode,
+  readNodeFile,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** Returns a short hash of the node's session secret, so that secrets can be compared without printing them. */
 async function secretDigest(node: LabNode): Promise<string> {
@@ -17,7 +22,7 @@ async function secretDigest(node: LabNode): Promise<string> {
  * Fault: one node generated its own session secret at its first start, as nodes do unless one is deployed. The lab restarts it with a
  * random secret. The proof shows that its secret differs while other nodes share theirs.
  */
-export const nodeOwnSessionSecret = defineBuiltInFault<string>({
+export const nodeOwnSessionSecret = defineFault<string>({
   id: 'node-own-session-secret',
   title: 'a node signs dashboard sessions with a secret of its own',
   worksOnRealNodes: true,

@@ -1,10 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedWarning, suspect } from './expect.js';
-import { addNodeProxy, removeNodeProxy } from './faulty-proxies.js';
-import { nodeUrls } from './lab-access.js';
-import { measureRootLatencyMs } from './observe/reply.js';
-import { allNodesIfAtLeast } from './select-nodes.js';
+import {
+  addNodeProxy,
+  allNodesIfAtLeast,
+  defineFault,
+  expectedWarning,
+  measureRootLatencyMs,
+  nodeUrls,
+  removeNodeProxy,
+  suspect,
+} from './toolkit.js';
 
 const PAUSE_PERIOD_MS = 5000;
 const POLL_INTERVAL_MS = 100;
@@ -13,7 +17,7 @@ const POLL_INTERVAL_MS = 100;
  * Fault: a node pauses periodically, as in a container that is starved of CPU. A proxy in front of it holds requests during each pause.
  * The proof times `GET /` for one whole period and expects both a fast and a slow response, using the node's own port as the baseline.
  */
-export const nodePauses = defineBuiltInFault({
+export const nodePauses = defineFault({
   id: 'node-pauses',
   title: 'a node pauses briefly every five seconds',
   worksOnRealNodes: true,

@@ -1,10 +1,14 @@
-import type { NodeSetup } from '../files/node-files.js';
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { differsFromSomeNode } from './observe/differs-from-some-node.js';
-import { readNodeFile } from './observe/files.js';
-import { onlyTargetNode } from './select-nodes.js';
+import {
+  defineFault,
+  differsFromSomeNode,
+  expectedFinding,
+  type NodeSetup,
+  onlyTargetNode,
+  readNodeFile,
+  send,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** The limit is so low that a handful of requests from one client exceeds it. */
 const REQUESTS_PER_MINUTE = 3;
@@ -19,7 +23,7 @@ function withRateLimit(config: NodeSetup): NodeSetup {
  * Fault: one node rate-limits its clients and the others do not. The lab restarts it with a limit. The proof finds the limit in this node's
  * aisbf.json, sends more requests than the limit allows, and expects 429 for the last one.
  */
-export const nodeRateLimits = defineBuiltInFault({
+export const nodeRateLimits = defineFault({
   id: 'node-rate-limits',
   title: 'a node rate-limits its clients and the others do not',
   worksOnRealNodes: true,

@@ -1,9 +1,14 @@
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { addNodeProxy, removeNodeProxy } from './faulty-proxies.js';
-import { nodeUrls } from './lab-access.js';
-import { allNodesIfAtLeast } from './select-nodes.js';
+import {
+  addNodeProxy,
+  allNodesIfAtLeast,
+  defineFault,
+  expectedFinding,
+  nodeUrls,
+  removeNodeProxy,
+  send,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 const METHOD = 'POST';
 
@@ -11,7 +16,7 @@ const METHOD = 'POST';
  * Fault: a proxy in front of one node rejects POST requests, as in a maintenance mode. The proof shows that a POST gets 503 through the
  * proxy but not on the node's own port, and that GET still works.
  */
-export const nodeRejectsPosts = defineBuiltInFault({
+export const nodeRejectsPosts = defineFault({
   id: 'node-rejects-posts',
   title: 'a proxy in front of one node rejects every POST request',
   worksOnRealNodes: true,

@@ -1,15 +1,19 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedWarning, suspect } from './expect.js';
-import { addNodeProxy, removeNodeProxy } from './faulty-proxies.js';
-import { nodeUrls } from './lab-access.js';
-import { measureRootLatencyMs } from './observe/reply.js';
-import { allNodesIfAtLeast } from './select-nodes.js';
+import {
+  addNodeProxy,
+  allNodesIfAtLeast,
+  defineFault,
+  expectedWarning,
+  measureRootLatencyMs,
+  nodeUrls,
+  removeNodeProxy,
+  suspect,
+} from './toolkit.js';
 
 /**
  * Fault: one node is slower than the others, but within the latency limits of the routes. A proxy in front of it delays every request. The
  * proof times `GET /` through the proxy and on the node's own port. To allow for noise, it requires a difference of only half the delay.
  */
-export const nodeRespondsLate = defineBuiltInFault({
+export const nodeRespondsLate = defineFault({
   id: 'node-responds-late',
   title: 'a node responds much later than the others, within all limits',
   worksOnRealNodes: true,

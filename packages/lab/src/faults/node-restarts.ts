@@ -1,8 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { LabNode } from '../lab-parts.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { acceptsConnections } from './observe/tcp.js';
+import { acceptsConnections, defineFault, expectedFinding, type LabNode, suspect, symptoms } from './toolkit.js';
 
 const POLL_INTERVAL_MS = 100;
 
@@ -30,7 +27,7 @@ async function runRestartLoop(node: LabNode, upMs: number, downMs: number, signa
  * Fault: a node is in a restart loop. The lab simulates it by closing the node's TCP proxies; the process keeps running. The proof polls
  * the clients' port for up to 2 cycles and expects it to change between open and closed.
  */
-export const nodeRestarts = defineBuiltInFault<RestartLoop>({
+export const nodeRestarts = defineFault<RestartLoop>({
   id: 'node-restarts',
   title: 'a node restarts repeatedly',
   worksOnRealNodes: true,

@@ -1,13 +1,10 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedWarning, suspect, symptoms } from './expect.js';
-import { keysWrittenBy } from './observe/response-keys.js';
-import { allNodesIfAtLeast, onlyTargetNode } from './select-nodes.js';
+import { allNodesIfAtLeast, defineFault, expectedWarning, keysWrittenBy, onlyTargetNode, suspect, symptoms } from './toolkit.js';
 
 /**
  * Fault: one node's cached responses expire much sooner than the others'. The lab restarts it with a shorter TTL. The proof reads the TTL
  * of a new entry from Redis.
  */
-export const nodeShortTtl = defineBuiltInFault({
+export const nodeShortTtl = defineFault({
   id: 'node-short-ttl',
   title: "a node's cached responses expire too soon",
   worksOnRealNodes: true,

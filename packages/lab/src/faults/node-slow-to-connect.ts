@@ -1,16 +1,20 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { addNodeProxy, removeNodeProxy } from './faulty-proxies.js';
-import { nodeUrls } from './lab-access.js';
-import { measureRootLatencyMs } from './observe/reply.js';
-import { allNodesIfAtLeast } from './select-nodes.js';
+import {
+  addNodeProxy,
+  allNodesIfAtLeast,
+  defineFault,
+  expectedFinding,
+  measureRootLatencyMs,
+  nodeUrls,
+  removeNodeProxy,
+  suspect,
+} from './toolkit.js';
 
 /**
  * Fault: the first response on each connection is late, as when a server resolves its clients' names. A proxy in front of the node adds the
  * delay. The proof times `GET /` through the proxy and on the node's own port. To allow for noise, it requires a difference of only half
  * the delay.
  */
-export const nodeSlowToConnect = defineBuiltInFault({
+export const nodeSlowToConnect = defineFault({
   id: 'node-slow-to-connect',
   title: 'a node delays the first request on each new connection',
   worksOnRealNodes: true,

@@ -1,8 +1,4 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { nodeUrls } from './lab-access.js';
-import { replyWithin } from './observe/reply.js';
-import { delayAboveLatencyLimitMs } from './slowness.js';
+import { defineFault, delayAboveLatencyLimitMs, expectedFinding, nodeUrls, replyWithin, suspect } from './toolkit.js';
 
 /** A request through the delaying proxy must take this much longer than a direct one. Comparing the two cancels out a busy machine. */
 const MIN_EXTRA_LATENCY_MS = 1500;
@@ -19,7 +15,7 @@ async function timeRootRequest(url: string): Promise<number | undefined> {
  * Fault: one node exceeds the latency limits of the routes. The lab adds a delay to the TCP proxies through which clients and the balancer
  * reach the node. The proof times `GET /` through the clients' proxy and on the node's own port.
  */
-export const nodeSlow = defineBuiltInFault({
+export const nodeSlow = defineFault({
   id: 'node-slow',
   title: 'a node exceeds the latency limits of the routes',
   worksOnRealNodes: true,

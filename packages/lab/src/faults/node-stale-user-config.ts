@@ -1,11 +1,16 @@
 import { randomUUID } from 'node:crypto';
-import type { Lab } from '../lab.js';
-import type { LabNode } from '../lab-parts.js';
-import { send } from '../send.js';
-import type { LabSpec, SpecIdentity } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { allNodes } from './select-nodes.js';
+import {
+  allNodes,
+  defineFault,
+  expectedFinding,
+  type Lab,
+  type LabNode,
+  type LabSpec,
+  type SpecIdentity,
+  send,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** A row of `user_providers`, saved so that it can be inserted again. */
 interface ProviderRow {
@@ -54,7 +59,7 @@ async function primeUserCache(lab: Lab, node: LabNode, { user, provider }: Provi
  * lets only the target node serve the user, and inserts the row again. The proof shows that MySQL has the provider and the node does not
  * list it.
  */
-export const nodeStaleUserConfig = defineBuiltInFault<ProviderRow>({
+export const nodeStaleUserConfig = defineFault<ProviderRow>({
   id: 'node-stale-user-config',
   title: "a node keeps a user's old configuration after a change in MySQL",
   worksOnRealNodes: true,

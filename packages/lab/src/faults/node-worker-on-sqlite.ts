@@ -1,8 +1,4 @@
-import type { NodeWorker } from '../lab-parts.js';
-import { send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { directEndpoint } from './lab-access.js';
+import { defineFault, directEndpoint, expectedFinding, type NodeWorker, send, suspect, symptoms } from './toolkit.js';
 
 /** The proof opens this many connections, so the second worker gets at least 3 of them. */
 const PROOF_CONNECTIONS = 24;
@@ -11,7 +7,7 @@ const PROOF_CONNECTIONS = 24;
  * Fault: one of a node's worker processes uses a local SQLite file. The lab starts a second worker on SQLite and diverts some of the node's
  * connections to it. That worker knows no users, so the proof expects a user's token to be rejected on some connections but not on all.
  */
-export const nodeWorkerOnSqlite = defineBuiltInFault<NodeWorker>({
+export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
   id: 'node-worker-on-sqlite',
   title: "one of a node's workers serves from a local file",
   worksOnRealNodes: true,

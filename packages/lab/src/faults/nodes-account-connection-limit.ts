@@ -1,8 +1,13 @@
-import { sqlStringLiteral } from '../files/seed-sql.js';
-import type { Lab } from '../lab.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { createHeldSessions, type HeldSessions, tryNodeLogin } from './mysql-sessions.js';
+import {
+  createHeldSessions,
+  defineFault,
+  expectedFinding,
+  type HeldSessions,
+  type Lab,
+  sqlStringLiteral,
+  suspect,
+  tryNodeLogin,
+} from './toolkit.js';
 
 /** Sets the connection limit of the nodes' account. 0 removes the limit. */
 async function limitAccount({ mysql, spec }: Lab, connections: number): Promise<void> {
@@ -14,7 +19,7 @@ async function limitAccount({ mysql, spec }: Lab, connections: number): Promise<
  * Fault: the nodes' MySQL account has a connection limit, and another client of that account uses it up. The lab sets the limit and holds
  * that many sessions. The proof shows that one more login is refused.
  */
-export const nodesAccountConnectionLimit = defineBuiltInFault<HeldSessions>({
+export const nodesAccountConnectionLimit = defineFault<HeldSessions>({
   id: 'nodes-account-connection-limit',
   title: "the nodes' account has reached its own connection limit",
   worksOnRealNodes: true,

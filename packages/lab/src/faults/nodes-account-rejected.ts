@@ -1,8 +1,4 @@
-import { sqlStringLiteral } from '../files/seed-sql.js';
-import type { Lab } from '../lab.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { tryNodeLogin } from './mysql-sessions.js';
+import { defineFault, expectedFinding, type Lab, sqlStringLiteral, suspect, tryNodeLogin } from './toolkit.js';
 
 /** Changes the password of the nodes' account and kills its sessions, because open connections would keep working. */
 async function changePassword({ mysql, spec }: Lab, password: string): Promise<void> {
@@ -17,7 +13,7 @@ async function changePassword({ mysql, spec }: Lab, password: string): Promise<v
  * Fault: the password of the nodes' account was changed in MySQL but not in their configuration. The proof shows that a login with the
  * configured password gets "Access denied".
  */
-export const nodesAccountRejected = defineBuiltInFault({
+export const nodesAccountRejected = defineFault({
   id: 'nodes-account-rejected',
   title: "MySQL rejects the nodes' account since its password was changed",
   worksOnRealNodes: true,

@@ -1,16 +1,22 @@
 /** The outages of a drill. Unlike `provider-down` and its kin, they leave the nodes' routes as they are. */
 import { uniq } from 'es-toolkit';
-import type { Behaviour } from 'fake-aisbf/upstreams';
-import { type Reply, send } from '../send.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import type { Fault } from './define-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { providerEndpoint, restoreProvider, setProviderBehaviour } from './lab-access.js';
+import {
+  type Behaviour,
+  defineFault,
+  expectedFinding,
+  type Fault,
+  providerEndpoint,
+  type Reply,
+  restoreProvider,
+  send,
+  setProviderBehaviour,
+  suspect,
+} from './toolkit.js';
 
 const HANG_PROOF_MS = 200;
 
 function providerOutage(id: string, title: string, behaviour: Behaviour): Fault {
-  return defineBuiltInFault({
+  return defineFault({
     id,
     title,
     worksOnRealNodes: true,
@@ -31,7 +37,7 @@ function providerOutage(id: string, title: string, behaviour: Behaviour): Fault 
   });
 }
 
-const nodeOutage = defineBuiltInFault({
+const nodeOutage = defineFault({
   id: 'outage-node',
   title: 'a node does not run, and the balancer has taken it out',
   worksOnRealNodes: true,
@@ -57,7 +63,7 @@ const nodeOutage = defineBuiltInFault({
 });
 
 /** A node retries a stopped Redis for about a minute in each chat. Fake nodes get the same errors without that wait. */
-const redisOutage = defineBuiltInFault({
+const redisOutage = defineFault({
   id: 'outage-redis',
   title: 'Redis fails every read and write at once',
   worksOnRealNodes: true,

@@ -1,6 +1,4 @@
-import { expectedFinding } from './expect.js';
-import { defineRefusingProviderFault } from './refusing-provider.js';
-import { withoutSelectionModelsOn } from './setup-edits.js';
+import { defineRefusingProviderFault, expectedFinding, withoutSelectionModelsOn } from './toolkit.js';
 
 /**
  * Fault: a provider refuses connections, but every rotation (a weighted group of providers) that contains it has another member. The proof

@@ -1,6 +1,4 @@
-import { expectedFinding } from './expect.js';
-import { defineRefusingProviderFault } from './refusing-provider.js';
-import { withoutFallbackFor } from './setup-edits.js';
+import { defineRefusingProviderFault, expectedFinding, withoutFallbackFor } from './toolkit.js';
 
 /**
  * Fault: a provider refuses connections, and is the only member of each rotation (a weighted group of providers) that contains it. The

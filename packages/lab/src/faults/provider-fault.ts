@@ -5,8 +5,7 @@ import type { Reply } from '../send.js';
 import { send } from '../send.js';
 import type { LabSpec } from '../spec/spec.js';
 import { providerOf } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import type { Fault } from './define-fault.js';
+import { defineFault, type Fault } from './define-fault.js';
 import { expectedFinding, suspect } from './expect.js';
 import { providerEndpoint, restoreProvider, setProviderBehaviour } from './lab-access.js';
 import { countNodesWithFallback } from './observe/fallback-providers.js';
@@ -46,7 +45,7 @@ interface ProviderFault {
  * failures reach clients. The proof calls the provider directly.
  */
 export function defineProviderFault({ id, title, behaviour, replyShowsFault, proofTimeoutMs, slowToDiagnose }: ProviderFault): Fault {
-  return defineBuiltInFault({
+  return defineFault({
     id,
     title,
     worksOnRealNodes: true,

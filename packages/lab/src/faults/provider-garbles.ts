@@ -1,4 +1,4 @@
-import { defineProviderFault } from './provider-fault.js';
+import { defineProviderFault } from './toolkit.js';
 
 function isJson(text: string): boolean {
   try {

@@ -1,4 +1,4 @@
-import { defineProviderFault } from './provider-fault.js';
+import { defineProviderFault } from './toolkit.js';
 
 /** Fault: a provider returns 429 to every request, with `Retry-After: 1`. The proof calls it directly. */
 export const providerRateLimits = defineProviderFault({

@@ -1,5 +1,4 @@
-import { defineProviderFault } from './provider-fault.js';
-import { delayAboveLatencyLimitMs } from './slowness.js';
+import { defineProviderFault, delayAboveLatencyLimitMs } from './toolkit.js';
 
 /** Fault: a provider responds later than the routes allow. The proof calls it directly and expects that request to time out. */
 export const providerSlow = defineProviderFault({

@@ -1,4 +1,4 @@
-import { defineProviderFault } from './provider-fault.js';
+import { defineProviderFault } from './toolkit.js';
 
 /** This is far above the token limit that the cluster file sets for a response. */
 const TOTAL_TOKENS = 50_000;

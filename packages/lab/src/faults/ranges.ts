@@ -22,6 +22,6 @@ export function drawFromRanges(ranges: FaultParameterRanges, random: () => numbe
 /** Returns the value that was drawn from the range with that name. */
 export function drawnValue(drawn: DrawnParameters, name: string): number {
   const value = drawn[name];
-  if (value === undefined) throw new Error(`Failed to inject a fault: it has no range '${name}'. Please add it to its ranges.`);
+  if (value === undefined) throw new Error(`Failed to inject a fault: it has no range '${name}'. Please add it to its randomParameters.`);
   return value;
 }

@@ -1,10 +1,7 @@
 import { mkdir, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Lab } from '../lab.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { proveRedisRefusesWrites } from './redis-refuses.js';
+import { defineFault, expectedFinding, type Lab, proveRedisRefusesWrites, suspect } from './toolkit.js';
 
 const MAX_POLLS = 100;
 const POLL_INTERVAL_MS = 100;
@@ -32,7 +29,7 @@ async function dumpFile(lab: Lab): Promise<string> {
  * Fault: Redis failed to write its dump file, and refuses writes until a save succeeds. The lab enables saving, blocks the file's path with
  * a folder, and triggers a save. The proof shows that a chat causes MISCONF errors in Redis.
  */
-export const redisCannotSave = defineBuiltInFault({
+export const redisCannotSave = defineFault({
   id: 'redis-cannot-save',
   title: 'the shared Redis cannot save to disk and refuses writes',
   worksOnRealNodes: true,

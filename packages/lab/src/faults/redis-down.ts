@@ -1,12 +1,10 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { acceptsConnections } from './observe/tcp.js';
+import { acceptsConnections, defineFault, expectedFinding, suspect } from './toolkit.js';
 
 /**
  * Fault: the shared Redis stops while the nodes run, and loses its data. The proof shows that its port is closed and that every node is
  * still running.
  */
-export const redisDown = defineBuiltInFault({
+export const redisDown = defineFault({
   id: 'redis-down',
   title: 'the shared Redis is down',
   worksOnRealNodes: true,

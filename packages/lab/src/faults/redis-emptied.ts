@@ -1,8 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { readRedisCounter } from './observe/redis-counters.js';
-import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
+import { type BackgroundTask, defineFault, expectedFinding, readRedisCounter, repeatInBackground, suspect } from './toolkit.js';
 
 /** The proof waits this long, which exceeds the longest pause between 2 flushes (`everyMs` below). */
 const PROOF_DURATION_MS = 3_000;
@@ -11,7 +8,7 @@ const PROOF_DURATION_MS = 3_000;
  * Fault: another client flushes the shared Redis repeatedly, like a test suite that points at production. The lab sends FLUSHDB in a loop.
  * The proof shows that Redis's counter of that command rises.
  */
-export const redisEmptied = defineBuiltInFault<BackgroundTask>({
+export const redisEmptied = defineFault<BackgroundTask>({
   id: 'redis-emptied',
   title: 'another client flushes the shared Redis repeatedly',
   worksOnRealNodes: true,

@@ -1,8 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Lab } from '../lab.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
+import { type BackgroundTask, defineFault, expectedFinding, type Lab, repeatInBackground, suspect } from './toolkit.js';
 
 /** The memory limit is set this far above the current use. */
 const HEADROOM_BYTES = 4 * 1024 * 1024;
@@ -25,7 +22,7 @@ async function countEvictedKeys({ redis }: Lab): Promise<number> {
  * Fault: another application fills the shared Redis, which then evicts random keys. The lab sets a memory limit just above the current use
  * and keeps writing. The proof shows that Redis's eviction counter rises.
  */
-export const redisEvicts = defineBuiltInFault<BackgroundTask>({
+export const redisEvicts = defineFault<BackgroundTask>({
   id: 'redis-evicts',
   title: 'another application fills the shared Redis, which evicts cached responses',
   worksOnRealNodes: true,

@@ -1,7 +1,4 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { sendsAnyData } from './observe/sends-any-data.js';
-import { acceptsConnections } from './observe/tcp.js';
+import { acceptsConnections, defineFault, expectedFinding, sendsAnyData, suspect } from './toolkit.js';
 
 const TIMEOUT_MS = 1000;
 
@@ -9,7 +6,7 @@ const TIMEOUT_MS = 1000;
  * Fault: the shared Redis hangs. The lab freezes its process. The proof shows that the port still accepts connections but PING gets no
  * response.
  */
-export const redisHangs = defineBuiltInFault({
+export const redisHangs = defineFault({
   id: 'redis-hangs',
   title: 'the shared Redis accepts connections and never responds',
   worksOnRealNodes: true,

@@ -1,12 +1,10 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { proveRedisRefusesWrites } from './redis-refuses.js';
+import { defineFault, expectedFinding, proveRedisRefusesWrites, suspect } from './toolkit.js';
 
 /**
  * Fault: after a failover the shared Redis is a read-only replica whose primary is gone. The lab makes it a replica of port 1, where
  * nothing listens. The proof shows that a chat causes READONLY errors in Redis.
  */
-export const redisReadOnly = defineBuiltInFault({
+export const redisReadOnly = defineFault({
   id: 'redis-read-only',
   title: 'the shared Redis is a read-only replica',
   worksOnRealNodes: true,

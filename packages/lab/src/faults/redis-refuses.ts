@@ -1,5 +1,5 @@
 import type { Lab } from '../lab.js';
-import type { FaultEvidence } from './built-in-fault.js';
+import type { FaultEvidence } from './fault-definition.js';
 import { sendUniqueChat } from './observe/chat.js';
 import { readRedisCounter } from './observe/redis-counters.js';
 

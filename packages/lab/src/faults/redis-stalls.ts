@@ -1,8 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { readRedisCounter } from './observe/redis-counters.js';
-import { type BackgroundTask, repeatInBackground } from './repeat-in-background.js';
+import { type BackgroundTask, defineFault, expectedFinding, readRedisCounter, repeatInBackground, suspect } from './toolkit.js';
 
 /** The proof waits this long, which exceeds the longest stall (`stallMs` below) plus the longest gap after it (`betweenMs`). */
 const PROOF_DURATION_MS = 3_000;
@@ -11,7 +8,7 @@ const PROOF_DURATION_MS = 3_000;
  * Fault: the shared Redis stalls repeatedly, as with a slow disk or other clients' large commands. The lab sends CLIENT PAUSE in a loop.
  * The proof shows that Redis's counter of that command rises.
  */
-export const redisStalls = defineBuiltInFault<BackgroundTask>({
+export const redisStalls = defineFault<BackgroundTask>({
   id: 'redis-stalls',
   title: 'the shared Redis stalls repeatedly',
   worksOnRealNodes: true,

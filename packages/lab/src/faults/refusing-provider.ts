@@ -1,8 +1,8 @@
 import type { NodeSetup } from '../files/node-files.js';
 import type { Expected } from '../lab.js';
-import { defineBuiltInFault, type FaultContext } from './built-in-fault.js';
-import type { Fault } from './define-fault.js';
+import { defineFault, type Fault } from './define-fault.js';
 import { type Suspect, suspect } from './expect.js';
+import type { FaultContext } from './fault-definition.js';
 import { providerEndpoint, restoreProvider, setProviderBehaviour } from './lab-access.js';
 import { countNodesWithFallback } from './observe/fallback-providers.js';
 import { acceptsConnections } from './observe/tcp.js';
@@ -32,7 +32,7 @@ export function defineRefusingProviderFault({
   expectedNodesWithFallback,
   expectedDiagnosis,
 }: RefusingProvider): Fault {
-  return defineBuiltInFault({
+  return defineFault({
     id,
     title,
     worksOnRealNodes: true,

@@ -1,12 +1,18 @@
-import { providerJson } from '../files/build-setup.js';
-import type { NodeSetup } from '../files/node-files.js';
-import type { Lab } from '../lab.js';
-import { type LabSpec, routeOf, type SpecIdentity } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect } from './expect.js';
-import { readNodeFile } from './observe/files.js';
-import { allNodes } from './select-nodes.js';
-import { withoutKey, withoutProvider } from './setup-edits.js';
+import {
+  allNodes,
+  defineFault,
+  expectedFinding,
+  type Lab,
+  type LabSpec,
+  type NodeSetup,
+  providerJson,
+  readNodeFile,
+  routeOf,
+  type SpecIdentity,
+  suspect,
+  withoutKey,
+  withoutProvider,
+} from './toolkit.js';
 
 /** The place that defines a route. A route is a model name that applications call. */
 type RouteDefinition =
@@ -39,7 +45,7 @@ const userProvidersTable = (lab: Lab): string => `${lab.spec.environments.produc
  * Fault: a route that applications call exists on no node. The lab removes its rotation, autoselect or provider from the nodes' files, or
  * deletes the user's provider from MySQL. The proof checks that the definition is gone.
  */
-export const routeMissing = defineBuiltInFault({
+export const routeMissing = defineFault({
   id: 'route-missing',
   title: 'a route the apps call is on no node',
   worksOnRealNodes: true,

@@ -1,12 +1,19 @@
 import { randomUUID } from 'node:crypto';
-import type { Lab } from '../lab.js';
-import { send } from '../send.js';
-import type { LabSpec, SpecIdentity, SpecRoute } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { countProviderCalls, labGlobalToken } from './lab-access.js';
-import { summarizeReply } from './observe/chat.js';
-import { allNodes } from './select-nodes.js';
+import {
+  allNodes,
+  countProviderCalls,
+  defineFault,
+  expectedFinding,
+  type Lab,
+  type LabSpec,
+  labGlobalToken,
+  type SpecIdentity,
+  type SpecRoute,
+  send,
+  summarizeReply,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** The 2 tenants that collide: the callers of a global rotation (a weighted group of providers), and a user with a private rotation. */
 interface Tenants {
@@ -48,7 +55,7 @@ async function countAllProviderCalls(lab: Lab): Promise<number> {
  * Fault: a user's rotation has the same id as a global one, and AISBF's response cache does not separate tenants. The lab inserts that
  * rotation into MySQL. The proof sends one prompt to both rotations and shows that the second chat succeeds without calling any provider.
  */
-export const sameIdTwoTenants = defineBuiltInFault({
+export const sameIdTwoTenants = defineFault({
   id: 'same-id-two-tenants',
   title: "a user's rotation has the id of a global one, and gets its cached responses",
   worksOnRealNodes: true,

@@ -1,10 +1,14 @@
-import { sqlStringLiteral } from '../files/seed-sql.js';
-import type { Lab } from '../lab.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { proveUsesSqlite } from './observe/on-sqlite.js';
-import { allNodes } from './select-nodes.js';
-import { stopAndDeleteSqlite } from './sqlite-fallback.js';
+import {
+  allNodes,
+  defineFault,
+  expectedFinding,
+  type Lab,
+  proveUsesSqlite,
+  sqlStringLiteral,
+  stopAndDeleteSqlite,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** Returns the operands of a GRANT that lets production's account see staging's schema. */
 function stagingGrant({ spec }: Lab): { readonly tables: string; readonly account: string } {
@@ -16,7 +20,7 @@ function stagingGrant({ spec }: Lab): { readonly tables: string; readonly accoun
  * Fault: the nodes' account can see a second AISBF schema, which makes starting nodes fall back to SQLite. The lab grants access to
  * staging's schema and restarts the nodes. The proof counts the grants and checks that every node uses SQLite.
  */
-export const schemaVisibleTwice = defineBuiltInFault({
+export const schemaVisibleTwice = defineFault({
   id: 'schema-visible-twice',
   title: "the nodes' account may see a second AISBF schema",
   worksOnRealNodes: true,

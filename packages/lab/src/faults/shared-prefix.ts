@@ -1,12 +1,10 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { formatKeyList, keysWrittenBy } from './observe/response-keys.js';
+import { defineFault, expectedFinding, formatKeyList, keysWrittenBy, suspect, symptoms } from './toolkit.js';
 
 /**
  * Fault: staging writes under production's key prefixes in the shared Redis, although the cluster file declares separate ones. The lab
  * restarts the staging node with production's prefixes. The proof watches which keys it writes for a chat.
  */
-export const sharedPrefix = defineBuiltInFault({
+export const sharedPrefix = defineFault({
   id: 'shared-prefix',
   title: "another environment writes under production's prefixes",
   worksOnRealNodes: true,

@@ -1,9 +1,4 @@
-import type { Lab } from '../lab.js';
-import { send } from '../send.js';
-import { identityOf } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { summarizeReply } from './observe/chat.js';
+import { defineFault, expectedFinding, identityOf, type Lab, send, summarizeReply, suspect, symptoms } from './toolkit.js';
 
 /** The id of the tier that AISBF gives to every new user. A node creates this tier at its first start. */
 const FREE_TIER_ID = 1;
@@ -19,7 +14,7 @@ function setTier(lab: Lab, identity: string, tier: number | null): Promise<unkno
  * Fault: a user has an account tier, which is the default. Released AISBF then returns 500 to that user, except for listings such as the
  * list of models. The lab sets the tier in MySQL. The proof reads the tier back and shows that a request as that user gets 500.
  */
-export const tierBlocksUser = defineBuiltInFault({
+export const tierBlocksUser = defineFault({
   id: 'tier-blocks-user',
   title: "a user's tier makes the release fail at everything but listings",
   worksOnRealNodes: true,

@@ -1,6 +1,4 @@
-import type { Lab } from '../lab.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
+import { defineFault, expectedFinding, type Lab, suspect, symptoms } from './toolkit.js';
 
 /** Activates or revokes a user's API token in MySQL. */
 function setActive(lab: Lab, userId: string, { isActive }: { readonly isActive: boolean }): Promise<unknown> {
@@ -12,7 +10,7 @@ function setActive(lab: Lab, userId: string, { isActive }: { readonly isActive: 
  * Fault: a user's token was revoked, but applications and the cluster file still use it. The lab clears `is_active` in MySQL, and the
  * proof reads it back.
  */
-export const tokenInactive = defineBuiltInFault({
+export const tokenInactive = defineFault({
   id: 'token-inactive',
   title: "a user's token was revoked and is still in use",
   worksOnRealNodes: true,

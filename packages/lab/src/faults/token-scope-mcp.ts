@@ -1,6 +1,4 @@
-import type { Lab } from '../lab.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
+import { defineFault, expectedFinding, type Lab, suspect, symptoms } from './toolkit.js';
 
 /** Sets where a user's token is valid: on the MCP (Model Context Protocol) endpoints only, or on `both` these and the API. */
 function setScope(lab: Lab, userId: string, scope: string): Promise<unknown> {
@@ -9,7 +7,7 @@ function setScope(lab: Lab, userId: string, scope: string): Promise<unknown> {
 }
 
 /** Fault: a user's token is valid only for MCP, but is used on the API. The lab changes its scope in MySQL, and the proof reads it back. */
-export const tokenScopeMcp = defineBuiltInFault({
+export const tokenScopeMcp = defineFault({
   id: 'token-scope-mcp',
   title: "a user's token has the scope mcp and is used on the API",
   worksOnRealNodes: true,

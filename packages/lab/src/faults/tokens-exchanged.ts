@@ -1,7 +1,13 @@
-import { identityOf, type LabSpec } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { editIdentity, findDeclaredIdentity } from './edit-identity.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
+import {
+  defineFault,
+  editIdentity,
+  expectedFinding,
+  findDeclaredIdentity,
+  identityOf,
+  type LabSpec,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 const userIds = ({ identities }: LabSpec): readonly string[] => identities.filter(({ kind }) => kind === 'user').map(({ id }) => id);
 
@@ -15,7 +21,7 @@ function partnerOf(labSpec: LabSpec, target: string): string {
  * Fault: the tokens of 2 users were swapped in the applications' secrets. The lab swaps them in the cluster file. The proof looks up in
  * MySQL who owns the token that the file gives to the target.
  */
-export const tokensExchanged = defineBuiltInFault({
+export const tokensExchanged = defineFault({
   id: 'tokens-exchanged',
   title: 'the secrets of two users are exchanged',
   worksOnRealNodes: true,

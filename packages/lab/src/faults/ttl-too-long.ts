@@ -1,7 +1,4 @@
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { keysWrittenBy } from './observe/response-keys.js';
-import { allNodes } from './select-nodes.js';
+import { allNodes, defineFault, expectedFinding, keysWrittenBy, suspect, symptoms } from './toolkit.js';
 
 /** The faulty TTL. It is far above the 15 minutes that the lab's cluster file allows. */
 const WEEK_SECONDS = 7 * 24 * 3600;
@@ -10,7 +7,7 @@ const WEEK_SECONDS = 7 * 24 * 3600;
  * Fault: on all nodes, cached responses live longer than the cluster file allows. The lab restarts the nodes with a TTL of 1 week. The
  * proof reads the TTL of a new entry of each node from Redis.
  */
-export const ttlTooLong = defineBuiltInFault({
+export const ttlTooLong = defineFault({
   id: 'ttl-too-long',
   title: 'cached responses live longer than the declared maximum',
   worksOnRealNodes: true,

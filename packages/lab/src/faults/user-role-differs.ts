@@ -1,7 +1,4 @@
-import type { Lab } from '../lab.js';
-import { identityOf, type LabSpec } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
+import { defineFault, expectedFinding, identityOf, type Lab, type LabSpec, suspect, symptoms } from './toolkit.js';
 
 const declaredRole = (labSpec: LabSpec, identity: string): 'user' | 'admin' => identityOf(labSpec, identity).role ?? 'user';
 const otherRole = (labSpec: LabSpec, identity: string): 'user' | 'admin' =>
@@ -18,7 +15,7 @@ function setRole(lab: Lab, identity: string, role: string): Promise<unknown> {
  * Fault: an administrator was made a plain user, or the reverse, and the cluster file and applications still expect the old role. The lab
  * changes the role in MySQL, and the proof reads it back.
  */
-export const userRoleDiffers = defineBuiltInFault({
+export const userRoleDiffers = defineFault({
   id: 'user-role-differs',
   title: 'a user has another role in the database than the apps rely on',
   worksOnRealNodes: true,

@@ -1,7 +1,4 @@
-import { identityOf } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { editIdentity, findDeclaredIdentity } from './edit-identity.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
+import { defineFault, editIdentity, expectedFinding, findDeclaredIdentity, identityOf, suspect, symptoms } from './toolkit.js';
 
 /** Toggles the case of the first letter. */
 function otherSpelling(username: string): string {
@@ -13,7 +10,7 @@ function otherSpelling(username: string): string {
  * Fault: an application spells a username with different capitalization, and nodes compare names case-sensitively. The lab changes the name
  * in the cluster file. The proof compares it with the name in MySQL.
  */
-export const usernameDiffers = defineBuiltInFault({
+export const usernameDiffers = defineFault({
   id: 'username-differs',
   title: 'the path names another spelling of the user',
   worksOnRealNodes: true,

@@ -1,9 +1,14 @@
-import type { ClusterIdentity } from '../files/cluster-document.js';
-import { identityOf } from '../spec/spec.js';
-import { defineBuiltInFault } from './built-in-fault.js';
-import { editIdentity, findDeclaredIdentity } from './edit-identity.js';
-import { expectedFinding, suspect, symptoms } from './expect.js';
-import { readNodeFile } from './observe/files.js';
+import {
+  type ClusterIdentity,
+  defineFault,
+  editIdentity,
+  expectedFinding,
+  findDeclaredIdentity,
+  identityOf,
+  readNodeFile,
+  suspect,
+  symptoms,
+} from './toolkit.js';
 
 /** Declares a global identity (a token that belongs to no user) as a user, or the reverse. */
 function withOppositeKind({ id, kind: declaredKind, harness, token }: ClusterIdentity): ClusterIdentity {
@@ -18,7 +23,7 @@ function withOppositeKind({ id, kind: declaredKind, harness, token }: ClusterIde
  * Fault: a global token is mistaken for a user's, or the reverse, so its requests use the wrong path prefix. The lab changes the
  * identity's kind in the cluster file. The proof checks where the token is really stored: in MySQL (a user's) or in aisbf.json (global).
  */
-export const wrongRoutePrefix = defineBuiltInFault({
+export const wrongRoutePrefix = defineFault({
   id: 'wrong-route-prefix',
   title: 'a global token is sent to user paths, or the reverse',
   worksOnRealNodes: true,

@@ -2,7 +2,7 @@
  * Plans the cases of `aisbf-check score`, which injects faults into labs and measures how well they are diagnosed.
  * A fault case is a fault with a target (`place`), such as a node. A `LabSpec` describes a lab's cluster.
  */
-import type { TargetKind } from '../faults/define-fault.js';
+import type { TargetKind } from '../faults/fault-definition.js';
 import { findFault } from '../faults/find-fault.js';
 import { faultTargets, knownFaults } from '../faults/registry.js';
 import type { EngineName, LabContract, NodeKindName } from '../lab-options.js';

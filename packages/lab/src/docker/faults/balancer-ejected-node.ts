@@ -1,16 +1,19 @@
-import { defineBuiltInFault } from '../../faults/built-in-fault.js';
-import { expectedWarning, suspect } from '../../faults/expect.js';
-import { directEndpoint } from '../../faults/lab-access.js';
-import { acceptsConnections } from '../../faults/observe/tcp.js';
-import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
-import { allNodesIfAtLeast } from '../../faults/select-nodes.js';
-import { labContainers } from './lab-containers.js';
+import {
+  acceptsConnections,
+  allNodesIfAtLeast,
+  defineFault,
+  directEndpoint,
+  expectedWarning,
+  labContainers,
+  sampleBalancerStatuses,
+  suspect,
+} from '../../faults/toolkit.js';
 
 /**
  * Fault: the balancer ejected a node after one failure and never took it back. The lab causes that failure by briefly closing the TCP proxy
  * from the balancer to the node (`wires.balancer`). `proveActive` shows that the node is up but gets no connection from the balancer.
  */
-export const balancerEjectedNode = defineBuiltInFault({
+export const balancerEjectedNode = defineFault({
   id: 'balancer-ejected-node',
   title: 'the balancer ejected a node that is healthy again',
   worksOnRealNodes: true,

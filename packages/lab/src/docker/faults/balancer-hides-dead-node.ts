@@ -1,16 +1,20 @@
-import { defineBuiltInFault } from '../../faults/built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
-import { directEndpoint } from '../../faults/lab-access.js';
-import { acceptsConnections } from '../../faults/observe/tcp.js';
-import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
-import { allNodesIfAtLeast } from '../../faults/select-nodes.js';
-import { labContainers } from './lab-containers.js';
+import {
+  acceptsConnections,
+  allNodesIfAtLeast,
+  defineFault,
+  directEndpoint,
+  expectedFinding,
+  labContainers,
+  sampleBalancerStatuses,
+  suspect,
+  symptoms,
+} from '../../faults/toolkit.js';
 
 /**
  * Fault: a node is dead, but the balancer retries on the next one, so clients notice nothing. `proveActive` shows that the node's port is
  * closed and that no request through the balancer fails.
  */
-export const balancerHidesDeadNode = defineBuiltInFault({
+export const balancerHidesDeadNode = defineFault({
   id: 'balancer-hides-dead-node',
   title: 'a node is down, and the balancer hides it by retrying the next one',
   worksOnRealNodes: true,

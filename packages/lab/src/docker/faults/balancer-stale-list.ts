@@ -1,10 +1,14 @@
-import { defineBuiltInFault } from '../../faults/built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
-import { directEndpoint } from '../../faults/lab-access.js';
-import { acceptsConnections } from '../../faults/observe/tcp.js';
-import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
-import { nodeOf } from '../../spec/spec.js';
-import { labContainers } from './lab-containers.js';
+import {
+  acceptsConnections,
+  defineFault,
+  directEndpoint,
+  expectedFinding,
+  labContainers,
+  nodeOf,
+  sampleBalancerStatuses,
+  suspect,
+  symptoms,
+} from '../../faults/toolkit.js';
 
 /** Names this fault's edit of the balancer's upstreams. `put` applies the edit under this key, and `drop` undoes it. */
 const editKeyFor = (target: string): string => `balancer-stale-list:${target}`;
@@ -13,7 +17,7 @@ const editKeyFor = (target: string): string => `balancer-stale-list:${target}`;
  * Fault: the balancer was reloaded with an outdated list of upstreams. It sends one node's share of the requests to a closed port.
  * `proveActive` finds that address in the balancer's configuration, and shows that requests fail although the node is up.
  */
-export const balancerStaleList = defineBuiltInFault({
+export const balancerStaleList = defineFault({
   id: 'balancer-stale-list',
   title: "the balancer was reloaded with a node's old address",
   worksOnRealNodes: true,

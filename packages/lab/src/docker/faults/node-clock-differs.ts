@@ -1,10 +1,13 @@
-import { defineBuiltInFault } from '../../faults/built-in-fault.js';
-import { expectedFinding, suspect } from '../../faults/expect.js';
-import { nodeUrls } from '../../faults/lab-access.js';
-import { onlyTargetNode } from '../../faults/select-nodes.js';
-import type { Lab } from '../../lab.js';
-import { send } from '../../send.js';
-import { nodeContainerControls } from './lab-containers.js';
+import {
+  defineFault,
+  expectedFinding,
+  type Lab,
+  nodeContainerControls,
+  nodeUrls,
+  onlyTargetNode,
+  send,
+  suspect,
+} from '../../faults/toolkit.js';
 
 /** The path of libfaketime, which shifts a process's clock, in the nodes' Debian images. The dynamic loader expands $LIB. */
 const FAKETIME_LIBRARY = '/usr/$LIB/faketime/libfaketime.so.1';
@@ -23,7 +26,7 @@ async function readContainerTimeMs(lab: Lab, target: string): Promise<number> {
  * Fault: the wall clock of a node's machine is 2 days ahead, while its timers run normally. The lab restarts the node with libfaketime in
  * its container's environment (`extras.env`). `proveActive` reads the container's clock and shows that the node still responds.
  */
-export const nodeClockDiffers = defineBuiltInFault({
+export const nodeClockDiffers = defineFault({
   id: 'node-clock-differs',
   title: "a node's clock is two days ahead",
   worksOnRealNodes: true,

@@ -1,11 +1,17 @@
-import { defineBuiltInFault } from '../../faults/built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
-import { directEndpoint } from '../../faults/lab-access.js';
-import { acceptsConnections, probeTcpPort } from '../../faults/observe/tcp.js';
-import { sampleBalancerStatuses } from '../../faults/observe/through-balancer.js';
-import type { Endpoint } from '../../net/endpoint.js';
-import { NODE_PORT } from '../docker-node.js';
-import { assertDirectLink, nodeContainerControls } from './lab-containers.js';
+import {
+  acceptsConnections,
+  assertDirectLink,
+  defineFault,
+  directEndpoint,
+  type Endpoint,
+  expectedFinding,
+  NODE_PORT,
+  nodeContainerControls,
+  probeTcpPort,
+  sampleBalancerStatuses,
+  suspect,
+  symptoms,
+} from '../../faults/toolkit.js';
 
 const MAX_WAIT_MS = 60_000;
 /** The kernel takes 3 s to report an unused address as unreachable, so this time-out must be longer. */
@@ -19,7 +25,7 @@ async function waitUntilUnreachable(endpoint: Endpoint): Promise<void> {
 }
 
 /** Fault: a node has left the network that it shares with the balancer. It serves direct requests, but those through the balancer fail. */
-export const nodeCutFromBalancer = defineBuiltInFault({
+export const nodeCutFromBalancer = defineFault({
   id: 'node-cut-from-balancer',
   title: 'the balancer lost its link to one node, which responds to direct requests',
   worksOnRealNodes: true,

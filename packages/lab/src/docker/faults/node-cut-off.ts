@@ -1,11 +1,16 @@
-import { defineBuiltInFault } from '../../faults/built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
-import { directEndpoint } from '../../faults/lab-access.js';
-import { acceptsConnections } from '../../faults/observe/tcp.js';
-import { inspectNodeContainer, nodeContainerControls } from './lab-containers.js';
+import {
+  acceptsConnections,
+  defineFault,
+  directEndpoint,
+  expectedFinding,
+  inspectNodeContainer,
+  nodeContainerControls,
+  suspect,
+  symptoms,
+} from '../../faults/toolkit.js';
 
 /** Fault: a node's container still runs but has lost its networks. Connections hang in both directions and are not reset. */
-export const nodeCutOff = defineBuiltInFault({
+export const nodeCutOff = defineFault({
   id: 'node-cut-off',
   title: "a node's container was taken off its networks",
   worksOnRealNodes: true,

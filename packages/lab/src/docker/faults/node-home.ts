@@ -1,12 +1,18 @@
 import path from 'node:path';
-import { defineBuiltInFault } from '../../faults/built-in-fault.js';
-import type { Fault } from '../../faults/define-fault.js';
-import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
-import { directEndpoint } from '../../faults/lab-access.js';
-import { acceptsConnections } from '../../faults/observe/tcp.js';
-import type { LabNode } from '../../lab-parts.js';
-import type { NodeExtras } from '../docker-node.js';
-import { assertDirectLink, inspectNodeContainer, nodeContainerControls } from './lab-containers.js';
+import {
+  acceptsConnections,
+  assertDirectLink,
+  defineFault,
+  directEndpoint,
+  expectedFinding,
+  type Fault,
+  inspectNodeContainer,
+  type LabNode,
+  type NodeExtras,
+  nodeContainerControls,
+  suspect,
+  symptoms,
+} from '../../faults/toolkit.js';
 
 interface UnwritableHomeFault {
   readonly id: string;
@@ -22,7 +28,7 @@ interface UnwritableHomeFault {
  * in MySQL. A starting node opens its log files first, and exits if it cannot.
  */
 function defineUnwritableHomeFault({ id, title, containerSettings, errorPattern }: UnwritableHomeFault): Fault {
-  return defineBuiltInFault({
+  return defineFault({
     id,
     title,
     worksOnRealNodes: true,

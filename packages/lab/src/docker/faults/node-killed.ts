@@ -1,11 +1,15 @@
-import { defineBuiltInFault } from '../../faults/built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
-import { directEndpoint } from '../../faults/lab-access.js';
-import { acceptsConnections } from '../../faults/observe/tcp.js';
-import { inspectNodeContainer } from './lab-containers.js';
+import {
+  acceptsConnections,
+  defineFault,
+  directEndpoint,
+  expectedFinding,
+  inspectNodeContainer,
+  suspect,
+  symptoms,
+} from '../../faults/toolkit.js';
 
 /** Fault: a node's container was killed. The balancer has not noticed, and still sends requests to it. */
-export const nodeKilled = defineBuiltInFault({
+export const nodeKilled = defineFault({
   id: 'node-killed',
   title: "a node's container was killed",
   worksOnRealNodes: true,

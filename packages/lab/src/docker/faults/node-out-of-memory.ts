@@ -1,8 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineBuiltInFault } from '../../faults/built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
-import { onlyTargetNode } from '../../faults/select-nodes.js';
-import { inspectNodeContainer, nodeContainerControls } from './lab-containers.js';
+import {
+  defineFault,
+  expectedFinding,
+  inspectNodeContainer,
+  nodeContainerControls,
+  onlyTargetNode,
+  suspect,
+  symptoms,
+} from '../../faults/toolkit.js';
 
 const MEMORY_LIMIT_MB = 256;
 const TIMEOUT_MS = 30_000;
@@ -15,7 +20,7 @@ const LEAK_SCRIPT = `process.on('SIGUSR2',()=>{const kept=[];setInterval(()=>kep
  * Fault: a node leaks memory beyond its container's limit, and the kernel kills it. The lab restarts the container with a memory limit and
  * the leak script in its settings (`extras`), and then triggers the leak. `proveActive` reads the cause of the exit from Docker.
  */
-export const nodeOutOfMemory = defineBuiltInFault({
+export const nodeOutOfMemory = defineFault({
   id: 'node-out-of-memory',
   title: 'a node outgrew the memory limit of its container and was killed',
   worksOnRealNodes: false,

@@ -1,14 +1,18 @@
-import { defineBuiltInFault } from '../../faults/built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
-import { directEndpoint } from '../../faults/lab-access.js';
-import { acceptsConnections } from '../../faults/observe/tcp.js';
-import { send } from '../../send.js';
-import { inspectNodeContainer } from './lab-containers.js';
+import {
+  acceptsConnections,
+  defineFault,
+  directEndpoint,
+  expectedFinding,
+  inspectNodeContainer,
+  send,
+  suspect,
+  symptoms,
+} from '../../faults/toolkit.js';
 
 const TIMEOUT_MS = 1500;
 
 /** Fault: a node's container is paused. The kernel still accepts connections for it, but no response comes. */
-export const nodePaused = defineBuiltInFault({
+export const nodePaused = defineFault({
   id: 'node-paused',
   title: "a node's container is paused: it accepts connections and never responds",
   worksOnRealNodes: true,

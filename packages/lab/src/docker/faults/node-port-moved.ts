@@ -1,8 +1,12 @@
-import { defineBuiltInFault } from '../../faults/built-in-fault.js';
-import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
-import { acceptsConnections } from '../../faults/observe/tcp.js';
-import { NODE_PORT } from '../docker-node.js';
-import { nodeContainerControls } from './lab-containers.js';
+import {
+  acceptsConnections,
+  defineFault,
+  expectedFinding,
+  NODE_PORT,
+  nodeContainerControls,
+  suspect,
+  symptoms,
+} from '../../faults/toolkit.js';
 
 const MAX_RESTARTS = 5;
 
@@ -10,7 +14,7 @@ const MAX_RESTARTS = 5;
  * Fault: a node's container was restarted and got a new published port, so clients that use the old port cannot connect.
  * Clients and the balancer reach the node through TCP proxies (`wires`), so the fault points these proxies at the old port.
  */
-export const nodePortMoved = defineBuiltInFault<number>({
+export const nodePortMoved = defineFault<number>({
   id: 'node-port-moved',
   title: "a node's published port changed when its container was restarted",
   worksOnRealNodes: true,

@@ -1,9 +1,13 @@
-import { defineBuiltInFault } from '../../faults/built-in-fault.js';
-import type { Fault } from '../../faults/define-fault.js';
-import { expectedFinding, suspect, symptoms } from '../../faults/expect.js';
-import type { Expected } from '../../lab.js';
-import type { LabSpec } from '../../spec/spec.js';
-import { labContainers } from './lab-containers.js';
+import {
+  defineFault,
+  type Expected,
+  expectedFinding,
+  type Fault,
+  type LabSpec,
+  labContainers,
+  suspect,
+  symptoms,
+} from '../../faults/toolkit.js';
 
 interface CutOptions {
   readonly store: 'mysql' | 'redis';
@@ -15,7 +19,7 @@ interface CutOptions {
  * while the other nodes still reach the store.
  */
 function defineStoreCutFault({ store, title }: CutOptions): Fault {
-  return defineBuiltInFault({
+  return defineFault({
     id: `node-cut-from-${store}`,
     title,
     worksOnRealNodes: true,

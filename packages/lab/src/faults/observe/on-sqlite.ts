@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import type { Lab } from '../../lab.js';
 import type { LabNode } from '../../lab-parts.js';
-import type { FaultEvidence } from '../built-in-fault.js';
+import type { FaultEvidence } from '../fault-definition.js';
 import { mysqlAccountsUsedBy, sqliteFile } from './database.js';
 import { nodeHasFile } from './files.js';
 

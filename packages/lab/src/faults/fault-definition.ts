@@ -2,13 +2,10 @@ import type { ClusterDocument } from '../files/cluster-document.js';
 import type { NodeSetup } from '../files/node-files.js';
 import type { Expected, Lab } from '../lab.js';
 import type { EngineName } from '../lab-options.js';
-import { omitUndefined } from '../omit-undefined.js';
 import type { LabSpec } from '../spec/spec.js';
-import { defineFault, type Fault, type Site, type TargetKind } from './define-fault.js';
-import type { FaultParameterRanges } from './ranges.js';
 
-// A fault is a defect that the lab can inject into a cluster, prove to be active, and revert. The lab's own faults are defined with
-// `defineBuiltInFault`. It only translates descriptive keys, one to one, into the short keys of the public `defineFault`.
+/** The kind of component that a fault is injected into. */
+export type TargetKind = 'node' | 'identity' | 'user' | 'route' | 'provider' | 'environment' | 'node/provider' | 'table' | 'none';
 
 /** What every hook of a fault receives. */
 export interface FaultContext {
@@ -29,10 +26,12 @@ export interface FaultEvidence {
 type ParameterRanges = Readonly<Record<string, { readonly min: number; readonly max: number }>>;
 
 /**
- * The definition of a fault. The injection hooks are listed in the order in which they run. `State` is what the fault keeps from its
+ * A fault is a defect that the lab can inject into a cluster, prove to be active, and revert.
+ *
+ * The injection hooks are listed in the order in which they run. `State` is what the fault keeps from its
  * injection until it is reverted, e.g. a proxy that it started. Hooks get undefined as the state while the fault is not injected.
  */
-export interface BuiltInFault<State> {
+export interface FaultDefinition<State> {
   readonly id: string;
   /** Describes what is wrong with the cluster, in one sentence. */
   readonly title: string;
@@ -70,44 +69,4 @@ export interface BuiltInFault<State> {
   readonly proveActive: (context: FaultContext, state: State | undefined) => Promise<FaultEvidence>;
   /** Returns the finding that a correct diagnosis reports. */
   readonly expectedDiagnosis: (labSpec: LabSpec, target: string) => Expected;
-}
-
-/** Converts the context of a public hook (a `Site`) into a `FaultContext`. */
-const toContext = (site: Site): FaultContext => ({ lab: site.lab, target: site.place, parameter: (name) => site.drawn(name) });
-
-function toRanges(parameters: ParameterRanges): FaultParameterRanges {
-  return Object.fromEntries(Object.entries(parameters).map(([name, { min, max }]) => [name, [min, max]]));
-}
-
-/** Defines one of the lab's own faults. */
-export function defineBuiltInFault<State = void>(fault: BuiltInFault<State>): Fault {
-  const { injectBeforeNodesStart, editNodeConfig, editClusterFile, injectAndReturnState, injectAfterNodesStart, revert } = fault;
-  // The keys on the left are the public names of `defineFault`. A field that the fault lacks is left out.
-  const optionalFields = omitUndefined({
-    like: fault.similarToFault,
-    engine: fault.requiresLabEngine,
-    waits: fault.slowToDiagnose,
-    isPossible: fault.isPossible,
-    targets: fault.possibleTargets,
-    nodes: fault.nodesToRestart,
-    starting: injectBeforeNodesStart && ((site: Site) => injectBeforeNodesStart(toContext(site))),
-    setup: editNodeConfig && ((config: NodeSetup, site: Site, state?: State) => editNodeConfig(config, toContext(site), state)),
-    cluster: editClusterFile && ((clusterFile: ClusterDocument, site: Site) => editClusterFile(clusterFile, toContext(site))),
-    standing: injectAndReturnState && ((site: Site) => injectAndReturnState(toContext(site))),
-    started: injectAfterNodesStart && ((site: Site, state?: State) => injectAfterNodesStart(toContext(site), state)),
-    undo: revert && ((site: Site, state?: State) => revert(toContext(site), state)),
-  });
-  return defineFault<State>({
-    id: fault.id,
-    title: fault.title,
-    released: fault.worksOnRealNodes,
-    at: fault.targetKind,
-    ranges: toRanges(fault.randomParameters ?? {}),
-    ...optionalFields,
-    async prove(site, state) {
-      const { isActive, observed } = await fault.proveActive(toContext(site), state);
-      return { inForce: isActive, seen: observed };
-    },
-    expect: fault.expectedDiagnosis,
-  });
 }
