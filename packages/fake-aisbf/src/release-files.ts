@@ -4,8 +4,6 @@ import { findUpSync } from 'find-up-simple';
 import compare from 'semver/functions/compare.js';
 import { z } from 'zod';
 
-// This file reads `releases/`, which has one JSON file for each AISBF release.
-
 /** What the tests observed on real nodes of a release. */
 const observationsSchema = z.strictObject({
   /** Maps the id of each conformance test to the release's response. */

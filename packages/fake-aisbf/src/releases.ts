@@ -6,7 +6,6 @@ import { type AisbfRelease, RELEASES } from './release-list.js';
 export { releasesFolder } from './release-files.js';
 export { type AisbfRelease, RELEASES } from './release-list.js';
 
-/** Returns the AISBF release that is marked as the default. */
 export function defaultOf(releases: readonly AisbfRelease[]): string {
   const [marked, ...otherDefaults] = releases.filter((one) => one.default);
   if (marked === undefined || otherDefaults.length > 0)
@@ -18,7 +17,7 @@ export function defaultOf(releases: readonly AisbfRelease[]): string {
 
 export const DEFAULT_RELEASE: string = defaultOf(RELEASES);
 
-/** Returns the releases that have a quirk (a known bug), oldest first. */
+/** Returns the releases that have a quirk, oldest first. */
 export const releasesWith = (quirk: string): readonly string[] =>
   RELEASES.filter(({ quirks }) => quirks.includes(quirk)).map(({ release }) => release);
 

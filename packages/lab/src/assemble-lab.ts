@@ -19,17 +19,14 @@ import type { RedisServer } from './stores/redis.js';
 import type { StartedUpstreams } from './upstreams/start-upstreams.js';
 import { withSharedEndpoints } from './upstreams/upstream-hosts.js';
 
-/** The components that an engine (local processes or Docker) has started for one lab. */
 export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
   readonly engine: EngineName;
   readonly plan: LabPlan;
-  /** The watchdog, which kills the lab's child processes when it is released. */
   readonly warden: LabWatchdog;
   readonly mysql: Mariadb;
   /** The SQL that creates the database tables. */
   readonly tables: string;
   readonly redis: RedisServer;
-  /** The fake AI providers. */
   readonly upstreams: StartedUpstreams;
   readonly nodes: readonly LabNode[];
   readonly staging: LabNode;
@@ -43,7 +40,6 @@ export interface LabParts extends Pick<LabInternals, 'secondMysql'> {
 
 function addressesOf({ plan, mysql, redis, nodes, staging, balancer }: LabParts): LabAddresses {
   return {
-    // The cluster's entry point is the balancer.
     entry: balancer.url,
     ...omitUndefined({ upstreamHeader: plan.upstreamHeader }),
     nodes: Object.fromEntries([...nodes, staging].map((node) => [node.spec.id, node.url])),
@@ -52,11 +48,10 @@ function addressesOf({ plan, mysql, redis, nodes, staging, balancer }: LabParts)
   };
 }
 
-/** Builds the public `Lab` object from the components that an engine has started. The nodes do not run yet. */
+/** The nodes do not run yet. */
 export function assembleLab(parts: LabParts): RunningLab {
   const { plan, warden, nodes, staging } = parts;
   const addresses = addressesOf(parts);
-  // The cluster file tells the checker how to reach the lab. Faults can edit it and undo their edits.
   const cluster = createEditableValue(clusterDocument(plan.spec, addresses));
   const everyNode = [...nodes, staging];
   const extraDatabases: SecondMysql[] = [];
@@ -117,7 +112,6 @@ export function assembleLab(parts: LabParts): RunningLab {
     redis: parts.redis,
     upstreams: withSharedEndpoints(parts.upstreams, plan.spec),
     get clusterFile() {
-      // `undeclared` lists the components to omit from the file.
       return clusterText(cluster.current(), plan.undeclared);
     },
     env: clusterEnv(plan.spec, plan.secrets, addresses),
@@ -127,7 +121,6 @@ export function assembleLab(parts: LabParts): RunningLab {
     contract: plan.spec.contract,
     internals,
     ...deprecatedNames(internals),
-    // Registers the faults that the lab starts with, and the finding that each should cause.
     place(faults) {
       startFaults.push(...faults);
       expectedFindings.push(...faults.map((fault) => fault.expected));

@@ -5,10 +5,6 @@ import type { LabSpec } from './spec/spec.js';
 /** The response header in which the balancer names the node that responded, by its id in the cluster file. */
 export const UPSTREAM_HEADER = 'x-aisbf-upstream';
 
-/**
- * Lists the balancer's upstreams, one for each node. The balancer reaches each node through a TCP proxy that listens on `host`.
- * If the lab's spec has an `order` of nodes, the upstreams follow that order.
- */
 export function balancerUpstreams({ order, nodes: specNodes }: LabSpec, nodes: readonly LabNode[], host: string): BalancerUpstream[] {
   const upstreams = nodes.map(({ spec: { name }, wires: proxies }) => ({ name, endpoint: { host, port: proxies.balancer.port } }));
   if (order === undefined) return upstreams;

@@ -1,13 +1,11 @@
 import { closest } from 'fastest-levenshtein';
 import { LabUsageError } from './errors.js';
 
-/** Returns ` Did you mean X?`, where X is the candidate that is closest to the given word. Returns '' if there is no candidate. */
 export function didYouMean(given: string, candidates: readonly string[]): string {
   return candidates.length === 0 ? '' : ` Did you mean ${closest(given, [...candidates])}?`;
 }
 
 /**
- * Returns the item that a user named.
  * @param kind the word for an item in the error message, such as `node`
  * @throws LabUsageError that names the nearest id and lists all of them
  */

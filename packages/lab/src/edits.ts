@@ -6,11 +6,9 @@ export interface EditableValue<T> {
   /** Adds or replaces an edit. The edit receives the result of the earlier edits. */
   put(key: string, edit: (value: T) => T): void;
   drop(key: string): void;
-  /** Returns the value with all edits applied. */
   current(): T;
 }
 
-/** Creates an editable value that has no edits yet. `onChange` is called whenever the result may have changed. */
 export function createEditableValue<T>(base: T, onChange: (value: T) => void = () => undefined): EditableValue<T> {
   const edits = new Map<string, (value: T) => T>();
   const current = (): T => [...edits.values()].reduce((value, edit) => edit(value), base);

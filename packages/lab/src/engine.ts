@@ -13,7 +13,6 @@ export interface StoreServer {
 
 /** Describes the lab that an engine should start. */
 export interface LabPlan {
-  /** The cluster's nodes, identities, providers and routes. */
   readonly spec: LabSpec;
   readonly secrets: LabSecrets;
   readonly nodeKind: NodeKind;
@@ -22,7 +21,6 @@ export interface LabPlan {
   readonly containers?: ContainerChoices;
   readonly mysql?: StoreServer;
   readonly redis?: StoreServer;
-  /** The components to omit from the cluster file, which describes the lab to aisbf-check. */
   readonly undeclared?: readonly Undeclared[];
 }
 

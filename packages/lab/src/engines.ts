@@ -7,10 +7,6 @@ import { nativeEngine } from './native/native-engine.js';
 /** The engines that can run a lab, in the order in which `auto` tries them. */
 export const allEngines: readonly Engine[] = [dockerEngine, nativeEngine];
 
-/**
- * Returns the named engine or, for `auto`, the first one that is available on this machine.
- * @throws LabNotStarted that lists each engine that was tried, why it is unavailable and what to install
- */
 export async function chooseEngine(
   wanted: EngineName | 'auto',
   containers?: ContainerChoices,

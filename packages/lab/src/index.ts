@@ -1,5 +1,3 @@
-/** The public API of the lab, which starts AISBF clusters on this machine and injects faults into them. */
-
 export type { ClientOptions } from 'fake-aisbf';
 export type { Behaviour, ScriptRule } from 'fake-aisbf/upstreams';
 export type { DiagnoseOptions, Diagnosis, LabFinding } from './api/diagnosis.js';

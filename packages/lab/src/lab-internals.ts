@@ -7,10 +7,7 @@ import type { LabNode, SecondMysql } from './lab-parts.js';
 import type { LabWatchdog } from './process/warden.js';
 import type { ProviderSettings } from './upstreams/provider-settings.js';
 
-/**
- * The parts of a lab that only the author of a fault needs. A fault is a defect that is injected into the lab on purpose, to test that
- * aisbf-check diagnoses it.
- */
+/** The parts of a lab that only the author of a fault needs. */
 export interface LabInternals {
   /** Every token and password of the lab. */
   readonly secrets: LabSecrets;
@@ -22,7 +19,7 @@ export interface LabInternals {
   secondMysql(node: LabNode, name: string): Promise<SecondMysql>;
   /** The lab's containers and networks. It is undefined if the lab runs as local processes instead of in Docker. */
   readonly docker?: DockerHandles;
-  /** The content of the cluster file, which describes the lab to aisbf-check. Some faults edit its addresses or credentials. */
+  /** The content of the cluster file. Some faults edit its addresses or credentials. */
   readonly cluster: EditableValue<ClusterDocument>;
   /** Saves and restores the settings of the fake providers. */
   readonly providerSettings: Pick<ProviderSettings, 'save' | 'restore'>;

@@ -65,9 +65,9 @@ export interface LabOptions {
   readonly release?: string;
   /** Some AISBF releases cannot connect to MySQL. This option patches that bug in memory. By default the release runs as shipped. */
   readonly repair?: boolean;
-  /** Keeps only the identities (callers) with these ids, and drops the routes that none of them uses. By default all are kept. */
+  /** Keeps only the identities with these ids, and drops the routes that none of them uses. By default all are kept. */
   readonly identities?: readonly string[];
-  /** Keeps only the routes (models that clients request) with these ids. By default all are kept. */
+  /** Keeps only the routes with these ids. By default all are kept. */
   readonly routes?: readonly string[];
   /** Faults that are active from the start, as `ID` or `ID:TARGET`. To add a fault later, use `lab.inject`. */
   readonly faults?: readonly (FaultRequest | FaultId | (string & {}))[];

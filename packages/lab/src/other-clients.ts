@@ -5,32 +5,25 @@ import type { SpecIdentity, SpecRoute } from './spec/spec.js';
 
 /** Prompts repeat, as they do in real applications, so some responses come from the cache. */
 const DISTINCT_PROMPTS = 20;
-/** Every 4th request lists the models, and every 5th is a stream. */
 const LISTS_EVERY = 4;
 const STREAMS_EVERY = 5;
 /** Further requests are dropped while a slow cluster has this many in flight. */
 const MAX_REQUESTS_IN_FLIGHT = 16;
 
-/** A caller of the cluster (`identity`), and a model that the caller may request (`route`). */
 interface CallerAndRoute {
   readonly identity: SpecIdentity;
   readonly route: SpecRoute;
 }
 
-/** Lists every pair of an identity and one of its routes. `spec` describes the lab's cluster. */
 const listCallersAndRoutes = ({ spec }: Lab): readonly CallerAndRoute[] =>
   spec.routes.flatMap((route) =>
     spec.identities.filter(({ id }) => route.identities.includes(id)).map((identity) => ({ identity, route })),
   );
 
-/**
- * Whether the route calls a provider of the type `kilo` directly. On released AISBF, a stream from any other type of provider fails and
- * disables that provider for every client.
- */
+/** On released AISBF, a stream from any other type of provider fails and disables that provider for every client. */
 const canStream = ({ spec }: Lab, { model }: SpecRoute): boolean =>
   spec.providers.some(({ id, type }) => type === 'kilo' && model.startsWith(`${id}/`));
 
-/** Sends one request of the background traffic through the balancer. */
 function sendRequest(lab: Lab, { identity, route }: CallerAndRoute, requestNumber: number): Promise<Reply> {
   const { url } = lab.balancer;
   const token = lab.token(identity.id);
@@ -43,12 +36,7 @@ function sendRequest(lab: Lab, { identity, route }: CallerAndRoute, requestNumbe
   return send(`${url}${path}`, { token, json: { model, messages, stream } });
 }
 
-/**
- * Sends background traffic to the lab until the result is disposed: chats (some streamed or repeated) and model listings.
- * Each identity uses its own routes.
- *
- * @param perSecond the number of requests per second
- */
+/** Sends background traffic to the lab until the result is disposed: chats (some streamed or repeated) and model listings. */
 export function startOtherClients(lab: Lab, perSecond: number): AsyncDisposable {
   const pairs = listCallersAndRoutes(lab);
   const stop = new AbortController();

@@ -1,13 +1,9 @@
-/** Verifies that a lab's nodes are ready for tests. */
 import { canBind } from 'fake-aisbf/net';
 import type { Lab } from './lab.js';
 import type { LabNode } from './lab-parts.js';
 import { send } from './send.js';
 
-/**
- * Returns a path whose status shows whether a node accepts a token. Nodes that follow AISBF's documentation (`playbook`) serve
- * `/health` without a token, so `/version` is used for them.
- */
+/** In the playbook, `/health` needs no token. */
 export function tokenCheckPath(lab: Lab): string {
   return lab.contract === 'playbook' ? '/version' : '/health';
 }
@@ -18,10 +14,7 @@ const CACHE_LOG_PATTERNS = [
   /Cache manager initialized with (redis) backend|Redis cache initialization failed/gi,
 ] as const;
 
-/**
- * Returns why a node is not using Redis, or undefined if it is. A node that cannot reach Redis at startup falls back to local caches
- * for good, and only its log shows that.
- */
+/** A node that cannot reach Redis at startup falls back to local caches for good, and only its log shows that. */
 async function findRedisProblem(node: LabNode, lab: Lab): Promise<string | undefined> {
   const log = node.log();
   const hasLocalCache = CACHE_LOG_PATTERNS.some((pattern) => {
@@ -38,7 +31,6 @@ async function findRedisProblem(node: LabNode, lab: Lab): Promise<string | undef
   return isIdentifiable ? 'Redis has no connection from it' : undefined;
 }
 
-/** Returns why a node does not handle the lab's tokens as it should, or undefined if it does. */
 async function findTokenProblem(node: LabNode, lab: Lab): Promise<string | undefined> {
   const rootResponse = await send(`${node.url}/`);
   if (rootResponse.status !== 200) return `GET / returns ${rootResponse.status}`;
@@ -49,7 +41,6 @@ async function findTokenProblem(node: LabNode, lab: Lab): Promise<string | undef
     if (globalResponse.status !== 200)
       return `the global token of ${globalIdentity.id} gets ${globalResponse.status} ${globalResponse.text}`;
   }
-  // `harness` marks the dedicated test user, who exists only in production.
   const testUser = lab.spec.identities.find(({ harness }) => harness === true);
   if (testUser === undefined) return undefined;
   if (node === lab.staging || !node.setup.current().aisbf.auth.enabled) return undefined;
@@ -59,21 +50,17 @@ async function findTokenProblem(node: LabNode, lab: Lab): Promise<string | undef
   return `the token of ${testUser.id}, which is stored in MySQL, gets ${userResponse.status} ${userResponse.text}`;
 }
 
-/**
- * Verifies that a node is ready: it serves `GET /`, accepts a global token, recognises a user's token and is connected to Redis.
- * @throws if it is not ready, because test results would then be meaningless
- */
+/** @throws if it is not ready, because test results would then be meaningless */
 export async function assertNodeReady(lab: Lab, node: LabNode): Promise<void> {
   const why = (await findTokenProblem(node, lab)) ?? (await findRedisProblem(node, lab));
   if (why !== undefined) throw new Error(`Failed to prove ${node.spec.id} ready: ${why}. Please read its log:\n${node.log()}`);
 }
 
-/** A node that fails to connect to Redis is started at most this many times. */
 const MAX_STARTS = 3;
 
 /**
- * Verifies that a newly started node is ready. On a busy machine, a node's connection to Redis can time out after 5 s.
- * The node never tries to connect again, so this function restarts it.
+ * On a busy machine, a node's connection to Redis can time out after 5 s. The node never tries to connect again, so this function restarts
+ * it.
  * @throws if it is still not ready
  */
 export async function ensureStartedNodeReady(lab: Lab, node: LabNode): Promise<void> {

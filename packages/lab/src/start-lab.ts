@@ -1,4 +1,3 @@
-/** Starts a lab: an AISBF cluster on this machine, with fake nodes or with real nodes of a released AISBF. */
 import { limitAsync } from 'es-toolkit';
 import { RELEASES, releaseLike } from 'fake-aisbf/releases';
 import { parseScript, type ScriptRule } from 'fake-aisbf/upstreams';
@@ -34,7 +33,6 @@ function configuredSpec({ shape, config }: Pick<LabOptions, 'shape' | 'config'>,
   return shape === undefined ? withRoutesOfConfig(withConfig(defaultSpec, config)) : withConfig(shape.spec, config);
 }
 
-/** Returns the description of the cluster that these options would start. */
 export function labSpecForOptions(
   options: Pick<LabOptions, 'shape' | 'config' | 'nodes' | 'nodeKind' | 'contract' | 'release' | 'identities' | 'routes' | 'disguise'>,
 ): LabSpec {
@@ -54,10 +52,7 @@ export function labSpecForOptions(
   return randomNames === undefined ? spec : randomizeNames(spec, randomNames.seed);
 }
 
-/**
- * Validates the script: the rules for what the fake providers return.
- * @throws LabUsageError for a malformed rule or an unknown provider
- */
+/** @throws LabUsageError for a malformed rule or an unknown provider */
 function scriptFor({ script = [] }: LabOptions, spec: LabSpec): readonly ScriptRule[] {
   try {
     return parseScript(script, upstreamNames(spec));
@@ -83,10 +78,7 @@ function cannotUseMysql({ repair: isBugPatched }: LabOptions, { contract, releas
   return knownBugs?.includes('mysql-unusable') === true;
 }
 
-/**
- * Returns the engine that must run the cluster: `native` (local processes), `docker` (containers), or `auto` if either will do.
- * @throws LabUsageError if a fault or an option needs another engine
- */
+/** @throws LabUsageError if a fault or an option needs another engine */
 function engineFor({ engine = 'auto', containers }: LabOptions, kind: NodeKindName, faults: readonly Fault[]): EngineName | 'auto' {
   let wanted = engine;
   if (containers !== undefined) {
@@ -116,7 +108,6 @@ function containersFor({ containers }: LabOptions, kind: NodeKind): ContainerCho
 /** If all nodes of a large cluster started at once, each would exceed its startup timeout. */
 const MAX_CONCURRENT_STARTS = 16;
 
-/** Starts the nodes with their faults, then verifies that the unaffected nodes are ready and that each fault is active. */
 async function startNodes(lab: RunningLab, faults: readonly TargetedFault[], { skipReadinessTest = false } = {}): Promise<void> {
   for (const fault of faults) await fault.prepare();
   await Promise.all([...lab.nodes, lab.staging].map(limitAsync((node: LabNode) => node.start(), MAX_CONCURRENT_STARTS)));
@@ -127,7 +118,6 @@ async function startNodes(lab: RunningLab, faults: readonly TargetedFault[], { s
   for (const fault of faults) await assertFaultIsActive(fault);
 }
 
-/** Starts the nodes, applies a variation (an unusual but harmless change), and only then injects the faults. */
 async function startNodesWithVariation(lab: RunningLab, faults: readonly TargetedFault[], variation: PlannedVariation): Promise<void> {
   await startNodes(lab, []);
   // The variation comes first, because it is verified on a healthy cluster.
@@ -171,7 +161,6 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
   const startedAt = performance.now();
   const header = options.upstreamHeader === false ? {} : { upstreamHeader: UPSTREAM_HEADER };
   const containers = containerChoices === undefined ? {} : { containers: containerChoices };
-  // These components are omitted from the lab's cluster file.
   const { undeclared } = options.shape ?? {};
   const plan = {
     spec,
@@ -190,7 +179,6 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
     // `lab.reset` returns the fake providers to the settings that are saved here.
     lab.internals.providerSettings.save();
     const faults = requestedFaults.map(({ fault, place: target }) => fault.on(lab, target));
-    // This only records the faults as the lab's initial ones. They are injected below.
     lab.place(faults);
     if (variation === undefined) await startNodes(lab, faults, { skipReadinessTest: cannotUseMysql(options, spec) });
     else await startNodesWithVariation(lab, faults, variation);

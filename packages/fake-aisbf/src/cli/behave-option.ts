@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from 'commander';
 import { type Behaviour, behaviourSchema, closestBehaviourKind } from '../upstreams/behaviour.js';
 
-/** One `--behave` option, which tells the fake AI providers how to respond. Without `provider`, it applies to every provider. */
+/** Without `provider`, it applies to every provider. */
 export interface ProviderBehaviour {
   readonly provider?: string | undefined;
   readonly behaviour: Behaviour;

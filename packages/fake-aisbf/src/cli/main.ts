@@ -14,7 +14,7 @@ const version = (): string =>
 const writeUsageError = (text: string, write: (text: string) => void): void =>
   write(text.replace(/^error: /, 'Failed to read the command line: ').replace(/\n*$/, '\nPlease see fake-aisbf --help.\n'));
 
-/** Runs the `fake-aisbf` command with the given arguments. @returns the exit code */
+/** @returns the exit code */
 export async function main(argv: readonly string[]): Promise<number> {
   const program = withStartAction(new Command('fake-aisbf'))
     .description(

@@ -24,7 +24,6 @@ const integerUpTo =
     return value;
   };
 
-/** Returns a parser that collects the values of an option that may be given several times. */
 const repeatable =
   <T>(parse: (text: string) => T) =>
   (text: string, earlierValues: readonly T[] | undefined): readonly T[] => [...(earlierValues ?? []), parse(text)];
@@ -50,7 +49,7 @@ async function run({ port, model, behave = [], cache, json, ...options }: StartO
   await stopSignal;
 }
 
-/** Adds the options and the action that start a fake node. The node runs until SIGINT or SIGTERM. */
+/** The node runs until SIGINT or SIGTERM. */
 export function withStartAction(command: Command): Command {
   return command
     .option('--port <port>', 'port on 127.0.0.1; 0 for a free one', integerUpTo(65_535), DEFAULT_PORT)

@@ -4,7 +4,7 @@ type Started = Pick<FakeAisbf, 'url' | 'globalToken' | 'models' | 'user'>;
 
 const shellQuote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
-/** Returns an example request. It prefers a rotation, which works as long as one of its providers does. */
+/** Prefers a rotation, which works as long as one of its providers does. */
 function curlExample({ url, globalToken, models }: Started): string {
   const model = models.find((id) => id.startsWith('rotation/')) ?? models[0];
   const body = JSON.stringify({ model, messages: [{ role: 'user', content: 'Hello' }] });
@@ -16,7 +16,6 @@ function curlExample({ url, globalToken, models }: Started): string {
   ].join(' \\\n    ');
 }
 
-/** Returns the text printed at startup: the URL, tokens and models that a user needs to call the node. */
 export function startedText(node: Started): string {
   const { url, globalToken, models, user } = node;
   return `Fake AISBF node: ${url}
@@ -34,6 +33,5 @@ Ctrl-C stops it.
 `;
 }
 
-/** Returns the same details as one line of JSON, for `--json`. */
 export const startedJson = ({ url, globalToken, models, user }: Started): string =>
   `${JSON.stringify({ url, globalToken, models, user })}\n`;

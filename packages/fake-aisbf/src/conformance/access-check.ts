@@ -2,8 +2,7 @@ import { type Reply, statusAndBody } from './behaviour.js';
 import type { Release } from './releases.js';
 
 /**
- * The result of the access check, which sends `GET /health` with the given global token.
- * The check runs before a node is compared with recorded AISBF releases. Only the result `open` lets that comparison start.
+ * The result of the access check, which sends `GET /health` with the given global token. Only the result `open` lets that comparison start.
  */
 export type Door =
   /** The token was accepted, or the response is unexpected in a way that the comparison will report. */
@@ -14,16 +13,13 @@ export type Door =
   | 'token-of-a-user'
   /** A proxy removed the Authorization header. */
   | 'token-lost'
-  /** The response is a redirect. */
   | 'elsewhere'
   /** A gateway responded with 502, 503 or 504. */
   | 'gateway'
   /** The server does not look like an AISBF node. */
   | 'no-node';
 
-/** Classifies the response to the access check. A match with a recorded response decides. Otherwise the status and the body decide. */
 export function doorOf(reply: Reply, releases: readonly Release[]): Door {
-  // Each id names a recorded `GET /health`: with a global token, an unknown token (stranger), a user's token, or no token (nobody).
   const matchesRecorded = (id: string): boolean => releases.some(({ behaviours }) => behaviours[id] === statusAndBody(reply));
   if (matchesRecorded('health-global')) return 'open';
   if (matchesRecorded('health-stranger')) return 'token-unknown';

@@ -1,5 +1,3 @@
-// The types of the conformance tests, which compare the responses of a node with those recorded from AISBF releases.
-
 /** The token that a request carries: none (`nobody`), an unknown one (`stranger`), a global one, or a user's token from the database. */
 export type CallerKind = 'nobody' | 'stranger' | 'global' | 'user';
 
@@ -19,7 +17,6 @@ export interface Reply {
   readonly text: string;
   /** The parsed body, or undefined if it is not JSON. */
   readonly json: unknown;
-  /** The `Location` header of a redirect. */
   readonly location?: string;
 }
 
@@ -43,5 +40,5 @@ export const statusAndBody = ({ status, text }: Reply): string => (text === '' ?
 
 type Definition = Pick<Behaviour, 'id' | 'title' | 'citation' | 'request'>;
 
-/** Defines a behaviour. The default `show` suits responses that contain nothing cluster-specific. */
+/** The default `show` suits responses that contain nothing cluster-specific. */
 export const behaviour = (definition: Definition, show: Behaviour['show'] = statusAndBody): Behaviour => ({ ...definition, show });

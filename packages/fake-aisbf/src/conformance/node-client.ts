@@ -1,9 +1,6 @@
 import { type Dispatcher, request } from 'undici';
 import type { Behaviour, CallerKind, Reply, Request } from './behaviour.js';
 
-// Sends the requests of the conformance tests (behaviours), which compare a node with recorded AISBF releases.
-
-/** The address and credentials of the node under test. */
 export interface Node {
   /** The base URL, without a trailing slash. */
   readonly url: string;
@@ -21,12 +18,10 @@ const PLACEHOLDER_USERNAME = 'aisbf-check-nobody';
 /** The timeout is long because real AISBF blocks all requests while it waits for a provider. */
 const TIMEOUT_MS = 60_000;
 
-/** Returns false if the behaviour's request needs a user token and none was given. */
 export function hasCredentialsFor(node: Node, { request: { as } }: Behaviour): boolean {
   return as !== 'user' || node.user !== undefined;
 }
 
-/** Returns the token for a kind of caller. A `stranger` has an unknown token, and `nobody` has none. */
 function tokenOf(node: Node, as: CallerKind): string | undefined {
   if (as === 'stranger') return UNKNOWN_TOKEN;
   if (as === 'global') return node.token;

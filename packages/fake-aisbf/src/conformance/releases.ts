@@ -4,10 +4,9 @@ import { readReleases } from '../release-files.js';
 export interface Release {
   /** `0.99.92`, or `0.99.92-repaired`. */
   readonly name: string;
-  /** The version number. */
   readonly release: string;
   readonly repaired: boolean;
-  /** Maps the id of each read-only conformance test (behaviour) to its normalised response. */
+  /** The normalised response of each behaviour, by its id. */
   readonly behaviours: Readonly<Record<string, string>>;
   /** The results of the larger test suite that describes a release's API, by topic and then by test. */
   readonly suite: Readonly<Record<string, Readonly<Record<string, string>>>>;

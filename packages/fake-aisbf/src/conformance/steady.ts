@@ -2,8 +2,6 @@ import type { Behaviour } from './behaviour.js';
 import { type Node, responseOf } from './node-client.js';
 import type { Sight } from './verify.js';
 
-// This file checks that a node gives the same response every time to the request of a conformance test (`Behaviour`).
-
 /** A load balancer rarely alternates between more nodes than this. */
 const REPETITIONS = 3;
 
@@ -16,11 +14,7 @@ async function isSteady(node: Node, { request, show }: Behaviour, firstResponse:
   return true;
 }
 
-/**
- * Repeats the tests in which the node differed from a recorded AISBF release, and marks varying responses as `unsteady`.
- * A varying response means that the address leads to several nodes, so the difference cannot be attributed to the node under test.
- * @param observations the result of each test; `seen` is the normalised response, and `gap` is the reason why it is missing
- */
+/** A varying response means that the address leads to several nodes, so a difference cannot be attributed to the node under test. */
 export async function steadied(
   node: Node,
   behaviours: readonly Behaviour[],

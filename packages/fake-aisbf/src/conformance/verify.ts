@@ -2,9 +2,6 @@ import type { Behaviour, CallerKind } from './behaviour.js';
 import { hasCredentialsFor, type Node, responseOf } from './node-client.js';
 import type { Release } from './releases.js';
 
-// Finds the AISBF release that a node resembles most. A behaviour is one conformance test: a request whose normalised response is compared
-// with the response that was recorded from each release.
-
 /** The reason why a behaviour could not be observed. */
 export type Gap =
   | 'needs-user'
@@ -41,7 +38,6 @@ export interface Departure {
 
 /** The comparison of a node with one release. */
 export interface Likeness {
-  /** The name of the release. */
   readonly name: string;
   /** The number of matching behaviours. */
   readonly same: number;
@@ -55,7 +51,7 @@ export interface Likeness {
 /** The remaining behaviours are skipped after this many consecutive requests without a response. */
 const MAX_CONSECUTIVE_FAILURES = 3;
 
-/** Observes every behaviour on a node. Requests are sent one at a time, because the node may be in production. */
+/** Requests are sent one at a time, because the node may be in production. */
 export async function look(
   node: Node,
   behaviours: readonly Behaviour[],
@@ -99,7 +95,6 @@ async function observe(node: Node, behaviour: Behaviour): Promise<Sight> {
   }
 }
 
-/** Returns the node's response to `GET /health` with an unknown token. */
 const unknownTokenResponse = (observations: readonly Sight[]): string | undefined =>
   observations.find(({ id }) => id === 'health-stranger')?.seen;
 

@@ -13,7 +13,7 @@ export interface NodeAddress {
 /** Matches the end of a client's base URL, `/api/v1` or `/api/u/NAME`, and a trailing slash. The text before it is the node's root. */
 const API_PATH = /(?:\/api\/(?:v1|u\/[^/]+))?\/?$/;
 
-/** Parses the address of a node. @throws if the text is not an HTTP URL */
+/** @throws if the text is not an HTTP URL */
 export function nodeAddress(text: string): NodeAddress {
   if (!/^https?:\/\//i.test(text) || !URL.canParse(text)) {
     throw new Error('Failed to mock AISBF: the option url is not an HTTP URL. Please write it like https://aisbf.example.com.');

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** Every server of a lab (a local test cluster) listens on this address only. */
+/** Every server of a lab listens on this address only. */
 export const LOOPBACK = '127.0.0.1';
 
 /** Returns whether a socket can be bound to the address. Linux allows all of 127.0.0.0/8; other systems allow only 127.0.0.1. */

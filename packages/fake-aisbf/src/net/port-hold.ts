@@ -84,7 +84,6 @@ export async function holdPort(port?: number, host: string = LOOPBACK): Promise<
   };
 }
 
-/** The port of a listening TCP server. */
 export function portOf(address: AddressInfo | string | null): number {
   if (address === null || typeof address === 'string')
     throw new Error('Failed to read a port: the server does not listen on TCP. Please start it first.');

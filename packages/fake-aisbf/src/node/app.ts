@@ -11,7 +11,6 @@ import { mcpRoutes } from './routes-mcp.js';
 import { mediaRoutes } from './routes-media.js';
 import { NotAuthenticated } from './user-listings.js';
 
-/** Adds the CORS headers that real AISBF sends. */
 const withVary = (response: Response, origin: string | undefined): Response => {
   // Every response from the router varies by origin. Some chat responses have already set `Vary: Cookie`.
   response.headers.set('vary', ['Origin', response.headers.get('vary')].filter(Boolean).join(', '));
@@ -28,7 +27,6 @@ function errorResponse(error: unknown, node: FakeNode, c: NodeContext): Response
   if (error instanceof HttpError) {
     // The 404 handler of real AISBF replaces every detail with the same text.
     const detail = error.status === 404 ? 'Not found' : error.detail;
-    // `executed` means that a provider was called. Real AISBF then adds `Vary: Cookie`.
     const headers: Record<string, string> = error.executed ? { vary: 'Cookie' } : {};
     return withVary(Response.json({ detail }, { status: error.status, headers }), origin);
   }
@@ -37,7 +35,6 @@ function errorResponse(error: unknown, node: FakeNode, c: NodeContext): Response
   return internalError();
 }
 
-/** Responds with 405 and the allowed methods on a known path, and with 404 on any other path. */
 function addFallbackRoutes(app: Hono<NodeHonoEnv>): void {
   const methods = new Map<string, Set<string>>();
   for (const { path, method } of app.routes) {
@@ -51,11 +48,10 @@ function addFallbackRoutes(app: Hono<NodeHonoEnv>): void {
   app.all('*', () => Response.json({ detail: 'Not found' }, { status: 404 }));
 }
 
-/** Creates the fake node's HTTP app. As in real AISBF, a request passes authentication, the tier check and the rate limit, in that order. */
+/** As in real AISBF, a request passes authentication, the tier check and the rate limit, in that order. */
 export function makeApp(node: FakeNode): Hono<NodeHonoEnv> {
   const app = new Hono<NodeHonoEnv>();
   const limiter = new RateLimiter(node.config.aisbf.client_rate_limiting);
-  // With `playbook`, the node imitates AISBF as it is documented, where `/health` needs no token.
   const settings = { ...node.config.aisbf.auth, openHealth: node.options.contract === 'playbook' };
   app.use('*', async (c, next) => {
     // Waits while another request blocks the node, as a synchronous provider call does in real AISBF.
@@ -65,7 +61,7 @@ export function makeApp(node: FakeNode): Hono<NodeHonoEnv> {
     const decision = await authorize({ method, path, authorization }, settings, node.database);
     if (!decision.isAllowed) return Response.json({ error: decision.error }, { status: decision.status });
     const { session } = decision;
-    // Imitates a known bug (quirk): the check of the account tier crashes for every user who has a tier.
+    // Imitates a known bug: the check of the account tier crashes for every user who has a tier.
     if (session.userId !== null && node.quirks.has('tier-fails') && !isTierExempt({ method, path })) {
       if (await node.database.hasTier(session.userId)) throw new Error("'DatabaseManager' object has no attribute 'get_user_usage'");
     }

@@ -2,8 +2,6 @@ import { timingSafeEqual } from 'node:crypto';
 import type { Caller } from './chat/chat-types.js';
 import type { NodeDatabase, TokenOwner } from './database.js';
 
-// Authenticates requests to the fake node as real AISBF does. Global tokens come from the configuration, and users' tokens from the database.
-
 /** The identity of an accepted request. */
 export interface Session extends Caller {
   readonly isGlobalToken: boolean;
@@ -56,7 +54,7 @@ function authorizeUser({ path }: AuthRequest, owner: TokenOwner): AuthDecision {
 }
 
 /**
- * Decides whether a request is allowed. A global token needs no query, so it keeps working during a database outage.
+ * A global token needs no query, so it keeps working during a database outage.
  * @throws if the database fails; the client then gets a plain-text 500, even for an unknown token
  */
 export async function authorize(request: AuthRequest, settings: AuthSettings, database: NodeDatabase): Promise<AuthDecision> {
@@ -72,7 +70,7 @@ export async function authorize(request: AuthRequest, settings: AuthSettings, da
   return owner === undefined ? refuse(403, 'Invalid authentication token') : authorizeUser(request, owner);
 }
 
-/** Returns whether the request is exempt from the check of the user's account tier (a plan with usage limits). */
+/** Returns whether the request is exempt from the check of the user's account tier. */
 export function isTierExempt({ method, path }: Pick<AuthRequest, 'method' | 'path'>): boolean {
   if (method === 'GET' && /\/models\/?$/.test(path)) return true;
   return path === '/' || ['/dashboard', '/mcp', '/auth/', '/.well-known/'].some((prefix) => path.startsWith(prefix));

@@ -4,7 +4,6 @@ import { pythonFloatText, pythonJsonDumps, pythonRepr, roundHalfEven } from './p
 
 // Real AISBF is written in Python. `pythonRepr`, `pythonJsonDumps` and `pythonFloatText` format values as Python does, so that the cache keys are identical.
 
-/** The parts of a chat request that its key in the response cache depends on. */
 export interface CacheKeyInput {
   /** The endpoint of the provider that the chat names. It is '' if the chat names a route (a rotation or an autoselect) instead. */
   readonly endpoint: string;
@@ -20,7 +19,7 @@ export interface CacheKeyInput {
 
 const md5 = (text: string): string => createHash('md5').update(text, 'utf8').digest('hex');
 
-/** Joins the text parts of a message with spaces. Images are not part of the key. */
+/** Images are not part of the key. */
 function contentText(content: Json | undefined): string {
   if (typeof content === 'string') return content;
   if (!isList(content)) return pythonRepr(content);
@@ -35,7 +34,6 @@ function contentText(content: Json | undefined): string {
 const messageText = (message: Json): string =>
   isObject(message) ? `${stringOrEmpty(message['role'])}:${contentText(message['content'])}` : '';
 
-/** Formats the temperature, rounded to the nearest 0.25. */
 function temperatureText(temperature: number | null | undefined): string {
   if (temperature === null) return 'None';
   return pythonFloatText(roundHalfEven((temperature ?? 1) * 4) / 4);

@@ -30,7 +30,7 @@ function localCache(): CacheManager {
   };
 }
 
-/** Opens the backend configured under `cache`. Real AISBF connects at first use; the fake connects at startup, with the same outcome. */
+/** Real AISBF connects at first use; the fake connects at startup, with the same outcome. */
 export async function openCacheManager(settings: AisbfConfig['cache'], log: (line: string) => void): Promise<CacheManager> {
   if (settings.type !== 'redis') {
     log(`Cache manager initialized with ${settings.type} backend`);

@@ -135,7 +135,7 @@ export interface NodeFiles {
   readonly autoselect: unknown;
 }
 
-/** Reads `$HOME/.aisbf/*.json`. @throws if a file is not valid JSON */
+/** @throws if a file is not valid JSON */
 export function readNodeFiles(home: string): NodeFiles {
   const read = (name: string): unknown => readOptionalJson(join(home, '.aisbf', name));
   return {
@@ -146,7 +146,7 @@ export function readNodeFiles(home: string): NodeFiles {
   };
 }
 
-/** Validates the files and applies the defaults. @throws if a file is invalid */
+/** @throws if a file is invalid */
 export function toNodeConfig(files: NodeFiles, { home, sessionSecret }: Pick<NodeConfig, 'home' | 'sessionSecret'>): NodeConfig {
   const { rotations, notifyerrors } = rotationsFile.parse(files.rotations);
   // The top-level setting `notifyerrors` is the default for each rotation. A rotation's own setting overrides it.
@@ -176,7 +176,6 @@ const userProvider = provider.extend({
   api_key_required: z.boolean().default(false),
 });
 
-/** These functions parse a user's configuration from the database. They return undefined if it is invalid. */
 export const parseUserProvider = (config: unknown): ProviderConfig | undefined => userProvider.safeParse(config).data;
 export const parseUserRotation = (config: unknown): RotationConfig | undefined => rotation.safeParse(config).data;
 export const parseUserAutoselect = (config: unknown): AutoselectConfig | undefined => autoselect.safeParse(config).data;

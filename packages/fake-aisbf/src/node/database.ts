@@ -1,4 +1,4 @@
-// This file holds the fake node's queries. They behave the same on MySQL and SQLite, except for the case sensitivity of tokens.
+// These queries behave the same on MySQL and SQLite, except for the case sensitivity of tokens.
 
 export interface TokenOwner {
   readonly userId: number;
@@ -49,7 +49,6 @@ export interface NodeDatabase {
   /** Returns undefined if the token is unknown or revoked, or its user is inactive. @throws if the database is unavailable */
   tokenOwner(token: string): Promise<TokenOwner | undefined>;
   hasTier(userId: number): Promise<boolean>;
-  /** Returns the user's dashboard login. */
   userAccount(username: string): Promise<{ readonly userId: number; readonly role: string; readonly passwordHash: string } | undefined>;
   userExists(username: string): Promise<boolean>;
   userConfigs(kind: UserConfigKind, userId: number): Promise<readonly UserRow[]>;
@@ -72,7 +71,7 @@ function toUserRow(row: SqlRow): UserRow {
   return { id: text(row['id']), config };
 }
 
-/** Implements the queries. Nothing is cached, so revoking a token takes effect immediately. */
+/** Nothing is cached, so revoking a token takes effect immediately. */
 export function nodeDatabase(sql: Sql): NodeDatabase {
   const firstRow = async (statement: string, values: readonly SqlValue[]): Promise<SqlRow | undefined> =>
     (await sql.query(statement, values))[0];

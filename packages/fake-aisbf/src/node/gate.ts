@@ -6,7 +6,6 @@ export class SimulatedEventLoopBlock {
   /** Resolves when the most recent holder has finished. */
   private held: Promise<void> = Promise.resolve();
 
-  /** Runs `work` exclusively, after all earlier holders have finished. */
   async hold<T>(work: () => Promise<T>): Promise<T> {
     const previousHolder = this.held;
     let release = (): void => {};
@@ -21,7 +20,6 @@ export class SimulatedEventLoopBlock {
     }
   }
 
-  /** Resolves when the gate is free. */
   async pass(): Promise<void> {
     // A new holder may arrive during the wait, so the loop ends only when `held` has stopped changing.
     let awaited: Promise<void> | undefined;

@@ -13,5 +13,5 @@ export class HttpError extends Error {
   }
 }
 
-/** Returns the message like Python's `str(exception)`. For an HttpError, that is the status and the detail. */
+/** Returns the message like Python's `str(exception)`. */
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

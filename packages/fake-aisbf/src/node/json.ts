@@ -9,7 +9,6 @@ export const isObject = (value: unknown): value is JsonObject => typeof value ==
 
 export const isList = (value: unknown): value is readonly Json[] => Array.isArray(value);
 
-/** Returns `value[key]`, or undefined if `value` is not an object. */
 export const jsonProperty = (value: unknown, key: string): Json | undefined => (isObject(value) ? value[key] : undefined);
 
 export const stringOrEmpty = (value: unknown): string => (typeof value === 'string' ? value : '');

@@ -6,10 +6,8 @@ import { type FakeNode, providerIds } from './node.js';
 import { asJson } from './provider-dump.js';
 import { buildProvider } from './provider-handler.js';
 
-// These functions build the fake node's listings of its global configuration: providers, rotations (lists of providers with failover) and
-// autoselects (routes on which a model chooses the rotation). Entries keep the order of the configuration files.
+// Entries keep the order of the configuration files.
 
-/** A global provider belongs to no user. */
 const NO_USER = null;
 
 /** Rotations and autoselects are listed with this context size unless one is configured. */
@@ -29,7 +27,6 @@ type Model = NonNullable<ProviderConfig['models']>[number];
 
 function modelEntry(node: FakeNode, id: string, provider: ProviderConfig, model: Model): JsonObject {
   const copiedFields = ['description', 'architecture', 'pricing', 'top_provider', 'supported_parameters', 'default_parameters'];
-  // Some releases have a known bug (quirk): their listed models lack this field.
   const limit = node.quirks.has('models-lack-request-limit') ? {} : { max_request_tokens: asJson(model['max_request_tokens']) };
   return {
     id: `${id}/${model.name}`,
@@ -47,7 +44,7 @@ function modelEntry(node: FakeNode, id: string, provider: ProviderConfig, model:
   };
 }
 
-/** Lists the models of all providers, including disabled ones. A provider whose configuration is unusable is skipped. */
+/** A provider whose configuration is unusable is skipped. */
 async function providerEntries(node: FakeNode): Promise<readonly JsonObject[]> {
   const entries: JsonObject[] = [];
   for (const [id, config] of node.config.providers) {
@@ -98,7 +95,6 @@ export function providersListing(node: FakeNode): JsonObject {
   return { providers: Object.fromEntries([...node.config.providers].map(([id, { endpoint, type }]) => [id, { endpoint, type }])) };
 }
 
-/** Returns each provider's state in this process. A provider whose configuration is unusable is listed with its error. */
 export async function providersHealth(node: FakeNode): Promise<JsonObject> {
   const health: Record<string, JsonObject> = {};
   for (const id of node.config.providers.keys()) {

@@ -5,12 +5,10 @@ const WINDOW_MS = 300_000;
 export class LoginFailures {
   private readonly failureTimes = new Map<string, readonly number[]>();
 
-  /** Returns whether the user has recently failed too often from that address. */
   isLocked(address: string, name: string, now: number = Date.now()): boolean {
     return this.recent(address, name, now).length >= MAX_FAILURES;
   }
 
-  /** Records a failed login. */
   note(address: string, name: string, now: number = Date.now()): void {
     this.failureTimes.set(keyOf(address, name), [...this.recent(address, name, now), now]);
   }

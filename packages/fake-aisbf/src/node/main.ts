@@ -5,7 +5,6 @@ import { readOptions } from './options.js';
 import { activeQuirks } from './quirks.js';
 import { startWorkers, workersToStart } from './workers.js';
 
-/** Starts one fake node and serves until SIGTERM or SIGINT. It logs to stderr and to its log file. */
 async function main(): Promise<void> {
   const options = readOptions(process.argv);
   const home = process.env['HOME'] ?? homedir();

@@ -6,9 +6,6 @@ import type { FakeNode } from './node.js';
 import { asJson } from './provider-dump.js';
 import { autoselectListing } from './rotation-listings.js';
 
-// The tools that the fake node offers over MCP (Model Context Protocol), as real AISBF does. Many of them read or change routes:
-// providers, rotations (lists of providers with failover) and autoselects (a model chooses the rotation).
-
 /** Maps the name of each argument of a tool to its JSON type. */
 type Arguments = Readonly<Record<string, string>>;
 
@@ -65,7 +62,6 @@ async function listModels(node: FakeNode): Promise<JsonObject> {
   };
 }
 
-/** Returns the configuration of the route whose id is in the arguments, or undefined if they contain no id. */
 function namedConfig(kind: 'Rotation' | 'Autoselect', configsById: JsonObject, args: JsonObject): JsonObject | undefined {
   const key = `${kind.toLowerCase()}_id`;
   const id = stringOrEmpty(args[key]);
@@ -127,7 +123,7 @@ const TOOLS: readonly Tool[] = [
 
 const toolsFor = (isUser: boolean): readonly Tool[] => TOOLS.filter(({ isForUsers }) => isUser || isForUsers === undefined);
 
-/** Lists the MCP tools. Names and arguments match the release, but descriptions do not. */
+/** Names and arguments match the release, but descriptions do not. */
 export function listTools(isUser: boolean): readonly JsonObject[] {
   return toolsFor(isUser).map(({ name, required = {}, optional }) => {
     const properties = Object.entries({ ...required, ...optional }).map(([key, type]) => [key, { type }] as const);
@@ -136,7 +132,7 @@ export function listTools(isUser: boolean): readonly JsonObject[] {
   });
 }
 
-/** Runs an MCP tool. @throws HttpError if the tool is unknown, rejects the call, or is not implemented by the fake */
+/** @throws HttpError if the tool is unknown, rejects the call, or is not implemented by the fake */
 export async function callTool(node: FakeNode, name: string, args: JsonObject, isUser: boolean): Promise<JsonObject> {
   const tool = toolsFor(isUser).find((candidate) => candidate.name === name);
   if (tool === undefined) throw new HttpError(404, `Tool '${name}' not found`);

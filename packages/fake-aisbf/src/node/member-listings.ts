@@ -7,10 +7,6 @@ import { buildProvider } from './provider-handler.js';
 import { pythonRepr } from './python.js';
 import { rotationModels } from './rotation-listings.js';
 
-// Builds the fake node's list of the models behind one provider, rotation (a list of providers with failover) or autoselect (a route that
-// chooses among rotations).
-
-/** A global provider belongs to no user. */
 const NO_USER = null;
 
 /** Real AISBF assumes this context size for a model that does not state one. */

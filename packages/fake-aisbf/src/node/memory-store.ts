@@ -1,4 +1,3 @@
-/** An in-memory map whose entries expire. */
 export class MemoryStore<T> {
   private readonly entries = new Map<string, { readonly value: T; readonly until: number }>();
 

@@ -1,7 +1,7 @@
 import type { Context } from 'hono';
 import type { Session } from './auth.js';
 
-/** Hono's per-request variables. The authentication middleware sets `session`. */
+/** The authentication middleware sets `session`. */
 export interface NodeHonoEnv {
   Variables: { session: Session };
 }

@@ -11,11 +11,9 @@ import type { ResponseCache } from './response-cache.js';
 import type { UpstreamClient } from './upstream-client.js';
 import { UserHandlers } from './user-handlers.js';
 
-/** The state of a running fake AISBF node: its configuration, its connections and its in-memory data. */
 export interface FakeNode {
   readonly options: FakeNodeOptions;
   readonly config: NodeConfig;
-  /** The known AISBF bugs and the injected faults that this node imitates. */
   readonly quirks: ReadonlySet<QuirkOrFaultId>;
   readonly database: NodeDatabase;
   /** Holds the states of providers, such as cooldowns. */
@@ -23,18 +21,15 @@ export interface FakeNode {
   readonly responses: ResponseCache;
   readonly upstream: UpstreamClient;
   readonly log: (line: string) => void;
-  /** Stalls all requests while one of them blocks the node. */
   readonly gate: SimulatedEventLoopBlock;
-  /** Caches each user's configuration from the database. */
   readonly users: UserHandlers;
-  /** Swaps the responses of concurrent chats, if that fault is switched on. */
   readonly mixed: ResponseSwapper;
   readonly loginFailures: LoginFailures;
-  /** For each rotation (a list of providers with failover): the next round-robin position among its models with the top weight. */
+  /** For each rotation: the next round-robin position among its models with the top weight. */
   readonly roundRobin: Map<string, number>;
   /** The failure count and cooldown of each global provider, by its id. */
   readonly tracking: Map<string, ErrorTracking>;
-  /** The choices of autoselects (routes on which a model chooses the rotation), cached for an hour. */
+  /** The choices of autoselects, cached for an hour. */
   readonly selections: Map<string, { readonly id: string; readonly until: number }>;
 }
 
@@ -53,7 +48,6 @@ export function makeNode(dependencies: NodeDependencies): FakeNode {
   };
 }
 
-/** Returns the failure counter of a global provider, creating it at first use. */
 export function failureCounterOf(node: FakeNode, providerId: string): ErrorTracking {
   const existing = node.tracking.get(providerId);
   if (existing) return existing;
@@ -64,7 +58,6 @@ export function failureCounterOf(node: FakeNode, providerId: string): ErrorTrack
 
 /** Splits a name such as `provider/model` or `rotation/id` at the first separator. Returns undefined if there is none. */
 export function splitModel(node: FakeNode, model: string): readonly [kind: string, rest: string] | undefined {
-  // With `playbook`, the node imitates AISBF as it is documented, where a colon is a separator too.
   const separator = model.search(node.options.contract === 'playbook' ? /[/:]/ : /\//);
   return separator < 0 ? undefined : [model.slice(0, separator), model.slice(separator + 1)];
 }

@@ -6,7 +6,6 @@ import { openSqlite } from './sqlite.js';
 
 export interface OpenDatabaseOptions {
   readonly config: NodeConfig;
-  /** Whether the node imitates released AISBF, or AISBF as it is documented (`playbook`). Their tables differ. */
   readonly contract: 'aisbf-0.99' | 'playbook';
   /** Imitates the release that always fails to open MySQL (docs/internals/aisbf D1). */
   readonly neverOpensMysql: boolean;
@@ -15,7 +14,7 @@ export interface OpenDatabaseOptions {
 
 const isRow = (value: unknown): value is SqlRow => typeof value === 'object' && value !== null;
 
-/** Creates the tables and returns a client. Like real AISBF, the client connects anew for each statement. */
+/** Like real AISBF, the client connects anew for each statement. */
 async function openMysql(options: OpenDatabaseOptions): Promise<Sql> {
   const { createConnection } = await import('mysql2/promise');
   const { database } = options.config.aisbf;

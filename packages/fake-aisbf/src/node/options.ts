@@ -22,7 +22,6 @@ function toPort(text: string): number {
 
 const allIds = Object.keys(QUIRKS_AND_FAULTS).filter(isQuirkOrFaultId);
 
-/** Returns a parser for a repeatable option that accepts only these ids. */
 const oneOf =
   (ids: readonly QuirkOrFaultId[]) =>
   (id: string, earlierIds: readonly QuirkOrFaultId[]): readonly QuirkOrFaultId[] => {
@@ -30,7 +29,7 @@ const oneOf =
     return [...earlierIds, id];
   };
 
-/** Parses the command line of a fake node. On a usage error, Commander prints a message and exits. */
+/** On a usage error, Commander prints a message and exits. */
 export function readOptions(argv: readonly string[]): FakeNodeOptions {
   const command = new Command('fake-aisbf-node')
     .requiredOption('--port <port>', 'port to listen on', toPort)

@@ -55,7 +55,6 @@ const nulls = (fields: readonly string[]): JsonObject => Object.fromEntries(fiel
 /** Copies a value from a configuration file, which can only contain JSON, and gives it the type `Json`. */
 const asJson = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? null));
 
-/** Returns a provider with all fields, but without secrets. */
 export function dumpProvider(config: ProviderConfig): JsonObject {
   const models = (config.models ?? []).map((model) => asJson({ ...nulls(modelFields), nsfw: false, privacy: false, ...model }));
   const completeConfig = asJson({

@@ -53,7 +53,6 @@ export async function buildProvider(node: FakeNode, id: string, userId: number |
     cache: node.cache,
     database: node.database,
   });
-  // Imitates a known bug (quirk) of some releases, with its Python error message.
   if (config.type === 'openai' && node.quirks.has('openai-type-fails')) throw new Error("name 'logging' is not defined");
   if (config.api_key_required && !config.api_key) throw new Error(`Provider '${id}' credentials not valid or not configured`);
   const context: ProviderCallContext = { node, id, config, state };

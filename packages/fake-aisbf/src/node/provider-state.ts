@@ -25,7 +25,7 @@ export interface ProviderStateParts {
   readonly database: NodeDatabase;
 }
 
-/** Returns the fallback if the promise rejects, because a cache or database failure must not fail the request. */
+/** A cache or database failure must not fail the request. */
 async function orElse<T>(promise: Promise<T>, fallback: T): Promise<T> {
   try {
     return await promise;
@@ -34,13 +34,10 @@ async function orElse<T>(promise: Promise<T>, fallback: T): Promise<T> {
   }
 }
 
-/** The cache key of the flag that is set when someone disables the provider by hand. */
 const manualKey = (userId: number | null, id: string): string => `aisbf:provider_manual_disabled:${userId ?? 'global'}:${id}`;
-/** The cache key of the time at which the provider's cooldown ends. */
 const disabledKey = (userId: number | null, id: string): string =>
   `aisbf:provider_disabled:${userId === null ? '' : `user:${userId}:`}${id}`;
 
-/** Returns whether the shared cache marks a provider as disabled. A rotation (a list of providers with failover) checks this first. */
 export async function isDisabledInSharedCache(
   cache: CacheManager,
   database: NodeDatabase,
@@ -64,7 +61,6 @@ export class ProviderState {
     private readonly usageLimitUntil: number | undefined,
   ) {}
 
-  /** Loads the state from the cache and the database, and caches the manual flag if it is not cached yet. */
   static async load(parts: ProviderStateParts): Promise<ProviderState> {
     const { cache, database, providerId, userId, tracking } = parts;
     const until = await orElse(cache.get(disabledKey(userId, providerId)), undefined);
@@ -93,7 +89,7 @@ export class ProviderState {
     return undefined;
   }
 
-  /** Counts a failure. Once the count has reached the threshold, every failure starts a new cooldown. */
+  /** Once the count has reached the threshold, every failure starts a new cooldown. */
   async recordFailure(): Promise<void> {
     this.parts.tracking.failures += 1;
     if (this.parts.tracking.failures >= FAILURES_BEFORE_COOLDOWN) await this.disableFor(this.parts.cooldownSeconds);

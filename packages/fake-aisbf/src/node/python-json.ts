@@ -1,5 +1,3 @@
-// This file finds the error that Python's JSON parser would report, so that the fake node's error messages match those of real AISBF.
-
 /** The error that Python's JSON parser reports for an invalid text. */
 export interface JsonFault {
   readonly message: string;
@@ -79,7 +77,6 @@ class Scanner {
   }
 }
 
-/** Returns the error that Python would report for the text, or undefined if it is valid JSON. */
 export function findPythonJsonError(text: string): JsonFault | undefined {
   const scanner = new Scanner(text);
   try {

@@ -116,13 +116,9 @@ type QuirkId = keyof typeof QUIRKS;
 const isQuirk = (id: string): id is QuirkId => Object.hasOwn(QUIRKS, id);
 export const isQuirkOrFaultId = (id: string): id is QuirkOrFaultId => Object.hasOwn(QUIRKS_AND_FAULTS, id);
 
-/** Returns whether the quirk or fault can be switched off. */
 export const canBeSwitchedOff = (id: QuirkOrFaultId): boolean => !('built' in QUIRKS_AND_FAULTS[id]);
 
-/**
- * Returns the quirks of a release.
- * @throws if the release's file names a quirk that the fake node does not implement
- */
+/** @throws if the release's file names a quirk that the fake node does not implement */
 export function shippedQuirks(version: string, releases: readonly AisbfRelease[] = RELEASES): readonly QuirkId[] {
   // A Python post-release has the same code as its base release.
   const release = releaseLike(version.replace(/\.post\d+$/, ''), releases);

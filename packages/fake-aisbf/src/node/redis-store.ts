@@ -1,6 +1,5 @@
 import type { AisbfConfig } from './config.js';
 
-/** A connection to Redis. The fake node's general cache and its response cache both use this interface. */
 export interface RedisStore {
   get(key: string): Promise<string | null>;
   set(key: string, value: string, ttlSeconds: number): Promise<void>;
@@ -10,10 +9,7 @@ export interface RedisStore {
 
 type RedisSettings = Pick<AisbfConfig['cache'], 'redis_host' | 'redis_port' | 'redis_db' | 'redis_password'>;
 
-/**
- * Connects to Redis and pings it.
- * @throws if Redis does not respond; the caller then falls back to memory until the process ends
- */
+/** @throws if Redis does not respond; the caller then falls back to memory until the process ends */
 export async function openRedis(settings: RedisSettings): Promise<RedisStore> {
   const { Redis } = await import('ioredis');
   const redis = new Redis({

@@ -3,7 +3,6 @@ import { isObject, type JsonObject } from './json.js';
 import { MemoryStore } from './memory-store.js';
 import { openRedis } from './redis-store.js';
 
-/** The fake node's cache of chat responses, which lets it respond to a repeated request without calling a provider. */
 export interface ResponseCache {
   readonly backend: 'redis' | 'memory' | 'off';
   get(key: string): Promise<JsonObject | undefined>;
@@ -24,7 +23,7 @@ function inMemory(settings: AisbfConfig['response_cache']): ResponseCache {
   };
 }
 
-/** Opens the backend configured under `response_cache`. If Redis is unavailable now, the node uses memory until the process ends. */
+/** If Redis is unavailable now, the node uses memory until the process ends. */
 export async function openResponseCache(settings: AisbfConfig['response_cache'], log: (line: string) => void): Promise<ResponseCache> {
   if (!settings.enabled) return disabledCache;
   if (settings.backend === 'redis') {

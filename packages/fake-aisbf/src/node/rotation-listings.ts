@@ -5,9 +5,6 @@ import type { JsonObject } from './json.js';
 import type { FakeNode } from './node.js';
 import { asJson } from './provider-dump.js';
 
-// These functions build the fake node's JSON listings of global rotations and autoselects. A rotation spreads requests over several
-// providers' models. An autoselect lets a model choose where each request goes.
-
 interface RotationModel {
   readonly name: string;
   readonly provider_id: string;
@@ -15,10 +12,7 @@ interface RotationModel {
   readonly rate_limit: number | null;
 }
 
-/**
- * Returns the models of all providers of a rotation.
- * @throws the message of Python's KeyError, as real nodes do, if a provider has no `models` or a model has no `weight`
- */
+/** @throws the message of Python's KeyError, as real nodes do, if a provider has no `models` or a model has no `weight` */
 export function rotationModels(rotation: RotationConfig): readonly RotationModel[] {
   return rotation.providers.flatMap((provider) => {
     if (provider.models === undefined) throw new Error("'models'");
@@ -29,7 +23,6 @@ export function rotationModels(rotation: RotationConfig): readonly RotationModel
   });
 }
 
-/** Returns the body of `GET /api/rotations`. */
 export function rotationsListing(node: FakeNode): JsonObject {
   const entries = [...node.config.rotations].map(([id, rotation]) => {
     const models = rotationModels(rotation).map((model) => ({ ...model }));
@@ -38,7 +31,6 @@ export function rotationsListing(node: FakeNode): JsonObject {
   return Object.fromEntries(entries);
 }
 
-/** Returns the body of `GET /api/rotations/models`. */
 export function rotationsModels(node: FakeNode): JsonObject {
   const data = [...node.config.rotations].flatMap(([id, rotation]) =>
     rotationModels(rotation).map(({ name, provider_id, weight, rate_limit }) => ({
@@ -57,7 +49,6 @@ export function rotationsModels(node: FakeNode): JsonObject {
   return { data };
 }
 
-/** Returns the body of `GET /api/rotations/{id}`. */
 export function rotationListing(node: FakeNode, id: string): JsonObject {
   const rotation = node.config.rotations.get(id);
   if (rotation === undefined) throw new HttpError(404, `Rotation '${id}' not found`);
@@ -68,7 +59,6 @@ export function rotationListing(node: FakeNode, id: string): JsonObject {
   };
 }
 
-/** Describes one autoselect, without its id. */
 export function autoselectListing(node: FakeNode, id: string): JsonObject {
   const autoselect = node.config.autoselects.get(id);
   if (autoselect === undefined) throw new HttpError(404, `Autoselect '${id}' not found`);
@@ -81,11 +71,9 @@ export function autoselectListing(node: FakeNode, id: string): JsonObject {
   };
 }
 
-/** Returns the body of `GET /api/autoselect`. */
 export const autoselectsListing = (node: FakeNode): JsonObject =>
   Object.fromEntries([...node.config.autoselects.keys()].map((id) => [id, autoselectListing(node, id)]));
 
-/** Returns the body of `GET /api/autoselect/models`. */
 export function autoselectsModels(node: FakeNode): JsonObject {
   const data = [...node.config.autoselects].flatMap(([id, autoselect]) =>
     autoselect.available_models.map((model) => ({

@@ -44,11 +44,9 @@ function addChatRoute(app: Hono<NodeHonoEnv>, node: FakeNode, path: string, rout
   app.post(path, async (c) => {
     const validated = validateChat(await c.req.text(), options.strict ?? true);
     if (!validated.ok) return Response.json(validated.body, { status: 422 });
-    // `quirks` holds the known bugs and injected faults that this node imitates.
     if (node.quirks.has('chat-errors')) throw new Error('chat-errors: every chat fails on this node');
     const { userId, tokenId } = c.var.session;
     const chat = () => route({ node, request: validated.request, caller: { userId, tokenId } }, c);
-    // With the fault `mixes-answers`, two concurrent chats each get the other's response.
     const result = await (node.quirks.has('mixes-answers') ? node.mixed.exchange(chat) : chat());
     // Only a completion that AISBF built itself (kind `dict`) can carry the details of a failover.
     const failover = options.hasFailoverHeaders && result.kind === 'dict' ? failoverHeaders(result.body['aisbf_failover']) : {};
@@ -58,7 +56,6 @@ function addChatRoute(app: Hono<NodeHonoEnv>, node: FakeNode, path: string, rout
   });
 }
 
-/** Converts the body of a text completion to the body of a chat with the same prompt. */
 function toChatBody(text: string): string {
   const body: unknown = text === '' ? {} : JSON.parse(text);
   const { prompt = '', model = '', max_tokens = 2048, temperature = 1 } = isObject(body) ? body : {};
@@ -77,7 +74,6 @@ function addCompletionsRoute(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   });
 }
 
-/** Adds the fake node's routes for chats and text completions. */
 export function chatRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   addCompletionsRoute(app, node);
   addChatRoute(app, node, '/api/v1/chat/completions', globalChat, { hasFailoverHeaders: true });

@@ -19,7 +19,7 @@ const sessionOf = (node: FakeNode, c: NodeContext): SessionData | undefined => {
   return session?.['logged_in'] === true ? session : undefined;
 };
 
-/** Returns a redirect. Real AISBF builds the URL from its listening address, not from the Host header. */
+/** Real AISBF builds the URL from its listening address, not from the Host header. */
 function redirectTo(node: FakeNode, path: string, headers: Readonly<Record<string, string>> = {}): Response {
   const origin = `http://${node.config.aisbf.server.host}:${node.options.port}`;
   return new Response(null, { status: 303, headers: { location: `${origin}${path}`, vary: 'Cookie', ...headers } });
@@ -61,10 +61,7 @@ function statistics(node: FakeNode, session: SessionData): Readonly<Record<strin
     : { ...commonFields, total_requests: 0 };
 }
 
-/**
- * Clears the user's cached configuration. Releases with the known bug `reload-config-fails` then return 500, although the reload takes
- * effect. With the injected fault `keeps-user-config`, nothing is cleared.
- */
+/** With `reload-config-fails` the status is 500, although the reload takes effect. */
 function reload(node: FakeNode, { user_id: userId }: SessionData): Response {
   const headers = { vary: 'Cookie' };
   if (typeof userId !== 'number') return Response.json({ error: 'Not authenticated' }, { status: 401, headers });

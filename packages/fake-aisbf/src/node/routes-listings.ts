@@ -12,7 +12,6 @@ const json = (body: unknown): Response => Response.json(body);
 function addStatusRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   app.get('/', () => json(global.rootListing(node)));
   app.get('/health', () => json({ status: 'ok' }));
-  // With the switch `lacks-version`, the node imitates an old release that has no version endpoint.
   const versionPaths = node.quirks.has('lacks-version') ? [] : ['/version', '/api/version', '/v1/version'];
   for (const path of versionPaths) app.get(path, () => json({ version: node.options.release }));
   app.get('/api/v1/cache/stats', () => json({ status: 'unavailable' }));
@@ -57,7 +56,6 @@ function addUserRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   );
 }
 
-/** Adds the fake node's read-only routes: its status, and the listings of global and per-user models, providers, rotations and autoselects. */
 export function listingRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   addStatusRoutes(app, node);
   addGlobalRoutes(app, node);

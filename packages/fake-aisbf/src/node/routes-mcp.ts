@@ -32,7 +32,6 @@ async function authoriseAndHandle(c: NodeContext, handler: Handler): Promise<Res
   return handler(objectOf(body), isUserPath);
 }
 
-/** The two formats of a tool call's response, JSON-RPC and plain JSON, differ in these parts. */
 interface ResponseFormat {
   /** The fields that surround `result` in a successful response. */
   readonly envelope: JsonObject;
@@ -41,10 +40,7 @@ interface ResponseFormat {
 
 const PLAIN_FORMAT: ResponseFormat = { envelope: {}, onError: (message) => failure(500, message) };
 
-/**
- * Adds the routes of MCP (Model Context Protocol): JSON-RPC over POST, and the tools as plain endpoints.
- * The fake node has no `GET /mcp` and ignores the `mcp` section of aisbf.json.
- */
+/** The fake node has no `GET /mcp` and ignores the `mcp` section of aisbf.json. */
 export function mcpRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   async function runTool(params: JsonObject, isUserPath: boolean, { envelope, onError }: ResponseFormat) {
     const name = stringOrEmpty(params['name']);

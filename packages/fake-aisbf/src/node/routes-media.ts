@@ -16,7 +16,6 @@ const PYTHON_METHOD_BY_PATH: Readonly<Record<string, string>> = {
 
 /** The Python class of each provider type, as error messages name it. */
 const PYTHON_CLASS_BY_TYPE: Readonly<Record<string, string>> = { ollama: 'OllamaProviderHandler', kilo: 'KiloProviderHandler' };
-/** The timeout of a forwarded request. */
 const TIMEOUT_MS = 300_000;
 
 const tryParseJson = (text: string): unknown => {
@@ -36,13 +35,12 @@ function requireProviderAndModel(node: FakeNode, body: JsonObject): readonly [pr
   const model = stringOrEmpty(body['model']);
   const parts = model.includes('/') ? splitModel(node, model) : undefined;
   if (parts === undefined) throw new HttpError(400, "Model must be in format 'provider/model'");
-  // Rotations and autoselects are routes that choose among providers. Real AISBF supports them only for chats.
+  // Real AISBF supports rotations and autoselects only for chats.
   const namesRoute = /^(rotations?|autoselect(ions)?)$/.test(parts[0]);
   if (namesRoute) throw new Error("'RotationHandler' object has no attribute '_select_provider_and_model'");
   return parts;
 }
 
-/** Forwards the request and returns the provider's response. */
 async function forward(node: FakeNode, provider: string, url: string, body: JsonObject): Promise<Response> {
   try {
     const response = await node.upstream.send({ provider, method: 'POST', url, body, timeoutMs: TIMEOUT_MS });
@@ -53,7 +51,7 @@ async function forward(node: FakeNode, provider: string, url: string, body: Json
   }
 }
 
-/** Handles a request on a global path. With the known bug `embeddings-fail`, every request fails and counts as a failure of the provider. */
+/** With the known bug `embeddings-fail`, every request fails and counts as a failure of the provider. */
 async function handleGlobalRequest(node: FakeNode, c: NodeContext, path: string, pythonMethod: string): Promise<Response> {
   const body = await bodyOf(c);
   const [id, model] = requireProviderAndModel(node, body);
@@ -82,7 +80,6 @@ async function handleUserRequest(node: FakeNode, c: NodeContext, path: string): 
   return forward(node, id, `${endpointOf(provider).replace(/\/+$/, '')}/v1${path}`, { ...body, model });
 }
 
-/** Adds the routes for embeddings, speech, images and transcriptions. */
 export function mediaRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   for (const [path, method] of Object.entries(PYTHON_METHOD_BY_PATH)) {
     for (const base of ['/api/v1', '/api']) app.post(`${base}${path}`, (c) => handleGlobalRequest(node, c, path, method));

@@ -30,7 +30,6 @@ async function save(node: FakeNode, c: NodeContext, kind: UserConfigKind, userId
 const withErrorResponse = (work: () => Promise<Response>): Promise<Response> =>
   work().catch((error: unknown) => jsonResult(500, messageOf(error)));
 
-/** Adds the dashboard routes with which a user saves and deletes providers, rotations and autoselects in the database. */
 export function addUserConfigRoutes(app: Hono<NodeHonoEnv>, node: FakeNode, sessionOf: (c: NodeContext) => SessionData | undefined): void {
   for (const kind of KINDS) {
     app.post(`/dashboard/api/${kind}`, (c) => {

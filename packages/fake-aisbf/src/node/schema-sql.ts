@@ -1,7 +1,5 @@
 import { type Column, playbookTables, releasedTables, type Table } from './tables.js';
 
-// This file generates the SQL that creates AISBF's tables, for MySQL or SQLite.
-
 type Dialect = 'mysql' | 'sqlite';
 
 /** The SQL type of each kind of column. A kind that is not listed, such as `int`, is already an SQL type. */
@@ -53,17 +51,13 @@ function tableSql(table: Table, dialect: Dialect): string {
 const freeTier = `INTO account_tiers (id, name, description, is_default, is_active)
   VALUES (1, 'Free Tier', 'Default free account tier with unlimited access', 1, 1)`;
 
-/** Returns the schema as separate statements. `contract` selects AISBF as released (`aisbf-0.99`) or as documented (`playbook`). */
 export function schemaStatements(contract: 'aisbf-0.99' | 'playbook', dialect: Dialect): readonly string[] {
   const tables = contract === 'playbook' ? playbookTables : releasedTables;
   const insertIfMissing = dialect === 'mysql' ? 'INSERT IGNORE' : 'INSERT OR IGNORE';
   return [...tables.map((table) => tableSql(table, dialect)), `${insertIfMissing} ${freeTier}`];
 }
 
-/**
- * Returns an idempotent script that creates a node's MySQL tables and the default account tier.
- * The `playbook` contract (AISBF as documented) adds `users.tier` and `providers(id, name, type, enabled)`.
- */
+/** Returns an idempotent script that creates a node's MySQL tables and the default account tier. */
 export function schemaSql(contract: 'aisbf-0.99' | 'playbook'): string {
   return `${schemaStatements(contract, 'mysql').join(';\n')};\n`;
 }

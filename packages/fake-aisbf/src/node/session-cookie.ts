@@ -2,7 +2,7 @@ import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 
 // The fake node signs dashboard sessions as real AISBF does, with Starlette's format: `DATA.TIMESTAMP.SIGNATURE`.
 
-/** The contents of a session cookie. AISBF stores no session data on the server. */
+/** AISBF stores no session data on the server. */
 export type SessionData = Readonly<Record<string, string | number | boolean | null>>;
 
 const MAX_AGE_SECONDS = 30 * 24 * 3600;

@@ -3,10 +3,8 @@ import { dirname } from 'node:path';
 import type { Sql } from './database.js';
 import { schemaStatements } from './schema-sql.js';
 
-/** SQLite's path for an in-memory database. */
 export const IN_MEMORY = ':memory:';
 
-/** Opens a fake node's own SQLite database and creates its tables. `contract` selects the tables of AISBF as released or as documented. */
 export async function openSqlite(path: string, contract: 'aisbf-0.99' | 'playbook'): Promise<Sql> {
   const { default: wasm } = await import('node-sqlite3-wasm');
   if (path !== IN_MEMORY) {

@@ -23,17 +23,13 @@ export function keepingTokens<D extends Pick<NodeDatabase, 'tokenOwner'>>(databa
 
 export interface StartOptions {
   readonly options: FakeNodeOptions;
-  /** The known bugs of AISBF and the injected faults that the node imitates. */
   readonly quirks: ReadonlySet<QuirkOrFaultId>;
   /** The folder that holds `.aisbf`. */
   readonly home: string;
   readonly log: (line: string) => void;
 }
 
-/**
- * Creates a fake node: reads its configuration and opens its database, general cache and response cache.
- * As in real AISBF, each of the three silently falls back to local storage if its server is unavailable.
- */
+/** As in real AISBF, the database and both caches silently fall back to local storage if their server is unavailable. */
 export async function startNode({ options, quirks, home, log }: StartOptions): Promise<FakeNode> {
   const config = readNodeConfig(home, log);
   const [plainDatabase, cache, responses] = await Promise.all([

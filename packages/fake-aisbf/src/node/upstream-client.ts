@@ -23,9 +23,7 @@ export interface UpstreamCall {
   readonly timeoutMs: number;
 }
 
-/** The HTTP client with which the fake node calls its upstreams, the AI providers. */
 export interface UpstreamClient {
-  /** Sends the request and reads the whole response. */
   send(call: UpstreamCall): Promise<UpstreamResponse>;
   /** Sends the request and returns as soon as the headers arrive, so that the body can be streamed. */
   open(call: UpstreamCall): Promise<UpstreamStream>;
@@ -49,7 +47,7 @@ async function loadUndici() {
   return { request, dispatcher: new EnvHttpProxyAgent({ proxyTunnel: false }) };
 }
 
-/** Creates a client that uses the network. If HTTP_PROXY or http_proxy is set, it sends plain requests to that proxy, without a CONNECT tunnel. */
+/** With HTTP_PROXY or http_proxy, plain requests go to that proxy, without a CONNECT tunnel. */
 export function upstreamClient(): UpstreamClient {
   let undici: ReturnType<typeof loadUndici> | undefined;
   const open = async (call: UpstreamCall): Promise<UpstreamStream> => {

@@ -1,4 +1,4 @@
-/** A failed call to a provider. The message imitates the client library of real AISBF. */
+/** The message imitates the client library of real AISBF. */
 export class UpstreamError extends Error {
   override readonly name = 'UpstreamError';
 

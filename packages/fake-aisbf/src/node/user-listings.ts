@@ -7,10 +7,8 @@ import { asJson, dumpProvider } from './provider-dump.js';
 import { buildProvider } from './provider-handler.js';
 import { autoselectListing } from './rotation-listings.js';
 
-// These functions build the fake node's listings below `/api/u/{username}`. Admin users also see the global configuration.
 // One bug of real AISBF is imitated: it misreads users' own providers, so their type is "unknown" and their models are never listed.
 
-/** Thrown when a user's listing is requested while authentication is disabled. */
 export class NotAuthenticated extends Error {
   override readonly name = 'NotAuthenticated';
 }
@@ -20,7 +18,6 @@ function requireUserId(session: Session): number {
   return session.userId;
 }
 
-/** Returns the fields that every rotation or autoselect has in a list of models. */
 const commonModelFields = (kind: 'rotation' | 'autoselect', id: string): JsonObject => ({
   id: `${kind}/${id}`,
   object: 'model',
@@ -162,7 +159,7 @@ async function autoselectModels(node: FakeNode, userId: number): Promise<readonl
   );
 }
 
-/** Returns the body of `GET /api/u/{username}/{configType}/models`. An unknown type is rejected before any configuration is read. */
+/** An unknown type is rejected before any configuration is read. */
 export async function userConfigModels(node: FakeNode, session: Session, configType: string): Promise<JsonObject> {
   const userId = requireUserId(session);
   if (configType === 'providers') {

@@ -99,7 +99,6 @@ function checkStream(body: JsonObject): ValidationIssue[] {
 
 const toNumber = (value: Json | undefined): number | null | undefined => (value === undefined || value === null ? value : Number(value));
 
-/** Keeps only the fields that are passed on to providers. */
 function toRequest(body: JsonObject): ChatRequest {
   const { tools, tool_choice: toolChoice } = body;
   const temperature = toNumber(body['temperature']);

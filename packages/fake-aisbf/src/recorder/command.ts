@@ -3,7 +3,6 @@ import type { RecordOptions } from './record-topics.js';
 
 const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
 
-/** Defines `fake-aisbf record`, which records a real node's responses. Tests later compare the fake node's responses with the recordings. */
 export function recordCommand(): Command {
   return new Command('record')
     .description(

@@ -1,8 +1,5 @@
 import { type RecordedResponse, tokensToRedact } from './recording.js';
 
-// This file removes everything from a real node's response that varies between runs, so that recordings can be compared.
-
-/** This value replaces every Unix timestamp (in seconds) in a response. */
 export const placeholderTime = 1_700_000_000;
 
 /** Pairs of a provider's real address and its placeholder in recordings. */
@@ -10,7 +7,6 @@ export type HostNames = readonly (readonly [from: string, to: string])[];
 
 const RECORDED_HEADERS = /^(allow|vary|retry-after|location|www-authenticate|access-control-.*|x-aisbf-.*)$/;
 
-/** The headers a recording keeps, sorted by name. */
 export function recordedHeaders(headers: Iterable<readonly [string, string]>): Record<string, string> {
   return Object.fromEntries(
     [...headers]
@@ -44,7 +40,6 @@ function withoutVaryCookie(headers: Readonly<Record<string, string>>): Readonly<
   return headers['vary'] === 'Origin, Cookie' ? { ...headers, vary: 'Origin' } : headers;
 }
 
-/** Returns a response in the reproducible form in which it is recorded and compared. */
 export function normalise(response: {
   readonly status: number;
   readonly contentType: string;

@@ -5,7 +5,6 @@ import { authorization, type RecordedResponse, type RequestToRecord } from './re
 const headerText = (value: string | string[] | undefined): string => (Array.isArray(value) ? value.join(', ') : (value ?? ''));
 
 /**
- * Sends one request to a real node and returns the response in the normalised form in which it is recorded.
  * @param hosts the providers' addresses, each with the placeholder that replaces it
  * @throws if the node does not respond within 2 minutes (a failing rotation can take 30 seconds)
  */

@@ -7,10 +7,8 @@ import { recordResponseTo } from './record-response.js';
 import type { Recording, Topic } from './recording.js';
 import { topics } from './topics/registry.js';
 
-/** The options of `fake-aisbf record`, which saves a real node's responses. A topic is a named list of related requests. */
 export interface RecordOptions {
   readonly url: string;
-  /** The output folder. */
   readonly out: string;
   /** The providers' addresses, which are replaced by placeholders in the recordings. */
   readonly upstream: readonly string[];
@@ -34,13 +32,9 @@ async function record(topic: Topic, options: RecordOptions, hosts: HostNames): P
   return recordings;
 }
 
-/**
- * Records each selected topic into its own file.
- * @throws if no topic matches
- */
+/** @throws if no topic matches */
 export async function recordTopics(options: RecordOptions): Promise<void> {
   const hosts: HostNames = options.upstream.map((address, index) => [address, `upstream-${index + 1}.invalid`] as const);
-  // `needs` describes the special configuration that a topic requires.
   const isSelected = (topic: Topic): boolean =>
     options.topic.length === 0 ? topic.needs === undefined : options.topic.includes(topic.name);
   const chosen = topics.filter(isSelected);

@@ -64,7 +64,7 @@ const tokens: Readonly<Record<Bearer, string>> = {
   'user-admin': 'root1-tok',
 };
 
-/** Returns the header for the credentials. The recording cluster's tokens are public test values. */
+/** The recording cluster's tokens are public test values. */
 export function authorization(bearer: Bearer): Readonly<Record<string, string>> {
   if (bearer === 'none') return {};
   if (bearer === 'global-as-x-api-key') return { 'x-api-key': tokens[bearer] };
@@ -75,7 +75,6 @@ export function authorization(bearer: Bearer): Readonly<Record<string, string>> 
 /** Every token that must not appear in a recording. `sk-stub` is the providers' API key. */
 export const tokensToRedact: readonly string[] = [...new Set(Object.values(tokens)), 'sk-stub'].filter((token) => token !== '');
 
-/** A request that is to be recorded. */
 export interface RequestToRecord extends RecordedRequest {
   readonly id: string;
 }
@@ -83,10 +82,8 @@ export interface RequestToRecord extends RecordedRequest {
 /** Related requests, which are sent in order to a freshly started node with an empty Redis. */
 export interface Topic {
   readonly name: string;
-  /** A short description. */
   readonly about: string;
   /** Describes any special configuration that the node needs. A topic with this field is recorded only if it is requested by name. */
   readonly needs?: string;
-  /** The requests. */
   readonly rows: readonly RequestToRecord[];
 }

@@ -1,9 +1,7 @@
 import type { Bearer, RequestToRecord } from './recording.js';
 
-// These helpers define rows: the requests that the recorder sends to a real node. `id` describes the case, and `bearer` names the token.
 export const get = (id: string, path: string, bearer: Bearer = 'global'): RequestToRecord => ({ id, method: 'GET', path, bearer });
 
-/** Defines a request with any HTTP method and no body. */
 export const requestWithMethod = (id: string, verb: string, path: string, bearer: Bearer = 'global'): RequestToRecord => ({
   id,
   method: verb,
@@ -19,7 +17,7 @@ interface ChatOptions {
   readonly more?: Readonly<Record<string, unknown>>;
 }
 
-/** Defines a chat with one user message. Its text defaults to the id, so that no two requests share a cache entry. */
+/** The text defaults to the id, so that no two requests share a cache entry. */
 export const chat = (
   id: string,
   model: string,

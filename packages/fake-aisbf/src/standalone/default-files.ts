@@ -1,7 +1,5 @@
 import type { NodeFiles } from '../node/config.js';
 
-// This file builds the default configuration of a standalone fake node, in the format of AISBF's configuration files.
-
 const MODEL = 'chat-model';
 /** The provider with the highest weight is preferred. The other takes over when it fails. */
 const PROVIDERS = [
@@ -11,7 +9,7 @@ const PROVIDERS = [
 const ROTATION = 'chat';
 const DEFAULT_MODELS = [...PROVIDERS.map(({ id }) => `${id}/${MODEL}`), `rotation/${ROTATION}`, 'autoselect/auto'];
 
-/** Configures a provider. AISBF's type `kilo` uses OpenAI's protocol, and its streams work in every release. */
+/** AISBF's type `kilo` uses OpenAI's protocol, and its streams work in every release. */
 const providerConfig = (id: string, models: readonly string[]) => ({
   id,
   name: id,
@@ -21,13 +19,11 @@ const providerConfig = (id: string, models: readonly string[]) => ({
   models: models.map((name) => ({ name })),
 });
 
-/** Configures a rotation, which sends each request to one of the default providers. */
 const rotationConfig = (id: string) => ({
   model_name: id,
   providers: PROVIDERS.map(({ id: provider_id, weight }) => ({ provider_id, models: [{ name: MODEL, weight }] })),
 });
 
-/** Configures an autoselect, in which a model chooses where a request goes. Here the default rotation is the only choice. */
 const autoselectConfig = (id: string) => ({
   model_name: id,
   description: `Requests of ${id}`,
@@ -35,7 +31,6 @@ const autoselectConfig = (id: string) => ({
   available_models: [{ model_id: ROTATION, description: 'Every request', priority: 0 }],
 });
 
-/** Splits `prefix/name`. The prefix is `rotation`, `autoselect` or a provider's id. */
 function splitModel(model: string): readonly [kind: string, name: string] {
   const [, kind, name] = /^([^/]+)\/(.+)$/.exec(model) ?? [];
   if (kind === undefined || name === undefined)
@@ -60,5 +55,4 @@ export function defaultFiles(extraModels: readonly string[]): NodeFiles {
   };
 }
 
-/** Returns the configuration of a user's personal provider. */
 export const personalProviderConfig = (id: string) => providerConfig(id, [MODEL]);

@@ -2,8 +2,6 @@ import type { Behaviour } from '../upstreams/behaviour.js';
 import type { ScriptRule } from '../upstreams/script.js';
 import type { ProviderRequest } from './hosted-providers.js';
 
-// These are the public types of the fake AISBF node that users start in their own tests.
-
 /** All options are optional. By default, the node imitates the default release and has two providers, a rotation and an autoselect. */
 export interface FakeAisbfOptions {
   /** Default: a free port. */
@@ -37,7 +35,7 @@ export interface ClientOptions {
   readonly apiKey: string;
 }
 
-/** What a test can read and change in a fake node, whether it is served over HTTP or through msw (Mock Service Worker). */
+/** What a test can read and change in a fake node, whether it is served over HTTP or through msw. */
 export interface FakeNodeControls {
   /** The node's address, without a trailing slash. */
   readonly url: string;

@@ -62,7 +62,6 @@ export interface HostOptions {
   readonly log: (line: string) => void;
 }
 
-/** Creates a fake provider for each id, and the client through which the fake node calls them without using the network. */
 export function hostProviders({ ids, pause, log }: HostOptions): HostedProviders {
   const providers = new Map(ids.map((id) => [id, createHostedProvider(id)]));
   const requests: ProviderRequest[] = [];

@@ -22,7 +22,7 @@ export interface NewUser {
   readonly provider: string;
 }
 
-/** Adds a user without an account tier (a plan with usage limits). Real AISBF returns 500 for most requests of a user with a tier. */
+/** The user gets no tier, because real AISBF returns 500 for most requests of a user with one. */
 async function addUser(sql: Sql, { name, token, provider }: NewUser): Promise<void> {
   await sql.query("INSERT INTO users (id, username, password_hash, tier_id) VALUES (1, ?, '', NULL)", [name]);
   await sql.query("INSERT INTO user_api_tokens (user_id, token, scope) VALUES (1, ?, 'both')", [token]);
@@ -36,7 +36,6 @@ const USER = { name: 'alice', token: 'alice-token', provider: 'personal' } as co
 
 const ignore = (): void => undefined;
 
-/** Reads the configuration and applies the options to it. */
 function buildConfig(options: FakeAisbfOptions): NodeConfig {
   const { cooldownSeconds, requestsPerMinute, responseCache } = options;
   const config = readConfig(options);
@@ -61,12 +60,10 @@ function buildConfig(options: FakeAisbfOptions): NodeConfig {
   };
 }
 
-/** Creates a node whose database and caches are in memory. */
 async function createNode(options: FakeAisbfOptions, config: NodeConfig, providers: HostedProviders): Promise<FakeNode> {
   const { port = 0, release = DEFAULT_RELEASE, contract = 'aisbf-0.99', log = ignore } = options;
   if (valid(release) === null)
     throw new Error(`Failed to behave like release ${release}: it is not a version number. Please write it as ${DEFAULT_RELEASE}.`);
-  // No quirk (known bug) is added or removed, so the node has exactly those of its release.
   const nodeOptions = { port, release, contract, quirk: [], noQuirk: [] };
   const [sql, cache, responses] = await Promise.all([
     openSqlite(IN_MEMORY, contract),
@@ -79,17 +76,14 @@ async function createNode(options: FakeAisbfOptions, config: NodeConfig, provide
   return makeNode({ options: nodeOptions, config, quirks, database, cache, responses, upstream: providers.client, log });
 }
 
-/** A fake node with its providers in this process. An HTTP server or msw (Mock Service Worker) passes requests to `respond`. */
+/** A fake node with its providers in this process. */
 export interface InProcessNode extends Omit<FakeNodeControls, 'url' | 'clientOptions'> {
   respond(request: Request): Promise<Response>;
   /** Ends the calls to providers and closes the database. */
   close(): Promise<void>;
 }
 
-/**
- * Creates a fake node that needs no server, database or network.
- * @throws if an option is invalid or the configuration cannot be read
- */
+/** @throws if an option is invalid or the configuration cannot be read */
 export async function openInProcessNode(options: FakeAisbfOptions): Promise<InProcessNode> {
   const config = buildConfig(options);
   let isClosed = false;
@@ -122,7 +116,6 @@ export async function openInProcessNode(options: FakeAisbfOptions): Promise<InPr
   };
 }
 
-/** Implements {@link FakeNodeControls.clientOptions} for a node at that URL. */
 export function clientOptionsAt(url: string, username: string | undefined): ClientOptions {
   if (username === undefined) return { baseURL: `${url}/api/v1`, apiKey: GLOBAL_TOKEN };
   if (username === USER.name) return { baseURL: `${url}/api/u/${USER.name}`, apiKey: USER.token };

@@ -9,7 +9,6 @@ export interface Listening {
   close(): Promise<void>;
 }
 
-/** Starts an HTTP server on loopback that passes each request to `fetch`. With port 0, a free port is chosen. */
 export async function listen(port: number, fetch: (request: Request) => Promise<Response>): Promise<Listening> {
   // The adapter must not replace the global Request and Response in the caller's process.
   const listener = getRequestListener(fetch, { overrideGlobalObjects: false });

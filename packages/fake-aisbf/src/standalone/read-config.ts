@@ -6,7 +6,6 @@ import { z } from 'zod';
 import { type NodeConfig, readNodeFiles, toNodeConfig } from '../node/config.js';
 import { defaultFiles } from './default-files.js';
 
-/** Selects a fake node's configuration: the one in the folder `home`, or the default one with additional `models`. */
 export interface ConfigChoice {
   readonly home?: string | undefined;
   readonly models?: readonly string[] | undefined;
@@ -17,7 +16,6 @@ const describeError = (error: unknown): string => {
   return error instanceof Error ? error.message : String(error);
 };
 
-/** Reads the configuration in `home` without changing any file. Without `home`, it returns the default configuration. */
 export function readConfig({ home, models = [] }: ConfigChoice): NodeConfig {
   const sessionSecret = randomBytes(32).toString('hex');
   if (home === undefined) return toNodeConfig(defaultFiles(models), { home: homedir(), sessionSecret });

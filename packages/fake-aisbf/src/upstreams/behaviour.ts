@@ -1,11 +1,8 @@
 import { closest } from 'fastest-levenshtein';
 import { z } from 'zod';
 
-// This file defines the schemas with which fake AI providers are configured and inspected.
-
 /** How a fake provider responds to completions. Only `refuse` also affects model listings. */
 export const behaviourSchema = z.discriminatedUnion('kind', [
-  /** Responds normally. */
   z.strictObject({ kind: z.literal('answer') }),
   /** Returns the same text for every prompt, like a model that ignores its instructions. */
   z.strictObject({ kind: z.literal('same-text'), text: z.string().optional() }),
@@ -24,7 +21,6 @@ export type Behaviour = Readonly<z.infer<typeof behaviourSchema>>;
 
 const KINDS = behaviourSchema.options.map(({ shape }) => shape.kind.value);
 
-/** Suggests a kind of behaviour for a misspelt name: the first kind that contains the name, or else the most similar kind. */
 export const closestBehaviourKind = (name: string): string =>
   KINDS.find((kind) => kind.includes(name.toLowerCase())) ?? closest(name.toLowerCase(), KINDS);
 
@@ -66,7 +62,6 @@ export const dialectSchema = z.enum([
 ]);
 export type Dialect = z.infer<typeof dialectSchema>;
 
-/** A request that a provider received. */
 export const upstreamRequestSchema = z.object({
   path: z.string(),
   /** Null if the request names no model. */

@@ -25,17 +25,15 @@ function scriptedAnswer({ text, json, toolCall }: ScriptRule, request: Completio
   return { tool: toolCall.name, text: JSON.stringify(toolCall.arguments ?? {}) };
 }
 
-/** Returns the tool call that the request's `tool_choice` demands, if any. */
 function forcedCall({ tools, toolChoice }: Completion): ChatAnswer | undefined {
   if (toolChoice === 'auto' || toolChoice === 'none') return undefined;
   const tool = toolChoice === 'required' ? tools[0] : tools.find((name) => name === toolChoice.function.name);
   return tool === undefined ? undefined : { tool, text: '{}' };
 }
 
-/** Decides what a fake provider replies to a chat. `completionNumber` counts the provider's completions, from 1. */
+/** `completionNumber` counts the provider's completions, from 1. */
 export function chatAnswer(state: ProviderState, completionNumber: number, request: Completion): ChatAnswer {
-  // AISBF sometimes asks a model to choose one of several offered models. Its prompt quotes the client's prompt, so the test's prepared
-  // replies (`state.script`) could match by accident and must be skipped. `state.select` is the choice that a test has set.
+  // An autoselect's prompt quotes the client's prompt, so the script could match by accident and must be skipped.
   const firstOfferedModel = firstModelOfferedInPrompt(request.text);
   if (firstOfferedModel !== undefined) {
     const selection = `<aisbf_model_autoselection>${state.select ?? firstOfferedModel}</aisbf_model_autoselection>`;

@@ -10,7 +10,6 @@ export interface HostedProvider {
   readonly server: ProviderServer;
 }
 
-/** Creates the HTTP API through which the lab configures and inspects its fake providers. */
 export function controlApp(providers: ReadonlyMap<string, HostedProvider>): Hono {
   const app = new Hono();
   app.get('/providers/:name', (context) => {
@@ -27,20 +26,17 @@ export function controlApp(providers: ReadonlyMap<string, HostedProvider>): Hono
     await (behaviour.kind === 'refuse' ? found.server.refuse() : found.server.open());
     return context.body(null, 204);
   });
-  // Sets the model that the provider names when AISBF asks it to choose one for an autoselect.
   app.put('/providers/:name/select', async (context) => {
     const found = providers.get(context.req.param('name'));
     if (found === undefined) return context.notFound();
     found.state.select = z.object({ modelId: z.string().nullable() }).parse(await context.req.json()).modelId;
     return context.body(null, 204);
   });
-  // Sets the variant of the response format that all providers use.
   app.put('/dialect', async (context) => {
     const { dialect } = z.object({ dialect: dialectSchema }).parse(await context.req.json());
     for (const { state } of providers.values()) state.dialect = dialect;
     return context.body(null, 204);
   });
-  // Sets the rules that decide what all providers reply.
   app.put('/script', async (context) => {
     const script = scriptSchema.parse(await context.req.json());
     for (const { state } of providers.values()) state.script = script;

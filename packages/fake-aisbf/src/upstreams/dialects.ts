@@ -1,15 +1,13 @@
 import type { Dialect } from './behaviour.js';
 import { type CompletionContent, type OpenaiDeviations, ollama, openaiProtocolWith, type Protocol, sse } from './response.js';
 
-// A dialect makes a fake provider imitate the response format of some real providers, such as Azure or a reasoning model.
-
 /** The reasoning that some models put before their reply. It includes non-ASCII characters, as real reasoning may. */
 const THINK_BLOCK = '<think>\n好的, überlegen 🤔\n</think>\n\n';
 const AZURE_FILTER_RESULTS = [{ prompt_index: 0, content_filter_results: { hate: { filtered: false, severity: 'safe' } } }];
 const TOOL = { id: 'call_1', type: 'function' } as const;
 const BEFORE_EACH_SPACE = /(?= )/;
 
-/** Returns the format of a response that calls the tool `name`. A stream sends the name first, then the arguments word by word. */
+/** A stream sends the name first, then the arguments word by word. */
 function toolCallDeviations(name: string, argumentsOf: (text: string) => string): OpenaiDeviations {
   return {
     finish: 'tool_calls',
@@ -23,10 +21,6 @@ function toolCallDeviations(name: string, argumentsOf: (text: string) => string)
   };
 }
 
-/**
- * How each dialect differs from plain OpenAI responses. `finish` is the finish reason, `deltas` are the chunks of a stream, and `pieces`
- * changes the events that are written to the connection. `empty` and `think-tags` also change the text, in `textInDialect`.
- */
 const DEVIATIONS_BY_DIALECT: Readonly<Record<Dialect, OpenaiDeviations>> = {
   plain: {},
   reasoning: { finish: 'length', message: (text) => ({ content: null, reasoning_content: text }) },
@@ -56,10 +50,7 @@ const DEVIATIONS_BY_DIALECT: Readonly<Record<Dialect, OpenaiDeviations>> = {
 
 const ollamaWithoutUsage: Protocol = { ...ollama, whole: ({ model, text }) => ({ model, response: text, done: true }) };
 
-/**
- * Returns the formatter of responses for a dialect of the OpenAI or Ollama protocol.
- * @param tool if given, the response calls this tool, and the response's text becomes the call's arguments
- */
+/** @param tool if given, the response calls this tool, and the response's text becomes the call's arguments */
 export function protocolForDialect(dialect: Dialect, name: 'openai' | 'ollama', tool?: string): Protocol {
   if (name === 'openai') {
     const toolCall = tool === undefined ? {} : toolCallDeviations(tool, (text) => text);
@@ -68,7 +59,6 @@ export function protocolForDialect(dialect: Dialect, name: 'openai' | 'ollama', 
   return dialect === 'no-usage' ? ollamaWithoutUsage : ollama;
 }
 
-/** Returns the text as a model of that dialect would write it, in either protocol. */
 export function textInDialect(dialect: Dialect, text: CompletionContent['text']): string {
   if (dialect === 'empty') return '';
   return dialect === 'think-tags' ? `${THINK_BLOCK}${text}` : text;
@@ -77,6 +67,5 @@ export function textInDialect(dialect: Dialect, text: CompletionContent['text'])
 /** The dialect `empty` imitates a model that returns no text because its hidden reasoning used up this many tokens. */
 const HIDDEN_REASONING_TOKENS = 64;
 
-/** Returns the token counts that a model of that dialect would report. */
 export const usageInDialect = (dialect: Dialect, usage: CompletionContent['usage']): CompletionContent['usage'] =>
   dialect === 'empty' ? { ...usage, completion: Math.max(usage.completion, HIDDEN_REASONING_TOKENS) } : usage;

@@ -19,11 +19,9 @@ function vectorOf(text: string, size: number): readonly number[] {
 
 const toBase64 = (vector: readonly number[]): string => Buffer.from(new Float32Array(vector).buffer).toString('base64');
 
-/** Returns a fake provider's response to an embeddings request, without the usage: one vector for each input. */
 export function embeddingList(state: ProviderState, body: unknown): object {
   const { model, input, dimensions, encoding_format } = requestSchema.catch(() => requestSchema.parse({})).parse(body);
   const data = input.map((text, index) => {
-    // A rule in the test's script can prescribe the vector or its size.
     const rule = matchingRules(state.script ?? [], { provider: state.name, model, text }).find(({ embedding }) => embedding !== undefined);
     const vectorOrSize = rule?.embedding ?? { size: dimensions };
     const vector = Array.isArray(vectorOrSize) ? vectorOrSize : vectorOf(text, vectorOrSize.size);

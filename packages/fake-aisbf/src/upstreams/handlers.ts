@@ -6,9 +6,6 @@ import { firstModelOfferedInPrompt, readCompletion } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
 import { type CompletionContent, chunkedBody, type Protocol } from './response.js';
 
-// This file handles the HTTP requests to a fake AI provider. The provider's `behaviour` decides whether it responds normally or fails, and
-// its `dialect` decides which real provider's response format it imitates.
-
 const MODELS = ['m1', 'm2'] as const;
 const DEFAULT_USAGE = { prompt: 3, completion: 5 } as const;
 
@@ -25,7 +22,6 @@ function upstreamHandlers(state: ProviderState): readonly RequestHandler[] {
   ];
 }
 
-/** Returns the fetch handler of one fake provider. */
 export function createProviderFetchHandler(state: ProviderState): (request: Request) => Promise<Response> {
   const handlers = [...upstreamHandlers(state)];
   return async (request) => {

@@ -1,4 +1,3 @@
-// This entry point exports what other packages need to configure and inspect the fake AI providers.
 export {
   type Behaviour,
   type Dialect,

@@ -22,7 +22,6 @@ for (const name of names) {
   providers.set(name, { state, server: await startProvider(state) });
 }
 
-// The lab configures and inspects the providers through this HTTP API.
 const controlListener = getRequestListener(controlApp(providers).fetch);
 const controlServer = createServer((request, response) => void controlListener(request, response));
 controlServer.listen(0, LOOPBACK);

@@ -3,7 +3,6 @@ import { z } from 'zod';
 const toolSchema = z.looseObject({ function: z.looseObject({ name: z.string() }) });
 const toolChoiceSchema = z.union([z.enum(['auto', 'none', 'required']), toolSchema]).catch('auto');
 
-/** The fields that fake providers read from a completion request, in either the Ollama or the OpenAI format. */
 const completionSchema = z.looseObject({
   model: z.string().catch(''),
   stream: z.boolean().catch(false),
@@ -13,13 +12,11 @@ const completionSchema = z.looseObject({
   tool_choice: toolChoiceSchema,
 });
 
-/** A parsed completion request. */
 export interface Completion {
   readonly model: string;
   readonly stream: boolean;
   /** The prompt and the text of all messages, joined by line breaks. */
   readonly text: string;
-  /** The names of the tools that the request offers. */
   readonly tools: readonly string[];
   readonly toolChoice: z.infer<typeof toolChoiceSchema>;
   readonly endsWithToolResult: boolean;
@@ -33,7 +30,7 @@ function textOfContent(content: unknown): string {
   return parts.success ? parts.data.map(({ text }) => text).join('\n') : JSON.stringify(content ?? '');
 }
 
-/** Parses a completion request leniently. Missing or invalid fields are empty, because real AISBF may send anything. */
+/** Missing or invalid fields are empty, because real AISBF may send anything. */
 export function readCompletion(body: unknown): Completion {
   const { model, stream, prompt, messages, tools, tool_choice } = completionSchema.catch(() => completionSchema.parse({})).parse(body);
   return {
@@ -49,14 +46,10 @@ export function readCompletion(body: unknown): Completion {
 const MODEL_LIST = /<aisbf_autoselect_list>(.*?)<\/aisbf_autoselect_list>/gs;
 const MODEL_ID = /<model_id>(.*?)<\/model_id>/s;
 
-/**
- * For an "autoselect", AISBF sends a prompt that asks for a choice among listed models. This returns the first model offered in such a
- * prompt, or undefined for any other prompt. It reads the last list, because the instructions before it contain an example list.
- */
+/** Reads the last list in an autoselect's prompt, because the instructions before it contain an example list. */
 export function firstModelOfferedInPrompt(text: string): string | undefined {
   const list = [...text.matchAll(MODEL_LIST)].at(-1)?.[1];
   return list === undefined ? undefined : MODEL_ID.exec(list)?.[1]?.trim();
 }
 
-/** Returns the last word of a prompt that contains "repeat after me". A fake provider replies with that word. */
 export const wordToRepeat = (text: string): string | undefined => /\brepeat after me\b[\s\S]*?(\S+)\s*$/.exec(text)?.[1];

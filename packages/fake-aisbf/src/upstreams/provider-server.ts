@@ -10,13 +10,11 @@ import type { ProviderState } from './provider-state.js';
 /** The HTTP server of one fake provider. Its port stays reserved while it refuses connections. */
 export interface ProviderServer {
   readonly port: number;
-  /** Accepts connections again. */
   open(): Promise<void>;
   /** Closes all connections and refuses new ones. */
   refuse(): Promise<void>;
 }
 
-/** Starts a fake provider's server on a free loopback port. */
 export async function startProvider(state: ProviderState): Promise<ProviderServer> {
   const listener = providerListener(state);
   let server: Server | undefined = await listen(listener, 0);
@@ -46,7 +44,6 @@ async function listen(listener: RequestListener, port: number): Promise<Server> 
   return server;
 }
 
-/** Returns a Node.js request listener that records each request and responds as the provider. */
 export function providerListener(state: ProviderState): RequestListener {
   const respond = createProviderFetchHandler(state);
   const recordAndRespond = async (request: Request): Promise<Response> => {

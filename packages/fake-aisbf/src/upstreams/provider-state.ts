@@ -5,14 +5,12 @@ import type { ScriptRule } from './script.js';
 const MAX_REQUESTS_KEPT = 1_000;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** The state of one fake provider: how it responds, and the requests that it has received. */
 export class ProviderState {
   readonly name: string;
   /** The model that the provider names when AISBF asks it to choose one. If null, it chooses the first model offered in the prompt. */
   select: string | null = null;
   /** The variant of the response format. The default is `plain`. */
   dialect?: Dialect;
-  /** Rules that prescribe the replies to certain requests. */
   script?: readonly ScriptRule[];
   #behaviour: Behaviour = { kind: 'answer' };
   /** A change of behaviour aborts this controller, which ends all calls of `wait`. */
@@ -37,7 +35,7 @@ export class ProviderState {
     return this.#requests;
   }
 
-  /** Sets the behaviour. Requests that the old behaviour delayed get their response immediately. */
+  /** Requests that the old behaviour delayed get their response immediately. */
   behave(behaviour: Behaviour): void {
     this.#behaviour = behaviour;
     this.#changed.abort();
@@ -50,7 +48,7 @@ export class ProviderState {
     return this.#count;
   }
 
-  /** Records a received request. Only the most recent ones are kept. */
+  /** Only the most recent ones are kept. */
   note(request: UpstreamRequest): void {
     this.#requests.push(request);
     if (this.#requests.length > MAX_REQUESTS_KEPT) this.#requests.shift();

@@ -1,7 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-// This file formats a fake provider's completions in the OpenAI and Ollama protocols.
-
 /** The content of a completion, independent of the protocol. */
 export interface CompletionContent {
   readonly provider: string;
@@ -14,7 +12,6 @@ export interface CompletionContent {
 
 /** Formats a completion in a provider's protocol, as one JSON body or as the lines of a stream. */
 export interface Protocol {
-  /** The content type of a streamed response. */
   readonly streamType: string;
   whole(content: CompletionContent): Readonly<Record<string, unknown>>;
   stream(content: CompletionContent): readonly string[];
@@ -23,7 +20,6 @@ export interface Protocol {
 /** The delay is long enough to distinguish a buffered stream from one that is forwarded chunk by chunk. */
 const BETWEEN_CHUNKS_MS = 50;
 
-/** Formats one server-sent event. */
 export const sse = (data: unknown) => `data: ${typeof data === 'string' ? data : JSON.stringify(data)}\n\n`;
 const jsonLine = (data: unknown) => `${JSON.stringify(data)}\n`;
 const splitIntoWords = (text: string) => text.match(/\s*\S+\s*/g) ?? [text];
@@ -44,7 +40,6 @@ export interface OpenaiDeviations {
   pieces?(events: readonly string[]): readonly string[];
 }
 
-/** Returns the OpenAI protocol with the given deviations. */
 export function openaiProtocolWith(deviations: OpenaiDeviations): Protocol {
   const { finish = 'stop', message = (content) => ({ content }), usage = (usual) => usual, pieces = (events) => events } = deviations;
   const commonFields = ({ provider, number, model }: CompletionContent, object: string) => ({

@@ -1,7 +1,5 @@
 import { z } from 'zod';
 
-// A script is a list of rules with which a test sets what fake providers reply. Each rule has an optional condition and one reply.
-
 const MAX_EMBEDDING_SIZE = 16_384;
 const REPLY_KEYS = ['text', 'json', 'toolCall', 'embedding'] as const;
 
@@ -38,7 +36,6 @@ interface ReceivedRequest {
   readonly text: string;
 }
 
-/** The rules whose condition the request meets, in their order. */
 export function matchingRules(script: readonly ScriptRule[], { provider, model, text }: ReceivedRequest): readonly ScriptRule[] {
   return script.filter(({ when = {} }) => {
     const providerMatches = when.provider === undefined || when.provider === provider;
@@ -48,7 +45,7 @@ export function matchingRules(script: readonly ScriptRule[], { provider, model, 
   });
 }
 
-/** Validates a script. @throws if a rule is malformed or names a provider that is not in `providers` */
+/** @throws if a rule is malformed or names a provider that is not in `providers` */
 export function parseScript(script: unknown, providers: readonly string[]): readonly ScriptRule[] {
   const parsed = scriptSchema.safeParse(script);
   if (!parsed.success) {

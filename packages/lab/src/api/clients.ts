@@ -6,28 +6,23 @@ import type { Lab, TargetOptions } from '../lab.js';
 import type { SpecIdentity } from '../spec/spec.js';
 import { parseOptions, targetOptionsSchema } from './options.js';
 
-// This file gives tests the tokens and URLs with which they call a lab. An identity is a caller with a global token or a user's token.
-
-/** Returns the identity with that id. The default is the first global identity, because a global token can call every global route. */
+/** The default is the first global identity, because a global token can call every global route. */
 function findIdentity(identities: readonly SpecIdentity[], id: string | undefined): SpecIdentity {
   const fallback = identities.find(({ kind }) => kind === 'global') ?? identities[0];
   return chooseById('identity', id ?? fallback?.id ?? '', identities);
 }
 
-/** Implements {@link Lab.token}: returns an identity's API token. The identity of the staging node is used only if it is named. */
+/** The identity of the staging node is used only if it is named. */
 export function identityToken({ spec, internals }: Lab, id: string | undefined): string {
   const identities = id === undefined ? spec.identities : [...spec.identities, spec.stagingIdentity];
   return tokenOf(internals.secrets, findIdentity(identities, id).id);
 }
 
-/**
- * Implements {@link Lab.clientOptions}: returns the base URL and key for an OpenAI client of the balancer, or of the node named by `on`.
- * It reads the cluster file (the checker's description of the cluster), because faults change the addresses and credentials there.
- */
+/** Reads the cluster file, because faults change the addresses and credentials there. */
 export function clientOptions(lab: Lab, id: string | undefined, options: TargetOptions = {}): ClientOptions {
   const { on: nodeId } = parseOptions('clientOptions', targetOptionsSchema, options);
   const cluster = lab.internals.cluster.current();
-  // The cluster file lists nodes under their names, which can differ from their ids in the lab. Its `entry` is the balancer.
+  // The cluster file lists nodes under their names, which can differ from their ids in the lab.
   const nodeName = nodeId === undefined ? undefined : chooseById('node', nodeId, lab.spec.nodes).name;
   const { url } = nodeName === undefined ? cluster.entry : chooseById('node', nodeName, cluster.nodes);
   const { username, token } = findDeclaredIdentity(cluster, findIdentity(lab.spec.identities, id).name);

@@ -24,14 +24,11 @@ async function loadChecker() {
   }
 }
 
-/** Adds `suspects` to a finding: the components that it blames (`culprits`), grouped by kind, as in `{ node: ['aisbf-2'] }`. */
 export function withSuspects(finding: Finding): LabFinding {
-  // In a culprit, `factor` is the kind of component (`node`) and `level` is the component's id (`aisbf-2`).
   const byKind = groupBy(finding.culprits, ({ factor: kind }) => kind);
   return { ...finding, suspects: mapValues(byKind, (suspects) => suspects.map(({ level: componentId }) => componentId)) };
 }
 
-/** Implements {@link Lab.diagnose}: runs the checks against the lab and returns the report with its findings. */
 export async function diagnose(lab: Lab, options: DiagnoseOptions = {}): Promise<Diagnosis> {
   const { checks: ids, observeMs, record: recordPath } = parseOptions('diagnose', optionsSchema, options);
   const { allChecks, runChecksOnLab } = await loadChecker();

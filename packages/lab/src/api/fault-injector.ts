@@ -8,13 +8,11 @@ import type { InjectedFault, Lab, TargetedFault, TargetOptions } from '../lab.js
 import { omitUndefined } from '../omit-undefined.js';
 import { parseOptions, targetOptionsSchema } from './options.js';
 
-/** Names a fault together with its target, such as a node. The target is null for a fault that has none. */
 const nameOf = ({ id, place: target }: TargetedFault): string => (target === null ? id : `${id} on ${target}`);
 
-/** Injects and reverts the faults of a running lab, one change at a time. */
 export class FaultInjector {
   readonly #lab: Lab;
-  /** Runs changes one at a time. A test that timed out may still be injecting a fault when its cleanup begins. */
+  /** A test that timed out may still be injecting a fault when its cleanup begins. */
   readonly #serialize = limitAsync((change: () => Promise<void>) => change(), 1);
   /** The faults that came from {@link inject}, unlike the faults that the lab started with. An attempt to revert a fault removes it. */
   readonly #injectedByCaller = new Set<TargetedFault>();
@@ -24,7 +22,6 @@ export class FaultInjector {
     this.#lab = lab;
   }
 
-  /** Implements {@link Lab.inject}. */
   async inject(fault: string | Fault, options: TargetOptions = {}): Promise<InjectedFault> {
     const targeted = this.#resolve(fault, parseOptions('inject', targetOptionsSchema, options).on);
     this.#injectedByCaller.add(targeted);
@@ -33,7 +30,6 @@ export class FaultInjector {
     return { id: targeted.id, on: targeted.place, revert, [Symbol.asyncDispose]: revert };
   }
 
-  /** Injects a fault whose target is already resolved, and verifies that it has taken effect. If either step fails, the fault is reverted. */
   injectTargeted(fault: TargetedFault): Promise<void> {
     return this.#serialize(async () => {
       const name = nameOf(fault);
@@ -56,7 +52,6 @@ export class FaultInjector {
     });
   }
 
-  /** Implements {@link Lab.revert}. */
   revertAll(): Promise<void> {
     return this.#revert(() => true);
   }
@@ -87,10 +82,8 @@ export class FaultInjector {
     });
   }
 
-  /** Binds a fault, given as an object or as `ID[:TARGET]`, to this lab and a target. Throws if the lab cannot run the fault. */
   #resolve(request: string | Fault, requestedTarget: string | undefined): TargetedFault {
     const { spec, nodeKind, engine } = this.#lab;
-    // `place` is the fault's target, such as a node's id.
     const { fault, place: target } =
       typeof request === 'object'
         ? findTarget(request, requestedTarget, spec)

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { LabUsageError } from '../errors.js';
 
-/** The options of lab methods that act on one target. `on` names the target, such as a node. */
 export const targetOptionsSchema = z.strictObject({ on: z.string().optional() });
 
 /**

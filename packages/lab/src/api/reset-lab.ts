@@ -6,14 +6,13 @@ import { ensureStartedNodeReady } from '../ready.js';
 import { upstreamNames } from '../upstreams/upstream-hosts.js';
 import type { FaultInjector } from './fault-injector.js';
 
-/** Restarts the node if it has stopped or must restart. Otherwise it only resumes the node, in case a test has frozen it. */
+/** A node that needs no restart is thawed, in case a test has frozen it. */
 async function restoreNode(lab: Lab, node: LabNode, mustRestart: boolean): Promise<void> {
   if (node.running() && !mustRestart) return node.thaw();
   await node.restart();
   await ensureStartedNodeReady(lab, node);
 }
 
-/** Implements {@link Lab.reset}: undoes everything that a test changed, and then injects the lab's initial faults again. */
 export async function resetLab(lab: Lab, injector: FaultInjector): Promise<void> {
   await injector.revertAll();
   // `restore` reports whether a provider had been set to misbehave. Nodes count such failures in memory, and only a restart clears them.

@@ -3,14 +3,12 @@ import type { LabAddresses } from '../files/cluster-document.js';
 import { labSpec } from '../spec/lab-spec.js';
 import type { LabSpec } from '../spec/spec.js';
 
-// Users can start a cluster "by hand" with docker/compose.yaml instead of the lab's code. This file mirrors that cluster's addresses.
+// These addresses must match docker/compose.yaml.
 
 /** The network of docker/compose.yaml. Nodes have fixed addresses in it, so that the balancer and the database can identify them. */
 export const SUBNET = '10.213.77.0/24';
-/** Node 1 has the address `.11` in the subnet, node 2 has `.12`, and so on. */
 const addressOf = (nodeNumber: number): string => SUBNET.replace(/0\/24$/, String(10 + nodeNumber));
 
-/** Describes the cluster: the default healthy lab with 3 nodes, and a staging node. */
 export function byHandSpec(): LabSpec {
   const spec = labSpec({ nodes: 3 });
   const nodes = spec.nodes.map((node, index) => ({ ...node, host: addressOf(index + 1) }));
@@ -23,7 +21,6 @@ export const publishedPorts = { balancer: 18080, staging: 18084, mysql: 13306, r
 const LOOPBACK = '127.0.0.1';
 const loopbackUrl = (port: number): string => `http://${LOOPBACK}:${port}`;
 
-/** Returns the cluster's addresses as a client on the host sees them. `upstreamHeader` is the header in which the balancer names the node. */
 export function byHandAddresses(spec: LabSpec, upstreamHeader: string): LabAddresses {
   const nodes = spec.nodes.map(({ id }, index) => [id, loopbackUrl(publishedPorts.firstNode + index)] as const);
   return {

@@ -6,7 +6,6 @@ import { ProviderState } from 'fake-aisbf/upstreams';
 import { byHandSpec } from './addresses.js';
 
 const spec = byHandSpec();
-// Besides the global providers, a user can have a personal one (`own`).
 const userProviders = spec.identities.map((identity) => identity.own).filter((provider) => provider !== undefined);
 const listenersByHost = new Map(
   [...spec.providers, ...userProviders].map(({ id, host }) => [host, providerListener(new ProviderState(id))]),

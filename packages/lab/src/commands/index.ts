@@ -14,14 +14,10 @@ export const commands = (kit: CommandKit): readonly Command[] => [
   scoreCommand(kit),
 ];
 
-/**
- * Reports to `aisbf-check doctor` whether each lab engine (local processes or Docker) is available on this machine.
- * A `Complaint` is one line of the doctor's report. Despite its name, it can also report success.
- */
+/** The lines that the lab adds to the report of `aisbf-check doctor`. */
 export const examine = async (): Promise<readonly Complaint[]> =>
   Promise.all(
     allEngines.map(async (engine): Promise<Complaint> => {
-      // The result is true, or the reason why the engine is unavailable.
       const availability = await engine.available();
       const ready = availability === true;
       return { title: `lab engine ${engine.name}`, state: ready ? 'ok' : 'note', detail: ready ? 'can be used' : availability };

@@ -6,7 +6,6 @@ import type { LabOptions } from '../lab-options.js';
 import type { UserClusterFile } from '../user-files/lab-cluster-file.js';
 import { planLabFor } from '../user-files/user-lab.js';
 
-/** A user's cluster file, which describes their real cluster, and the options of a lab that imitates that cluster. */
 export interface UserLab {
   readonly file: UserClusterFile;
   readonly options: LabOptions;
@@ -26,7 +25,7 @@ function usesRealClusterFile(command: readonly string[], path: string): boolean 
 }
 
 /**
- * Plans the lab for `lab --cluster PATH`. The lab invents the details that the user's cluster file does not state, and they are logged.
+ * The lab invents the details that the user's cluster file does not state, and they are logged.
  * @param command the command that will run in the lab
  * @throws if the file or the test specs that it lists are invalid, or if the command would reach the real addresses in the file
  */

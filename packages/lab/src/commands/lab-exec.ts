@@ -36,7 +36,6 @@ export async function runCommand(words: readonly string[], env: Readonly<Record<
   }
 }
 
-/** The command was not found or is not executable. */
 export class CommandNotRun extends Error {
   override readonly name = 'CommandNotRun';
   readonly exitCode: number;
@@ -69,7 +68,6 @@ export async function runToolOrCommand(
   }
 }
 
-/** Converts an error of `spawn` to a `CommandNotRun` with the exit code that a shell would give. */
 function toCommandNotRun(command: string, cause: Error): Error {
   const missing = 'code' in cause && cause.code === 'ENOENT';
   const why = missing ? 'there is no such program' : cause.message;

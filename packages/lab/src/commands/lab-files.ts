@@ -15,7 +15,6 @@ export interface LabFiles {
 
 const OWNER_ONLY_MODE = 0o600;
 
-/** The lab's temporary folder belongs to its watchdog process, the `warden`. */
 const labFolder = (lab: Lab): string => lab.internals.warden.dir;
 
 function shellQuote(value: string): string {

@@ -13,7 +13,6 @@ import { planLabFromClusterFile } from './lab-cluster-option.js';
 import { CommandNotRun, runToolOrCommand } from './lab-exec.js';
 import { type LabFiles, writeLabFiles } from './lab-files.js';
 
-/** The options of `aisbf-check lab` as commander reads them. */
 export interface LabCommandOptions {
   readonly nodes: number;
   readonly engine: EngineName | 'auto';
@@ -21,32 +20,27 @@ export interface LabCommandOptions {
   readonly cache?: 'redis' | 'valkey';
   readonly balancer?: 'nginx' | 'haproxy';
   readonly nodeKind: NodeKindName;
-  /** The variant of AISBF's API that the nodes implement. */
   readonly contract: LabContract;
   readonly release?: string;
   /** Some AISBF releases have a bug that keeps them from opening MySQL. This option patches the bug. */
   readonly repair?: boolean;
   readonly fault: readonly string[];
-  /** The id of an unusual but healthy cluster setup. */
   readonly variation?: string;
   readonly writeCluster?: string;
   /** Installs released AISBF and starts nothing. */
   readonly install?: boolean;
   /** What to rebuild the lab from: the record of an earlier run, a lab.json, or a folder that contains a lab.json. */
   readonly from?: string;
-  /** The user's cluster file. */
   readonly cluster?: string;
   readonly config?: readonly string[];
   /** A file with rules for the fake providers. */
   readonly script?: string;
 }
 
-/** Writes a line to stderr. If the line suggests an `aisbf-check` command, `runnable` rewrites the command to work as shown. */
 const log = (line: string): void => void process.stderr.write(runnable(`lab: ${line}\n`));
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Listens for a termination signal. `received` resolves with the first one, and `stop` removes the listeners. */
 function listenForSignal(): { readonly received: Promise<NodeJS.Signals>; stop(): void } {
   const listeners = new AbortController();
   const received = new Promise<NodeJS.Signals>((resolve) => {
@@ -66,7 +60,6 @@ function printAddresses(lab: Lab, files: LabFiles): void {
   log('Ctrl-C ends it.');
 }
 
-/** Runs the command in the lab and returns its exit code. Without a command, it keeps the lab running until Ctrl-C. */
 async function runInLab(
   files: LabFiles,
   lab: Lab,
@@ -94,8 +87,7 @@ function containersOf({ database, cache, balancer }: LabCommandOptions): Pick<La
 }
 
 /**
- * Implements `aisbf-check lab`: starts the lab, runs the command in it or waits for Ctrl-C, and stops the lab. Only the command writes to stdout.
- *
+ * Only the command writes to stdout.
  * @param subcommands the names of the subcommands of aisbf-check, which are valid commands too
  * @returns the command's exit code, or 128 + n if signal n ended it
  */

@@ -15,7 +15,6 @@ export const configOption = ({ Option }: Pick<CommandKit, 'Option'>) =>
     'folder with your providers.json, rotations.json, autoselect.json and aisbf.json (repeatable)',
   ).argParser(collect);
 
-/** Formats the list of faults for the help text, each as `ID` or `ID:TARGET` with its title. */
 function faultList(): string {
   const lines = [...knownFaults, ...outageFaults].map(({ id, at: targetKind, title }) => {
     const placeholder = targetKind === 'user' ? 'IDENTITY' : targetKind.toUpperCase();
@@ -25,7 +24,6 @@ function faultList(): string {
   return `\nFaults:\n${lines.join('\n')}\n`;
 }
 
-/** Defines `aisbf-check lab`, which starts a local cluster with faults, runs a command in it and exits with that command's code. */
 export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit): Command {
   const toCount = (text: string): number => {
     const count = Number(text);

@@ -11,7 +11,6 @@ import { scoreText, scoreTotals } from '../score/score-text.js';
 import { unforeseenText, unforeseenTotals } from '../score/unforeseen-text.js';
 import { scoreWithMatchingRulesDisabled, type UnforeseenOutcome } from '../score/without-signature.js';
 
-/** The options of `aisbf-check score`, which measures how well the diagnosis finds injected faults. The help in score.ts describes each. */
 export interface ScoreCommandOptions {
   readonly engine: EngineName;
   readonly nodeKind: NodeKindName;
@@ -56,7 +55,6 @@ export function concurrentLabCount({ engine, nodeKind }: ScoreCommandOptions): n
   return Math.max(1, Math.min(MAX_JOBS, byCores, Math.floor(freemem() / LAB_MEMORY_BYTES[nodeKind])));
 }
 
-/** Prints a line for each finished case. A fault passes if it is diagnosed correctly. A healthy lab passes if it has no finding. */
 function createProgressPrinter({ stderr }: Io): ScoreProgress {
   const counts = { done: 0, total: 0 };
   const printCase = (passed: boolean, text: string): void => {
@@ -91,10 +89,7 @@ async function scoreStoredRuns(folder: string, { json }: ScoreCommandOptions, { 
   return totals.every(({ isEnough }) => isEnough) ? 0 : 1;
 }
 
-/**
- * Implements `aisbf-check score`.
- * @returns 0 if every fault was diagnosed correctly and no healthy lab had a finding, otherwise 1
- */
+/** @returns 0 if every fault was diagnosed correctly and no healthy lab had a finding, otherwise 1 */
 export async function score(options: ScoreCommandOptions, io: Io): Promise<number> {
   if (options.withoutSignature !== undefined) return await scoreStoredRuns(options.withoutSignature, options, io);
   const seed = options.seed ?? randomInt(2 ** 31);

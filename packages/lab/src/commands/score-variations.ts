@@ -13,12 +13,8 @@ import { runCases } from '../score/variations/run-cases.js';
 import { StoredCases } from '../score/variations/stored-cases.js';
 import { concurrentLabCount, type ScoreCommandOptions } from './score-run.js';
 
-// A variation is an unusual but healthy cluster setup. `score --variations` tests the diagnosis on each variation alone, and on pairs of a
-// variation and a fault. With `--records`, each case's run is stored in a folder. A later call can resume that folder or evaluate it again.
-
 const DEFAULT_PAIR_COUNT = 150;
 
-/** Builds the plan from the options. When a folder is resumed, its stored plan supplies the defaults. */
 function buildPlan(options: ScoreCommandOptions, storedPlan: VariationPlan | undefined): VariationPlan {
   // `--judge-only` evaluates the stored runs and starts no lab.
   const { variation: variations, fault: faults, sample, records, judgeOnly } = options;
@@ -62,9 +58,7 @@ export async function scoreVariations(options: ScoreCommandOptions, { stdout, st
   const outcomes: VariationOutcome[] = [];
   const pending: VariationCase[] = [];
   for (const variationCase of cases) {
-    // The outcome is undefined if the case has no stored run.
     const outcome = await storedCases?.judge(variationCase);
-    // `--repeat-wrong` runs a stored case again if its diagnosis was not correct.
     if (outcome === undefined || (options.repeatWrong && outcome.result !== 'right')) pending.push(variationCase);
     else outcomes.push(outcome);
   }

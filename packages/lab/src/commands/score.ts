@@ -6,7 +6,6 @@ import type { ScoreCommandOptions } from './score-run.js';
 
 const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
 
-/** These options cannot be combined with `--variations`, which scores unusual but healthy cluster setups. */
 const FAULT_ONLY_OPTIONS = [
   'release',
   'repair',
@@ -19,14 +18,12 @@ const FAULT_ONLY_OPTIONS = [
   'withoutSignature',
 ];
 
-/** Defines `aisbf-check score`, which measures how many of the lab's faults the diagnosis finds, and its false positives. */
 export function scoreCommand({ Command, InvalidArgumentError, io, Option }: CommandKit): Command {
   const toCount = (text: string): number => {
     const count = Number(text);
     if (!Number.isInteger(count) || count < 0) throw new InvalidArgumentError('enter a whole number.');
     return count;
   };
-  /** Defines an option that also switches on `--variations`. */
   const variationOption = (flags: string, text: string) =>
     new Option(flags, text).implies({ variations: true }).conflicts(FAULT_ONLY_OPTIONS);
   return new Command('score')

@@ -1,4 +1,3 @@
-/** Gives a lab the providers, rotations and autoselects of a team's own files. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { mapValues, sortBy, uniq, uniqBy } from 'es-toolkit';
@@ -18,7 +17,6 @@ function parseEntry(entry: string, base = '.'): { readonly node: string | undefi
   return { node: match?.[1], folder: match?.[2] ?? entry };
 }
 
-/** Makes the folders absolute, starting from `base`. */
 export function resolveConfig(config: LabConfig, base: string): readonly string[] {
   const entries = [config].flat().map((entry) => parseEntry(entry, base));
   return entries.map(({ node, folder }) => `${node === undefined ? '' : `${node}=`}${resolve(base, folder)}`);

@@ -10,11 +10,7 @@ import {
   symptoms,
 } from './toolkit.js';
 
-/**
- * Fault: MySQL was unreachable while the nodes started, so each fell back to a local SQLite file. Comparing nodes does not reveal this,
- * because all behave alike. The lab blocks MySQL during a restart. `proveActive` checks that every node has the file and sends nothing
- * to MySQL.
- */
+/** Comparing nodes does not reveal this fault, because all behave alike. */
 export const allNodesFellBack = defineFault({
   id: 'all-nodes-fell-back',
   title: 'every node has fallen back from MySQL to a local SQLite file',

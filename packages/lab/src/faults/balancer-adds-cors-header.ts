@@ -12,10 +12,7 @@ import {
 
 const HEADER = 'access-control-allow-origin';
 
-/**
- * A middleware for the lab's balancer that adds the header to responses to cross-origin requests. Like nginx's `add_header`, it
- * keeps the node's header too. It returns true if it has taken over the request.
- */
+/** Like nginx's `add_header`, this keeps the node's header too. */
 const addCorsHeader: BalancerMiddleware = (request, response, forwardToNode) => {
   if (request.headers.origin === undefined) return false;
   bufferRequest(request)
@@ -25,10 +22,6 @@ const addCorsHeader: BalancerMiddleware = (request, response, forwardToNode) => 
   return true;
 };
 
-/**
- * Fault: the balancer adds a CORS header that the nodes already send. The lab injects it by installing that middleware in its balancer. The
- * proof sends a cross-origin request and finds the header twice.
- */
 export const balancerAddsCorsHeader = defineFault({
   id: 'balancer-adds-cors-header',
   title: 'the balancer adds a second Access-Control-Allow-Origin',

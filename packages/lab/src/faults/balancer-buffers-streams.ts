@@ -3,10 +3,6 @@ import { countStreamChunks, defineFault, expectedWarning, suspect } from './tool
 /** The proof requests several streams, because on a busy machine a single one may arrive in few chunks by chance. */
 const SAMPLE_STREAMS = 3;
 
-/**
- * Fault: the balancer buffers each response until it is complete. The lab's balancer has a switch for this. The proof checks that streams
- * through the balancer arrive in fewer than half as many chunks as a stream directly from a node.
- */
 export const balancerBuffersStreams = defineFault({
   id: 'balancer-buffers-streams',
   title: 'the balancer buffers streams until they are complete',

@@ -1,9 +1,5 @@
 import { addBalancerProxy, defineFault, expectedFinding, isStreamComplete, removeBalancerProxy, suspect } from './toolkit.js';
 
-/**
- * Fault: the balancer truncates streams, as a time or size limit would. The lab puts a proxy in front of its balancer that ends streams
- * after a random number of bytes. The proof requests a stream with and without that proxy.
- */
 export const balancerCutsStreams = defineFault({
   id: 'balancer-cuts-streams',
   title: 'the balancer ends streams before they are complete',

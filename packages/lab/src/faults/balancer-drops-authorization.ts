@@ -2,15 +2,10 @@ import { defineFault, expectedFinding, type Lab, labGlobalToken, send, suspect, 
 
 const HEADER = 'Authorization';
 
-/** Returns the status that a valid global token gets on a path that requires authentication. */
 async function statusWithValidToken(lab: Lab, url: string): Promise<number> {
   return (await send(`${url}${tokenCheckPath(lab)}`, { token: labGlobalToken(lab) })).status;
 }
 
-/**
- * Fault: the balancer strips the Authorization header. The lab's balancer has a switch for this. The proof sends a valid token: it must
- * always get 401 through the balancer, and never directly from a node.
- */
 export const balancerDropsAuthorization = defineFault({
   id: 'balancer-drops-authorization',
   title: 'the balancer does not pass the Authorization header on',

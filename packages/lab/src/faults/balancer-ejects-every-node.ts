@@ -1,9 +1,6 @@
 import { defineFault, expectedFinding, sampleBalancerStatuses, send, suspect } from './toolkit.js';
 
-/**
- * Fault: the balancer's health check sends no token (`option httpchk GET /health`), gets 401, and marks every node as down. The proof shows
- * that the nodes return 200 directly while the balancer returns 503.
- */
+/** The balancer's health check sends no token (`option httpchk GET /health`), gets 401, and marks every node as down. */
 export const balancerEjectsEveryNode = defineFault({
   id: 'balancer-ejects-every-node',
   title: 'the balancer requests /health without a token and ejects every node',

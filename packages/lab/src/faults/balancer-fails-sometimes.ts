@@ -12,10 +12,6 @@ async function countBadGateways(url: string): Promise<number> {
   return failures;
 }
 
-/**
- * Fault: the balancer returns 502 for a random share of requests, regardless of client and node. The lab injects it with a proxy in front
- * of its balancer. The proof counts the 502 responses with and without that proxy.
- */
 export const balancerFailsSometimes = defineFault({
   id: 'balancer-fails-sometimes',
   title: 'the balancer returns 502 for a share of all requests',

@@ -16,10 +16,6 @@ import {
  */
 const COMPLETION_MS = 900;
 
-/**
- * Fault: the balancer's timeout is shorter than the allowed latency of a chat. The lab slows a provider down and puts a proxy with a
- * short timeout in front of its balancer. The proof shows that a chat gets 504 through the proxy and 200 without it.
- */
 export const balancerGivesUpEarly = defineFault({
   id: 'balancer-gives-up-early',
   title: 'the balancer times out before nodes have responded',

@@ -5,10 +5,6 @@ const TIMEOUT_MS = 1000;
 /** By returning true, a middleware tells the balancer not to forward the request. */
 const swallowRequest = (): boolean => true;
 
-/**
- * Fault: the balancer accepts requests and never forwards them. The lab installs a middleware in its balancer that takes over every request
- * and does nothing. The proof shows that `GET /` times out through the balancer and succeeds on every node.
- */
 export const balancerHangs = defineFault({
   id: 'balancer-hangs',
   title: 'the balancer accepts requests and never responds',

@@ -9,13 +9,9 @@ import {
   symptoms,
 } from './toolkit.js';
 
-/** The key under which the edit of the balancer's upstreams is stored (`put`), so that it can be undone (`drop`). */
 const EDIT_KEY = 'balancer-keeps-dead-node';
 
-/**
- * Fault: the balancer still sends requests to a retired node, which the cluster file does not list. The lab adds an upstream on a port
- * that it reserves and keeps closed. The proof shows that the port is closed and that some requests through the balancer fail.
- */
+/** The balancer still sends requests to a retired node, which the cluster file does not list. */
 export const balancerKeepsDeadNode = defineFault<PortHold>({
   id: 'balancer-keeps-dead-node',
   title: 'the balancer sends requests to an upstream that is down',

@@ -13,11 +13,7 @@ import {
 /** The proof reads a URL this many times. That exceeds the maximum of `afterUses` below, so the response is certain to be cached. */
 const WARM_UP_READS = 6;
 
-/**
- * Fault: the balancer caches GET responses by URL and ignores the token. It caches a URL after `afterUses` requests and keeps it for
- * `forSeconds`. The proof warms the cache with a token, then shows that a request without one gets 200 from the balancer and 401 from the
- * nodes.
- */
+/** The balancer ignores the token. It caches a URL after `afterUses` requests and keeps it for `forSeconds`. */
 export const balancerKeepsResponses = defineFault({
   id: 'balancer-keeps-responses',
   title: 'the balancer caches authenticated responses and returns them to other clients',

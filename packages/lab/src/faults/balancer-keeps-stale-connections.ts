@@ -4,7 +4,6 @@ import { addBalancerProxy, defineFault, expectedFinding, removeBalancerProxy, se
 /** The size of the proxy's connection pool, which it uses round-robin. */
 const CONNECTIONS = 3;
 
-/** Sends 1 request for each pooled connection, concurrently, and counts the 502 responses. */
 async function countBadGateways(url: string): Promise<number> {
   const replies = await Promise.all(Array.from({ length: CONNECTIONS }, () => send(`${url}/`)));
   return replies.filter(({ status }) => status === 502).length;
@@ -13,15 +12,11 @@ async function countBadGateways(url: string): Promise<number> {
 /** Refreshing may take several rounds of requests, because on a busy machine a connection can go stale between two rounds. */
 const MAX_ROUNDS = 10;
 
-/** Sends rounds of requests until none fails, which means that every pooled connection is fresh. */
 async function refreshConnections(url: string): Promise<void> {
   for (let round = 0; round < MAX_ROUNDS; round += 1) if ((await countBadGateways(url)) === 0) return;
 }
 
-/**
- * Fault: the balancer keeps idle connections longer than the nodes do, so after a pause the first request on each gets 502. A proxy in
- * front of the lab's balancer simulates this. The proof refreshes every connection, waits twice the idle limit, and expects all to fail.
- */
+/** The balancer keeps idle connections longer than the nodes do, so after a pause the first request on each gets 502. */
 export const balancerKeepsStaleConnections = defineFault({
   id: 'balancer-keeps-stale-connections',
   title: 'the balancer uses connections that the nodes have closed',

@@ -12,10 +12,6 @@ import {
 /** The proof's payload stays this far below the declared limit, which leaves room for the rest of the request body. */
 const MARGIN_BYTES = 1000;
 
-/**
- * Returns a middleware for the lab's balancer that rejects bodies over `maxBytes` with nginx's 413 page. The middleware returns
- * true if it has responded, and false to let the request through.
- */
 const limitBodySize =
   (maxBytes: number): BalancerMiddleware =>
   (request, response) => {
@@ -27,10 +23,6 @@ const limitBodySize =
     return true;
   };
 
-/**
- * Fault: the balancer's body size limit is lower than the one that the cluster file declares. The proof sends a request just below the
- * declared limit, and expects 413 from the balancer but not from any node.
- */
 export const balancerLimitsRequestSize = defineFault({
   id: 'balancer-limits-request-size',
   title: 'the balancer refuses large requests that the nodes accept',

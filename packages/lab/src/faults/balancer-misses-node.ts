@@ -9,13 +9,8 @@ import {
   suspect,
 } from './toolkit.js';
 
-/** Returns the key under which the edit of the balancer's upstreams is stored (`put`), so that it can be undone (`drop`). */
 const editKeyFor = (target: string): string => `balancer-misses-node:${target}`;
 
-/**
- * Fault: a healthy node is missing from the balancer's upstreams. The lab removes the node from that list, so it needs 2 nodes or more. The
- * proof closes the TCP proxy between the balancer and the node, and shows that no request fails.
- */
 export const balancerMissesNode = defineFault({
   id: 'balancer-misses-node',
   title: 'a healthy node gets no traffic',

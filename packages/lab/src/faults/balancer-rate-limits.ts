@@ -3,16 +3,11 @@ import { addBalancerProxy, defineFault, expectedFinding, removeBalancerProxy, se
 /** The proof sends this many concurrent requests, which exceeds the maximum of `burst` below. */
 const REQUESTS = 24;
 
-/** Sends a burst of concurrent requests and counts the 429 responses. */
 async function countRejectedInBurst(url: string): Promise<number> {
   const replies = await Promise.all(Array.from({ length: REQUESTS }, () => send(`${url}/`)));
   return replies.filter(({ status }) => status === 429).length;
 }
 
-/**
- * Fault: a rate limiter in front of the balancer allows a burst and a few requests per second, and returns 429 beyond that. The lab injects
- * it as a proxy. The proof counts the 429 responses with and without that proxy.
- */
 export const balancerRateLimits = defineFault({
   id: 'balancer-rate-limits',
   title: 'the edge limits how often clients may send requests',

@@ -1,9 +1,5 @@
 import { addBalancerProxy, defineFault, expectedFinding, removeBalancerProxy, send, suspect } from './toolkit.js';
 
-/**
- * Fault: the balancer requires a login of its own, which no client has. The lab puts a proxy in front of its balancer that returns 401 to
- * every request. The proof requests `GET /` with and without that proxy.
- */
 export const balancerRejectsEveryone = defineFault({
   id: 'balancer-rejects-everyone',
   title: 'the balancer demands a login that no client has',

@@ -16,11 +16,9 @@ import {
   suspect,
 } from './toolkit.js';
 
-/** Returns a user who has a private provider and is not the dedicated test user. The proof counts calls to that provider. */
 const findProviderOwner = ({ identities }: LabSpec): SpecIdentity | undefined =>
   identities.find(({ own: privateProvider, harness: isTestUser }) => privateProvider !== undefined && isTestUser !== true);
 
-/** Returns the ids of the users' private providers. The fault slows these providers down. */
 const privateProviderIds = ({ identities }: LabSpec): readonly string[] =>
   identities.map(({ own: privateProvider }) => privateProvider?.id).filter((id) => id !== undefined);
 
@@ -29,7 +27,6 @@ const MARGIN_MS = 700;
 /** After a chat, the proof waits this long for a late second call to the provider. */
 const LATE_CALL_WAIT_MS = 2000;
 
-/** Sends 1 chat to `url` and returns how many calls the user's provider received. */
 async function countCallsCausedByChat(lab: Lab, url: string): Promise<number> {
   const user = findProviderOwner(lab.spec);
   const userId = user?.id ?? '';
@@ -45,10 +42,6 @@ async function countCallsCausedByChat(lab: Lab, url: string): Promise<number> {
   return (await countProviderCalls(lab, provider)) - callsBefore;
 }
 
-/**
- * Fault: the balancer retries a request on a second node if the first has not responded after `afterMs`, even a chat completion. The lab
- * adds that retry to its balancer and slows providers down. The proof shows that 1 chat calls its provider twice through the balancer.
- */
 export const balancerRepeatsChats = defineFault({
   id: 'balancer-repeats-chats',
   title: 'the balancer sends a slow chat to a second node as well',

@@ -1,9 +1,5 @@
 import { addBalancerProxy, defineFault, expectedFinding, measureRootLatencyMs, removeBalancerProxy, suspect } from './toolkit.js';
 
-/**
- * Fault: the balancer delays every request, as if its queue were full. The lab injects it with a proxy in front of its balancer. The proof
- * times `GET /` with and without that proxy, and expects at least 90% of the delay as the difference.
- */
 export const balancerSlow = defineFault({
   id: 'balancer-slow',
   title: 'the balancer delays every request',

@@ -8,20 +8,14 @@ import { type CertificateAuthority, createCertificateAuthority } from '../net/ce
 import { startTlsFront, type TlsFront } from '../net/tls-front.js';
 import { labTempDir } from './lab-access.js';
 
-// The lab's nodes speak plain HTTP. For faults about certificates, these helpers put a TLS proxy in front of each node.
-
 /** The certificates of the nodes that the fault does not target are valid for this many days. */
 const HEALTHY_CERTIFICATE_DAYS = 60;
 
-/** A proxy that terminates TLS for one node. */
 export interface NodeTlsProxy {
-  /** The node's id in the lab. */
   readonly labId: string;
-  /** The node's id in the cluster file. */
   readonly clusterFileId: string;
   /** The path of the CA certificate. */
   readonly ca: string;
-  /** The server that accepts the TLS connections. */
   readonly server: TlsFront;
 }
 
@@ -32,12 +26,11 @@ async function startNodeTlsProxy(node: LabNode, authority: CertificateAuthority,
   return { labId: id, clusterFileId: name, ca, server };
 }
 
-/** Returns the key under which the edit of the cluster file is stored (`put`), so that it can be undone (`drop`). */
 const editKeyFor = (target: string): string => `behind-tls:${target}`;
 
 const isPlainHttp = (url: string): boolean => url.startsWith('http:');
 
-/** Points the cluster file at the TLS proxies. A node that already uses TLS keeps its URL, unless it is the fault's target. */
+/** A node that already uses TLS keeps its URL, unless it is the fault's target. */
 function withTlsUrls(clusterFile: ClusterDocument, tlsProxies: readonly NodeTlsProxy[], target: string): ClusterDocument {
   return {
     ...clusterFile,

@@ -13,10 +13,7 @@ import {
 /** AISBF uses this prefix if `response_cache.redis_key_prefix` is not set. */
 const DEFAULT_PREFIX = 'aisbf:response:';
 
-/**
- * Fault: every node has a prefix for the general cache, but the response cache's prefix, a separate setting, still has its default. The
- * lab restarts the nodes with that setting. The proof watches which Redis keys each node writes for a chat.
- */
+/** Every node has a prefix for the general cache, but the response cache's prefix, a separate setting, still has its default. */
 export const defaultResponsePrefix = defineFault({
   id: 'default-response-prefix',
   title: "the response cache's prefix was left at its default",

@@ -50,7 +50,6 @@ const TARGETS_BY_KIND: Readonly<Record<TargetKind, (spec: LabSpec) => readonly s
 /** The default identity, route, provider and environment, as docs/faults.md lists them. The default node is the last one. */
 const DEFAULT_TARGETS: readonly string[] = ['alice', 'chat-default', 'alpha', 'staging'];
 
-/** Joins a node and a provider into one target. */
 const joinTarget = (node: string, provider: string): string => `${node}/${provider}`;
 
 /** Splits a target of the form `NODE/PROVIDER`. */
@@ -61,7 +60,6 @@ export function splitNodeProviderTarget(pair: string): { readonly node: string; 
 
 const hasDefaultProvider = (pair: string): boolean => DEFAULT_TARGETS.includes(splitNodeProviderTarget(pair).provider);
 
-/** Returns whether `ids` contains the fault's own id or the id of its similar fault (`like`). */
 export const isFaultListed = ({ id, like }: Fault, ids: readonly string[]): boolean =>
   ids.some((listed) => listed === id || listed === like);
 
@@ -100,10 +98,8 @@ export function defineFault<State>(given: FaultDefinition<State> | FaultRecord<S
   };
 }
 
-/** Binds a fault to one lab and target. The result runs the fault's hooks in order, and keeps the state between them. */
 function bindFault<State>(definition: FaultDefinition<State>, context: FaultContext, parameterValues: DrawnParameters): TargetedFault {
   const { lab, target } = context;
-  // The fault's edits of node configurations and of the cluster file are stored under this key, so that `revert` can drop them.
   const editKey = `${definition.id}:${target}`;
   const nodes = (definition.nodesToRestart?.(lab.spec, target) ?? []).map((id) => lab.node(id));
   let state: State | undefined;
@@ -111,7 +107,6 @@ function bindFault<State>(definition: FaultDefinition<State>, context: FaultCont
     await Promise.all(nodes.map((node) => node.restart()));
   };
 
-  /** Runs the steps before the nodes restart. */
   async function prepare(): Promise<void> {
     lab.internals.activeFaults.add(fault);
     state = await definition.injectBeforeNodesStart?.(context);
@@ -122,7 +117,6 @@ function bindFault<State>(definition: FaultDefinition<State>, context: FaultCont
     if (editClusterFile !== undefined) lab.internals.cluster.put(editKey, (current) => editClusterFile(current, context));
   }
 
-  /** Runs the steps after the nodes have restarted. */
   async function finish(): Promise<void> {
     if (definition.injectAndReturnState !== undefined) state = await definition.injectAndReturnState(context);
     await definition.injectAfterNodesStart?.(context, state);
@@ -142,7 +136,6 @@ function bindFault<State>(definition: FaultDefinition<State>, context: FaultCont
     place: target === '' ? null : target,
     drawn: parameterValues,
     expected: definition.expectedDiagnosis(lab.spec, target),
-    // The ids of the nodes that the fault restarts.
     touches: nodes.map(({ spec }) => spec.id),
     previewSetup(setup) {
       try {
@@ -164,7 +157,6 @@ function bindFault<State>(definition: FaultDefinition<State>, context: FaultCont
       return { inForce: isActive, seen: observed };
     },
     revert,
-    // `heal` is another name for `revert`.
     heal: revert,
   };
   return fault;

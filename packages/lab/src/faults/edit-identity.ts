@@ -1,6 +1,5 @@
 import type { ClusterDocument, ClusterIdentity } from '../files/cluster-document.js';
 
-// The cluster file describes the cluster to the checker, including the identities (accounts) that the checker sends requests as.
 // These helpers cover the identities that have an API token, so they skip dashboard logins.
 
 /** Returns a copy of the cluster file in which `change` is applied to the identity with that id. */

@@ -1,8 +1,6 @@
 import type { Expected } from '../lab.js';
 import { identityOf, type LabSpec, nodeOf, routeOf } from '../spec/spec.js';
 
-// Each fault of the lab states what a correct diagnosis of it reports. These helpers build that expectation.
-
 /** The ids of the 4 symptoms in the troubleshooting table of AISBF's playbook, as the diagnosis reports them. */
 export const symptoms = {
   everyOtherRequestFails: 'every-other-request-fails',
@@ -11,7 +9,6 @@ export const symptoms = {
   tokenWorksHereNotThere: 'token-works-here-not-there',
 } as const;
 
-/** A component that the diagnosis blames. `factor` is its kind, e.g. `node`, and `level` is its name, e.g. `aisbf-2`. */
 export type Suspect = Expected['culprits'][number];
 
 /** Builds suspects. Nodes, identities and routes are given by their id in the lab, and reported by their name in the cluster file. */
@@ -20,7 +17,6 @@ export const suspect = {
   identity: (labSpec: LabSpec, id: string): Suspect => ({ factor: 'identity', level: identityOf(labSpec, id).name }),
   route: (labSpec: LabSpec, id: string): Suspect => ({ factor: 'route', level: routeOf(labSpec, id).name }),
   provider: (id: string): Suspect => ({ factor: 'provider', level: id }),
-  /** The balancer, as the entry point through which requests reach the cluster. */
   balancer: { factor: 'entry', level: 'balancer' },
   environment: (name: string): Suspect => ({ factor: 'environment', level: name }),
   store: (name: 'mysql' | 'redis'): Suspect => ({ factor: 'store', level: name }),

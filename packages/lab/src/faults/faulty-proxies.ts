@@ -3,9 +3,6 @@ import { type FaultyHttpProxy, type FaultyProxyBehaviour, startFaultyHttpProxy }
 import type { Endpoint } from '../net/endpoint.js';
 import { onLabStop } from './lab-access.js';
 
-// With these helpers, faults put a misbehaving HTTP proxy in front of the balancer or a node, and remove it again.
-// A `FaultyProxyBehaviour` says how the proxy misbehaves, e.g. by delaying or rejecting requests.
-
 function endpointOf(url: string): Endpoint {
   const { hostname, port } = new URL(url);
   return { host: hostname, port: Number(port) };
@@ -18,7 +15,6 @@ async function startProxy(lab: Lab, upstream: Endpoint, behaviour: FaultyProxyBe
   return proxy;
 }
 
-/** The key under which the edit of the cluster file is stored (`put`), so that it can be undone (`drop`). */
 const EDIT_KEY = 'edge-before-balancer';
 
 /**
@@ -54,7 +50,6 @@ export async function removeNodeProxy(lab: Lab, nodeId: string, proxy: FaultyHtt
   await proxy?.close();
 }
 
-/** The proxies in front of the balancer and of every node. */
 export interface ClusterProxies {
   readonly nodes: ReadonlyMap<string, FaultyHttpProxy>;
   readonly balancer: FaultyHttpProxy;

@@ -6,34 +6,26 @@ import type { Fault } from './define-fault.js';
 import { outageFaults } from './outages.js';
 import { knownFaults } from './registry.js';
 
-/** A fault together with its target: the component to inject it into, such as the node `aisbf-2`. */
 export interface FoundFault {
   readonly fault: Fault;
   /** The id of the target. It is empty if the fault takes none. */
   readonly place: string;
 }
 
-/** Parses a fault given as `ID[:TARGET]`, e.g. `node-down:aisbf-2`. The target is returned as `place`. */
+/** Parses a fault given as `ID[:TARGET]`, e.g. `node-down:aisbf-2`. */
 export function parseRequest(request: FaultRequest | string): FaultRequest {
   if (typeof request !== 'string') return request;
   const colon = request.indexOf(':');
   return colon === -1 ? { id: request } : { id: request.slice(0, colon), place: request.slice(colon + 1) };
 }
 
-/**
- * Looks up the requested fault and its target in a lab.
- * @throws LabUsageError for an unknown fault or target. The message lists the valid ones.
- */
+/** @throws LabUsageError for an unknown fault or target. */
 export function findFault(request: FaultRequest | string, spec: LabSpec): FoundFault {
   const { id, place: target } = parseRequest(request);
   const fault = chooseById('fault', id, [...knownFaults, ...outageFaults]);
   return findTarget(fault, target, spec);
 }
 
-/**
- * Returns the fault with the given target, or with its default target.
- * @throws LabUsageError if the fault has no such target in this lab
- */
 export function findTarget(fault: Fault, target: string | undefined, spec: LabSpec): FoundFault {
   const { id } = fault;
   if (!fault.isPossible(spec)) {
@@ -54,7 +46,6 @@ export function findTarget(fault: Fault, target: string | undefined, spec: LabSp
   throw new LabUsageError(`Failed to inject ${id} at ${target}: the fault has no such target.${didYouMean(target, targets)} ${advice}`);
 }
 
-/** @throws LabUsageError if the fault works only on fake nodes and the lab has real ones, which run released AISBF */
 export function assertFaultSupportsNodeKind({ id, released: worksOnRealNodes }: Fault, kind: NodeKindName): void {
   if (worksOnRealNodes || kind !== 'real') return;
   throw new LabUsageError(
@@ -62,7 +53,6 @@ export function assertFaultSupportsNodeKind({ id, released: worksOnRealNodes }: 
   );
 }
 
-/** @throws LabUsageError if the fault needs another engine than the lab's: `native` (local processes) or `docker` */
 export function assertFaultSupportsEngine({ id, engine: requiredEngine }: Fault, engine: EngineName): void {
   if (requiredEngine === undefined || requiredEngine === engine) return;
   throw new LabUsageError(

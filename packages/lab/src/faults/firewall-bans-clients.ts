@@ -1,11 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { addProxiesEverywhere, defineFault, expectedFinding, removeProxiesEverywhere, send, suspect } from './toolkit.js';
 
-/**
- * Fault: a firewall in front of the whole cluster bans a client permanently after a number of requests. The lab injects it with proxies
- * that identify a client by its User-Agent. The proof sends requests under a new User-Agent until it is banned, then shows that another
- * client is still served.
- */
+/** The proxies identify a client by its User-Agent, and ban it for good. */
 export const firewallBansClients = defineFault({
   id: 'firewall-bans-clients',
   title: 'a firewall in front of balancer and nodes bans a client after a number of requests',

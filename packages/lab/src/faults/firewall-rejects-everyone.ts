@@ -1,9 +1,5 @@
 import { addProxiesEverywhere, defineFault, expectedFinding, nodeUrls, removeProxiesEverywhere, send, suspect } from './toolkit.js';
 
-/**
- * Fault: a firewall in front of the whole cluster rejects this machine. The lab injects it with proxies that return 403. The proof compares
- * each node's public URL with its own port, which bypasses the proxy.
- */
 export const firewallRejectsEveryone = defineFault({
   id: 'firewall-rejects-everyone',
   title: 'a firewall in front of balancer and nodes rejects every request',

@@ -4,8 +4,6 @@ import type { LabNode } from '../lab-parts.js';
 import type { Endpoint } from '../net/endpoint.js';
 import type { BalancerMiddleware } from '../net/hop.js';
 
-// Descriptive names for the parts of a running lab that faults use most. The lab's own member names are short, and are public API.
-
 /** Returns the address on which a node's process itself listens. It bypasses every proxy that the lab puts in front of the node. */
 export const directEndpoint = (node: Pick<LabNode, 'own'>): Endpoint => node.own;
 

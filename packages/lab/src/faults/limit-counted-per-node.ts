@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { allNodes, defineFault, expectedFinding, type Lab, labTempDir, type NodeSetup, readNodeFile, send, suspect } from './toolkit.js';
 
 const FAULT_ID = 'limit-counted-per-node';
-/** Identifies this fault's edit of the cluster file, so that `revert` can drop the edit. */
 const EDIT_KEY = `${FAULT_ID}/declared`;
 /** The rate limit. It is high enough that no other client of the lab reaches it. */
 const REQUESTS_PER_MINUTE = 300;
@@ -14,7 +13,6 @@ const DECLARED_USER = 'limited';
 /** The user whose limit the proof exhausts, so that the declared user's allowance stays untouched. */
 const PROOF_USER = 'limited-witness';
 
-/** The tokens of 2 users that exist only for this fault. */
 interface Tokens {
   readonly declaredUser: string;
   readonly proofUser: string;
@@ -23,7 +21,6 @@ interface Tokens {
 const usersTable = (lab: Lab): string => `${lab.spec.environments.production.schema}.users`;
 const tokensTable = (lab: Lab): string => `${lab.spec.environments.production.schema}.user_api_tokens`;
 
-/** Inserts a user with an API token into MySQL, and returns the token. */
 async function addUser(lab: Lab, username: string): Promise<string> {
   const token = randomBytes(24).toString('base64url');
   await lab.mysql.root(
@@ -38,18 +35,14 @@ async function addUser(lab: Lab, username: string): Promise<string> {
   return token;
 }
 
-/** Enables the limit per minute for API requests. The other limits are set so high that they never apply first. */
+/** The other limits are set so high that they never apply first. */
 function withRateLimit(config: NodeSetup): NodeSetup {
   const apiLimit = { requests_per_minute: REQUESTS_PER_MINUTE, requests_per_hour: 100 * REQUESTS_PER_MINUTE };
   const limits = { enabled: true, api: apiLimit, general: { ...apiLimit, requests_per_minute: 10 * REQUESTS_PER_MINUTE } };
   return { ...config, aisbf: { ...config.aisbf, client_rate_limiting: limits } };
 }
 
-/**
- * Fault: the cluster file declares a rate limit for the whole cluster, but each node counts requests in its own memory. The lab enables
- * the limit on every node and declares it. The proof exhausts the limit on one node and shows that a second node still serves the same
- * user.
- */
+/** The cluster file declares a rate limit for the whole cluster, but each node counts requests in its own memory. */
 export const limitCountedPerNode = defineFault<Tokens>({
   id: FAULT_ID,
   title: 'a client rate limit that is meant for the whole cluster is counted per node',

@@ -1,6 +1,5 @@
 import { defineFault, expectedFinding, type Lab, suspect, symptoms } from './toolkit.js';
 
-/** A column that a migration renames. */
 interface RenamedColumn {
   readonly schema: string;
   readonly table: string;
@@ -8,7 +7,7 @@ interface RenamedColumn {
   readonly oldName: string;
 }
 
-/** Returns a column that the checker reads. Fake nodes imitate either released AISBF or its playbook, and the two have different tables. */
+/** Fake nodes imitate either released AISBF or its playbook, and the two have different tables. */
 function migratedColumn({ contract, spec }: Lab): RenamedColumn {
   const { schema } = spec.environments.production;
   const imitatesPlaybook = contract === 'playbook';
@@ -17,10 +16,6 @@ function migratedColumn({ contract, spec }: Lab): RenamedColumn {
     : { schema, table: 'provider_manual_disabled', newName: 'user_id', oldName: 'owner_id' };
 }
 
-/**
- * Fault: a migration that renames a column has not run on the shared database. The lab gives the column its old name. The proof shows that
- * the new name is missing from the table.
- */
 export const migrationBehind = defineFault({
   id: 'migration-behind',
   title: 'the shared database lacks a column that this release reads',

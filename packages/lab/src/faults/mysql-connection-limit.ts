@@ -13,7 +13,6 @@ import {
 
 interface FaultState {
   readonly sessions: HeldSessions;
-  /** The value of `max_connections` before the fault. */
   readonly originalLimit: number;
   /** Keeps occupying slots that become free. */
   readonly refilling: BackgroundTask;
@@ -30,7 +29,7 @@ const REFUSALS_WHEN_FULL = 5;
 const REFILL_INTERVAL_MS = 200;
 const RETRY_DELAY_MS = 20;
 
-/** Opens sessions until the server is full. The sessions use the staging environment's account, so staging acts as the other client. */
+/** The sessions use the staging environment's account, so staging acts as the other client. */
 async function occupyAllConnections({ open }: HeldSessions): Promise<void> {
   for (let refused = 0; refused < REFUSALS_WHEN_FULL; ) {
     try {
@@ -43,10 +42,6 @@ async function occupyAllConnections({ open }: HeldSessions): Promise<void> {
   }
 }
 
-/**
- * Fault: another client holds every connection that the shared MySQL accepts. The lab lowers `max_connections` and keeps all slots
- * occupied. The proof shows that one more login gets "Too many connections".
- */
 export const mysqlConnectionLimit = defineFault<FaultState>({
   id: 'mysql-connection-limit',
   title: 'other clients hold every connection that the shared MySQL accepts',

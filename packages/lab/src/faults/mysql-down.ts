@@ -1,6 +1,5 @@
 import { acceptsConnections, defineFault, expectedFinding, suspect } from './toolkit.js';
 
-/** Fault: the shared MySQL stops while the nodes run. The proof shows that its port is closed and that every node is still running. */
 export const mysqlDown = defineFault({
   id: 'mysql-down',
   title: 'the shared MySQL is down',

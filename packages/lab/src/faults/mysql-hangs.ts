@@ -2,10 +2,6 @@ import { acceptsConnections, defineFault, expectedFinding, sendsAnyData, suspect
 
 const TIMEOUT_MS = 1000;
 
-/**
- * Fault: the shared MySQL hangs, as on an unresponsive disk. The lab freezes its process. The proof shows that the port still accepts
- * connections but the server sends no greeting.
- */
 export const mysqlHangs = defineFault({
   id: 'mysql-hangs',
   title: 'the shared MySQL accepts connections and never responds',

@@ -1,6 +1,5 @@
 import { createHeldSessions, defineFault, expectedFinding, type Lab, suspect, symptoms } from './toolkit.js';
 
-/** Sends an UPDATE that matches no row, with the nodes' account. Returns the error message, or undefined if it succeeds. */
 async function tryUpdate(lab: Lab): Promise<string | undefined> {
   const sessions = createHeldSessions(lab);
   try {
@@ -14,10 +13,6 @@ async function tryUpdate(lab: Lab): Promise<string | undefined> {
   }
 }
 
-/**
- * Fault: the primary's address leads to a read-only server, as after a failover. The lab sets `read_only`. The proof shows that the nodes'
- * account cannot run an UPDATE.
- */
 export const mysqlReadOnly = defineFault({
   id: 'mysql-read-only',
   title: 'the shared MySQL is read-only',

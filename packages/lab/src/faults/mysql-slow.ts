@@ -26,8 +26,8 @@ async function measureExtraLoginMs(lab: Lab): Promise<number> {
 }
 
 /**
- * Fault: every new MySQL connection is delayed, as when the server resolves client names through a slow DNS. The lab puts a sleep into
- * `init_connect`, which MySQL skips for root. The proof takes the median of 3 comparisons between the nodes' account and root.
+ * Every new MySQL connection is delayed, as when the server resolves client names through a slow DNS. The lab puts a sleep into
+ * `init_connect`, which MySQL skips for root.
  */
 export const mysqlSlow = defineFault({
   id: 'mysql-slow',

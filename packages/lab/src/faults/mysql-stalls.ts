@@ -4,10 +4,7 @@ import { type BackgroundTask, defineFault, expectedFinding, repeatInBackground, 
 const PROOF_DURATION_MS = 5_000;
 const POLL_INTERVAL_MS = 50;
 
-/**
- * Fault: the shared MySQL stalls repeatedly, as with a disk that is busy with backups or a starved host. The lab freezes and thaws its
- * process in a loop. The proof times `SELECT 1` for longer than one cycle, and expects both a fast and a stalled query.
- */
+/** The shared MySQL stalls repeatedly, as with a disk that is busy with backups or a starved host. */
 export const mysqlStalls = defineFault<BackgroundTask>({
   id: 'mysql-stalls',
   title: 'the shared MySQL stalls repeatedly',

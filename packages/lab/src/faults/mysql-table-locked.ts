@@ -4,19 +4,15 @@ import { createHeldSessions, defineFault, expectedFinding, type HeldSessions, ty
 const MAX_POLLS = 100;
 const POLL_INTERVAL_MS = 50;
 
-/** The tables that can be locked. A node reads both to look up a token. */
+/** A node reads both to look up a token. */
 const TABLES = ['user_api_tokens', 'users'];
 
-/** Counts the ALTER TABLE statements that wait for a lock on the table. */
 const countBlockedMigrations = async ({ mysql }: Lab, table: string): Promise<number> => {
   const sql = "SELECT id FROM information_schema.processlist WHERE state LIKE 'Waiting for table metadata lock' AND info LIKE ?";
   return (await mysql.root(sql, [`ALTER TABLE ${table} %`])).length;
 };
 
-/**
- * Fault: a migration waits for a transaction that was left open, and all readers of the table queue behind the migration. The lab opens one
- * session for the transaction and one for the migration. The proof finds the waiting migration in the process list.
- */
+/** A migration waits for a transaction that was left open, and all readers of the table queue behind the migration. */
 export const mysqlTableLocked = defineFault<HeldSessions>({
   id: 'mysql-table-locked',
   title: 'a blocked migration blocks every reader of a table',

@@ -10,10 +10,7 @@ import {
   symptoms,
 } from './toolkit.js';
 
-/**
- * Fault: one node has authentication disabled, which is AISBF's default. The lab restarts the node with that setting. The proof shows that
- * a chat without a token reaches the provider.
- */
+/** One node has authentication disabled, which is AISBF's default. */
 export const nodeAuthOff = defineFault({
   id: 'node-auth-off',
   title: 'authentication is disabled on one node',

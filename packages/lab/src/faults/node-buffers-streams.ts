@@ -12,10 +12,6 @@ import {
 /** The proof requests several streams, because on a busy machine a single one may arrive in few chunks by chance. */
 const SAMPLE_STREAMS = 3;
 
-/**
- * Fault: a proxy in front of one node buffers streams until they are complete. The proof checks that streams through the proxy arrive in
- * fewer than half as many chunks as on the node's own port, which bypasses it.
- */
 export const nodeBuffersStreams = defineFault({
   id: 'node-buffers-streams',
   title: 'a proxy in front of one node buffers streams until they are complete',
@@ -23,7 +19,6 @@ export const nodeBuffersStreams = defineFault({
   targetKind: 'node',
   // With only 1 node, the diagnosis could not distinguish the node from the provider.
   possibleTargets: allNodesIfAtLeast(2),
-  // A proxy of the kind `hold` holds each stream back until it is complete.
   injectAndReturnState: ({ lab, target }) => addNodeProxy(lab, target, { kind: 'hold' }),
   revert: ({ lab, target }, proxy) => removeNodeProxy(lab, target, proxy),
   async proveActive({ lab, target }) {

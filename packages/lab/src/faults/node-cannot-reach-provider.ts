@@ -13,15 +13,10 @@ import {
   symptoms,
 } from './toolkit.js';
 
-/** Returns the TCP proxy that carries a node's outbound connections to a provider. */
 function proxyToProvider(lab: Lab, node: LabNode, provider: string) {
   return node.egress.wire(providerOf(lab.spec, provider).host);
 }
 
-/**
- * Fault: one node cannot connect to a healthy provider that the other nodes reach. The lab closes that node's proxy to the provider. The
- * proof connects to every node's proxy and to the provider itself.
- */
 export const nodeCannotReachProvider = defineFault({
   id: 'node-cannot-reach-provider',
   title: 'one node cannot reach one provider',

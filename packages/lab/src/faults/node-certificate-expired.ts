@@ -11,10 +11,6 @@ import {
 
 const DAYS_SINCE_EXPIRY = 2;
 
-/**
- * Fault: one node's certificate expired 2 days ago, because its renewal did not run. The lab puts a TLS proxy in front of every node. The
- * proof shows that a client rejects this node's certificate as expired, and no other.
- */
 export const nodeCertificateExpired = defineFault<readonly NodeTlsProxy[]>({
   id: 'node-certificate-expired',
   title: "a node's certificate has expired",

@@ -3,10 +3,6 @@ import { defineFault, expectedWarning, type NodeTlsProxy, putBehindTls, removeTl
 const DAYS_LEFT = 5;
 const WEEK_MS = 7 * 86_400_000;
 
-/**
- * Fault: one node's certificate expires within days, which affects no client yet. The lab puts a TLS proxy in front of every node. The
- * proof shows that all certificates are accepted and that only this one expires within a week.
- */
 export const nodeCertificateExpiresSoon = defineFault<readonly NodeTlsProxy[]>({
   id: 'node-certificate-expires-soon',
   title: "a node's certificate expires within days",

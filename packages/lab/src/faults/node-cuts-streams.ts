@@ -9,10 +9,6 @@ import {
   suspect,
 } from './toolkit.js';
 
-/**
- * Fault: a proxy in front of one node truncates streams after a random number of bytes. The proof requests a stream through the proxy and
- * on the node's own port, which bypasses it.
- */
 export const nodeCutsStreams = defineFault({
   id: 'node-cuts-streams',
   title: 'a proxy in front of one node ends streams before they are complete',

@@ -12,7 +12,6 @@ import {
   symptoms,
 } from './toolkit.js';
 
-/** A cooldown is the time for which nodes avoid a provider after it has failed. */
 const COOLDOWN_SECONDS = 3600;
 /** The cooldown's Redis key expires a little after the cooldown itself. */
 const KEY_TTL_SECONDS = COOLDOWN_SECONDS + 60;
@@ -29,9 +28,8 @@ async function fetchProviderHealth(lab: Lab, node: LabNode): Promise<Readonly<Re
 }
 
 /**
- * Fault: one node still keeps a provider in cooldown after the other nodes have lifted it. A node that has read a cooldown from Redis
- * keeps it until its deadline, even if the key is deleted or another node succeeds. The lab writes the key, lets only this node read it,
- * and deletes it. The proof shows that the key is gone and that this node, unlike the others, reports the provider as unavailable.
+ * A node that has read a cooldown from Redis keeps it until its deadline, even if the key is deleted or another node succeeds. The lab
+ * writes the key, lets only this node read it, and deletes it.
  */
 export const nodeDisabledProvider = defineFault({
   id: 'node-disabled-provider',

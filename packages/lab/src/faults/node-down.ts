@@ -1,9 +1,5 @@
 import { acceptsConnections, defineFault, directEndpoint, expectedFinding, suspect, symptoms } from './toolkit.js';
 
-/**
- * Fault: a node is down. The lab kills its process and closes the TCP proxies (`wires`) through which clients and the balancer reach it.
- * The proof shows that the process has ended and that its ports refuse connections.
- */
 export const nodeDown = defineFault({
   id: 'node-down',
   title: 'a node does not run',

@@ -12,10 +12,6 @@ import {
   tokenCheckPath,
 } from './toolkit.js';
 
-/**
- * Fault: a proxy in front of one node strips the Authorization header. The proof shows that a valid token gets 401 through the proxy, but
- * not on the node's own port, which bypasses it.
- */
 export const nodeDropsAuthorization = defineFault({
   id: 'node-drops-authorization',
   title: 'a proxy in front of one node does not pass the Authorization header on',

@@ -10,10 +10,6 @@ import {
   symptoms,
 } from './toolkit.js';
 
-/**
- * Fault: every chat on one node ends in an unhandled exception, while /health stays green. The lab restarts a fake node with this bug
- * switched on in its `quirks`. The proof shows that a chat gets 500 and never reaches the provider.
- */
 export const nodeErrors = defineFault({
   id: 'node-errors',
   title: 'a node returns 500 to every chat, and 200 to health',

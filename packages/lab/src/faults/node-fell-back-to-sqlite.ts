@@ -11,8 +11,7 @@ import {
 } from './toolkit.js';
 
 /**
- * Fault: MySQL was unreachable while a node started, so the node uses a local SQLite file until its next restart, although it is
- * configured for MySQL. The lab blocks MySQL during a restart. The proof checks that the file exists and that the node sends nothing to
+ * MySQL was unreachable while a node started, so the node uses a local SQLite file until its next restart, although it is configured for
  * MySQL.
  */
 export const nodeFellBackToSqlite = defineFault({

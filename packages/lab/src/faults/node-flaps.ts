@@ -5,11 +5,7 @@ const EXPECTED_RESETS = 2;
 const PROOF_CONNECTIONS = EXPECTED_RESETS * RESET_EVERY_NTH;
 const TIMEOUT_MS = 2000;
 
-/**
- * Fault: every third new connection to a node is reset, while established connections keep working. The lab sets this on the TCP proxies
- * through which clients and the balancer reach the node. The proof shows that exactly 2 of 6 connections through the clients' proxy fail,
- * while the node's own port responds.
- */
+/** Every third new connection to a node is reset, while established connections keep working. */
 export const nodeFlaps = defineFault({
   id: 'node-flaps',
   title: 'a node resets every third new connection',

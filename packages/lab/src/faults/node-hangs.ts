@@ -6,10 +6,7 @@ const CATCH_UP_MS = 30_000;
 
 const rootUrl = ({ host, port }: { readonly host: string; readonly port: number }): string => `http://${host}:${port}/`;
 
-/**
- * Fault: a node hangs. The lab freezes its process, so the kernel still accepts connections for it. The proof shows that the node's own
- * port is open and that `GET /` times out.
- */
+/** The kernel still accepts connections for a frozen process. */
 export const nodeHangs = defineFault({
   id: 'node-hangs',
   title: 'a node accepts connections and never responds',

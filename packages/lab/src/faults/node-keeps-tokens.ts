@@ -1,9 +1,6 @@
 import { defineFault, expectedFinding, onlyTargetNode, requestWithUserToken, suspect, symptoms, watchMysql } from './toolkit.js';
 
-/**
- * Fault: a node caches token lookups forever, as a patch to relieve the database might. The lab restarts a fake node with this bug switched
- * on in its `quirks`. The proof sends the same user token twice and shows that the second request causes no MySQL statement.
- */
+/** A node caches token lookups forever, as a patch to relieve the database might. */
 export const nodeKeepsTokens = defineFault({
   id: 'node-keeps-tokens',
   title: 'a node does not look a token up again once it has found it',

@@ -11,25 +11,19 @@ import {
   watchMysql,
 } from './toolkit.js';
 
-/** Returns the dedicated test user. */
 function findTestUser(lab: Lab): SpecIdentity {
   const user = lab.spec.identities.find(({ harness: isTestUser }) => isTestUser === true);
   if (user === undefined) throw new Error('Failed to find the dedicated test user: the lab has none. Please start it with one.');
   return user;
 }
 
-/**
- * Fault: a node keeps using a user's cached configuration even after a reload. The lab restarts a fake node with this bug switched on in
- * its `quirks`. The proof reloads the test user's configuration and lists that user's rotations (weighted groups of providers). It shows
- * that the node did not query MySQL for the rotations.
- */
 export const nodeKeepsUserConfig = defineFault({
   id: 'node-keeps-user-config',
   title: "a node never reloads a user's configuration",
   worksOnRealNodes: false,
   targetKind: 'node',
   possibleTargets({ nodes, identities, contract: imitatedApi }) {
-    // Fake nodes imitate either release 0.99 or AISBF's playbook. The playbook does not cover user configuration.
+    // The playbook does not cover user configuration.
     const hasUserConfig = imitatedApi === 'aisbf-0.99';
     const hasTestUser = identities.some(({ harness: isTestUser }) => isTestUser === true);
     return hasUserConfig && hasTestUser ? nodes.map(({ id }) => id) : [];

@@ -1,11 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { defineFault, expectedFinding, onlyTargetNode, readNodeFile, send, summarizeReply, suspect, symptoms } from './toolkit.js';
 
-/**
- * Fault: one node's list of global tokens (the API tokens in its aisbf.json, which belong to no user) is out of sync. The lab restarts the
- * node with a random token as its only one. The proof shows that the applications' token is missing from the node's aisbf.json and gets
- * 403.
- */
 export const nodeLacksGlobalToken = defineFault<string>({
   id: 'node-lacks-global-token',
   title: "a node's list of global tokens differs from the others'",

@@ -10,13 +10,9 @@ import {
   withoutKey,
 } from './toolkit.js';
 
-/** Applications call this rotation (a weighted group of providers) by name. */
+/** Applications call this rotation by name. */
 const ROTATION = 'support-private-rotation';
 
-/**
- * Fault: one node lacks a rotation, as when the dashboard saved it only on the others. The lab restarts the node without it. The proof
- * reads the node's rotations.json and shows that a chat over the rotation gets "not found".
- */
 export const nodeLacksRotation = defineFault({
   id: 'node-lacks-rotation',
   title: "a node's rotations.json lacks a rotation the others have",

@@ -15,10 +15,6 @@ const TIMEOUT_MS = 5000;
 const MAX_LIMIT = 3;
 const BURST_REQUESTS = 24;
 
-/**
- * Fault: a node serves only a few concurrent requests and returns 503 beyond that. The lab puts a limiting proxy in front of the node. The
- * proof shows that some requests of a burst are rejected while a single request succeeds.
- */
 export const nodeLimitsConcurrency = defineFault<ListeningServer>({
   id: 'node-limits-concurrency',
   title: 'a node returns 503 beyond a few requests at once',
@@ -31,7 +27,6 @@ export const nodeLimitsConcurrency = defineFault<ListeningServer>({
     const maxConcurrentRequests = Math.min(MAX_LIMIT, Math.floor(parameter('limit')));
     const limitingProxy = await startConcurrencyLimitProxy(directEndpoint(node), maxConcurrentRequests);
     onLabStop(lab, () => void limitingProxy.close());
-    // Clients and the balancer each reach the node over a TCP relay, called a wire.
     for (const wire of [node.wires.client, node.wires.balancer]) wire.retarget({ host: '127.0.0.1', port: limitingProxy.port });
     return limitingProxy;
   },

@@ -13,10 +13,6 @@ import {
 /** The proof's payload stays this far below the declared limit, which leaves room for the rest of the request body. */
 const MARGIN_BYTES = 1000;
 
-/**
- * Fault: a proxy in front of one node still has a low body size limit, which was raised on the others. The proof sends a request just
- * below the limit that the cluster file declares, and expects 413 from the proxy but not on the node's own port.
- */
 export const nodeLimitsRequestSize = defineFault({
   id: 'node-limits-request-size',
   title: 'a proxy in front of one node refuses large requests that the other nodes accept',
@@ -25,7 +21,6 @@ export const nodeLimitsRequestSize = defineFault({
   // With only 1 node, this would look like a fault of the whole cluster.
   possibleTargets: allNodesIfAtLeast(2),
   randomParameters: { kilobytes: { min: 20, max: 1600 } },
-  // A proxy of the kind `small` accepts only bodies up to `maxBytes`.
   injectAndReturnState: ({ lab, target, parameter }) =>
     addNodeProxy(lab, target, { kind: 'small', maxBytes: Math.round(1000 * parameter('kilobytes')) }),
   revert: ({ lab, target }, proxy) => removeNodeProxy(lab, target, proxy),

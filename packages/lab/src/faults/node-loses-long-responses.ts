@@ -9,11 +9,7 @@ async function requestLongResponse(url: string, token: string, bytes: number): P
   return reply?.text.length;
 }
 
-/**
- * Fault: a router in front of a node has too small an MTU, so long responses stall. The lab simulates this in the TCP proxies through which
- * clients and the balancer reach the node. The proof shows that a long response arrives on the node's own port but not through the clients'
- * proxy. A short response still passes the proxy.
- */
+/** A router in front of a node has too small an MTU, so long responses stall. */
 export const nodeLosesLongResponses = defineFault({
   id: 'node-loses-long-responses',
   title: 'long responses of a node never arrive',

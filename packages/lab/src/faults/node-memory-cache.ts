@@ -10,10 +10,7 @@ import {
   watchRedis,
 } from './toolkit.js';
 
-/**
- * Fault: one node caches responses in its own memory, by configuration or because Redis was unreachable when it started. The lab restarts
- * the node with that setting. The proof shows that a chat succeeds without the node writing a response to Redis.
- */
+/** One node caches responses in its own memory, by configuration or because Redis was unreachable when it started. */
 export const nodeMemoryCache = defineFault({
   id: 'node-memory-cache',
   title: "a node's response cache is in its own memory",

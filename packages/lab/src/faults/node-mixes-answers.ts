@@ -23,7 +23,7 @@ function twoProviders(lab: Lab): readonly [SpecProvider, SpecProvider] {
   return [first, second];
 }
 
-/** Sends a chat to a provider and returns the name in the response. Each fake provider names itself in its text. */
+/** Each fake provider names itself in its text. */
 async function fetchResponderName(lab: Lab, node: LabNode, { id, model }: SpecProvider): Promise<string> {
   const { text } = await send(`${node.url}/api/v1/chat/completions`, {
     token: labGlobalToken(lab),
@@ -32,10 +32,6 @@ async function fetchResponderName(lab: Lab, node: LabNode, { id, model }: SpecPr
   return /hello from (\S+)/.exec(text)?.[1] ?? `nobody (${text.slice(0, 60)})`;
 }
 
-/**
- * Fault: a node swaps the responses of concurrent requests, as if it kept the caller in a shared variable. The lab restarts a fake node
- * with this bug switched on in its `quirks`. The proof calls 2 providers concurrently and expects each caller to get the other's response.
- */
 export const nodeMixesAnswers = defineFault({
   id: 'node-mixes-answers',
   title: 'a node returns responses to the wrong client under concurrent requests',

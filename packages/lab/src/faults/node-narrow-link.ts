@@ -5,11 +5,7 @@ const PAYLOAD_BYTES = 30_000;
 /** The proof requires the throttled request to take at least this much longer than the direct one. */
 const MIN_EXTRA_MS = 500;
 
-/**
- * Fault: a node has very little bandwidth, as with a shaped link, a full VPN or a wrong duplex setting. The lab throttles the TCP proxies
- * through which clients and the balancer reach the node. The proof times a large request through the clients' proxy and on the node's own
- * port.
- */
+/** A node has very little bandwidth, as with a shaped link, a full VPN or a wrong duplex setting. */
 export const nodeNarrowLink = defineFault({
   id: 'node-narrow-link',
   title: 'a node sends only a few thousand bytes a second',

@@ -1,9 +1,5 @@
 import { defineFault, directEndpoint, expectedFinding, labGlobalToken, send, suspect, symptoms } from './toolkit.js';
 
-/**
- * Fault: a production node's address was reassigned to a staging node. Clients and the balancer reach each node through a TCP proxy. The
- * lab points both proxies at the staging node. The proof shows that the address rejects production's token and accepts staging's.
- */
 export const nodeOfStaging = defineFault({
   id: 'node-of-staging',
   title: "a node's address leads to a node of staging",

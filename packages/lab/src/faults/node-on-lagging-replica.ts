@@ -14,7 +14,6 @@ import {
 
 const CATCH_UP_SECONDS = 20;
 
-/** Makes the replica replay the primary's whole history, and waits until the replica has caught up. */
 async function startReplication(replica: Mariadb, primary: Mariadb): Promise<void> {
   const account = 'replica';
   const password = randomBytes(16).toString('hex');
@@ -33,10 +32,7 @@ async function startReplication(replica: Mariadb, primary: Mariadb): Promise<voi
   throw new Error(`Failed to replicate the lab's database: ${reason}. Please see the log of the replica.`);
 }
 
-/**
- * Fault: one node missed a failover and still uses a server that is now a lagging, read-only replica. The lab starts a real replica and
- * restarts the node on it. The proof finds the node in the replica's query log, and checks that replication runs with a delay.
- */
+/** One node missed a failover and still uses a server that is now a lagging, read-only replica. */
 export const nodeOnLaggingReplica = defineFault<SecondMysql>({
   id: 'node-on-lagging-replica',
   title: 'a node uses a read-only replica that lags behind',
@@ -52,7 +48,6 @@ export const nodeOnLaggingReplica = defineFault<SecondMysql>({
   },
   editNodeConfig(config, _context, replica) {
     if (replica === undefined) return config;
-    // `wire` is the TCP proxy through which the node reaches the replica.
     return { ...config, aisbf: { ...config.aisbf, database: { ...config.aisbf.database, mysql_port: replica.wire.port } } };
   },
   // The replica becomes read-only only after the node has started, because a starting node creates its tables.

@@ -12,9 +12,8 @@ import {
 } from './toolkit.js';
 
 /**
- * Fault: one node uses a clone of the database on another server. Schema name, users and tokens are equal, so the fault shows only when
- * data changes. The lab seeds a second server and restarts the node on it. The proof finds the node in the clone's query log and not in the
- * log of the shared server, which the cluster file declares.
+ * One node uses a clone of the database on another server. Schema name, users and tokens are equal, so the fault shows only when data
+ * changes.
  */
 export const nodeOnOtherDatabaseServer = defineFault<SecondMysql>({
   id: 'node-on-other-database-server',
@@ -29,7 +28,6 @@ export const nodeOnOtherDatabaseServer = defineFault<SecondMysql>({
   },
   editNodeConfig(config, _context, clone) {
     if (clone === undefined) return config;
-    // `wire` is the TCP proxy through which the node reaches the clone.
     return { ...config, aisbf: { ...config.aisbf, database: { ...config.aisbf.database, mysql_port: clone.wire.port } } };
   },
   async revert({ lab, target }, clone) {

@@ -16,10 +16,7 @@ interface OtherSchema {
   readonly password: string;
 }
 
-/**
- * Fault: one node uses another schema on the same MySQL server. The lab creates the schema and an account that can see no other schema,
- * because a node that sees 2 AISBF schemas falls back to SQLite. The proof shows in MySQL's query log that the node uses only that account.
- */
+/** The new account sees no other schema, because a node that sees 2 AISBF schemas falls back to SQLite. */
 export const nodeOnOtherDatabase = defineFault<OtherSchema>({
   id: 'node-on-other-database',
   title: 'a node uses another database of the same server',

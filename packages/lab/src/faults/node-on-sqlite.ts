@@ -1,9 +1,5 @@
 import { defineFault, deleteSqliteFile, expectedFinding, onlyTargetNode, proveUsesSqlite, suspect, symptoms } from './toolkit.js';
 
-/**
- * Fault: one node is configured to use a local SQLite file instead of the shared MySQL. The lab restarts it with that setting. The proof
- * checks that the file exists and that the node sends nothing to MySQL.
- */
 export const nodeOnSqlite = defineFault({
   id: 'node-on-sqlite',
   title: "a node's database is a local file",

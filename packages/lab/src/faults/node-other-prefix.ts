@@ -12,10 +12,6 @@ import {
 
 const OTHER_PREFIX = 'aisbf:blue:response:';
 
-/**
- * Fault: one node's response cache uses a different key prefix than the others. The lab restarts the node with that prefix. The proof
- * watches which Redis keys the node writes for a chat.
- */
 export const nodeOtherPrefix = defineFault({
   id: 'node-other-prefix',
   title: "a node's response-cache prefix differs",

@@ -2,10 +2,6 @@ import { defineFault, expectedFinding, onlyTargetNode, sendUniqueChat, suspect, 
 
 const OTHER_DB = 1;
 
-/**
- * Fault: one node keeps its caches in another database number of the shared Redis, under the same keys. The lab restarts the node with
- * that setting. The proof sends a chat and finds its response in that database.
- */
 export const nodeOtherRedisDb = defineFault({
   id: 'node-other-redis-db',
   title: "a node's caches are in another database of the shared Redis",

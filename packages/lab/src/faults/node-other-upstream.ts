@@ -21,10 +21,6 @@ function findSubstituteProvider(lab: Lab): SpecProvider {
   return otherProvider;
 }
 
-/**
- * Fault: one node's providers.json points a provider at another endpoint. The lab restarts the node with a second provider's endpoint in
- * its place. The proof sends a chat and counts which of the two received it.
- */
 export const nodeOtherUpstream = defineFault({
   id: 'node-other-upstream',
   title: 'a node calls another endpoint for a provider of the same id',

@@ -14,7 +14,6 @@ import {
 /** The previous release, which works with the same tables and files. */
 const PREVIOUS_RELEASE = releaseBefore(DEFAULT_RELEASE);
 
-/** Fault: an upgrade skipped one node. The lab restarts it on the previous release. The proof compares `/version` of all nodes. */
 export const nodeOtherVersion = defineFault({
   id: 'node-other-version',
   title: 'a node runs another version',

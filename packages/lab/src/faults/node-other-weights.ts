@@ -11,10 +11,9 @@ import {
   symptoms,
 } from './toolkit.js';
 
-/** Applications call this rotation (a weighted group of providers) by name. */
+/** Applications call this rotation by name. */
 const ROTATION = 'support-private-rotation';
 
-/** Reverses the order of the members' weights, so that the first choice becomes the last. */
 function withReversedWeights(rotation: RotationJson): RotationJson {
   const reversedWeights = rotation.providers.map(({ models }) => models[0]?.weight ?? 1).toReversed();
   return {
@@ -33,10 +32,6 @@ function preferredProvider(lab: Lab): string {
   return heaviest?.provider ?? '';
 }
 
-/**
- * Fault: one node has different weights for a rotation, so it prefers another provider. The lab restarts it with the weights reversed. The
- * proof shows that a chat over the rotation succeeds without calling the usual first choice.
- */
 export const nodeOtherWeights = defineFault({
   id: 'node-other-weights',
   title: "a node has other weights for a rotation's members",

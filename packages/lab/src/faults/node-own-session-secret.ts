@@ -18,10 +18,7 @@ async function secretDigest(node: LabNode): Promise<string> {
     .slice(0, 12);
 }
 
-/**
- * Fault: one node generated its own session secret at its first start, as nodes do unless one is deployed. The lab restarts it with a
- * random secret. The proof shows that its secret differs while other nodes share theirs.
- */
+/** One node generated its own session secret at its first start, as nodes do unless one is deployed. */
 export const nodeOwnSessionSecret = defineFault<string>({
   id: 'node-own-session-secret',
   title: 'a node signs dashboard sessions with a secret of its own',

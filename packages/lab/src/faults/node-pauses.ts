@@ -13,16 +13,12 @@ import {
 const PAUSE_PERIOD_MS = 5000;
 const POLL_INTERVAL_MS = 100;
 
-/**
- * Fault: a node pauses periodically, as in a container that is starved of CPU. A proxy in front of it holds requests during each pause.
- * The proof times `GET /` for one whole period and expects both a fast and a slow response, using the node's own port as the baseline.
- */
+/** A node pauses periodically, as in a container that is starved of CPU. */
 export const nodePauses = defineFault({
   id: 'node-pauses',
   title: 'a node pauses briefly every five seconds',
   worksOnRealNodes: true,
   targetKind: 'node',
-  // `ms` is the length of each pause.
   randomParameters: { ms: { min: 800, max: 3200 } },
   // With only 1 node, the diagnosis could not distinguish the node from the network.
   possibleTargets: allNodesIfAtLeast(2),

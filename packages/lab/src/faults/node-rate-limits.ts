@@ -19,10 +19,6 @@ function withRateLimit(config: NodeSetup): NodeSetup {
   return { ...config, aisbf: { ...config.aisbf, client_rate_limiting: { enabled: true, api: limit, general: limit } } };
 }
 
-/**
- * Fault: one node rate-limits its clients and the others do not. The lab restarts it with a limit. The proof finds the limit in this node's
- * aisbf.json, sends more requests than the limit allows, and expects 429 for the last one.
- */
 export const nodeRateLimits = defineFault({
   id: 'node-rate-limits',
   title: 'a node rate-limits its clients and the others do not',

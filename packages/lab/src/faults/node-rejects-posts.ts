@@ -12,10 +12,6 @@ import {
 
 const METHOD = 'POST';
 
-/**
- * Fault: a proxy in front of one node rejects POST requests, as in a maintenance mode. The proof shows that a POST gets 503 through the
- * proxy but not on the node's own port, and that GET still works.
- */
 export const nodeRejectsPosts = defineFault({
   id: 'node-rejects-posts',
   title: 'a proxy in front of one node rejects every POST request',

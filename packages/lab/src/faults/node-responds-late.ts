@@ -9,16 +9,12 @@ import {
   suspect,
 } from './toolkit.js';
 
-/**
- * Fault: one node is slower than the others, but within the latency limits of the routes. A proxy in front of it delays every request. The
- * proof times `GET /` through the proxy and on the node's own port. To allow for noise, it requires a difference of only half the delay.
- */
+/** To allow for noise, the proof requires a difference of only half the delay. */
 export const nodeRespondsLate = defineFault({
   id: 'node-responds-late',
   title: 'a node responds much later than the others, within all limits',
   worksOnRealNodes: true,
   targetKind: 'node',
-  // `ms` is the delay of each request.
   randomParameters: { ms: { min: 230, max: 920 } },
   // The diagnosis needs a second node to compare the latency with.
   possibleTargets: allNodesIfAtLeast(2),

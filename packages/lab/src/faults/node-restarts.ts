@@ -3,14 +3,12 @@ import { acceptsConnections, defineFault, expectedFinding, type LabNode, suspect
 
 const POLL_INTERVAL_MS = 100;
 
-/** The background loop that opens and closes the node's ports until it is aborted. */
 interface RestartLoop {
   readonly stop: AbortController;
   /** Resolves when the loop has ended. It is set when the loop starts. */
   ended?: Promise<void>;
 }
 
-/** Alternately closes and opens the TCP proxies through which clients and the balancer reach the node, until `signal` aborts. */
 async function runRestartLoop(node: LabNode, upMs: number, downMs: number, signal: AbortSignal): Promise<void> {
   const { client: clientProxy, balancer: balancerProxy } = node.wires;
   const wait = (ms: number): Promise<unknown> => pause(ms, undefined, { signal, ref: false }).catch(() => undefined);
@@ -23,10 +21,7 @@ async function runRestartLoop(node: LabNode, upMs: number, downMs: number, signa
   }
 }
 
-/**
- * Fault: a node is in a restart loop. The lab simulates it by closing the node's TCP proxies; the process keeps running. The proof polls
- * the clients' port for up to 2 cycles and expects it to change between open and closed.
- */
+/** Only the node's wires close; its process keeps running. */
 export const nodeRestarts = defineFault<RestartLoop>({
   id: 'node-restarts',
   title: 'a node restarts repeatedly',

@@ -1,9 +1,5 @@
 import { allNodesIfAtLeast, defineFault, expectedWarning, keysWrittenBy, onlyTargetNode, suspect, symptoms } from './toolkit.js';
 
-/**
- * Fault: one node's cached responses expire much sooner than the others'. The lab restarts it with a shorter TTL. The proof reads the TTL
- * of a new entry from Redis.
- */
 export const nodeShortTtl = defineFault({
   id: 'node-short-ttl',
   title: "a node's cached responses expire too soon",
@@ -19,7 +15,6 @@ export const nodeShortTtl = defineFault({
     aisbf: { ...config.aisbf, response_cache: { ...config.aisbf.response_cache, ttl: Math.round(parameter('ttl')) } },
   }),
   async proveActive({ lab, target, parameter }) {
-    // This sends a chat and returns the cache keys that the node writes for it.
     const [key = ''] = await keysWrittenBy(lab, lab.node(target));
     const ttlSeconds = Number(await lab.redis.command('TTL', key));
     return {

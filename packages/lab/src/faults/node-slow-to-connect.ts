@@ -9,18 +9,13 @@ import {
   suspect,
 } from './toolkit.js';
 
-/**
- * Fault: the first response on each connection is late, as when a server resolves its clients' names. A proxy in front of the node adds the
- * delay. The proof times `GET /` through the proxy and on the node's own port. To allow for noise, it requires a difference of only half
- * the delay.
- */
+/** A server that resolves its clients' names behaves like this. To allow for noise, the proof requires only half the delay. */
 export const nodeSlowToConnect = defineFault({
   id: 'node-slow-to-connect',
   title: 'a node delays the first request on each new connection',
   worksOnRealNodes: true,
   targetKind: 'node',
   slowToDiagnose: true,
-  // `ms` is the delay of the first request.
   randomParameters: { ms: { min: 1300, max: 5200 } },
   // The diagnosis needs a second node to compare the latency with.
   possibleTargets: allNodesIfAtLeast(2),

@@ -4,17 +4,12 @@ import { defineFault, delayAboveLatencyLimitMs, expectedFinding, nodeUrls, reply
 const MIN_EXTRA_LATENCY_MS = 1500;
 const TIMEOUT_MS = 30_000;
 
-/** Returns how many milliseconds `GET /` takes, or undefined if it does not get 200. */
 async function timeRootRequest(url: string): Promise<number | undefined> {
   const startMs = performance.now();
   const reply = await replyWithin(`${url}/`, TIMEOUT_MS);
   return reply?.status === 200 ? Math.round(performance.now() - startMs) : undefined;
 }
 
-/**
- * Fault: one node exceeds the latency limits of the routes. The lab adds a delay to the TCP proxies through which clients and the balancer
- * reach the node. The proof times `GET /` through the clients' proxy and on the node's own port.
- */
 export const nodeSlow = defineFault({
   id: 'node-slow',
   title: 'a node exceeds the latency limits of the routes',

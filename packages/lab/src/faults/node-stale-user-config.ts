@@ -20,7 +20,6 @@ interface ProviderRow {
   readonly config: string;
 }
 
-/** Returns the first user who calls their private provider over one of the lab's routes, and that provider's id. */
 function findRoutedUserProvider({ identities, routes }: LabSpec): { readonly user: SpecIdentity; readonly provider: string } | undefined {
   for (const user of identities) {
     const privateProvider = user.own;
@@ -55,9 +54,8 @@ async function primeUserCache(lab: Lab, node: LabNode, { user, provider }: Provi
 }
 
 /**
- * Fault: a node cached a user's configuration before the user's provider was saved. The lab deletes the provider's row, restarts all nodes,
- * lets only the target node serve the user, and inserts the row again. The proof shows that MySQL has the provider and the node does not
- * list it.
+ * A node cached a user's configuration before the user's provider was saved. The lab deletes the provider's row, restarts all nodes, lets
+ * only the target node serve the user, and inserts the row again.
  */
 export const nodeStaleUserConfig = defineFault<ProviderRow>({
   id: 'node-stale-user-config',

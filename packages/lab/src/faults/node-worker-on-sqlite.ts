@@ -3,10 +3,7 @@ import { defineFault, directEndpoint, expectedFinding, type NodeWorker, send, su
 /** The proof opens this many connections, so the second worker gets at least 3 of them. */
 const PROOF_CONNECTIONS = 24;
 
-/**
- * Fault: one of a node's worker processes uses a local SQLite file. The lab starts a second worker on SQLite and diverts some of the node's
- * connections to it. That worker knows no users, so the proof expects a user's token to be rejected on some connections but not on all.
- */
+/** The second worker knows no users, so a user's token is rejected on some connections but not on all. */
 export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
   id: 'node-worker-on-sqlite',
   title: "one of a node's workers serves from a local file",
@@ -22,7 +19,6 @@ export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
       return { ...config, aisbf: { ...config.aisbf, database } };
     });
     if (worker === undefined) throw new Error('Failed to start a second worker: this engine has none. Please use the native engine.');
-    // Clients and the balancer reach the node through these TCP proxies.
     const { client: clientProxy, balancer: balancerProxy } = node.wires;
     for (const proxy of [clientProxy, balancerProxy]) proxy.divert(directEndpoint(worker), Math.round(parameter('every')));
     return worker;

@@ -9,16 +9,12 @@ import {
   tryNodeLogin,
 } from './toolkit.js';
 
-/** Sets the connection limit of the nodes' account. 0 removes the limit. */
+/** 0 removes the limit. */
 async function limitAccount({ mysql, spec }: Lab, connections: number): Promise<void> {
   const { account } = spec.environments.production;
   await mysql.script(`ALTER USER ${sqlStringLiteral(account)}@'%' WITH MAX_USER_CONNECTIONS ${connections}`);
 }
 
-/**
- * Fault: the nodes' MySQL account has a connection limit, and another client of that account uses it up. The lab sets the limit and holds
- * that many sessions. The proof shows that one more login is refused.
- */
 export const nodesAccountConnectionLimit = defineFault<HeldSessions>({
   id: 'nodes-account-connection-limit',
   title: "the nodes' account has reached its own connection limit",

@@ -9,10 +9,6 @@ async function changePassword({ mysql, spec }: Lab, password: string): Promise<v
   for (const { id } of sessions) await mysql.script(`KILL ${id}`).catch(() => undefined);
 }
 
-/**
- * Fault: the password of the nodes' account was changed in MySQL but not in their configuration. The proof shows that a login with the
- * configured password gets "Access denied".
- */
 export const nodesAccountRejected = defineFault({
   id: 'nodes-account-rejected',
   title: "MySQL rejects the nodes' account since its password was changed",

@@ -1,9 +1,6 @@
 import { acceptsConnections, defineFault, expectedFinding, send, suspect } from './toolkit.js';
 
-/**
- * Fault: no node is reachable from the checker's machine, although all run and the balancer reaches them. The lab closes the TCP proxies
- * (`wires`) through which clients reach the nodes. The proof shows that those ports are closed and that the balancer still serves.
- */
+/** No node is reachable from the checker's machine, although all run and the balancer reaches them. */
 export const nothingAnswers = defineFault({
   id: 'nothing-answers',
   title: 'no node can be reached from here',

@@ -1,14 +1,9 @@
 import { defineRefusingProviderFault, expectedFinding, withoutSelectionModelsOn } from './toolkit.js';
 
-/**
- * Fault: a provider refuses connections, but every rotation (a weighted group of providers) that contains it has another member. The proof
- * expects a closed port, and a fallback on every node.
- */
 export const providerDownCovered = defineRefusingProviderFault({
   id: 'provider-down-covered',
   title: 'a provider refuses connections, and every rotation over it has another member',
-  // An autoselect is a route in which a selector model picks the model for each request. A selector model has no fallback, so the selector
-  // models are moved off the failing provider.
+  // A selector model has no fallback, so the selector models are moved off the failing provider.
   editNodeConfig: (config, { target }) => withoutSelectionModelsOn(config, target),
   expectedNodesWithFallback: (nodeCount) => nodeCount,
   // A finding is expected despite the fallbacks, because the lab also has a route that calls the provider directly.

@@ -12,7 +12,6 @@ import { countNodesWithFallback } from './observe/fallback-providers.js';
 import { allNodes } from './select-nodes.js';
 import { withoutFallbackFor } from './setup-edits.js';
 
-/** Sends a chat directly to a provider, in its own protocol and bypassing the nodes. Returns undefined if it fails or times out. */
 function callProviderDirectly(lab: Lab, provider: string, timeoutMs = 5000): Promise<Reply | undefined> {
   const { type, model } = providerOf(lab.spec, provider);
   const { host, port } = providerEndpoint(lab, provider);
@@ -26,17 +25,13 @@ function describeReply(reply: Reply | undefined): string {
   return reply === undefined ? 'nothing in time' : `${reply.status} ${reply.text.slice(0, 80)}`;
 }
 
-/** What distinguishes one provider fault from another. */
 interface ProviderFault {
   readonly id: string;
   readonly title: string;
-  /** How the fake provider misbehaves. */
   readonly behaviour: Behaviour | ((spec: LabSpec) => Behaviour);
   /** Returns whether the provider's direct response shows the fault. `reply` is undefined after a timeout. */
   replyShowsFault(reply: Reply | undefined): boolean;
-  /** The timeout of the proof's request. */
   readonly proofTimeoutMs?: number;
-  /** True if diagnosing the fault takes minutes, because most requests wait for a timeout. */
   readonly slowToDiagnose?: true;
 }
 
@@ -73,13 +68,12 @@ export function defineProviderFault({ id, title, behaviour, replyShowsFault, pro
   });
 }
 
-/** Whether a node has put any provider into cooldown. */
 export async function hasCooldown({ redis }: Pick<Lab, 'redis'>): Promise<boolean> {
   const keys = await redis.command('KEYS', '*aisbf:provider_disabled:*');
   return Array.isArray(keys) && keys.length > 0;
 }
 
-/** Deletes the provider's cooldown (the time for which nodes avoid it after a failure) from Redis, where it would outlast the fault. */
+/** Deletes the provider's cooldown from Redis, where it would outlast the fault. */
 export async function clearProviderCooldown({ redis, spec }: Pick<Lab, 'redis' | 'spec'>, provider: string): Promise<void> {
   await redis.command('DEL', `${spec.environments.production.cachePrefix}aisbf:provider_disabled:${provider}`);
 }

@@ -9,7 +9,6 @@ function isJson(text: string): boolean {
   }
 }
 
-/** Fault: a provider returns 200 with a truncated JSON document. The proof calls it directly and fails to parse the response. */
 export const providerGarbles = defineProviderFault({
   id: 'provider-garbles',
   title: 'a provider returns malformed JSON',

@@ -1,6 +1,5 @@
 import { defineProviderFault } from './toolkit.js';
 
-/** Fault: a provider returns 429 to every request, with `Retry-After: 1`. The proof calls it directly. */
 export const providerRateLimits = defineProviderFault({
   id: 'provider-rate-limits',
   title: 'a provider rate-limits every request',

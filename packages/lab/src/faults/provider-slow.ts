@@ -1,6 +1,5 @@
 import { defineProviderFault, delayAboveLatencyLimitMs } from './toolkit.js';
 
-/** Fault: a provider responds later than the routes allow. The proof calls it directly and expects that request to time out. */
 export const providerSlow = defineProviderFault({
   id: 'provider-slow',
   title: 'a provider exceeds the latency limits of the routes',

@@ -5,10 +5,6 @@ const TOTAL_TOKENS = 50_000;
 /** The fake provider reports 1 token for the prompt, and the rest for the completion. */
 const COMPLETION_TOKENS = TOTAL_TOKENS - 1;
 
-/**
- * Fault: a provider reports more token usage than the routes allow. The proof calls it directly and looks for the count of completion
- * tokens in the response.
- */
 export const providerTooExpensive = defineProviderFault({
   id: 'provider-too-expensive',
   title: "a provider's responses exceed the token limits of the routes",

@@ -1,10 +1,6 @@
-// A fault can have numeric parameters, such as a delay or a size limit. Each parameter has a range. For each injection the lab draws a
-// value from that range at random.
-
 /** The inclusive minimum and maximum of a fault's parameter. The maximum is at least 4 times the minimum. */
 export type Range = readonly [min: number, max: number];
 
-/** The ranges of a fault, by parameter name. */
 export type FaultParameterRanges = Readonly<Record<string, Range>>;
 
 /** The value that was drawn from each range, by parameter name. */
@@ -19,7 +15,6 @@ export function drawFromRanges(ranges: FaultParameterRanges, random: () => numbe
   return Object.fromEntries(Object.entries(ranges).map(([name, range]) => [name, drawValue(range)]));
 }
 
-/** Returns the value that was drawn from the range with that name. */
 export function drawnValue(drawn: DrawnParameters, name: string): number {
   const value = drawn[name];
   if (value === undefined) throw new Error(`Failed to inject a fault: it has no range '${name}'. Please add it to its randomParameters.`);

@@ -6,7 +6,6 @@ import { defineFault, expectedFinding, type Lab, proveRedisRefusesWrites, suspec
 const MAX_POLLS = 100;
 const POLL_INTERVAL_MS = 100;
 
-/** Starts a background save and waits until it has ended. */
 async function save(lab: Lab): Promise<void> {
   await lab.redis.command('BGSAVE');
   for (let tries = 0; tries < MAX_POLLS; tries++) {
@@ -16,7 +15,6 @@ async function save(lab: Lab): Promise<void> {
   }
 }
 
-/** Returns the path of Redis's dump file. */
 async function dumpFile(lab: Lab): Promise<string> {
   const reply = await lab.redis.command('CONFIG', 'GET', 'dir');
   const folder: unknown = Array.isArray(reply) ? reply[1] : undefined;
@@ -26,8 +24,8 @@ async function dumpFile(lab: Lab): Promise<string> {
 }
 
 /**
- * Fault: Redis failed to write its dump file, and refuses writes until a save succeeds. The lab enables saving, blocks the file's path with
- * a folder, and triggers a save. The proof shows that a chat causes MISCONF errors in Redis.
+ * Redis failed to write its dump file, and refuses writes until a save succeeds. The lab enables saving, blocks the file's path with a
+ * folder, and triggers a save.
  */
 export const redisCannotSave = defineFault({
   id: 'redis-cannot-save',

@@ -1,9 +1,5 @@
 import { acceptsConnections, defineFault, expectedFinding, suspect } from './toolkit.js';
 
-/**
- * Fault: the shared Redis stops while the nodes run, and loses its data. The proof shows that its port is closed and that every node is
- * still running.
- */
 export const redisDown = defineFault({
   id: 'redis-down',
   title: 'the shared Redis is down',

@@ -4,10 +4,7 @@ import { type BackgroundTask, defineFault, expectedFinding, readRedisCounter, re
 /** The proof waits this long, which exceeds the longest pause between 2 flushes (`everyMs` below). */
 const PROOF_DURATION_MS = 3_000;
 
-/**
- * Fault: another client flushes the shared Redis repeatedly, like a test suite that points at production. The lab sends FLUSHDB in a loop.
- * The proof shows that Redis's counter of that command rises.
- */
+/** Another client flushes the shared Redis repeatedly, like a test suite that points at production. */
 export const redisEmptied = defineFault<BackgroundTask>({
   id: 'redis-emptied',
   title: 'another client flushes the shared Redis repeatedly',

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type BackgroundTask, defineFault, expectedFinding, type Lab, repeatInBackground, suspect } from './toolkit.js';
 
-/** The memory limit is set this far above the current use. */
 const HEADROOM_BYTES = 4 * 1024 * 1024;
 const WRITE_INTERVAL_MS = 100;
 const PROOF_DURATION_MS = 1_000;
@@ -12,16 +11,11 @@ const FILL_TIMEOUT_MS = 20_000;
 const FILL_SCRIPT =
   "for i = 1, tonumber(ARGV[1]) do redis.call('SET', 'shop:cart:' .. ARGV[2] .. i, string.rep('x', 1000), 'EX', 3600) end";
 
-/** Returns how many keys Redis has evicted so far. */
 async function countEvictedKeys({ redis }: Lab): Promise<number> {
   const statsInfo = String(await redis.command('INFO', 'stats'));
   return Number(/^evicted_keys:(\d+)/m.exec(statsInfo)?.[1]);
 }
 
-/**
- * Fault: another application fills the shared Redis, which then evicts random keys. The lab sets a memory limit just above the current use
- * and keeps writing. The proof shows that Redis's eviction counter rises.
- */
 export const redisEvicts = defineFault<BackgroundTask>({
   id: 'redis-evicts',
   title: 'another application fills the shared Redis, which evicts cached responses',

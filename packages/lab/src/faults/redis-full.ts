@@ -1,9 +1,6 @@
 import { defineFault, expectedFinding, proveRedisRefusesWrites, suspect } from './toolkit.js';
 
-/**
- * Fault: the shared Redis is over its memory limit and evicts nothing, so it serves reads and refuses writes. The lab sets the limit below
- * the current use. The proof shows that a chat causes OOM errors in Redis.
- */
+/** The shared Redis is over its memory limit and evicts nothing, so it serves reads and refuses writes. */
 export const redisFull = defineFault({
   id: 'redis-full',
   title: 'the shared Redis is full and refuses writes',

@@ -2,10 +2,6 @@ import { acceptsConnections, defineFault, expectedFinding, sendsAnyData, suspect
 
 const TIMEOUT_MS = 1000;
 
-/**
- * Fault: the shared Redis hangs. The lab freezes its process. The proof shows that the port still accepts connections but PING gets no
- * response.
- */
 export const redisHangs = defineFault({
   id: 'redis-hangs',
   title: 'the shared Redis accepts connections and never responds',

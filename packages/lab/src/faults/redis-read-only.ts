@@ -1,9 +1,6 @@
 import { defineFault, expectedFinding, proveRedisRefusesWrites, suspect } from './toolkit.js';
 
-/**
- * Fault: after a failover the shared Redis is a read-only replica whose primary is gone. The lab makes it a replica of port 1, where
- * nothing listens. The proof shows that a chat causes READONLY errors in Redis.
- */
+/** Nothing listens on port 1, so the replica's primary is gone, as after a failover. */
 export const redisReadOnly = defineFault({
   id: 'redis-read-only',
   title: 'the shared Redis is a read-only replica',

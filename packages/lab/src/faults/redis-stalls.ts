@@ -4,10 +4,7 @@ import { type BackgroundTask, defineFault, expectedFinding, readRedisCounter, re
 /** The proof waits this long, which exceeds the longest stall (`stallMs` below) plus the longest gap after it (`betweenMs`). */
 const PROOF_DURATION_MS = 3_000;
 
-/**
- * Fault: the shared Redis stalls repeatedly, as with a slow disk or other clients' large commands. The lab sends CLIENT PAUSE in a loop.
- * The proof shows that Redis's counter of that command rises.
- */
+/** The shared Redis stalls repeatedly, as with a slow disk or other clients' large commands. */
 export const redisStalls = defineFault<BackgroundTask>({
   id: 'redis-stalls',
   title: 'the shared Redis stalls repeatedly',

@@ -9,15 +9,13 @@ import { acceptsConnections } from './observe/tcp.js';
 import { clearProviderCooldown } from './provider-fault.js';
 import { allNodes } from './select-nodes.js';
 
-/** What distinguishes one fault with a refusing provider from another. */
 interface RefusingProvider {
   readonly id: string;
   readonly title: string;
-  /** Changes each node's rotations (weighted groups of providers), and so decides whether the provider has a fallback in them. */
+  /** Changes each node's rotations, and so decides whether the provider has a fallback in them. */
   editNodeConfig(config: NodeSetup, context: FaultContext): NodeSetup;
   /** Returns on how many of the lab's nodes the provider must have a fallback. */
   expectedNodesWithFallback(nodeCount: number): number;
-  /** Returns the finding that a correct diagnosis reports, with the provider as its suspect. */
   expectedDiagnosis(provider: Suspect): Expected;
 }
 

@@ -7,13 +7,9 @@ import { faultList } from './fault-list.js';
 /** All faults that need no containers, in the order of docs/faults.md. */
 export const allFaults: readonly Fault[] = faultList;
 
-/** `allFaults` plus the faults that only a lab in Docker containers can inject. */
 export const knownFaults: readonly Fault[] = [...allFaults, ...containerFaults];
 
-/**
- * Lists the ways to inject a fault: one for each possible target (`place`), such as each node of the lab. A fault that takes no target has
- * a single entry.
- */
+/** A fault that takes no target has a single entry. */
 export function faultTargets(fault: Fault, spec: LabSpec): readonly FaultRequest[] {
   const targets = fault.targets(spec);
   return targets.length === 0 ? [{ id: fault.id }] : targets.map((target) => ({ id: fault.id, place: target }));

@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../lab.js';
 import { onLabStop } from './lab-access.js';
 
-/** A task that the lab repeats in the background. */
 export interface BackgroundTask {
   stop(): Promise<void>;
 }

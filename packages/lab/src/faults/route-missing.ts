@@ -14,9 +14,7 @@ import {
   withoutProvider,
 } from './toolkit.js';
 
-/** The place that defines a route. A route is a model name that applications call. */
 type RouteDefinition =
-  /** An entry in one of the nodes' files. A rotation is a weighted group of providers. An autoselect picks a model for each request. */
   | { readonly kind: 'autoselect' | 'rotation' | 'provider'; readonly id: string; readonly file: string }
   /** A user's private provider, which is a row in MySQL. */
   | { readonly kind: 'row'; readonly id: string; readonly owner: SpecIdentity };
@@ -41,10 +39,6 @@ function withoutDefinition(config: NodeSetup, { kind, id }: RouteDefinition): No
 
 const userProvidersTable = (lab: Lab): string => `${lab.spec.environments.production.schema}.user_providers`;
 
-/**
- * Fault: a route that applications call exists on no node. The lab removes its rotation, autoselect or provider from the nodes' files, or
- * deletes the user's provider from MySQL. The proof checks that the definition is gone.
- */
 export const routeMissing = defineFault({
   id: 'route-missing',
   title: 'a route the apps call is on no node',

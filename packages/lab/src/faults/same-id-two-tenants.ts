@@ -15,7 +15,6 @@ import {
   symptoms,
 } from './toolkit.js';
 
-/** The 2 tenants that collide: the callers of a global rotation (a weighted group of providers), and a user with a private rotation. */
 interface Tenants {
   /** The route that calls the global rotation. */
   readonly route: SpecRoute;
@@ -24,7 +23,6 @@ interface Tenants {
   readonly user: SpecIdentity;
 }
 
-/** Returns the first route over a rotation and the first user who owns a provider, or undefined if the lab lacks either. */
 function findTenants(labSpec: LabSpec): Tenants | undefined {
   const route = labSpec.routes.find(({ model }) => model.startsWith('rotation:'));
   const user = labSpec.identities.find(
@@ -51,10 +49,7 @@ async function countAllProviderCalls(lab: Lab): Promise<number> {
   return counts.reduce((sum, count) => sum + count, 0);
 }
 
-/**
- * Fault: a user's rotation has the same id as a global one, and AISBF's response cache does not separate tenants. The lab inserts that
- * rotation into MySQL. The proof sends one prompt to both rotations and shows that the second chat succeeds without calling any provider.
- */
+/** A user's rotation has the same id as a global one, and AISBF's response cache does not separate tenants. */
 export const sameIdTwoTenants = defineFault({
   id: 'same-id-two-tenants',
   title: "a user's rotation has the id of a global one, and gets its cached responses",

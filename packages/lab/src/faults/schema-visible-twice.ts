@@ -10,16 +10,12 @@ import {
   symptoms,
 } from './toolkit.js';
 
-/** Returns the operands of a GRANT that lets production's account see staging's schema. */
 function stagingGrant({ spec }: Lab): { readonly tables: string; readonly account: string } {
   const { production, staging } = spec.environments;
   return { tables: `${staging.schema}.*`, account: `${sqlStringLiteral(production.account)}@'%'` };
 }
 
-/**
- * Fault: the nodes' account can see a second AISBF schema, which makes starting nodes fall back to SQLite. The lab grants access to
- * staging's schema and restarts the nodes. The proof counts the grants and checks that every node uses SQLite.
- */
+/** The nodes' account can see a second AISBF schema, which makes starting nodes fall back to SQLite. */
 export const schemaVisibleTwice = defineFault({
   id: 'schema-visible-twice',
   title: "the nodes' account may see a second AISBF schema",

@@ -1,7 +1,5 @@
 import type { LabSpec } from '../spec/spec.js';
 
-// Faults use these functions to say which nodes they restart, and which nodes they can be injected into. Each yields node ids.
-
 /** Selects every node behind the balancer. */
 export const allNodes = (labSpec: LabSpec): readonly string[] => labSpec.nodes.map(({ id }) => id);
 

@@ -1,13 +1,10 @@
 import type { AutoselectJson, NodeSetup, RotationJson } from '../files/node-files.js';
 
-// Faults change a node's configuration (`NodeSetup`) with these pure functions.
-
 /** Returns a copy of the record without that key. */
 export function withoutKey<T>(record: Readonly<Record<string, T>>, key: string): Readonly<Record<string, T>> {
   return Object.fromEntries(Object.entries(record).filter(([name]) => name !== key));
 }
 
-/** Returns a copy of the record with `change` applied to every value. */
 export function mapRecordValues<T>(record: Readonly<Record<string, T>>, change: (value: T) => T): Readonly<Record<string, T>> {
   return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value)]));
 }
@@ -17,10 +14,7 @@ export function withResponsePrefix(setup: NodeSetup, prefix: string): NodeSetup 
   return { ...setup, aisbf: { ...setup.aisbf, response_cache: { ...setup.aisbf.response_cache, redis_key_prefix: prefix } } };
 }
 
-/**
- * An autoselect is a route in which a selection model picks the model for each request. If the selection model belongs to `provider`, this
- * function replaces it with a model of another provider. The replacement has the type ollama, because that type can do the selection.
- */
+/** The replacement has the type ollama, because that type can do the selection. */
 function withOtherSelectionModel(autoselect: AutoselectJson, provider: string, setup: NodeSetup): AutoselectJson {
   if (!autoselect.selection_model.startsWith(`${provider}/`)) return autoselect;
   const replacement = Object.values(setup.providers).find(({ id, type }) => id !== provider && type === 'ollama');
@@ -35,7 +29,6 @@ export function withoutSelectionModelsOn(setup: NodeSetup, provider: string): No
   return { ...setup, autoselects };
 }
 
-/** Makes the provider the only member of each rotation (a weighted group of providers) that contains it. */
 export function withSoleRotationMember(setup: NodeSetup, provider: string): NodeSetup {
   return {
     ...setup,

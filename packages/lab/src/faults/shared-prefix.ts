@@ -1,9 +1,5 @@
 import { defineFault, expectedFinding, formatKeyList, keysWrittenBy, suspect, symptoms } from './toolkit.js';
 
-/**
- * Fault: staging writes under production's key prefixes in the shared Redis, although the cluster file declares separate ones. The lab
- * restarts the staging node with production's prefixes. The proof watches which keys it writes for a chat.
- */
 export const sharedPrefix = defineFault({
   id: 'shared-prefix',
   title: "another environment writes under production's prefixes",

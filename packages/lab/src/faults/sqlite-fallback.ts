@@ -1,8 +1,6 @@
 import type { LabNode } from '../lab-parts.js';
 import { deleteSqliteFile } from './observe/on-sqlite.js';
 
-// Helpers for faults that make nodes fall back from MySQL to SQLite. Each node reaches MySQL through its own TCP proxy, `wires.mysql`.
-
 /** Blocks the nodes' connections to MySQL. A node that starts now falls back to SQLite and stays there until it is restarted. */
 export async function cutMysql(nodes: readonly LabNode[]): Promise<void> {
   await Promise.all(nodes.map((node) => node.wires.mysql.refuse()));

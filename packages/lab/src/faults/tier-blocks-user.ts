@@ -11,8 +11,8 @@ function setTier(lab: Lab, identity: string, tier: number | null): Promise<unkno
 }
 
 /**
- * Fault: a user has an account tier, which is the default. Released AISBF then returns 500 to that user, except for listings such as the
- * list of models. The lab sets the tier in MySQL. The proof reads the tier back and shows that a request as that user gets 500.
+ * A user has an account tier, which is the default. Released AISBF then returns 500 to that user, except for listings such as the list of
+ * models.
  */
 export const tierBlocksUser = defineFault({
   id: 'tier-blocks-user',
@@ -20,7 +20,7 @@ export const tierBlocksUser = defineFault({
   worksOnRealNodes: true,
   targetKind: 'user',
   possibleTargets({ contract, identities }) {
-    // Fake nodes can imitate AISBF's playbook instead of its release. A tier then blocks no user, so the fault has no target.
+    // In the playbook a tier blocks no user.
     const imitatesPlaybook = contract === 'playbook';
     return imitatesPlaybook ? [] : identities.filter(({ kind }) => kind === 'user').map(({ id }) => id);
   },

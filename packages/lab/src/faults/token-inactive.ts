@@ -1,15 +1,10 @@
 import { defineFault, expectedFinding, type Lab, suspect, symptoms } from './toolkit.js';
 
-/** Activates or revokes a user's API token in MySQL. */
 function setActive(lab: Lab, userId: string, { isActive }: { readonly isActive: boolean }): Promise<unknown> {
   const { schema } = lab.spec.environments.production;
   return lab.mysql.root(`UPDATE ${schema}.user_api_tokens SET is_active = ? WHERE token = ?`, [isActive ? 1 : 0, lab.token(userId)]);
 }
 
-/**
- * Fault: a user's token was revoked, but applications and the cluster file still use it. The lab clears `is_active` in MySQL, and the
- * proof reads it back.
- */
 export const tokenInactive = defineFault({
   id: 'token-inactive',
   title: "a user's token was revoked and is still in use",

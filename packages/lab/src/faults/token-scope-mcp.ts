@@ -1,12 +1,10 @@
 import { defineFault, expectedFinding, type Lab, suspect, symptoms } from './toolkit.js';
 
-/** Sets where a user's token is valid: on the MCP (Model Context Protocol) endpoints only, or on `both` these and the API. */
 function setScope(lab: Lab, userId: string, scope: string): Promise<unknown> {
   const { schema } = lab.spec.environments.production;
   return lab.mysql.root(`UPDATE ${schema}.user_api_tokens SET scope = ? WHERE token = ?`, [scope, lab.token(userId)]);
 }
 
-/** Fault: a user's token is valid only for MCP, but is used on the API. The lab changes its scope in MySQL, and the proof reads it back. */
 export const tokenScopeMcp = defineFault({
   id: 'token-scope-mcp',
   title: "a user's token has the scope mcp and is used on the API",

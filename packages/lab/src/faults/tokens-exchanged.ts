@@ -11,16 +11,11 @@ import {
 
 const userIds = ({ identities }: LabSpec): readonly string[] => identities.filter(({ kind }) => kind === 'user').map(({ id }) => id);
 
-/** Returns the user whose token is swapped with the target's: the next user of the lab, wrapping around. */
 function partnerOf(labSpec: LabSpec, target: string): string {
   const ids = userIds(labSpec);
   return ids[(ids.indexOf(target) + 1) % ids.length] ?? target;
 }
 
-/**
- * Fault: the tokens of 2 users were swapped in the applications' secrets. The lab swaps them in the cluster file. The proof looks up in
- * MySQL who owns the token that the file gives to the target.
- */
 export const tokensExchanged = defineFault({
   id: 'tokens-exchanged',
   title: 'the secrets of two users are exchanged',

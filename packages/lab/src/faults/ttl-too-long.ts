@@ -3,10 +3,6 @@ import { allNodes, defineFault, expectedFinding, keysWrittenBy, suspect, symptom
 /** The faulty TTL. It is far above the 15 minutes that the lab's cluster file allows. */
 const WEEK_SECONDS = 7 * 24 * 3600;
 
-/**
- * Fault: on all nodes, cached responses live longer than the cluster file allows. The lab restarts the nodes with a TTL of 1 week. The
- * proof reads the TTL of a new entry of each node from Redis.
- */
 export const ttlTooLong = defineFault({
   id: 'ttl-too-long',
   title: 'cached responses live longer than the declared maximum',
@@ -20,7 +16,6 @@ export const ttlTooLong = defineFault({
   async proveActive({ lab }) {
     const ttls: number[] = [];
     for (const node of lab.nodes) {
-      // This sends a chat and returns the cache keys that the node writes for it.
       const [key = ''] = await keysWrittenBy(lab, node);
       ttls.push(Number(await lab.redis.command('TTL', key)));
     }

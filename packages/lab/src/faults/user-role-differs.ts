@@ -11,17 +11,13 @@ function setRole(lab: Lab, identity: string, role: string): Promise<unknown> {
   return lab.mysql.root(`UPDATE ${usersTable(lab)} SET role = ? WHERE username = ?`, [role, usernameOf(lab, identity)]);
 }
 
-/**
- * Fault: an administrator was made a plain user, or the reverse, and the cluster file and applications still expect the old role. The lab
- * changes the role in MySQL, and the proof reads it back.
- */
 export const userRoleDiffers = defineFault({
   id: 'user-role-differs',
   title: 'a user has another role in the database than the apps rely on',
   worksOnRealNodes: true,
   targetKind: 'user',
   possibleTargets({ contract, identities }) {
-    // Fake nodes can imitate AISBF's playbook instead of its release. Users then have no roles, so the fault has no target.
+    // In the playbook users have no roles.
     const imitatesPlaybook = contract === 'playbook';
     return imitatesPlaybook ? [] : identities.filter(({ kind }) => kind === 'user').map(({ id }) => id);
   },

@@ -1,15 +1,11 @@
 import { defineFault, editIdentity, expectedFinding, findDeclaredIdentity, identityOf, suspect, symptoms } from './toolkit.js';
 
-/** Toggles the case of the first letter. */
 function otherSpelling(username: string): string {
   const first = username.charAt(0);
   return `${first === first.toUpperCase() ? first.toLowerCase() : first.toUpperCase()}${username.slice(1)}`;
 }
 
-/**
- * Fault: an application spells a username with different capitalization, and nodes compare names case-sensitively. The lab changes the name
- * in the cluster file. The proof compares it with the name in MySQL.
- */
+/** An application spells a username with different capitalization, and nodes compare names case-sensitively. */
 export const usernameDiffers = defineFault({
   id: 'username-differs',
   title: 'the path names another spelling of the user',

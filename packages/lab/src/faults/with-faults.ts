@@ -1,8 +1,6 @@
 import { LabNotStarted } from '../errors.js';
 import type { TargetedFault } from '../lab.js';
 
-// Each fault has a proof: a test that observes from outside whether the fault is active.
-
 /** A proof with an unexpected result is retried, because a brief stall of this machine can spoil a proof that compares times. */
 const MAX_PROOF_ATTEMPTS = 3;
 
@@ -13,10 +11,7 @@ async function proveWithRetries(fault: TargetedFault, shouldBeActive: boolean): 
   }
 }
 
-/**
- * Throws unless the fault's proof shows that it is active.
- * @param earlierFaults faults that are already injected and may hide this fault
- */
+/** @param earlierFaults faults that are already injected and may hide this fault */
 export async function assertFaultIsActive(fault: TargetedFault, earlierFaults: readonly TargetedFault[] = []): Promise<void> {
   const { isActive, observed } = await proveWithRetries(fault, true);
   if (isActive) return;
@@ -25,7 +20,7 @@ export async function assertFaultIsActive(fault: TargetedFault, earlierFaults: r
   throw new LabNotStarted(`Failed to inject ${fault.id}: it is not in force: ${observed}. ${advice}.`);
 }
 
-/** Throws if any of the faults is active. `when` completes the error message, e.g. "before it is injected". */
+/** `when` completes the error message, e.g. "before it is injected". */
 async function proveAbsent(faults: readonly TargetedFault[], when: string): Promise<void> {
   for (const fault of faults) {
     const { isActive, observed } = await proveWithRetries(fault, false);

@@ -10,19 +10,14 @@ import {
   symptoms,
 } from './toolkit.js';
 
-/** Declares a global identity (a token that belongs to no user) as a user, or the reverse. */
 function withOppositeKind({ id, kind: declaredKind, harness, token }: ClusterIdentity): ClusterIdentity {
-  // `harness` marks the dedicated test user.
   const keptFields = harness === undefined ? { token } : { harness, token };
   // The scope `both` makes a user's token valid for the API and for MCP.
   if (declaredKind === 'global') return { id, kind: 'user', username: id, scope: 'both', role: 'user', ...keptFields };
   return { id, kind: 'global', ...keptFields };
 }
 
-/**
- * Fault: a global token is mistaken for a user's, or the reverse, so its requests use the wrong path prefix. The lab changes the
- * identity's kind in the cluster file. The proof checks where the token is really stored: in MySQL (a user's) or in aisbf.json (global).
- */
+/** A global token is mistaken for a user's, or the reverse, so its requests use the wrong path prefix. */
 export const wrongRoutePrefix = defineFault({
   id: 'wrong-route-prefix',
   title: 'a global token is sent to user paths, or the reverse',

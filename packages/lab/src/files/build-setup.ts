@@ -1,4 +1,3 @@
-/** Builds the content of a node's configuration files from `LabSpec`, the description of the lab's cluster. */
 import { createHash } from 'node:crypto';
 import type { Endpoint } from '../net/endpoint.js';
 import type { LabSpec, SpecAutoselect, SpecNode, SpecProvider, SpecRotation } from '../spec/spec.js';
@@ -10,7 +9,6 @@ export const DASHBOARD_ACCOUNT = 'dashboard';
 
 export const LAB_PROVIDER_KEY = 'sk-lab-upstream';
 
-/** The paths, addresses and secrets that go into one node's configuration. */
 export interface NodeSurroundings {
   /** The folder `.aisbf` in the node's HOME. */
   readonly folder: string;
@@ -42,7 +40,6 @@ export function providerJson(provider: SpecProvider): ProviderJson {
   };
 }
 
-/** Returns an entry of `rotations.json`. A rotation is a model name that AISBF serves from a weighted list of providers. */
 function rotationJson(rotation: SpecRotation): RotationJson {
   return {
     model_name: rotation.id,
@@ -50,7 +47,6 @@ function rotationJson(rotation: SpecRotation): RotationJson {
   };
 }
 
-/** Returns an entry of `autoselect.json`. An autoselect is a model name for which another model picks the rotation to use. */
 function autoselectJson(autoselect: SpecAutoselect): AutoselectJson {
   return {
     model_name: autoselect.id,
@@ -67,7 +63,6 @@ export const routeFiles = ({ providers, rotations, autoselects }: Pick<LabSpec, 
   autoselects: byId(autoselects, autoselectJson),
 });
 
-/** Returns the content of `aisbf.json`, the main configuration file. */
 function aisbfJson(spec: LabSpec, node: SpecNode, surroundings: NodeSurroundings): AisbfJson {
   const environment = spec.environments[node.environment];
   const redis = { redis_host: surroundings.redis.host, redis_port: surroundings.redis.port, redis_db: 0, redis_password: null };
@@ -138,7 +133,6 @@ function withTeamSettings(aisbf: AisbfJson, settings: TeamFiles['settings']): Ai
   };
 }
 
-/** Builds the configuration files of a healthy AISBF node. */
 export function buildSetup(spec: LabSpec, node: SpecNode, surroundings: NodeSurroundings): NodeSetup {
   if (spec.config !== undefined) {
     const { settings, ...files } = spec.config.byNode[node.id] ?? spec.config.shared;
@@ -147,7 +141,6 @@ export function buildSetup(spec: LabSpec, node: SpecNode, surroundings: NodeSurr
   return {
     aisbf: aisbfJson(spec, node, surroundings),
     ...routeFiles(routesOfNode(spec, node.id)),
-    // A quirk is a switch that makes a fake node misbehave.
     quirks: [],
   };
 }

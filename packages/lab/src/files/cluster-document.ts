@@ -1,7 +1,3 @@
-/**
- * Generates a lab's cluster file: the YAML file that tells aisbf-check which cluster to test. The input is `LabSpec`, the description of
- * the lab's cluster. The file refers to secrets as `${NAME}` variables.
- */
 import { stringify } from 'yaml';
 import type { Undeclared } from '../lab-options.js';
 import type { Endpoint } from '../net/endpoint.js';
@@ -14,7 +10,6 @@ import { type LabSecrets, READ_ONLY_MYSQL_ACCOUNT, tokenOf, WRITING_MYSQL_ACCOUN
 export interface ClusterDocument {
   readonly name: string;
   readonly environment: string;
-  /** The behaviour to expect of the nodes: as released (`aisbf-0.99`) or as documented (`playbook`). */
   readonly contract: string;
   readonly release?: string;
   /** The load balancer. */
@@ -34,7 +29,6 @@ export interface ClusterDocument {
     readonly workers?: number;
     readonly tls?: { readonly ca: string };
   }[];
-  /** The credentials with which aisbf-check calls the cluster. */
   readonly identities: readonly (ClusterIdentity | ClusterAccount)[];
   readonly mysql: { readonly url: string; readonly writeUrl: string; readonly nodesAccount: string };
   readonly redis: {
@@ -58,7 +52,6 @@ export interface ClusterDocument {
     readonly counted: 'node' | 'cluster';
     readonly identity: Omit<ClusterIdentity, 'token'> & { readonly token: { readonly file: string } };
   };
-  /** The models that clients request, each with the identities that may request it. */
   readonly routes: readonly {
     readonly id: string;
     readonly model: string;
@@ -106,7 +99,6 @@ export interface LabAddresses {
   readonly redis: Endpoint;
 }
 
-/** The status and the token limit that every route must meet. */
 const ROUTE_EXPECTATIONS = { status: 200, maxTokens: 2000 } as const;
 
 function variableName(...words: readonly string[]): string {
@@ -117,7 +109,6 @@ function tokenVariable(identity: SpecIdentity): string {
   return variableName('TOKEN', identity.name);
 }
 
-/** Returns the `${NAME}` variable that stands for the identity's token in a cluster file. */
 const tokenReference = (identity: SpecIdentity): string => `\${${tokenVariable(identity)}}`;
 
 function clusterIdentity(identity: SpecIdentity): ClusterIdentity {
@@ -136,7 +127,6 @@ function clusterIdentity(identity: SpecIdentity): ClusterIdentity {
 
 const passwordVariable = (identity: SpecIdentity): string => variableName('PASSWORD', identity.name);
 
-/** Returns the dashboard login of the dedicated test user. */
 const testUserAccount = (identity: SpecIdentity): ClusterAccount => ({
   id: `${identity.name}-dashboard`,
   kind: 'dashboard',
@@ -146,7 +136,6 @@ const testUserAccount = (identity: SpecIdentity): ClusterAccount => ({
 
 const isTestUser = ({ harness }: SpecIdentity): boolean => harness === true;
 
-/** Returns the dashboard account that is defined in the nodes' configuration files. */
 const nodeAccount = (spec: LabSpec): ClusterAccount => ({
   id: DASHBOARD_ACCOUNT,
   kind: 'dashboard',
@@ -160,13 +149,11 @@ export function labAccountFor(spec: LabSpec, { id, username }: Pick<ClusterAccou
   return user === undefined ? { ...nodeAccount(spec), id } : { id, kind: 'dashboard', username, password: tokenReference(user) };
 }
 
-/** Sorts the items by the position of their ids in `order`. Without `order` they stay as they are. */
 function inOrder<T extends { readonly id: string }>(items: readonly T[], order: readonly string[] | undefined): readonly T[] {
   if (order === undefined) return items;
   return [...items].sort((left, right) => order.indexOf(left.id) - order.indexOf(right.id));
 }
 
-/** Returns the name of the item with that id, or the id if there is no such item. */
 function nameOf(items: readonly { readonly id: string; readonly name: string }[], id: string): string {
   return items.find((item) => item.id === id)?.name ?? id;
 }
@@ -174,7 +161,6 @@ function nameOf(items: readonly { readonly id: string; readonly name: string }[]
 /** The request size that the balancer must accept: a long conversation with an image. */
 export const MAX_BODY_BYTES = 2_000_000;
 
-/** Builds the cluster file with which aisbf-check tests a healthy lab. */
 export function clusterDocument(spec: LabSpec, addresses: LabAddresses): ClusterDocument {
   const { production, staging } = spec.environments;
   const nodeUrl = (nodeId: string): string => addresses.nodes[nodeId] ?? '';
@@ -230,7 +216,6 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
   };
 }
 
-/** Returns the value of every `${NAME}` variable in the cluster file. */
 export function clusterEnv(spec: LabSpec, secrets: LabSecrets, addresses: LabAddresses): Readonly<Record<string, string>> {
   const { production } = spec.environments;
   const mysqlUrl = (account: string, password: string): string =>
@@ -250,7 +235,6 @@ export function clusterEnv(spec: LabSpec, secrets: LabSecrets, addresses: LabAdd
   };
 }
 
-/** Renders the cluster file as YAML. `undeclared` lists the top-level keys to omit, such as `redis`. */
 export function clusterText(document: ClusterDocument, undeclared: readonly Undeclared[] = []): string {
   const omittedKeys: readonly string[] = undeclared;
   const declared = Object.fromEntries(Object.entries(document).filter(([key]) => !omittedKeys.includes(key)));

@@ -1,4 +1,4 @@
-/** The types of the configuration files that AISBF reads from `$HOME/.aisbf`. Fake and real nodes get the same files. */
+/** Fake and real nodes get the same files. */
 
 export interface MysqlSettings {
   readonly mysql_host: string;

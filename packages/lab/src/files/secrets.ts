@@ -3,7 +3,7 @@ import type { EnvironmentName, LabSpec } from '../spec/spec.js';
 
 /** The tokens and passwords of one lab. They are generated anew at each start. */
 export interface LabSecrets {
-  /** The API token of each identity (a caller of the cluster, such as `alice`) by its id, including the staging identity. */
+  /** The API token of each identity by its id, including the staging identity. */
   readonly tokens: Readonly<Record<string, string>>;
   /** A global token of the production nodes that belongs to no identity. The lab uses it for its own requests. */
   readonly own: string;
@@ -19,7 +19,6 @@ export interface LabSecrets {
   readonly dashboard: string;
 }
 
-/** The names of the read-only and the writing MySQL account in the cluster file. */
 export const READ_ONLY_MYSQL_ACCOUNT = 'lab_reader';
 export const WRITING_MYSQL_ACCOUNT = 'lab_writer';
 
@@ -27,7 +26,6 @@ function randomSecret(): string {
   return randomBytes(24).toString('hex');
 }
 
-/** Generates random secrets for the cluster that `spec` describes. */
 export function makeSecrets(spec: LabSpec): LabSecrets {
   const identities = [...spec.identities, spec.stagingIdentity];
   return {
@@ -41,14 +39,12 @@ export function makeSecrets(spec: LabSpec): LabSecrets {
   };
 }
 
-/** Returns the global tokens that the nodes of an environment accept. */
 export function globalTokensOf(spec: LabSpec, secrets: LabSecrets, environment: EnvironmentName): readonly string[] {
   if (environment === 'staging') return [tokenOf(secrets, spec.stagingIdentity.id)];
   const identityTokens = spec.identities.filter(({ kind }) => kind === 'global').map(({ id }) => tokenOf(secrets, id));
   return [...identityTokens, secrets.own];
 }
 
-/** Returns the token of the identity with that id. */
 export function tokenOf(secrets: LabSecrets, identityId: string): string {
   const token = secrets.tokens[identityId];
   if (token === undefined)

@@ -1,4 +1,3 @@
-/** Generates the SQL that fills a new lab's MySQL server. `spec` describes the lab's cluster, and `tablesSql` creates AISBF's tables. */
 import type { EnvironmentName, LabSpec, SpecIdentity } from '../spec/spec.js';
 import { providerJson } from './build-setup.js';
 import { type LabSecrets, READ_ONLY_MYSQL_ACCOUNT, tokenOf, WRITING_MYSQL_ACCOUNT } from './secrets.js';
@@ -68,7 +67,6 @@ function providersSeed(spec: LabSpec): readonly string[] {
   );
 }
 
-/** Returns SQL that inserts the production rows into the current schema. */
 function rowsSeed(spec: LabSpec, secrets: LabSecrets): string {
   const users = spec.identities.filter(({ kind }) => kind === 'user');
   const seeds = users.map((user, index) => {
@@ -91,7 +89,6 @@ export function productionSeed(spec: LabSpec, secrets: LabSecrets, tablesSql: st
   return joinStatements(environmentSeed(spec, secrets, tablesSql, 'production'), rowsSeed(spec, secrets));
 }
 
-/** Returns SQL that creates the production and staging schemas, and the 2 MySQL accounts that aisbf-check uses. */
 export function serverSeed(spec: LabSpec, secrets: LabSecrets, tablesSql: string): string {
   const { schema } = spec.environments.production;
   return joinStatements(

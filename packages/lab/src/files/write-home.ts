@@ -7,7 +7,7 @@ const PROMPTS = ['condensation_conversational.md', 'condensation_semantic.md', '
 
 const toJson = (value: unknown): string => JSON.stringify(value, null, 1);
 
-/** Writes a node's configuration files to `HOME/.aisbf`. It overwrites them and keeps other files, such as a SQLite database. */
+/** Other files in `HOME/.aisbf` are kept, such as a SQLite database. */
 export async function writeHome(home: string, setup: NodeSetup, sessionSecret: string): Promise<void> {
   const folder = path.join(home, '.aisbf');
   await mkdir(folder, { recursive: true });

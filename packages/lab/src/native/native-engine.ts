@@ -19,13 +19,9 @@ const REQUIRED_PROGRAMS = ['mariadbd', 'mariadb-install-db', 'redis-server'] as 
 
 /** MariaDB's default connection limit. A large cluster gets a higher one. */
 const DEFAULT_MAX_CONNECTIONS = 151;
-/** The database connections that one node may need. */
 const CONNECTIONS_PER_NODE = 10;
 
-/**
- * Starts MySQL, Redis, the fake providers, the nodes' proxies and the balancer. The nodes themselves are started later.
- * @param watchdog kills all processes when the lab ends
- */
+/** The nodes themselves are started later. */
 async function buildLab(plan: LabPlan, watchdog: LabWatchdog): Promise<RunningLab> {
   const { spec, secrets, nodeKind: kind } = plan;
   const maxConnections = Math.max(DEFAULT_MAX_CONNECTIONS, CONNECTIONS_PER_NODE * spec.nodes.length);
@@ -67,7 +63,6 @@ async function buildLab(plan: LabPlan, watchdog: LabWatchdog): Promise<RunningLa
     staging,
     balancer,
     serversToClose: [balancerServer],
-    // Starts an additional database server, and a TCP proxy (`wire`) through which the node reaches it.
     async secondMysql(node, name) {
       const server = await startMariadb(watchdog, { name });
       const wire = await startTcpFaultProxy({ name: `${node.spec.id}->${name}`, to: server.endpoint, from: node.spec.host });

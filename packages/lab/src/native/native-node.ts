@@ -11,45 +11,32 @@ import type { LabWatchdog } from '../process/warden.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 
 export interface NativeNodeOptions extends Pick<LabNode, 'home'> {
-  /** The address on which the node listens. */
   readonly own: LabNode['own'];
-  /** The TCP proxies between the node and its clients, the balancer, MySQL and Redis. */
   readonly wires: LabNode['wires'];
-  /** The node's outbound HTTP proxy. */
   readonly egress: LabNode['egress'];
-  /** The description of the whole cluster. */
   readonly lab: LabSpec;
-  /** The description of this node. */
   readonly spec: SpecNode;
-  /** Starts the process of a fake or a real node. */
   readonly kind: NodeKind;
-  /** The content of the node's configuration files. */
   readonly setup: NodeSetup;
   readonly sessionSecret: string;
-  /** The watchdog that owns the lab's folder and kills all processes when the lab ends. */
   readonly warden: LabWatchdog;
   /** Reserves the node's port, even while the node is down. */
   readonly hold: PortHold;
 }
 
-/** Returns a node's home directory inside the lab's folder. */
 export function nativeNodeHomeDir(watchdog: LabWatchdog, node: SpecNode): string {
   return path.join(watchdog.dir, 'nodes', node.id);
 }
 
-/** Creates a lab node that runs as a local process. It does not start the node. */
 export function createNativeNode(options: NativeNodeOptions): LabNode {
   const { spec, home, own, wires, egress, kind, warden } = options;
-  // Faults can edit the configuration. The edits take effect at the next start.
   const setup = createEditableValue(options.setup);
   let child: LabChildProcess | undefined;
 
   async function startProcess(id: string, homeFolder: string, port: number, nodeSetup: NodeSetup): Promise<LabChildProcess> {
     await writeHome(homeFolder, nodeSetup, options.sessionSecret);
     const release = nodeSetup.release ?? options.lab.release;
-    // `quirks` make a fake node misbehave, and `workers` is its number of processes.
     const { quirks, workers } = nodeSetup;
-    // `contract` says whether the node behaves as AISBF was released or as it is documented.
     const { contract } = options.lab;
     return kind.start({ id, home: homeFolder, port, contract, release, quirks, workers, proxy: egress.url, warden });
   }
@@ -75,7 +62,6 @@ export function createNativeNode(options: NativeNodeOptions): LabNode {
     freeze: () => child?.freeze(),
     thaw: () => child?.thaw(),
     log: () => child?.logTail() ?? '',
-    // Starts a second process of this node on another port, with a changed configuration.
     async startWorker(changeSetup) {
       const portReservation = await holdPort();
       const workerSetup = changeSetup(setup.current());

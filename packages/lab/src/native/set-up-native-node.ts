@@ -12,22 +12,16 @@ import type { Upstreams } from '../upstreams/start-upstreams.js';
 import { fakeProvidersByHostName } from '../upstreams/upstream-hosts.js';
 import { createNativeNode, nativeNodeHomeDir } from './native-node.js';
 
-/** The components that all nodes of a native lab (one that runs as local processes) share. */
 export interface NativeShared {
-  /** The description of the cluster. */
   readonly spec: LabSpec;
   readonly secrets: LabSecrets;
-  /** Starts the process of a fake or a real node. */
   readonly kind: NodeKind;
-  /** The watchdog that owns the lab's folder and kills all processes when the lab ends. */
   readonly warden: LabWatchdog;
   readonly mysql: Endpoint;
   readonly redis: Endpoint;
-  /** The fake AI providers. */
   readonly upstreams: Upstreams;
 }
 
-/** Creates a native node with its TCP proxies, its outbound HTTP proxy and its configuration. It does not start the node. */
 export async function setUpNativeNode(node: SpecNode, shared: NativeShared): Promise<LabNode> {
   const { spec, secrets, kind, warden } = shared;
   // The port stays reserved for the life of the lab, so that no other process takes it while the node is down.

@@ -19,16 +19,12 @@ export interface BalancerOptions {
 
 /** An HTTP load balancer with strict round robin per request. It never retries on the next upstream. */
 export interface Balancer {
-  /** The base URL, without a trailing slash. */
   readonly url: string;
   readonly port: number;
   setUpstreams(upstreams: readonly BalancerUpstream[]): void;
   setHeader(name: string | undefined): void;
-  /** Removes this header from every request. With `on` set to false, the header is forwarded again. */
   dropRequestHeader(name: string, on?: boolean): void;
-  /** Sets whether responses are buffered until they are complete. */
   bufferResponses(on: boolean): void;
-  /** Installs a middleware that sees every request first, or removes it with `undefined`. */
   interpose(hop: BalancerMiddleware | undefined): void;
   /**
    * Starts health checks, or stops them with `undefined`. The balancer requests the path from every upstream once a second, without
@@ -81,7 +77,6 @@ export async function startBalancer(options: BalancerOptions): Promise<Balancer>
     }
     if (upstreamHeader !== undefined) response.setHeader(upstreamHeader, upstream.name);
     for (const name of droppedHeaders) delete request.headers[name];
-    // `held` holds the response back until it is complete.
     return forward(request, response, { to: upstream.endpoint, held: isBuffering });
   };
   const getMiddleware = (): BalancerMiddleware | undefined => middleware;

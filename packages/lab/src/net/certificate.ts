@@ -35,7 +35,6 @@ function createCertificate(subject: string, publicKey: forge.pki.rsa.PublicKey, 
   return cert;
 }
 
-/** Creates a private certificate authority for one lab. */
 export function createCertificateAuthority(): CertificateAuthority {
   const authorityName = 'aisbf-check lab authority';
   const authorityKeys = pki.rsa.generateKeyPair(2048);

@@ -49,7 +49,6 @@ const STATUS_TEXTS: Readonly<Record<number, string>> = {
   504: 'Gateway Time-out',
 };
 
-/** Responds with the proxy's own error page. */
 function sendErrorPage(response: ServerResponse, status: number): void {
   if (response.headersSent) return void response.destroy();
   const title = `${status} ${STATUS_TEXTS[status] ?? 'Error'}`;
@@ -94,7 +93,6 @@ function createRejectionFilter(behaviour: FaultyProxyBehaviour): (request: Incom
   return () => undefined;
 }
 
-/** Forwards the first `bytes` bytes of a stream, then ends the response. */
 async function forwardTruncated(upstreamResponse: IncomingMessage, response: ServerResponse, bytes: number): Promise<void> {
   let remaining = bytes;
   for await (const chunk of upstreamResponse) {
@@ -125,7 +123,6 @@ async function forwardResponse(
   else upstreamResponse.pipe(response);
 }
 
-/** Counts a request, and returns whether its client has sent too many. */
 function isBanned(behaviour: FaultyProxyBehaviour, { headers }: IncomingMessage): boolean {
   if (behaviour.kind !== 'ban') return false;
   const client = headers['user-agent'] ?? '';
@@ -150,7 +147,6 @@ function createDelay(behaviour: FaultyProxyBehaviour): (socket: Socket) => numbe
 const withoutHeader = (headers: IncomingHttpHeaders, dropped: string): IncomingHttpHeaders =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => name !== dropped));
 
-/** Starts a faulty proxy in front of `to`, on a free loopback port. */
 export async function startFaultyHttpProxy(to: Endpoint, behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
   const rejectionStatusOf = createRejectionFilter(behaviour);
   const delayMsFor = createDelay(behaviour);

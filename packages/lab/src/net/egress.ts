@@ -22,7 +22,6 @@ export interface OutboundProxy {
   readonly url: string;
   /** Redirects a known host to another address. */
   setHost(host: string, endpoint: Endpoint): void;
-  /** Returns the wire to that host. */
   wire(host: string): StartedTcpFaultProxy;
   close(): Promise<void>;
 }
@@ -84,7 +83,7 @@ function parseAbsoluteUrl(url: string | undefined): URL | undefined {
   return url?.startsWith('http://') === true && URL.canParse(url) ? new URL(url) : undefined;
 }
 
-/** Answers a CONNECT request, and then pipes the data in both directions. `head` is what the client has already sent. */
+/** `head` is what the client has already sent. */
 function tunnel(client: Duplex, head: Buffer, to: Endpoint): void {
   const target = connect({ ...to, noDelay: true });
   let isConnected = false;

@@ -1,4 +1,3 @@
-/** Lets a fault put a middleware in front of the lab's load balancer, for example to cache or duplicate requests. */
 import { randomUUID } from 'node:crypto';
 import { request as httpRequest, type IncomingMessage, type RequestListener, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';

@@ -3,14 +3,12 @@ import { buffer } from 'node:stream/consumers';
 import { createProxyServer } from 'httpxy';
 import type { Endpoint } from './endpoint.js';
 
-/** Where and how one request is forwarded. */
 export interface Forwarding {
   readonly to: Endpoint;
   /** Whether the response is buffered until it is complete. */
   readonly held?: boolean;
 }
 
-/** Forwards one request to an HTTP server, and its response to the client. */
 export type Forward = (request: IncomingMessage, response: ServerResponse, forwarding: Forwarding) => void;
 
 /**
@@ -56,7 +54,6 @@ async function forwardBuffered(upstreamResponse: IncomingMessage, response: Serv
   }
 }
 
-/** Responds with 502 in plain text. */
 export function badGateway(response: ServerResponse, why: string): void {
   response.writeHead(502, { 'content-type': 'text/plain' }).end(`Bad Gateway: ${why}\n`);
 }

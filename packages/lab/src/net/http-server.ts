@@ -8,7 +8,6 @@ export interface ListeningServer {
   close(): Promise<void>;
 }
 
-/** Starts a keep-alive HTTP server on a free port. It listens on loopback unless `host` is given. */
 export async function listenOnLoopback(listener: RequestListener, host: string = LOOPBACK): Promise<ListeningServer> {
   const server = createServer({ keepAliveTimeout: 60_000, requestTimeout: 0 }, listener);
   server.listen(0, host);

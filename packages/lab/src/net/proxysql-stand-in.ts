@@ -29,7 +29,6 @@ const TRACKED_SET = /^SET (SESSION |@@session\.)?(NAMES|autocommit|sql_mode|time
 /** A `SELECT` that ProxySQL sends to the readers: any without `FOR UPDATE`. */
 const READ_ONLY_SELECT = /^SELECT (?!.*FOR UPDATE$)/is;
 
-/** Builds the MySQL packet that answers a query with an error. */
 function errorPacket(errorNumber: number, sqlState: string, message: string): Buffer {
   const errorNumberBytes = Buffer.alloc(2);
   errorNumberBytes.writeUInt16LE(errorNumber);
@@ -40,7 +39,6 @@ function errorPacket(errorNumber: number, sqlState: string, message: string): Bu
   return Buffer.concat([lengthBytes, Buffer.from([sequenceNumber]), payload]);
 }
 
-/** Calls `handle` with each complete MySQL packet that arrives on the socket. */
 function onPackets(socket: Socket, handle: (packet: Buffer) => void): void {
   let unparsed = Buffer.alloc(0);
   socket.on('data', (chunk) => {

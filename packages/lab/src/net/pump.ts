@@ -14,12 +14,7 @@ const MAX_BYTES_WAITING = 1024 * 1024;
 /** A throttled connection writes this many milliseconds' worth of data at a time. */
 const SLICE_MS = 50;
 
-/**
- * Forwards one direction of a TCP connection, in order, and applies the injected network faults: a delay, throttling, or silence.
- * During silence nothing is forwarded. The end or the reset of the connection is queued like data, so silence holds it back too.
- * @param appliesDelay whether the injected delay applies to this direction
- * @param shouldDrop decides whether a chunk of that size is dropped
- */
+/** The end or the reset of the connection is queued like data, so silence holds it back too. */
 export function forwardWithNetworkFaults(
   from: Socket,
   to: Socket,

@@ -11,14 +11,13 @@ export interface TlsFront {
   close(): void;
 }
 
-/** Pipes one socket into another, and destroys the destination when the source fails or closes. */
 function pipeUntilClosed(source: Socket, destination: Socket): void {
   source.pipe(destination);
   source.on('error', () => destination.destroy());
   source.once('close', () => destination.destroy());
 }
 
-/** Starts the proxy on a free loopback port. The proxy does not keep this process alive. */
+/** The proxy does not keep this process alive. */
 export async function startTlsFront(to: Endpoint, certificateAndKey: CertificateAndKey): Promise<TlsFront> {
   const openSockets = new Set<Socket>();
   const server = createServer(certificateAndKey, (client) => {

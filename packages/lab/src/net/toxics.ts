@@ -4,7 +4,6 @@ export class NetworkFaults {
   #silent = false;
   #bytesPerSecond = Number.POSITIVE_INFINITY;
   #longestResponse = Number.POSITIVE_INFINITY;
-  /** The callbacks that end the pending calls of {@link pause}. */
   readonly #waiting = new Set<() => void>();
 
   get delayMs(): number {
@@ -37,7 +36,6 @@ export class NetworkFaults {
     this.set({ delayMs: 0, silent: false, bytesPerSecond: Number.POSITIVE_INFINITY, longestResponse: Number.POSITIVE_INFINITY });
   }
 
-  /** Resolves every pending {@link pause}. */
   wake(): void {
     for (const done of [...this.#waiting]) done();
   }

@@ -66,7 +66,6 @@ class FaultProxyServer implements StartedTcpFaultProxy {
   readonly name: string;
   readonly #from: string | undefined;
   readonly #listen: string;
-  /** The injected delay, silence, throttling and data loss. */
   readonly #toxics = new NetworkFaults();
   readonly #sockets = new Set<Socket>();
   #to: Endpoint;
@@ -200,7 +199,7 @@ class FaultProxyServer implements StartedTcpFaultProxy {
       responseBytes += bytes;
       return responseBytes > this.#toxics.longestResponse;
     };
-    // Each call forwards one direction and applies the injected faults. Only responses are delayed or lost.
+    // Only responses are delayed or lost.
     const delayRequests = false;
     const delayResponses = true;
     forwardWithNetworkFaults(client, target, this.#toxics, delayRequests);

@@ -5,13 +5,11 @@ import { packageMounts } from '../process/package-mounts.js';
 import { send } from '../send.js';
 import type { ContainerNodeStart, NodeKind } from './node-kind.js';
 
-/** Returns the command line of a fake node. A quirk is a named bug that the node imitates. */
 function scriptAndArgs(node: ContainerNodeStart, repair: boolean): readonly string[] {
   return [
     fakeAisbfScriptPath('node/main.js'),
     '--port',
     String(node.port),
-    // The contract says whether the node behaves as AISBF was released or as it is documented.
     '--contract',
     node.contract,
     '--release',
@@ -21,10 +19,7 @@ function scriptAndArgs(node: ContainerNodeStart, repair: boolean): readonly stri
   ];
 }
 
-/**
- * Returns how to start fake nodes. A fake node is this project's imitation of AISBF, with the same files, tables and Redis keys.
- * `repair` turns off the imitated bug that keeps some releases from connecting to MySQL.
- */
+/** `repair` turns off the imitated bug that keeps some releases from connecting to MySQL. */
 export function fakeNodeKind({ repair }: { readonly repair: boolean } = { repair: false }): NodeKind {
   return {
     name: 'fake',
@@ -43,12 +38,10 @@ export function fakeNodeKind({ repair }: { readonly repair: boolean } = { repair
           http_proxy: node.proxy,
           WEB_CONCURRENCY: node.workers?.toString(),
         },
-        // The watchdog that kills the process when the lab ends.
         warden: node.warden,
         ready: async () => (await send(`http://127.0.0.1:${node.port}/`, { timeoutMs: 2000 })).status === 200,
         readyTimeoutMs: 20_000,
       }),
-    // In Docker, a fake node runs in the Node.js image, and `contained` returns the settings of its container.
     imageRole: 'node',
     contained: async (node) => ({
       command: ['node', ...scriptAndArgs(node, repair)],

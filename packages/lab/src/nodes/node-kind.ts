@@ -9,23 +9,18 @@ export interface NodeStart {
   readonly id: string;
   readonly home: string;
   readonly port: number;
-  /** Whether the node behaves as AISBF was released or as it is documented. */
   readonly contract: LabContract;
   readonly release: string;
-  /** Switches that make a fake node misbehave. Real nodes have none. */
   readonly quirks: readonly string[];
   /** The number of processes that serve a fake node's port. The default is 1. */
   readonly workers?: number | undefined;
   /** The node's HTTP forward proxy. */
   readonly proxy: string;
-  /** The watchdog that kills the process when the lab ends. */
   readonly warden: LabWatchdog;
 }
 
-/** The settings for starting a node in a container. */
 export type ContainerNodeStart = Omit<NodeStart, 'warden' | 'proxy' | 'workers'>;
 
-/** How a node's container is started. */
 export interface ContainerLaunch {
   readonly command: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -46,6 +41,5 @@ export interface NodeKind {
   start(node: NodeStart): Promise<LabChildProcess>;
   /** The image for the nodes' containers: `node` (Node.js) or `aisbf` (Python). */
   readonly imageRole: 'node' | 'aisbf';
-  /** Returns the command, environment and mounts that start a node in a container. */
   contained(node: ContainerNodeStart): Promise<ContainerLaunch>;
 }

@@ -13,7 +13,6 @@ export interface ChildOptions {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd?: string;
-  /** The lab's watchdog. It owns the lab's folder (`dir`), and kills the registered processes when the lab ends. */
   readonly warden: LabWatchdog;
   /** A readiness test that is polled until it returns true. A rejection counts as "not ready yet". */
   readonly ready: () => Promise<boolean>;
@@ -41,10 +40,7 @@ const DEFAULT_LOG_TAIL_LINES = 20;
 // Several nodes start at once, so a shorter interval would cost noticeable CPU time.
 const POLL_INTERVAL_MS = 75;
 
-/**
- * Starts a process in its own process group, logs its output to a file in the lab's folder, and waits until it is ready.
- * @throws with the reason and the last log lines if it exits or is not ready in time; the process is then killed
- */
+/** @throws with the reason and the last log lines if it exits or is not ready in time; the process is then killed */
 export async function startChild(options: ChildOptions): Promise<LabChildProcess> {
   const { name, warden } = options;
   mkdirSync(join(warden.dir, 'logs'), { recursive: true });
@@ -69,7 +65,6 @@ interface Spawned {
   readonly exited: Promise<number | null>;
 }
 
-/** Spawns the process with its output going to the log file, and registers it with the watchdog. */
 async function spawnLogged({ name, command, args, env, cwd, warden }: ChildOptions, logFile: string): Promise<Spawned> {
   const log = openSync(logFile, 'a');
   try {

@@ -22,7 +22,6 @@ export async function destroyLab(folder: string): Promise<void> {
     }
     await sleep(POLL_INTERVAL_MS);
   }
-  // This removes the lab's containers, if it has any.
   await removeContainersOfDeadLab(folder);
   await rm(folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 50 });
 }
@@ -37,7 +36,7 @@ function runningProcessesOf(folder: string): readonly ProcessIdentity[] {
   return [...registered, ...foundByVariable];
 }
 
-/** Kills a process group (`-pid`) and the process itself. The caller has just checked the process's start time, so the pid is not stale. */
+/** The caller has just checked the process's start time, so the pid is not stale. */
 function killGroup({ pid }: ProcessIdentity): void {
   for (const target of [-pid, pid]) {
     try {

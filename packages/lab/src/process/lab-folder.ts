@@ -1,4 +1,4 @@
-/** Manages the temporary folders of labs. A folder records its owner and its processes, so that a crashed lab can be cleaned up later. */
+/** A folder records its owner and its processes, so that a crashed lab can be cleaned up later. */
 import { appendFileSync, existsSync, lstatSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -8,7 +8,6 @@ import { identifyProcess, isAlive, type ProcessIdentity, pidNamespace } from './
 export const FOLDER_VARIABLE = 'AISBF_CHECK_LAB_DIR';
 
 const PREFIX = 'aisbf-lab-';
-/** The file in a lab's folder that lists the lab's processes. */
 const PROCESS_LIST_FILE = 'adopted';
 /** A lab's folder must have a shorter path than this, because it contains Unix sockets, whose paths are limited. */
 const MAX_PATH_LENGTH = 60;
@@ -16,8 +15,8 @@ const MAX_PATH_LENGTH = 60;
 const RANDOM_SUFFIX_LENGTH = 6;
 
 /**
- * Creates a lab's temporary folder. The folder's name identifies this process as the owner, by pid namespace, pid and start time.
- * So the owner is known from the moment at which the folder exists.
+ * The folder's name identifies this process as the owner, by pid namespace, pid and start time. So the owner is known from the moment at
+ * which the folder exists.
  */
 export function makeLabFolder(): string {
   const owner = identifyProcess(process.pid);
@@ -51,7 +50,6 @@ export function registerLabProcess(folder: string, identity: ProcessIdentity): v
   appendFileSync(join(folder, PROCESS_LIST_FILE), `${identity.pid} ${identity.startTime}\n`);
 }
 
-/** Returns the processes that were recorded in the lab's folder. Some may have exited. */
 export function registeredLabProcesses(folder: string): readonly ProcessIdentity[] {
   const file = join(folder, PROCESS_LIST_FILE);
   if (!existsSync(file)) return [];
@@ -71,7 +69,7 @@ function ownerOf(name: string): ProcessIdentity | undefined {
   return { pid: Number(pid), startTime };
 }
 
-/** Whether the path is a real folder of this user. Another user may have planted a folder or a symlink with a lab's name. */
+/** Another user may have planted a folder or a symlink with a lab's name. */
 function isOurs(path: string): boolean {
   try {
     const stat = lstatSync(path);

@@ -1,4 +1,3 @@
-/** Locates the scripts and Docker files that the lab ships, both in the repository and in an installed package. */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -24,7 +23,6 @@ function findAbove(name: string): string {
   return file;
 }
 
-/** The folder of the package with the fake nodes and providers. */
 export const fakeAisbfPackageFolder = (): string => dirname(createRequire(import.meta.url).resolve('fake-aisbf/package.json'));
 
 /**
@@ -33,7 +31,6 @@ export const fakeAisbfPackageFolder = (): string => dirname(createRequire(import
  */
 export const labScript = (relative: string): string => requireBuilt(join(dirname(findAbove('package.json')), 'dist', relative));
 
-/** Returns the path of a compiled script of the fake-aisbf package, such as `node/main.js`. */
 export const fakeAisbfScriptPath = (relative: string): string => requireBuilt(join(fakeAisbfPackageFolder(), 'dist', relative));
 
 /** Returns the path of a file in the `docker` folder, which is at the repository's root or inside the installed package. */

@@ -8,7 +8,7 @@ export interface ProcessIdentity {
   readonly startTime: string;
 }
 
-/** Returns the identity of a running process, or undefined if it has exited or is a zombie. */
+/** Returns undefined if the process has exited or is a zombie. */
 export function identifyProcess(pid: number): ProcessIdentity | undefined {
   const startTime = process.platform === 'linux' ? startTimeFromProc(pid) : startTimeFromPs(pid);
   return startTime === undefined ? undefined : { pid, startTime };

@@ -20,9 +20,7 @@ function insertStatement(table: string, row: Row): string {
   return format('INSERT INTO ?? (??) VALUES (?)', [table, Object.keys(row), Object.values(row).map(toSqlValue)]);
 }
 
-/** Dumps the tables and rows of a MySQL schema as SQL. */
 export async function dumpSchema(server: Mariadb, schema: string): Promise<SchemaDump> {
-  // `server.root` runs a query as the root user.
   const tables = await server.root('SELECT table_name AS name FROM information_schema.tables WHERE table_schema = ? ORDER BY 1', [schema]);
   const names = tables.map(({ name }) => String(name));
   const statements: string[] = [];

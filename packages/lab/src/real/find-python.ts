@@ -23,10 +23,7 @@ async function findInstalled(): Promise<string | undefined> {
   return undefined;
 }
 
-/**
- * Finds Python 3.11 or newer with venv support. If it is missing and this process is root, installs it with apt-get.
- * @throws if Python is still missing. The message says how to install it.
- */
+/** Finds Python 3.11 or newer with venv support. If it is missing and this process is root, installs it with apt-get. */
 export async function findPython(log: (line: string) => void): Promise<string> {
   const found = await findInstalled();
   if (found !== undefined) return found;

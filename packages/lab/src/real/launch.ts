@@ -1,4 +1,3 @@
-/** Builds the commands that start a node of released AISBF, as a local process or in a container. */
 import { dirname } from 'node:path';
 import process from 'node:process';
 import { execa } from 'execa';
@@ -33,7 +32,6 @@ async function findUnshare(): Promise<string | undefined> {
   return tried.exitCode === 0 ? command : undefined;
 }
 
-/** The environment variables for Python and the node's libraries. */
 const pythonSettings = () => ({
   LANG: 'C.UTF-8',
   PYTHONDONTWRITEBYTECODE: '1',
@@ -58,7 +56,6 @@ function environment(node: NodeStart): Launch['env'] {
   };
 }
 
-/** Returns the command that starts a released AISBF node as a local process, from its unmodified package. */
 export async function localLaunchCommand(node: NodeStart, { repair }: LaunchOptions): Promise<Launch> {
   const { python, share: workingDirOf } = places();
   const isRoot = process.getuid?.() === 0;
@@ -76,8 +73,8 @@ export async function localLaunchCommand(node: NodeStart, { repair }: LaunchOpti
 }
 
 /**
- * Returns the command that starts a released node in a container. The image supplies only Python, and the packages are mounted read-only
- * from the host. `--unprivileged` hides from AISBF that it runs as root, so that it logs below HOME.
+ * The image supplies only Python, and the packages are mounted read-only from the host. `--unprivileged` hides from AISBF that it runs as
+ * root, so that it logs below HOME.
  */
 export function containerLaunchCommand(node: ContainerNodeStart, { repair }: LaunchOptions): Omit<ContainerLaunch, 'readyTimeoutMs'> {
   const { environment: virtualEnvironment, packages, tokenizers, share: workingDirOf, release: releaseFolderOf } = places();

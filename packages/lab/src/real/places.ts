@@ -1,4 +1,3 @@
-/** Says where released AISBF and its Python environment are installed on this machine. */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,7 +25,6 @@ export interface InstallPaths {
 }
 
 export const requirementsFile = (): string => pathInDockerFolder('aisbf', 'requirements.txt');
-/** Returns the path of the lab's Python script that starts AISBF with in-memory patches. */
 export const launcherFile = (): string => pathInDockerFolder('aisbf', 'launch.py');
 
 function sitePackagesOf(environment: string): string {
@@ -35,7 +33,6 @@ function sitePackagesOf(environment: string): string {
   return join(lib, version ?? 'python3', 'site-packages');
 }
 
-/** Returns the install paths inside the cache folder, whether or not they exist. */
 export function places(): InstallPaths {
   const cache = join(cacheFolder(), 'real');
   const hash = createHash('sha256').update(readFileSync(requirementsFile())).digest('hex').slice(0, 12);
@@ -57,7 +54,6 @@ export function installed(version: string): true | string {
   const { python, share } = places();
   if (existsSync(python) && existsSync(join(share(version), 'main.py'))) return true;
   const releaseOption = version === DEFAULT_RELEASE ? '' : ` --release ${version}`;
-  // The first command is for a checkout of this repository, and the second for an installed package.
   const command = adviceForRepositoryOrPackage('npm run setup -- --real', 'aisbf-check lab --install');
   return `released AISBF ${version} is not installed. Please run ${command}${releaseOption}`;
 }

@@ -1,4 +1,3 @@
-/** Obtains the MySQL tables of released AISBF, by letting one node create them in a temporary schema and dumping that schema. */
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
@@ -18,17 +17,13 @@ import { dumpSchema } from './dump-schema.js';
 import { places } from './places.js';
 
 export interface TablesOptions {
-  /** The description of the lab's cluster. */
   readonly spec: LabSpec;
   /** A running server, on which a temporary schema is created. */
   readonly server: Mariadb;
-  /** The lab's watchdog. Its `dir` is the lab's temporary folder. */
   readonly warden: LabWatchdog;
-  /** Starts a node and waits until it is ready. */
   readonly start: (node: NodeStart) => Promise<LabChildProcess>;
 }
 
-/** The name of the temporary schema, and of its MySQL account. */
 const SCHEMA = 'aisbf_first_start';
 /** Increase it when the content or format of the cached SQL changes. */
 const CACHE_FORMAT_VERSION = 1;
@@ -89,8 +84,7 @@ async function dumpFirstStart({ spec, server, warden: watchdog, start }: TablesO
 }
 
 /**
- * Returns SQL for the tables and rows that a released node creates on its first start. The result is cached for each release and
- * database server version.
+ * The result is cached for each release and database server version.
  * @throws if the node does not start or creates too few tables
  */
 export async function realTables(options: TablesOptions): Promise<string> {

@@ -1,12 +1,7 @@
-/**
- * Compares a run with what a scenario (a regression test for one fault) expects, and describes each difference in a sentence.
- * A spec is a test that the user wrote in the scenario or cluster file.
- */
 import type { Finding, JudgedCase } from 'aisbf-check';
 import { xor } from 'es-toolkit';
 import type { Scenario } from './scenario-file.js';
 
-/** The result of one spec on one target. */
 export interface SpecResult {
   readonly spec: string;
   /** The target: a node's id, `balancer` or `cluster`. */
@@ -15,7 +10,6 @@ export interface SpecResult {
   readonly reason: string;
 }
 
-/** Picks the results of specs from the results of all test cases. */
 export function specResultsOf(cases: readonly JudgedCase[]): readonly SpecResult[] {
   return cases
     .filter(({ cell: testCase }) => testCase.check === 'specs')
@@ -33,9 +27,8 @@ export function healthyDifferences(results: readonly SpecResult[]): readonly str
   return notPassed.map((result) => `expected a pass, but ${describeResult(result)}`);
 }
 
-/** Lists the differences from the expected failures. The specs must fail where the scenario says, and nowhere else. */
+/** The specs must fail where the scenario says, and nowhere else. */
 export function failureDifferences({ fails }: Pick<Scenario, 'fails'>, results: readonly SpecResult[]): readonly string[] {
-  // A scenario lists each failure with its targets (`on`) and with a part of the expected message (`because`).
   const expected = fails.flatMap(({ spec, on: targets, because }) => targets.map((target) => ({ spec, on: target, because })));
   const hasSameSpecAndTarget = (left: Pick<SpecResult, 'spec' | 'on'>, right: typeof left) =>
     left.spec === right.spec && left.on === right.on;
@@ -54,7 +47,6 @@ export function failureDifferences({ fails }: Pick<Scenario, 'fails'>, results: 
 
 type ComparedFinding = Pick<Finding, 'id' | 'symptom' | 'layer' | 'fix' | 'culprits'>;
 
-/** `layer` is the faulty part of the system, and `fix` is the kind of repair. */
 const FINDING_KEYS = ['id', 'symptom', 'layer', 'fix'] as const;
 
 type ExpectedFinding = Scenario['finding'][number];
@@ -65,7 +57,6 @@ function describeFinding(finding: ExpectedFinding): string {
   return `{ ${fields.join(', ')} }`;
 }
 
-/** Converts a finding to the form of a scenario file, in which each suspect reads like `node aisbf-2`. */
 function toScenarioFinding({ id, symptom, layer, fix, culprits }: ComparedFinding): ExpectedFinding {
   const suspects = culprits.map(({ factor: kind, level: name }) => `${kind} ${name}`);
   return { id, symptom: symptom ?? undefined, layer: layer ?? undefined, fix: fix ?? undefined, suspects };
@@ -78,7 +69,6 @@ function matches(expected: ExpectedFinding, found: ExpectedFinding): boolean {
   return hasSameFields && hasSameSuspects;
 }
 
-/** Lists the missing and the unexpected findings. Their order does not matter. */
 export function findingDifferences(expected: readonly ExpectedFinding[], findings: readonly ComparedFinding[]): readonly string[] {
   const unmatched = findings.map(toScenarioFinding);
   const differences: string[] = [];

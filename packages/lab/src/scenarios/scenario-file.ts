@@ -17,10 +17,7 @@ const findingSchema = z.strictObject({
   suspects: z.array(z.string()),
 });
 
-/**
- * A scenario is a regression test in a file. It has a cluster, specs (tests that the user wrote), a fault, and the failures and findings
- * that the fault must cause.
- */
+/** A scenario is a regression test in a file. It has a cluster, specs, a fault, and the failures and findings that the fault must cause. */
 const scenarioSchema = z.strictObject({
   name: z.string(),
   /** The size of the default lab, or the path of a cluster file. */

@@ -10,25 +10,19 @@ import { ALL_PERMISSIONS, type UserClusterFile, writeLabClusterFile } from '../u
 import { planLabFor } from '../user-files/user-lab.js';
 import type { Scenario } from './scenario-file.js';
 
-/** The lab that a scenario (a regression test for one fault) needs. */
 export interface ScenarioLab {
   readonly options: LabOptions;
   /** The user's cluster file, if the scenario names one. */
   readonly userFile?: UserClusterFile;
 }
 
-/** Replaces the cluster's specs (tests that the user wrote) with the scenario's specs, if the scenario has any. */
 async function withScenarioSpecs(cluster: Cluster, { path, specs }: Scenario): Promise<Cluster> {
   return specs.length === 0 ? cluster : { ...cluster, specs: await loadSpecsNamedIn(path, cluster) };
 }
 
-/**
- * Derives the lab's options from a scenario.
- * @throws if the scenario's cluster file or its specs are invalid
- */
+/** @throws if the scenario's cluster file or its specs are invalid */
 export async function planScenarioLab(scenario: Scenario): Promise<ScenarioLab> {
   const config = scenario.config && resolveConfig(scenario.config, dirname(scenario.path));
-  // `scenario.cluster` is either the size of the default lab or the path of a cluster file.
   if (typeof scenario.cluster !== 'string') return { options: { ...scenario.cluster, ...omitUndefined({ config }) } };
   const path = resolve(dirname(scenario.path), scenario.cluster);
   const userFile = { ...(await loadClusterWithoutSecrets(path)), path };
@@ -36,7 +30,6 @@ export async function planScenarioLab(scenario: Scenario): Promise<ScenarioLab> 
   return { options: planLabFor(cluster, config).options, userFile };
 }
 
-/** Writes a cluster file for the running lab, and returns its path. */
 export async function writeClusterFile(lab: Lab, userFile: UserClusterFile | undefined): Promise<string> {
   if (userFile !== undefined) return writeLabClusterFile(lab, userFile);
   const { dir: labFolder } = lab.internals.warden;
@@ -45,7 +38,7 @@ export async function writeClusterFile(lab: Lab, userFile: UserClusterFile | und
   return file;
 }
 
-/** Loads the cluster and the checks for one run. It is called for each run, because a fault may change the lab's cluster file. */
+/** Each run loads these anew, because a fault may change the lab's cluster file. */
 export async function loadClusterAndChecks(
   lab: Lab,
   scenario: Scenario,

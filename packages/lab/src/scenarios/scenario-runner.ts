@@ -1,7 +1,3 @@
-/**
- * Runs scenarios. A scenario is a regression test in a file: it has specs (tests that the user wrote), faults, and the spec failures
- * and findings that each fault must cause.
- */
 import { type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check';
 import { clearResponseCaches } from '../faults/delete-redis-keys.js';
 import { findFault } from '../faults/find-fault.js';
@@ -28,7 +24,6 @@ function assertNoDifferences({ path }: Scenario, state: string, differences: rea
   throw new Error(`Failed to confirm the scenario ${path} ${state}:${lines}\nPlease correct the scenario or its specs.`);
 }
 
-/** Sends the chat requests that the scenario wants the staging environment to receive before each run. */
 async function sendStagingChats(lab: Lab, { stagingChats, path }: Scenario): Promise<void> {
   const token = lab.token(lab.spec.stagingIdentity.id);
   for (const json of stagingChats) {
@@ -44,10 +39,8 @@ type RunChecksOnLab = (specSelection?: Pick<RunChecksOptions, 'specs'>) => Promi
 /** A selection that names no spec selects all specs. */
 const ALL_SPECS = {};
 
-/** Returns the results of the specs among a run's test cases (`cells`). */
 const specResultsOfRun = ({ view }: RunChecksResult) => specResultsOf(view.cells);
 
-/** Runs the checks while a fault is active, and lists how the result differs from what the scenario expects. */
 async function differencesWithFault(scenario: Scenario, runChecksOnLab: RunChecksOnLab): Promise<readonly string[]> {
   const run = await runChecksOnLab();
   const { document } = run;
@@ -87,7 +80,6 @@ export class ScenarioRunner implements AsyncDisposable {
     }
   }
 
-  /** Stops the current lab. */
   async stop(): Promise<void> {
     const lab = this.#current?.lab;
     this.#current = undefined;
@@ -122,7 +114,6 @@ export class ScenarioRunner implements AsyncDisposable {
       await assertions?.(lab, fault);
     };
 
-    // This sets the responses of the fake providers.
     await lab.upstreams.script([...scenario.script, ...(plan.options.script ?? [])]);
     await runAssertions(undefined);
     const healthyResults = specResultsOfRun(await runChecksOnLab(ALL_SPECS));
@@ -131,7 +122,6 @@ export class ScenarioRunner implements AsyncDisposable {
     for (const name of scenario.fault) {
       const { fault, place: target } = findFault(name, lab.spec);
       const compare = () => runAssertions(name).then(() => differencesWithFault(scenario, runChecksOnLab));
-      // `withFaults` injects the fault, calls `compare` and reverts the fault. The option skips the test that the fault is gone.
       const differences = await withFaults([fault.on(lab, target)], compare, { provesAbsence: false });
       assertNoDifferences(scenario, `with ${name}`, differences);
     }

@@ -1,10 +1,8 @@
-/** The cases and results of `aisbf-check score`, which injects faults into labs and measures how well they are diagnosed. */
 import type { LabOptions } from '../lab-options.js';
 
 /** A custom size for a lab: the number of nodes, and the ids of the default identities and routes to keep. */
 export type LabSize = Required<Pick<LabOptions, 'nodes' | 'contract' | 'identities' | 'routes'>>;
 
-/** One case of `aisbf-check score`: a fault at one target. */
 export interface FaultCase {
   readonly id: string;
   /** The target's id. It is empty if the fault takes no target. */
@@ -20,7 +18,6 @@ export interface HealthyCase {
   readonly options: LabSize;
 }
 
-/** The result of a fault case. */
 export interface FaultOutcome extends FaultCase {
   /** Whether the fault was proven to have taken effect. */
   readonly inForce: boolean;
@@ -50,7 +47,6 @@ export interface FaultOutcome extends FaultCase {
   readonly seconds: number;
 }
 
-/** The result of a healthy case. */
 export interface HealthyOutcome extends HealthyCase {
   /** The titles of the findings, all of which are false positives. */
   readonly falseAlarms: readonly string[];
@@ -60,21 +56,17 @@ export interface HealthyOutcome extends HealthyCase {
   readonly seconds: number;
 }
 
-/** Whether a fault was injected, diagnosed correctly without false positives, and reverted. */
 export function isFaultCasePassed(outcome: FaultOutcome): boolean {
   const { inForce, detected, culprit, layer, fix, symptom, exitCode, falseBlame: falsePositives, healed: reverted } = outcome;
   const isDiagnosedCorrectly = [detected, culprit, layer, fix, symptom, exitCode].every(Boolean);
   return inForce && isDiagnosedCorrectly && falsePositives === 0 && reverted;
 }
 
-/** Whether a healthy lab started and had no finding. */
 export const isHealthyCasePassed = ({ falseAlarms, failed }: HealthyOutcome): boolean => failed === null && falseAlarms.length === 0;
 
-/** Formats a lab's size for the output. */
 export const sizeText = ({ nodes, identities, routes }: LabSize): string =>
   `${nodes} nodes, ${identities.length} identities, ${routes.length} routes`;
 
-/** Formats a case for the output: the fault, its target and its randomly chosen values. */
 export function caseName({ id, place: target, drawn: parameters, size }: Pick<FaultOutcome, 'id' | 'place' | 'drawn' | 'size'>): string {
   const details = Object.entries(parameters).map(([name, value]) => `${name} ${Number(value.toPrecision(3))}`);
   if (size !== undefined) details.push(sizeText(size));

@@ -32,7 +32,6 @@ export interface DiagnoseOptions {
   readonly completions?: number | undefined;
 }
 
-/** Runs every check against a lab and returns the result document. */
 export async function diagnoseLab(lab: Lab, { record, otherClients = 0, completions }: DiagnoseOptions = {}): Promise<Document> {
   await using _clients = otherClients === 0 ? undefined : startOtherClients(lab, otherClients);
   const { document } = await runChecksOnLab(lab, { record, completions });

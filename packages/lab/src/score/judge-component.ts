@@ -1,16 +1,12 @@
-/** Scores a diagnosis by the components that its findings blame, such as a node, MySQL or Redis. */
 import type { Finding, Suspect } from 'aisbf-check';
 import type { Expected } from '../lab.js';
 
-/** Each suspect has a kind (`factor`, such as `node`) and a name (`level`, such as `aisbf-2`). */
 type Suspects = Expected['culprits'];
 
-/** A finding's layer is the faulty part of the system. Only these 2 layers have a store. */
 const STORE_BY_LAYER: Readonly<Record<string, Suspects[number]>> = {
   database: { factor: 'store', level: 'mysql' },
   cache: { factor: 'store', level: 'redis' },
 };
-/** The suspect that stands for the whole cluster. */
 const EVERYTHING = { factor: 'everything', level: '*' } as const;
 
 /** These kinds of suspects affect all nodes alike. */
@@ -26,7 +22,6 @@ function componentOf(suspect: Suspects[number], layer: string | null): Suspects[
 /** These kinds of suspects only say which requests fail. They are ignored if the finding also names a component. */
 const REQUEST_FACTORS: readonly string[] = ['identity', 'route'];
 
-/** Returns the components that the suspects stand for, each in the form `node aisbf-2`. */
 export function componentsOf(suspects: Suspects, layer: string | null): readonly string[] {
   const components = suspects.filter(({ factor }) => !REQUEST_FACTORS.includes(factor));
   const named = (components.length === 0 ? suspects : components).map((suspect) => componentOf(suspect, layer));
@@ -46,12 +41,11 @@ export interface JudgedComponent {
   readonly innocent: readonly string[];
 }
 
-/** Scores a diagnosis by the components that its findings name. The ids of the findings do not matter. */
+/** The ids of the findings do not matter. */
 export function scoreBlamedComponents(findings: readonly Finding[], expected: Expected): JudgedComponent {
   const expectedKey = componentsKey(expected.culprits, expected.layer);
   const layerOf = (finding: Finding) => finding.layer ?? expected.layer;
   const isExpected = (suspects: readonly Suspect[], finding: Finding): boolean => componentsKey(suspects, layerOf(finding)) === expectedKey;
-  // A finding lists its suspects in `culprits`, and alternative groups of suspects in `rivals`.
   const named = findings.some((finding) => isExpected(finding.culprits, finding));
   const hasExpectedAlternative = (finding: Finding): boolean => finding.rivals.some((suspects) => isExpected(suspects, finding));
   const faulty = new Set(componentsInKey(expectedKey));

@@ -2,7 +2,6 @@ import type { Document } from 'aisbf-check';
 import type { Expected } from '../lab.js';
 import type { FaultOutcome } from './case.js';
 
-/** Says which aspects of a diagnosis were correct. */
 type Judged = Pick<FaultOutcome, 'detected' | 'culprit' | 'layer' | 'fix' | 'symptom' | 'exitCode' | 'falseBlame' | 'found'>;
 
 /** Returns a text such as `node aisbf-2, route chat`, which is equal for the same suspects in any order. */
@@ -12,11 +11,9 @@ const suspectsKey = (suspects: Expected['culprits']): string =>
     .sort()
     .join(', ');
 
-/** Compares a diagnosis with the finding that an injected fault should cause. */
 export function judgeFault({ findings, exitCode }: Pick<Document, 'findings' | 'exitCode'>, expected: Expected): Judged {
   const expectedKey = suspectsKey(expected.culprits);
   const withExpectedSuspects = findings.filter(({ culprits }) => suspectsKey(culprits) === expectedKey);
-  // `layer` is the faulty part of the system, and `fix` is the kind of repair.
   const hasExpectedLayerAndFix = ({ layer, fix }: (typeof findings)[number]): boolean => layer === expected.layer && fix === expected.fix;
   const correct = withExpectedSuspects.find(hasExpectedLayerAndFix) ?? withExpectedSuspects[0];
   // If no finding has the expected suspects, the first finding can still have the right layer, fix or symptom.

@@ -1,7 +1,3 @@
-/**
- * Plans the cases of `aisbf-check score`, which injects faults into labs and measures how well they are diagnosed.
- * A fault case is a fault with a target (`place`), such as a node. A `LabSpec` describes a lab's cluster.
- */
 import type { TargetKind } from '../faults/fault-definition.js';
 import { findFault } from '../faults/find-fault.js';
 import { faultTargets, knownFaults } from '../faults/registry.js';
@@ -33,7 +29,6 @@ function providersInUse({ routes, rotations, autoselects }: LabSpec): ReadonlySe
   );
 }
 
-/** The settings of `aisbf-check score`. */
 export interface ScoreOptions {
   readonly engine: EngineName;
   readonly nodeKind: NodeKindName;
@@ -64,11 +59,8 @@ export interface ScoreOptions {
 }
 
 const DEFAULT_NODE_COUNT = 3;
-/** Makes the nodes behave as AISBF was released. */
 const AS_RELEASED: LabContract = 'aisbf-0.99';
-/** Makes fake nodes behave as AISBF is documented. */
 const AS_DOCUMENTED: LabContract = 'playbook';
-/** The `place` of a fault that takes no target. */
 const NO_TARGET = '';
 const SEED_LIMIT = 2 ** 31;
 const PROVIDER_TARGET_KINDS: readonly TargetKind[] = ['provider', 'node/provider'];
@@ -76,7 +68,6 @@ const PROVIDER_TARGET_KINDS: readonly TargetKind[] = ['provider', 'node/provider
 const MIN_TO_COMPARE = 2;
 const MAX_SIZE = { nodes: 7, identities: 4, routes: 8 } as const;
 
-/** Lists the requested faults with their targets. Without a request, it lists all faults that the engine and the node kind support. */
 function requestedCases({ engine, nodeKind, faults }: ScoreOptions): readonly { readonly id: string; readonly place?: string }[] {
   const spec = labSpec({ nodes: DEFAULT_NODE_COUNT });
   if (faults.length === 0) {
@@ -93,7 +84,7 @@ function requestedCases({ engine, nodeKind, faults }: ScoreOptions): readonly { 
 }
 
 /**
- * Plans the fault cases. By default every fault is tested at every target of a 3-node lab.
+ * By default every fault is tested at every target of a 3-node lab.
  * @throws LabUsageError for an unknown fault or target
  */
 export function faultCases(options: ScoreOptions): readonly FaultCase[] {
@@ -105,7 +96,7 @@ export function faultCases(options: ScoreOptions): readonly FaultCase[] {
   return hasRandomSizes ? withRandomSizes(cases, seed) : cases;
 }
 
-/** Whether a run can detect the fault at that target. A fault of a provider that no route uses is undetectable. */
+/** A fault of a provider that no route uses is undetectable. */
 function isDetectable(targetKind: TargetKind, target: string, spec: LabSpec): boolean {
   if (!PROVIDER_TARGET_KINDS.includes(targetKind)) return true;
   // The target is `PROVIDER` or `NODE/PROVIDER`.
@@ -113,7 +104,6 @@ function isDetectable(targetKind: TargetKind, target: string, spec: LabSpec): bo
   return providersInUse(spec).has(providerId);
 }
 
-/** Gives each fault a lab of random size, and a target that exists in that lab. It tries sizes until one suits the fault. */
 function withRandomSizes(cases: readonly FaultCase[], seed: number): readonly FaultCase[] {
   const random = seededRandom(seed);
   return cases.map(({ id }) => {
@@ -136,7 +126,6 @@ function withRandomSizes(cases: readonly FaultCase[], seed: number): readonly Fa
   });
 }
 
-/** Picks a random case of the fault with that id. Returns undefined if there is none. */
 function pickRandomCase(cases: readonly FaultCase[], id: string, random: () => number): FaultCase | undefined {
   const possible = cases.filter((faultCase) => faultCase.id === id);
   return possible[Math.floor(random() * possible.length)];
@@ -148,7 +137,6 @@ function oneCasePerFault(cases: readonly FaultCase[], seed: number): readonly Fa
   return faultIds.map((id) => pickRandomCase(cases, id, random)).filter((picked) => picked !== undefined);
 }
 
-/** Repeats each fault that has numeric parameters (`ranges`). Each repetition gets a random target, and a seed for the values. */
 function withRandomValues(cases: readonly FaultCase[], repetitions: number, seed: number): readonly FaultCase[] {
   const random = seededRandom(seed);
   const ids = new Set(knownFaults.filter(({ ranges }) => Object.keys(ranges).length > 0).map(({ id }) => id));
@@ -160,7 +148,6 @@ function withRandomValues(cases: readonly FaultCase[], repetitions: number, seed
   );
 }
 
-/** Returns a random sample of `count` items in their original order. */
 function randomSample<T>(items: readonly T[], count: number, random: () => number): readonly T[] {
   const chosen = items
     .map((item, index) => ({ item, index, rank: random() }))
@@ -169,11 +156,9 @@ function randomSample<T>(items: readonly T[], count: number, random: () => numbe
   return chosen.sort((left, right) => left.index - right.index).map(({ item }) => item);
 }
 
-/** Returns a random sample of 1 to `maxCount` items. */
 const randomSubset = <T>(items: readonly T[], maxCount: number, random: () => number): readonly T[] =>
   randomSample(items, 1 + Math.floor(random() * Math.min(maxCount, items.length)), random);
 
-/** Picks a random number of nodes, and random identities and routes of the default lab. */
 function randomSize(contract: LabContract, random: () => number, minNodes = 1): LabSize {
   const spec = labSpec({ nodes: 1, contract });
   const nodes = minNodes + Math.floor(random() * (MAX_SIZE.nodes + 1 - minNodes));
@@ -184,7 +169,7 @@ function randomSize(contract: LabContract, random: () => number, minNodes = 1): 
   }
 }
 
-/** Plans healthy labs of random sizes. Labs with fake nodes alternate between released and documented behaviour. */
+/** Labs with fake nodes alternate between released and documented behaviour. */
 export function healthyCases({ healthy, nodeKind, seed }: ScoreOptions): readonly HealthyCase[] {
   const random = seededRandom(seed);
   const contracts: readonly LabContract[] = nodeKind === 'fake' ? [AS_RELEASED, AS_DOCUMENTED] : [AS_RELEASED];

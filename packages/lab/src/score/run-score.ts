@@ -1,4 +1,3 @@
-/** Runs `aisbf-check score`, which measures how well injected faults are diagnosed, and whether healthy labs get false findings. */
 import { join } from 'node:path';
 import { knownFaults } from '../faults/registry.js';
 import type { LabOptions } from '../lab-options.js';
@@ -15,14 +14,13 @@ export interface Score {
   readonly healthy: readonly HealthyOutcome[];
 }
 
-/** Callbacks for the number of planned cases, and for each case that has finished. */
 export interface ScoreProgress {
   planned(faults: number, healthy: number): void;
   fault(outcome: FaultOutcome): void;
   healthy(outcome: HealthyOutcome): void;
 }
 
-/** Processes items from the front of a queue until it is empty or the signal aborts. Several workers can share one queue. */
+/** Several workers can share one queue. */
 export async function drainQueue<T>(queue: T[], signal: AbortSignal | undefined, handle: (item: T) => Promise<void>): Promise<void> {
   for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
     if (signal?.aborted === true) return;
@@ -34,13 +32,12 @@ function labOptions({ engine, nodeKind, release, repair }: ScoreOptions): LabOpt
   return { engine, nodeKind, repair, ...omitUndefined({ release }) };
 }
 
-/** Returns how many extra labs may run slow faults. The diagnosis of a slow fault takes minutes, but uses almost no CPU. */
+/** The diagnosis of a slow fault takes minutes, but uses almost no CPU. */
 const maxSlowLabs = ({ engine, nodeKind }: ScoreOptions): number => (engine === 'native' && nodeKind === 'fake' ? 3 : 1);
 
-/** Whether the diagnosis of this fault spends most of its time waiting for timeouts. */
 export const isSlowFault = ({ id }: FaultCase): boolean => knownFaults.some((fault) => fault.id === id && fault.waits);
 
-/** Runs the fault cases and then the healthy cases. Each worker reuses one lab for its faults. Aborting the signal stops the run early. */
+/** Each worker reuses one lab for its faults. */
 export async function runScore(options: ScoreOptions, progress: ScoreProgress, signal?: AbortSignal): Promise<Score> {
   const cases = faultCases(options);
   const healthyLabs = healthyCases(options);

@@ -5,7 +5,6 @@ import { startLab } from '../start-lab.js';
 import type { HealthyCase, HealthyOutcome } from './case.js';
 import { type DiagnoseOptions, diagnoseLab } from './diagnose-lab.js';
 
-/** If the cluster file declares no user, a finding blames the setting `identities`. A suspect has a kind (`factor`) and a name (`level`). */
 const MISSING_USER_SUSPECT = suspect.setting('identities');
 
 /**
@@ -23,7 +22,7 @@ export function falseAlarmsIn(findings: Document['findings'], hasUser: boolean):
   return findings.some(reportsMissingUser) ? titles : [...titles, 'nothing says that no user is declared'];
 }
 
-/** Starts a healthy lab, diagnoses it and reports any false positives. Never rejects. */
+/** Never rejects. */
 export async function scoreHealthy(healthy: HealthyCase, options: LabOptions, diagnoseOptions: DiagnoseOptions): Promise<HealthyOutcome> {
   const startedAt = performance.now();
   const seconds = (): number => Math.round((performance.now() - startedAt) / 100) / 10;

@@ -1,13 +1,8 @@
-/** Formats the result of `aisbf-check score`, which injects faults into labs and measures how well they are diagnosed. */
 import { styleOf } from 'aisbf-check/commands';
 import Table from 'cli-table3';
 import { caseName, type FaultOutcome, type HealthyOutcome, isFaultCasePassed, isHealthyCasePassed } from './case.js';
 import type { Score } from './run-score.js';
 
-/**
- * "place" is the fault's target, and "in force" means that the fault took effect. "culprit", "layer" and "fix" say whether the diagnosis
- * named the right suspects, part of the system and repair. "s" is the duration in seconds.
- */
 const TABLE_HEADER = ['', 'fault', 'place', 'in force', 'detected', 'culprit', 'layer', 'fix', 'false positives', 's'];
 
 function faultTable(faults: readonly FaultOutcome[], color: boolean): string {
@@ -34,7 +29,6 @@ function faultTable(faults: readonly FaultOutcome[], color: boolean): string {
   return table.toString();
 }
 
-/** Describes a fault that was not diagnosed correctly. */
 function missText(outcome: FaultOutcome): string {
   const { failed: error, found, healed: reverted, symptom: hasRightSymptom, exitCode: hasRightExitCode } = outcome;
   const details = [`found: ${found.join('; ') || 'nothing'}`];
@@ -48,12 +42,10 @@ function describeLab({ options: { nodes, contract, identities, routes } }: Healt
   return `${contract}, ${nodes} nodes, identities ${identities.join(' ')}, routes ${routes.join(' ')}`;
 }
 
-/** Describes a healthy lab that had findings or did not start. */
 const alarmText = (outcome: HealthyOutcome): string => `  ✗ ${describeLab(outcome)}: ${outcome.failed ?? outcome.falseAlarms.join('; ')}`;
 
 const countOfTotal = (count: number, total: number): string => `${count} of ${total}`;
 
-/** Counts the outcomes, in total and for each criterion. */
 export function scoreTotals({ faults, healthy }: Score) {
   return {
     faults: faults.length,
@@ -74,7 +66,6 @@ export function scoreTotals({ faults, healthy }: Score) {
   };
 }
 
-/** Formats the output of `aisbf-check score`: a table of the faults, each miss with what was found instead, and the totals. */
 export function scoreText(score: Score, color: boolean): string {
   const { faults, healthy } = score;
   const totals = scoreTotals(score);

@@ -1,4 +1,3 @@
-/** Writes and reads the folder of `aisbf-check score --records`. It holds a run record and an expected finding for each injected fault. */
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type RunRecord, readRecord } from 'aisbf-check';
@@ -9,12 +8,10 @@ import type { FaultCase } from './case.js';
 
 export const storedFaultSchema = z.object({
   id: z.string(),
-  /** The fault's target, such as a node's id. */
   place: z.string(),
   expected: z.object({
     symptom: z.string().nullable(),
     layer: z.string(),
-    /** The suspects, each with a kind (`factor`, such as `node`) and a name (`level`). */
     culprits: z.array(z.object({ factor: z.string(), level: z.string() })),
     fix: z.string(),
     exitCode: z.union([z.literal(0), z.literal(1)]),
@@ -23,7 +20,6 @@ export const storedFaultSchema = z.object({
 
 const EXPECTED_SUFFIX = '.expected.json';
 
-/** A fault case that `score --records` has stored: the fault, its target (`place`), the expected finding and the run record. */
 export interface StoredFault {
   readonly id: string;
   readonly place: string;

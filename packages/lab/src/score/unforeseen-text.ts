@@ -1,7 +1,3 @@
-/**
- * Formats the result of `score --without-signature`. That command disables diagnosis rules, and measures whether the faulty component
- * is still found. Each fault is diagnosed twice: once without the rules that recognise the fault (`own`), and once without any rule (`all`).
- */
 import type { UnforeseenOutcome } from './without-signature.js';
 
 /** The minimum percentages for the 2 counts of {@link UnforeseenTotals} that have these names. */
@@ -12,9 +8,7 @@ const REQUIRED_PERCENT = {
 } as const;
 const ROW_LABELS = { own: 'rules that may name its finding', all: 'all rules' } as const;
 
-/** The totals for one set of disabled rules. */
 export interface UnforeseenTotals {
-  /** Which rules were disabled. */
   readonly without: UnforeseenOutcome['without'];
   readonly faults: number;
   /** The number of diagnoses that blamed the faulty component. */
@@ -27,7 +21,6 @@ export interface UnforeseenTotals {
   readonly isEnough: boolean;
 }
 
-/** Computes the totals for both sets of disabled rules. */
 export const unforeseenTotals = (outcomes: readonly UnforeseenOutcome[]): readonly UnforeseenTotals[] =>
   (['own', 'all'] as const).map((without) => {
     const rowOutcomes = outcomes.filter((outcome) => outcome.without === without);
@@ -52,7 +45,6 @@ function missText({ id, place: target, without, named, offered, innocent, found 
   return `  ✗ ${name} without ${ROW_LABELS[without]}: ${problems.join('; ')} | found: ${findingTitles}`;
 }
 
-/** Formats each miss with what was found instead, followed by a Markdown table of the totals. */
 export function unforeseenText(outcomes: readonly UnforeseenOutcome[]): string {
   const misses = outcomes.filter(isWrong).map(missText);
   const share = (part: number, all: number): string => `${part} of ${all} (${((100 * part) / Math.max(1, all)).toFixed(1)} %)`;

@@ -2,13 +2,9 @@ import { allChecks, allRules, assess, type Finding, type Rule } from 'aisbf-chec
 import { type JudgedComponent, scoreBlamedComponents } from './judge-component.js';
 import { readStoredFaults, type StoredFault } from './stored-faults.js';
 
-/**
- * The diagnosis of a fault with some rules disabled, which imitates a fault that no rule anticipates.
- * A rule recognises a pattern of test results and proposes a finding.
- */
+/** The diagnosis of a fault with some rules disabled, which imitates a fault that no rule anticipates. */
 export interface UnforeseenOutcome extends JudgedComponent {
   readonly id: string;
-  /** The fault's target, such as a node's id. */
   readonly place: string;
   /** Which rules were disabled. `own` means only the rules that can propose this fault's finding. */
   readonly without: 'own' | 'all';
@@ -18,11 +14,9 @@ export interface UnforeseenOutcome extends JudgedComponent {
   readonly found: readonly string[];
 }
 
-/** Diagnoses a stored run with only these rules, as of the time at which it was recorded. */
 const assessWith = ({ record }: StoredFault, rules: readonly Rule[]) =>
   assess(record, allChecks, { now: new Date(record.started.at), rules });
 
-/** Returns the findings that blame the faulty component. If there are none, it returns all findings. */
 function findingsOfFault(findings: readonly Finding[], { expected }: StoredFault): readonly Finding[] {
   const right = findings.filter((finding) => scoreBlamedComponents([finding], expected).named);
   return right.length > 0 ? right : findings;

@@ -30,16 +30,12 @@ const identity = z.strictObject({
   username: z.string().exactOptional(),
   role: z.enum(['user', 'admin']).exactOptional(),
   scope: z.enum(['api', 'mcp', 'both']).exactOptional(),
-  /** Marks the dedicated test user. */
   harness: z.boolean().exactOptional(),
-  /** The user's private provider. */
   own: provider.exactOptional(),
 });
 
-/** Validates a {@link LabSpec} (the description of a lab's cluster) that was read from a file. */
 export const labSpecSchema: z.ZodType<LabSpec> = z.strictObject({
   cluster: z.string(),
-  /** Whether the nodes behave as AISBF was released (`aisbf-0.99`) or as it is documented (`playbook`). */
   contract: z.enum(['aisbf-0.99', 'playbook']),
   release: z.string(),
   nodes: z.array(node).min(1).max(MAX_NODES),

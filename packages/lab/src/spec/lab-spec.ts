@@ -1,4 +1,3 @@
-/** Defines the lab's default cluster as plain data (a `LabSpec`). */
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import type { LabContract } from '../lab-options.js';
 import type {
@@ -16,9 +15,7 @@ import type {
 const MODEL = 'chat-model';
 /** Each production node has its own address, from 127.0.1.1 to 127.0.1.100. */
 export const MAX_NODES = 100;
-/** The staging node has the address 127.0.1.200. */
 const STAGING_LAST_OCTET = 200;
-/** The identities (holders of API tokens) that call the shared routes. */
 const APP_IDENTITIES: readonly string[] = ['ops', 'admin'];
 
 function node(id: string, environment: EnvironmentName, lastOctet: number): SpecNode {
@@ -30,13 +27,12 @@ function provider(id: string, type: SpecProvider['type'], path = ''): SpecProvid
   return { id, type, host, endpoint: `http://${host}${path}`, model: MODEL };
 }
 
-/** A rotation serves a model name from several providers. The first provider gets the highest weight, so nodes prefer it. */
+/** The first provider gets the highest weight, so nodes prefer it. */
 function rotation(id: string, ...providers: readonly string[]): SpecRotation {
   const members: SpecMember[] = providers.map((name, index) => ({ provider: name, model: MODEL, weight: index === 0 ? 10 : 5 }));
   return { id, members };
 }
 
-/** An autoselect lets the model of the provider `selector` pick one of several rotations (`choices`) for each request. */
 function autoselect(id: string, selector: string, ...choices: readonly string[]): SpecAutoselect {
   return { id, selectionModel: `${selector}/${MODEL}`, choices };
 }
@@ -45,7 +41,6 @@ function user(id: string, overrides: Partial<SpecIdentity> = {}): SpecIdentity {
   return { id, name: id, kind: 'user', username: id, role: 'user', ...overrides };
 }
 
-/** A route is a model name together with the identities that request it. */
 function route(id: string, model: string, identities: readonly string[]): SpecRoute {
   return { id, name: id, model, identities };
 }
@@ -66,7 +61,6 @@ const AUTOSELECTS = [
   autoselect('coding-default', 'gamma', 'coding-quick', 'coding-thorough'),
 ];
 
-/** `own` is a user's private provider, and `harness` marks the dedicated test user. */
 const IDENTITIES: readonly SpecIdentity[] = [
   { id: 'ops', name: 'ops', kind: 'global' },
   user('admin', { role: 'admin' }),
@@ -87,15 +81,13 @@ const ROUTES: readonly SpecRoute[] = [
 export interface SpecOptions {
   /** The number of production nodes, from 1 to {@link MAX_NODES}. */
   readonly nodes: number;
-  /** Whether the nodes behave as AISBF was released (`aisbf-0.99`, the default) or as it is documented (`playbook`). */
   readonly contract?: LabContract;
   /** The latency limit of every route. Real nodes need more than the default, because their first provider call loads a library. */
   readonly maxLatencyMs?: number;
-  /** The AISBF version of the nodes. */
   readonly release?: string;
 }
 
-/** Returns the default lab cluster, which `docs/faults.md` describes. The cluster is healthy with both fake and real AISBF nodes. */
+/** The cluster is healthy with both fake and real AISBF nodes. */
 export function labSpec({ nodes, contract = 'aisbf-0.99', release = DEFAULT_RELEASE, maxLatencyMs = 4000 }: SpecOptions): LabSpec {
   return {
     cluster: 'example',

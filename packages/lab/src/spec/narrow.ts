@@ -18,7 +18,6 @@ function assertKnownIds(kind: string, wanted: readonly string[] | undefined, kno
 }
 
 /**
- * Reduces the description of a lab's cluster (`spec`) to some of its identities (callers) and routes (the models that they request).
  * A route is dropped if none of its identities remains.
  * @throws LabUsageError for an unknown id, or if no route remains
  */

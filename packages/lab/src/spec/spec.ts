@@ -100,9 +100,7 @@ export interface SpecRoute {
 }
 
 export interface LabSpec {
-  /** The cluster's name. */
   readonly cluster: string;
-  /** Whether the nodes behave as AISBF was released or as it is documented. */
   readonly contract: LabContract;
   readonly release: string;
   readonly nodes: readonly SpecNode[];

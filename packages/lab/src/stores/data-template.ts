@@ -28,14 +28,13 @@ export async function mysqlDataTemplate(program: MysqlProgram, labDir: string): 
   }
 }
 
-/** Replaces a server's data folder with a copy of the template. */
 export async function copyTemplate(template: string, dataDir: string): Promise<void> {
   // A previous server may have left state in this folder, such as replication settings. The new server must not resume that state.
   await rm(dataDir, { recursive: true, force: true });
   await cp(template, dataDir, { recursive: true });
 }
 
-/** Whether the path is a folder that this user owns. The owner matters, because anyone can create a folder in a shared location. */
+/** The owner matters, because anyone can create a folder in a shared location. */
 function isFolderOwnedBy(user: number, path: string): boolean {
   const stat = lstatSync(path, { throwIfNoEntry: false });
   return stat?.isDirectory() === true && stat.uid === user;

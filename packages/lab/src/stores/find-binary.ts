@@ -4,7 +4,6 @@ import { delimiter, join } from 'node:path';
 /** Servers are often installed in these folders, which a user's PATH may lack. */
 const SERVER_FOLDERS = ['/usr/sbin', '/usr/bin', '/sbin', '/usr/local/sbin'] as const;
 
-/** Returns the path of an executable in PATH or in the usual server folders. */
 export function findBinary(name: string): string | undefined {
   const folders = [...(process.env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== ''), ...SERVER_FOLDERS];
   return folders.map((folder) => join(folder, name)).find(isExecutable);

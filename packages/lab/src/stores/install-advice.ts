@@ -1,6 +1,5 @@
 import process from 'node:process';
 
-/** The packages that provide some programs, by package manager. */
 interface Packages {
   readonly apt: string;
   readonly brew: string;

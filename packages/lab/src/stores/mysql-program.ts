@@ -1,7 +1,6 @@
 import { execa } from 'execa';
 import { findBinary } from './find-binary.js';
 
-/** An installed MariaDB or MySQL server program. */
 export interface MysqlProgram {
   /** The path of the server's executable. */
   readonly server: string;

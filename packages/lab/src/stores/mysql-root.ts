@@ -5,9 +5,7 @@ const CONNECT_TIMEOUT_MS = 5_000;
 const QUERY_TIMEOUT_MS = 20_000;
 
 export interface MysqlRoot {
-  /** Runs one statement as root and returns its rows, if any. */
   root(sql: string, params?: readonly SqlParameter[]): Promise<readonly Row[]>;
-  /** Runs several statements. */
   script(sql: string): Promise<void>;
   /** Resolves with true if the server responds, and rejects otherwise. */
   ping(): Promise<boolean>;

@@ -7,7 +7,6 @@ const COMMAND_TIMEOUT_MS = 3_000;
 /** Runs one command on the Redis database with that number. */
 export type RedisCommands = (database: number, ...args: string[]) => Promise<unknown>;
 
-/** Creates a function that sends commands to a Redis server, with a new connection for each command. */
 export function sendRedis(name: string, getEndpoint: () => Endpoint): RedisCommands {
   return async (database, ...args) => {
     const [command, ...commandArgs] = args;

@@ -1,4 +1,3 @@
-/** A result row of a SQL query, by column name. */
 export type Row = Readonly<Record<string, unknown>>;
 export type SqlParameter = string | number | boolean | null | Date;
 

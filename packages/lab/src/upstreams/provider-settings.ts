@@ -1,7 +1,5 @@
-/** Sends a request to the HTTP API that controls the lab's fake AI providers. */
 type Control = (method: 'PUT' | 'POST', path: string, body?: object) => Promise<string>;
 
-/** The initial settings, by control path: no scripted responses (`/script`), and the ordinary response format (`/dialect`). */
 const DEFAULTS: ReadonlyMap<string, object> = new Map([
   ['/script', []],
   ['/dialect', { dialect: 'plain' }],
@@ -12,7 +10,6 @@ export class ProviderSettings {
   readonly #control: Control;
   /** The last body that was sent to each control path. */
   readonly #current = new Map(DEFAULTS);
-  /** The copy of `#current` that {@link save} made. */
   #saved = DEFAULTS;
   /** True if a provider's behaviour, such as failing or hanging, was set since the last save or restore. */
   #behaviourChanged = false;
@@ -33,13 +30,12 @@ export class ProviderSettings {
     for (const path of this.#current.keys()) if (!DEFAULTS.has(path)) this.#current.delete(path);
   }
 
-  /** Makes the present state the one that {@link restore} returns to. */
   save(): void {
     this.#saved = new Map(this.#current);
     this.#behaviourChanged = false;
   }
 
-  /** Restores the saved state. @returns whether a provider's behaviour was set since the last save or restore */
+  /** @returns whether a provider's behaviour was set since the last save or restore */
   async restore(): Promise<boolean> {
     const behaviourChanged = this.#behaviourChanged;
     await this.revertBehaviours();

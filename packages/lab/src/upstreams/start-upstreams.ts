@@ -45,7 +45,6 @@ export interface Upstreams {
   heal(): Promise<void>;
 }
 
-/** The lab's internal view of the providers, which can also save and restore their settings. */
 export interface StartedUpstreams extends Upstreams {
   readonly settings: ProviderSettings;
 }
@@ -53,10 +52,6 @@ export interface StartedUpstreams extends Upstreams {
 const READY_TIMEOUT_MS = 30_000;
 const CONTROL_TIMEOUT_MS = 10_000;
 
-/**
- * Starts the process of the providers and waits until all their ports are open.
- * @param watchdog owns the lab's temporary folder, and stops the lab's processes at the end
- */
 export async function startUpstreams(watchdog: LabWatchdog, names: readonly string[]): Promise<StartedUpstreams> {
   const portsFile = join(watchdog.dir, 'upstreams.json');
   const child = await startChild({

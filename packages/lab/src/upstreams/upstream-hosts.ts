@@ -6,10 +6,8 @@ import type { Upstreams } from './start-upstreams.js';
 /** One fake provider serves the whole staging environment, so that faults of the production providers do not affect staging. */
 const STAGING_UPSTREAM = 'staging';
 
-/** Returns the private providers of the lab's users. An identity holds its user's private provider in `own`. */
 const userProvidersOf = ({ identities }: LabSpec) => identities.map(({ own }) => own).filter((provider) => provider !== undefined);
 
-/** Returns the name of every fake provider that the lab runs. */
 export function upstreamNames(spec: LabSpec): readonly string[] {
   const userProviderIds = userProvidersOf(spec).map(({ id }) => id);
   return [...new Set([...spec.providers.map(({ id }) => id), ...userProviderIds, STAGING_UPSTREAM])];

@@ -13,8 +13,7 @@ export function drawVariationValues({ ranges = {} }: Variation, seed?: number): 
 }
 
 /**
- * Applies a variation (a legitimate difference of a healthy cluster) to a running lab.
- * It proves that the variation was absent before, that it is active now, and that every route still works.
+ * Proves that the variation was absent before, that it is active now, and that every route still works.
  * @returns a function that reverts the variation
  * @throws LabNotStarted if a proof fails, which leaves the lab unusable
  */

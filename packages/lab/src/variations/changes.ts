@@ -4,9 +4,8 @@ import type { AisbfJson, NodeSetup } from '../files/node-files.js';
 import type { LabNode } from '../lab-parts.js';
 import type { VariationContext } from './variation.js';
 
-// A variation (a healthy cluster setup) changes a running lab with these helpers. Each change is undone when the variation is reverted.
+// Each change is undone when the variation is reverted.
 
-/** Edits the cluster file. The lab stores each edit under an id, so that the edit can be dropped later. */
 export function editClusterFile({ lab, onRevert }: VariationContext, edit: (document: ClusterDocument) => ClusterDocument): void {
   const editId = randomUUID();
   lab.internals.cluster.put(editId, edit);
@@ -15,7 +14,6 @@ export function editClusterFile({ lab, onRevert }: VariationContext, edit: (docu
 
 type DeclaredNode = ClusterDocument['nodes'][number];
 
-/** Sets fields in each node's entry of the cluster file. */
 export function declareNodes(context: VariationContext, fieldsOf: (node: LabNode) => Partial<DeclaredNode>): void {
   const fieldsByNodeName = new Map(context.lab.nodes.map((node) => [node.spec.name, fieldsOf(node)]));
   editClusterFile(context, (document) => ({
@@ -24,15 +22,13 @@ export function declareNodes(context: VariationContext, fieldsOf: (node: LabNode
   }));
 }
 
-/** Sets fields in the `redis` section of the cluster file. */
 export const declareRedis = (context: VariationContext, fields: Partial<ClusterDocument['redis']>): void =>
   editClusterFile(context, (document) => ({ ...document, redis: { ...document.redis, ...fields } }));
 
-/** Makes the checker detect the nodes' API (the "contract") and release itself, instead of reading them from the cluster file. */
+/** Makes the checker detect the nodes' API and release itself, instead of reading them from the cluster file. */
 export const declareNoContract = (context: VariationContext): void =>
   editClusterFile(context, ({ release: _, ...document }) => ({ ...document, contract: 'auto' }));
 
-/** Restarts the production nodes with an edited configuration. */
 export async function configureNodes(
   { lab, onRevert }: VariationContext,
   edit: (setup: NodeSetup, index: number) => NodeSetup,
@@ -47,7 +43,6 @@ export async function configureNodes(
   await restart();
 }
 
-/** Restarts the production nodes with these settings of the response cache. */
 export const configureResponseCache = (context: VariationContext, settings: Partial<AisbfJson['response_cache']>): Promise<void> =>
   configureNodes(context, (setup) => ({
     ...setup,

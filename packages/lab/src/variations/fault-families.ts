@@ -1,5 +1,4 @@
-// A variation is a setup of a healthy cluster. Some faults are invisible in a variation, or cannot be injected into it. Each list here
-// groups faults that several variations leave out for the same reason.
+// Each list here groups faults that several variations leave out for the same reason.
 
 /** These faults are switches of the lab's own balancer, so they cannot be injected when a real balancer replaces it. */
 export const LAB_BALANCER_FAULTS = [

@@ -10,7 +10,6 @@ import { programPath } from './programs.js';
 import { findVariation } from './registry.js';
 import type { StoreChoice, Variation } from './variation.js';
 
-/** The options and store servers to start a lab with, and the function that applies the variation once the lab is running. */
 export interface PlannedVariation {
   readonly options: LabOptions;
   readonly plan: Pick<LabPlan, 'mysql' | 'redis'>;
@@ -20,7 +19,6 @@ export interface PlannedVariation {
 /** Variations are written for a lab of at least this size, which is also the default. */
 const MIN_NODES = 3;
 
-/** Returns why the variation cannot be combined with these options, or undefined if it can. */
 function findConflict({ fakeOnly, excludes = [] }: Variation, options: LabOptions): string | undefined {
   if (options.engine === 'docker' || options.containers !== undefined) return 'it does not work in containers. Please use --engine native';
   if (fakeOnly && options.nodeKind === 'real') return 'it works only on fake nodes. Please use --node-kind fake';
@@ -32,11 +30,10 @@ function findConflict({ fakeOnly, excludes = [] }: Variation, options: LabOption
   return excludedFault && `it replaces the component that ${excludedFault.id} uses. Please choose another fault`;
 }
 
-/** Resolves the variation's choice of a MySQL or Redis server to a path. Without a program, the lab uses its default server. */
+/** Without a program, the lab uses its default server. */
 const toStoreServer = ({ program, args = [] }: StoreChoice = {}): StoreServer => ({ program: program && programPath(program), args });
 
 /**
- * Validates a requested variation (a legitimate difference of a healthy cluster) and plans the lab for it, before anything starts.
  * @throws LabUsageError if the variation is unknown or conflicts with the options
  * @throws LabNotStarted if a program that it needs is not installed
  */
@@ -47,7 +44,6 @@ export function planVariation(request: NonNullable<LabOptions['variation']>, opt
   if (conflict !== undefined) throw new LabUsageError(`Failed to apply ${id}: ${conflict}.`);
   // `programPath` throws if the program is missing.
   for (const program of variation.needs ?? []) programPath(program);
-  // `ownLab` holds the options that the variation needs when the lab starts.
   const { mysql, redis, ...requiredOptions } = variation.ownLab ?? {};
   return {
     options: { ...options, ...requiredOptions, engine: 'native' },

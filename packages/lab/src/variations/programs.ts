@@ -4,7 +4,6 @@ import { LabNotStarted } from '../errors.js';
 import { cacheFolder } from '../real/cache-folder.js';
 import { findBinary } from '../stores/find-binary.js';
 
-/** A third-party program, such as a balancer or a database server, that the lab needs for a variation (a healthy cluster setup). */
 interface Program {
   /** The path at which `scripts/setup-variations.mjs` unpacks it, relative to `programs` in the cache folder. */
   readonly unpacked?: string;
@@ -41,14 +40,12 @@ const PROGRAMS = {
 
 export type ProgramName = keyof typeof PROGRAMS;
 
-/** Returns the program's path, preferring the unpacked copy, or undefined if it is missing. */
 export function findProgram(name: ProgramName): string | undefined {
   const { unpacked, installed }: Program = PROGRAMS[name];
   const cached = unpacked === undefined ? [] : [join(cacheFolder(), 'programs', unpacked)];
   return cached.find(existsSync) ?? installed?.();
 }
 
-/** Like `findProgram`, but throws a LabNotStarted that says what to install. */
 export function programPath(name: ProgramName): string {
   const path = findProgram(name);
   if (path !== undefined) return path;

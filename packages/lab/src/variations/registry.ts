@@ -18,7 +18,7 @@ import { traffic } from './catalogue/traffic.js';
 import { workers } from './catalogue/workers.js';
 import type { Variation, VariationGroup } from './variation.js';
 
-/** All variations (legitimate differences of a healthy cluster), in the order of docs/variations.md. */
+/** All variations, in the order of docs/variations.md. */
 export const variationGroups: readonly VariationGroup[] = [
   balancers,
   documentedExamples,
@@ -40,7 +40,6 @@ export const variationGroups: readonly VariationGroup[] = [
 
 export const allVariations: readonly Variation[] = variationGroups.flatMap(({ variations }) => variations);
 
-/** @throws LabUsageError for an unknown id. The message lists the valid ones. */
 export function findVariation(id: string): Variation {
   const found = allVariations.find((variation) => variation.id === id);
   if (found !== undefined) return found;

@@ -3,10 +3,6 @@ import type { Lab, Proof } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
 import type { ProgramName } from './programs.js';
 
-// A variation is a legitimate setup of a healthy cluster, such as another balancer. It is the counterpart of a fault: the lab applies it to
-// test that the checker's diagnosis raises no false alarm.
-
-/** The context that a variation's hooks receive. */
 export interface VariationContext {
   readonly lab: Lab;
   /** Returns the whole number that was chosen from one of the variation's `ranges`. */
@@ -36,7 +32,9 @@ export interface OwnLab extends Pick<LabOptions, 'nodes' | 'release' | 'repair'>
   readonly redis?: StoreChoice;
 }
 
-/** One setup of a healthy cluster, and what the diagnosis may report for it. */
+/**
+ * A legitimate setup of a healthy cluster, such as another balancer. The lab applies it to test that the diagnosis raises no false alarm.
+ */
 export interface Variation {
   readonly id: string;
   /** Describes the cluster in one sentence. */
@@ -68,7 +66,6 @@ export interface Variation {
   readonly proof: VariationProof;
 }
 
-/** Variations on one topic, such as real balancers. */
 export interface VariationGroup {
   readonly title: string;
   readonly variations: readonly Variation[];

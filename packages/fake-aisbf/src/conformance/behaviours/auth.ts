@@ -1,13 +1,12 @@
 import { type Behaviour, behaviour, type CallerKind, type Request } from '../behaviour.js';
 
-/** Defines a behaviour: a request whose response is compared with those of AISBF releases. `section` refers to `docs/internals/aisbf`. */
+/** `section` refers to `docs/internals/aisbf`. */
 const define = (id: string, title: string, section: string, request: Request): Behaviour =>
   behaviour({ id, title, citation: section, request });
 
-/** `as` selects the token: none (`nobody`), an unknown one (`stranger`), a `global` one, or that of a `user`. */
 const requestAs = (as: CallerKind, path: string): Request => ({ as, path });
 
-/** These behaviours cover which tokens a node accepts, and the errors that it returns for the others (docs/internals/aisbf 1.2, 1.3, 2). */
+/** See docs/internals/aisbf 1.2, 1.3 and 2. */
 export const auth: readonly Behaviour[] = [
   define('health-nobody', 'GET /health without a token', '1.3', requestAs('nobody', '/health')),
   define('health-stranger', 'GET /health with an unknown token', '1.3', requestAs('stranger', '/health')),

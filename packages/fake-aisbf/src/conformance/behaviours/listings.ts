@@ -1,20 +1,16 @@
 import { z } from 'zod';
 import { type Behaviour, behaviour, type CallerKind, type Reply, statusAndBody } from '../behaviour.js';
 
-// A behaviour is a conformance test: a request, and a `show` function that reduces the response to a text. That text is compared with the
-// one recorded from an AISBF release.
-
 const MAX_QUOTED_CHARACTERS = 200;
 
 const objectSchema = z.record(z.string(), z.unknown());
 const modelListSchema = z.object({ data: z.array(z.looseObject({ type: z.string(), source: z.string().optional() })) });
 
-/** These keys are ignored, because the entry of a rotation or an autoselect (AISBF's routes) has them only if a size is configured. */
+/** The entry of a rotation or an autoselect has these keys only if a size is configured, so they are ignored. */
 const CONTEXT_SIZE_KEYS: readonly string[] = ['context_length', 'context_window'];
 
 const formatKeys = (value: object): string => `{${Object.keys(value).sort().join(', ')}}`;
 
-/** Returns the status and a summary of the body. If the body does not match the schema, its beginning is quoted instead. */
 function summarise<T>(
   { status, json, text }: Reply,
   schema: z.ZodType<T>,
@@ -55,7 +51,6 @@ const firstValueKeys =
       return `${prefix}ID ${formatKeys(first.data)}`;
     });
 
-/** Defines a GET request. `citation` names sections of `docs/internals/aisbf`, and `as` selects the token (`nobody` sends none). */
 const define = (
   id: string,
   title: string,

@@ -5,10 +5,6 @@ const withoutAvailableNames = (reply: Reply): string => statusAndBody(reply).rep
 
 const chat = (model: string): string => JSON.stringify({ model, messages: [{ role: 'user', content: 'aisbf-check' }] });
 
-/**
- * Defines a behaviour: a request whose response is compared with those recorded from AISBF releases.
- * @param as selects the token: none (`nobody`), an unknown one (`stranger`), a `global` one, or that of a `user`
- */
 function refused(id: string, title: string, body: string, path = '/api/v1/chat/completions', as: CallerKind = 'global'): Behaviour {
   return behaviour(
     { id: `chat-${id}`, title: `a chat: ${title}`, citation: '1.5, 1.6', request: { as, path, body } },

@@ -10,9 +10,6 @@ import { rotationChat } from './rotation.js';
 import { type AutoselectOwner, selectRotation } from './selection.js';
 import { recordResponseUsage } from './usage.js';
 
-// An autoselect is a route on which a model chooses one of several rotations (lists of providers with failover) for each chat.
-// A result of the kind `dict` is a completion that AISBF built itself, and one of the kind `object` comes from a provider's SDK.
-
 /** Only the cache key of a chat with one named provider contains an endpoint. */
 const NO_ENDPOINT = '';
 
@@ -33,7 +30,6 @@ function contentOf(result: ChatResult): string {
   return stringOrEmpty(jsonProperty(message, 'content'));
 }
 
-/** Returns whether the chosen rotation succeeded, so that no other needs to be tried. */
 const hasSucceeded = (result: ChatResult): boolean => !isRouteFailure(result) && (result.kind === 'stream' || contentOf(result) !== '');
 
 /** The status is sent before the provider is called, so no other choice is tried if the provider fails. */
@@ -88,10 +84,7 @@ async function tryChoices(chat: AutoselectChat): Promise<Outcome> {
   }
 }
 
-/**
- * Handles a chat for an autoselect.
- * The autoselect and the chosen rotation write the same cache entry, because both use the autoselect's id as the model.
- */
+/** The autoselect and the chosen rotation write the same cache entry, because both use the autoselect's id as the model. */
 export async function autoselectChat(chat: AutoselectChat): Promise<ChatResult> {
   const { node, request, caller } = chat;
   const startedAt = performance.now();
@@ -101,7 +94,6 @@ export async function autoselectChat(chat: AutoselectChat): Promise<ChatResult> 
   if (result.kind !== 'dict' && result.kind !== 'object') return result;
   await writeCached(node, request, NO_ENDPOINT, result.body);
   if (result.kind === 'dict') {
-    // The kind `selector` marks the usage row of a route, as opposed to the row of a provider call.
     const execution = { caller, providerId: 'autoselect', model: choice, messages: request.messages, startedAt };
     await recordResponseUsage(node, { ...execution, autoselectId: chat.autoselectId, kind: 'selector' }, result);
   }

@@ -3,10 +3,10 @@ import type { JsonObject } from '../json.js';
 import type { FakeNode } from '../node.js';
 import type { ChatRequest } from './chat-types.js';
 
-/** Returns the cache key of a request. @param endpoint the endpoint of the provider that the chat names, or '' if it names a route */
+/** @param endpoint the endpoint of the provider that the chat names, or '' if it names a route */
 export const keyOf = (request: ChatRequest, endpoint: string): string => cacheKey({ ...request, endpoint, model: request.model ?? '' });
 
-/** Returns the cached response to a chat. A cache failure counts as a miss, and streams are never cached. */
+/** A cache failure counts as a miss, and streams are never cached. */
 export async function readCached(node: FakeNode, request: ChatRequest, endpoint: string): Promise<JsonObject | undefined> {
   if (request.stream) return undefined;
   try {

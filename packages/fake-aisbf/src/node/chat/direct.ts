@@ -23,7 +23,6 @@ export interface DirectChat {
   readonly caller: Caller | null;
 }
 
-/** Returns the error text for a disabled provider. Releases with the known bug `unavailable-says-nothing` do not give the reason. */
 function disabledProviderMessage(node: FakeNode, id: string, reason: DisabledReason): string {
   if (node.quirks.has('unavailable-says-nothing')) return 'Provider temporarily unavailable';
   if (reason.kind === 'manual') return `Provider '${id}' is manually disabled from the dashboard (re-enable it there)`;
@@ -45,23 +44,18 @@ export const withPromptSize = (body: JsonObject, request: ChatRequest): JsonObje
   usage: { ...(typeof body['usage'] === 'object' ? body['usage'] : {}), effective_context: estimateTokens(request.messages) },
 });
 
-/** Removes the prefix from a model that is written as `provider/model`. */
 function withoutPrefix(request: ChatRequest, providerId: string): ChatRequest {
   const { model } = request;
   return model?.startsWith(`${providerId}/`) ? { ...request, model: model.slice(providerId.length + 1) } : request;
 }
 
-/**
- * Handles a chat with one named provider, using the response cache if possible.
- * @throws HttpError 503 during a cooldown, or 500 (or 429) with the provider's message; a plain error if the provider cannot be built
- */
+/** @throws HttpError 503 during a cooldown, or 500 (or 429) with the provider's message; a plain error if the provider cannot be built */
 export async function directChat(chat: DirectChat): Promise<ChatResponse> {
   const { node, providerId, caller, request } = chat;
   const startedAt = performance.now();
   const endpoint = endpointOf(chat.cachedConfig);
   const requestForCache = withoutPrefix(request, providerId);
   const cached = await readCached(node, requestForCache, endpoint);
-  // The kind `dict` marks a completion that AISBF built itself, as opposed to one from a provider's SDK.
   if (cached) return { kind: 'dict', body: cached };
   const provider = await requireEnabledProvider(chat);
   const usageDetails = caller && { caller, providerId, model: request.model ?? 'unknown', messages: request.messages, startedAt };
@@ -71,7 +65,6 @@ export async function directChat(chat: DirectChat): Promise<ChatResponse> {
     await writeCached(node, requestForCache, endpoint, result.body);
     await provider.state.recordSuccess();
     if (usageDetails) await recordResponseUsage(node, usageDetails, result);
-    // `executed` tells the caller that the response came from the provider, not from the cache.
     return { ...result, executed: true };
   } catch (cause) {
     const shouldForward429 = !node.quirks.has('upstream-429-is-500') && cause instanceof UpstreamError && cause.status === 429;

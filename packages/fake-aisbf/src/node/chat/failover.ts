@@ -3,9 +3,6 @@ import { isList, isObject, type Json, type JsonObject, jsonProperty, stringOrEmp
 import { pythonJsonDumps } from '../python.js';
 import { unixNow } from './chat-types.js';
 
-// A rotation is a list of providers with failover. This file builds the notices that a client gets when a failover happened.
-
-/** A provider and one of its models. */
 export interface Served {
   readonly provider: string;
   readonly model: string;
@@ -17,7 +14,6 @@ export interface FailoverNotice {
   readonly banner: string;
 }
 
-/** Returns the notice, or undefined if the preferred provider and model were used. */
 export function failoverNotice(rotation: string, preferred: Served, used: Served): FailoverNotice | undefined {
   if (preferred.provider === used.provider && preferred.model === used.model) return undefined;
   return {
@@ -37,17 +33,14 @@ function withBanner(choice: Json | undefined, banner: string): Json {
   return { ...choice, message: { ...message, content: banner + stringOrEmpty(message['content']) } };
 }
 
-/** Adds the notice to a completion, both as a banner before the text and as the field `aisbf_failover`. */
 export function withFailoverNotice(body: JsonObject, notice: FailoverNotice): JsonObject {
   const choices = body['choices'];
   const [first, ...rest] = isList(choices) ? choices : [];
   return { ...body, choices: first === undefined ? [] : [withBanner(first, notice.banner), ...rest], aisbf_failover: notice.metadata };
 }
 
-/** Removes all characters that are not printable ASCII. */
 const headerText = (value: unknown): string => stringOrEmpty(value).replace(/[^\u0020-\u007e]/g, '');
 
-/** Returns the response headers for the given `aisbf_failover` field. There are none without a failover. */
 export function failoverHeaders(metadata: Json | undefined): Readonly<Record<string, string>> {
   if (jsonProperty(metadata, 'switched') !== true) return {};
   const used = jsonProperty(metadata, 'used');
@@ -61,7 +54,6 @@ export function failoverHeaders(metadata: Json | undefined): Readonly<Record<str
   };
 }
 
-/** Returns the chunk that announces a failover at the start of a stream. */
 export function noticeChunk(notice: FailoverNotice, used: Served): string {
   const fingerprint = createHash('md5').update(`${used.provider}:aisbf:fingerprint`).digest('hex').slice(0, 24);
   const chunk = {

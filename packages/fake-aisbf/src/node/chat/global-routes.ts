@@ -7,9 +7,6 @@ import { directChat, directStream } from './direct.js';
 import { rotationChat } from './rotation.js';
 import type { AutoselectOwner } from './selection.js';
 
-// These handlers serve chats for the routes in the node's configuration files. Global tokens and users with the admin role may use them.
-// A route is a provider, a rotation (a list of providers with failover) or an autoselect (a model chooses the rotation).
-
 export interface RouteCall {
   readonly node: FakeNode;
   readonly request: ChatRequest;
@@ -32,7 +29,6 @@ function globalOwner(node: FakeNode, caller: Caller): AutoselectOwner {
   return owner;
 }
 
-/** Formats the keys as a Python list, as the error messages of real AISBF do. */
 export const keysAsPythonList = (map: ReadonlyMap<string, unknown>): string => pythonRepr([...map.keys()]);
 
 /** Handles a chat for the global rotation `id`, which has no `rotation/` prefix. */
@@ -68,7 +64,6 @@ const BAD_FORMAT_MESSAGE = "Model must be in format 'provider/model', 'rotation/
 export function globalChat(call: RouteCall): Promise<ChatResult> {
   const parts = splitModel(call.node, call.request.model ?? '');
   if (parts === undefined) throw new HttpError(400, BAD_FORMAT_MESSAGE);
-  // The prefix is the kind of route, or the id of a provider.
   const [prefix, name] = parts;
   if (prefix === 'autoselect' || prefix === 'autoselections') return globalAutoselectChat(call, name);
   if (prefix === 'rotation' || prefix === 'rotations') return globalRotationChat(call, name);

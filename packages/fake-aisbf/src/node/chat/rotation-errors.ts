@@ -4,8 +4,7 @@ import type { FakeNode } from '../node.js';
 import { pythonJsonDumps, pythonRepr } from '../python.js';
 import { type ChatResult, unixNow } from './chat-types.js';
 
-// A rotation is a list of providers with failover. When all of them fail, real AISBF returns a completion whose text describes the
-// failure. This file builds that completion. `pythonJsonDumps` and `pythonRepr` format values as Python does.
+// When all providers of a rotation fail, real AISBF returns a completion whose text describes the failure.
 
 interface FailedChat {
   readonly node: FakeNode;
@@ -55,11 +54,9 @@ function errorCompletion(failure: FailedChat, headline: string, details: readonl
     ...extraFields,
     error_details: details,
   };
-  // The kind `dict` marks a completion that AISBF built itself.
   return httpStatus === 200 ? { kind: 'dict', body } : { kind: 'failed', status: httpStatus, body };
 }
 
-/** Returns the response for a rotation whose providers were all disabled, so that none was called. */
 export function noProviderAvailableResponse(failure: FailedChat, skipped: readonly string[]): ChatResult {
   const { node, rotationId, rotation } = failure;
   const details = [
@@ -74,7 +71,6 @@ export function noProviderAvailableResponse(failure: FailedChat, skipped: readon
 
 export const maxAttempts = 5;
 
-/** Returns the response for a rotation in which every attempt failed. */
 export function allAttemptsFailedResponse(failure: FailedChat, tried: readonly string[], lastError: string | null): ChatResult {
   const { node, rotationId, rotation } = failure;
   const headline = `All providers in rotation '${rotationId}' failed after ${maxAttempts} attempts.`;

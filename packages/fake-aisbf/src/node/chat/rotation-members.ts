@@ -5,7 +5,7 @@ import { isDisabledInSharedCache } from '../provider-state.js';
 import type { ChatRequest, ChatResult } from './chat-types.js';
 import { canEnter, type NestedRoute, nestedRouteKind } from './delegation.js';
 
-/** A model that a rotation (a list of providers with failover) can send a chat to. */
+/** A model that a rotation can send a chat to. */
 export interface Candidate {
   readonly provider: string;
   readonly model: string;
@@ -47,7 +47,7 @@ export async function availableMembers(
     }
     // If a provider cannot be built, this throws, and the whole rotation returns a plain-text 500, as on real AISBF.
     const provider = await buildProvider(node, id, owner.ownerId);
-    // A member is one provider's entry in the rotation. If it lists no models, all models of the provider are used.
+    // A member that lists no models uses all models of its provider.
     const providerModels = (config.models ?? []).map((model) => ({ name: model.name, weight: member.weight ?? 1 }));
     const models: readonly { readonly name: string; readonly weight?: number | undefined }[] = member.models?.length
       ? member.models

@@ -13,12 +13,8 @@ import { allAttemptsFailedResponse, maxAttempts, noProviderAvailableResponse } f
 import { availableMembers, type Candidate, orderByPriority, type RotationOwner } from './rotation-members.js';
 import { recordEstimatedUsage, recordResponseUsage } from './usage.js';
 
-// A rotation is a list of providers with failover. This file handles its chats as real AISBF does.
-// A completion of the kind `dict` was built by AISBF itself, and one of the kind `object` comes from a provider's SDK.
-
 /** Only the cache key of a chat with one named provider contains an endpoint. */
 const NO_ENDPOINT = '';
-/** The error type in the usage row of a successful chat. */
 const NO_ERROR = null;
 
 export interface RotationChat {
@@ -34,7 +30,6 @@ interface Attempt {
   readonly chat: RotationChat;
   readonly candidate: Candidate;
   readonly provider: ProviderHandler;
-  /** Tells the client that the preferred provider was not used. */
   readonly notice: FailoverNotice | undefined;
   readonly startedAt: number;
 }
@@ -137,10 +132,7 @@ async function tryCandidates(chat: RotationChat, startedAt: number): Promise<Cha
   );
 }
 
-/**
- * Handles a chat for a rotation. On a cache miss, it tries the providers by weight, for up to `maxAttempts` attempts.
- * @throws a plain error if one of the providers cannot be built
- */
+/** @throws a plain error if one of the providers cannot be built */
 export async function rotationChat(chat: RotationChat): Promise<ChatResult> {
   const startedAt = performance.now();
   const cached = await readCached(chat.node, chat.request, NO_ENDPOINT);

@@ -10,10 +10,6 @@ import { directChat } from './direct.js';
 import { rotationChat } from './rotation.js';
 import type { RotationOwner } from './rotation-members.js';
 
-// An autoselect is a route that chooses one of several rotations (lists of providers with failover) for each chat. It asks an AI model,
-// the selection model, to make that choice. This file builds the prompt, sends it, and reads the choice from the reply.
-
-/** The owner of an autoselect, and the rotations that the autoselect can choose from. */
 export interface AutoselectOwner extends RotationOwner {
   readonly rotations: ReadonlyMap<string, RotationConfig>;
 }

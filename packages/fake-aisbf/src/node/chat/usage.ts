@@ -3,12 +3,9 @@ import { type Json, jsonProperty, numberOrZero } from '../json.js';
 import type { FakeNode } from '../node.js';
 import { type Caller, type ChatResponse, estimateTokens } from './chat-types.js';
 
-// Stores the token usage of chats in the fake node's database.
-
 /** The assumed length of a completion if the provider reports no token count. */
 const ESTIMATED_COMPLETION_TOKENS = 50;
 
-/** The details of one chat that go into its usage row. */
 interface Execution {
   readonly caller: Caller;
   readonly providerId: string;
@@ -39,7 +36,7 @@ function toUsageRow(
   };
 }
 
-/** Stores a usage row. A database failure is only logged, so that the client still gets its response. */
+/** A database failure is only logged, so that the client still gets its response. */
 async function storeRow(node: FakeNode, usage: UsageRow): Promise<void> {
   try {
     await node.database.recordUsage(usage);
@@ -48,7 +45,6 @@ async function storeRow(node: FakeNode, usage: UsageRow): Promise<void> {
   }
 }
 
-/** Stores the token usage of a completed chat, using the provider's count if there is one. */
 export function recordResponseUsage(node: FakeNode, execution: Execution, result: ChatResponse): Promise<void> {
   const usage = result.body['usage'];
   const prompt = numberOrZero(jsonProperty(usage, 'prompt_tokens'));
@@ -59,7 +55,6 @@ export function recordResponseUsage(node: FakeNode, execution: Execution, result
   return storeRow(node, toUsageRow(execution, { tokens, promptTokens: prompt || null, completionTokens: completion || null }, errorType));
 }
 
-/** Stores the usage of a stream or a failed chat, estimated from the prompt alone. */
 export function recordEstimatedUsage(node: FakeNode, execution: Execution, errorType: string | null): Promise<void> {
   const tokens = estimateTokens(execution.messages);
   return storeRow(node, toUsageRow(execution, { tokens, promptTokens: tokens, completionTokens: 0 }, errorType));

@@ -8,10 +8,6 @@ import { directChat, directStream } from './direct.js';
 import { globalAutoselectChat, globalProviderChat, globalRotationChat, keysAsPythonList, type RouteCall } from './global-routes.js';
 import { rotationChat } from './rotation.js';
 
-// These handlers serve chats below `/api/u/{username}`: the user's routes from the database and, for admins, the global routes.
-// A route is a provider, a rotation (a list of providers with failover) or an autoselect (a model chooses the rotation).
-// `node.quirks` holds the known bugs of real AISBF that the fake imitates, with their Python error messages.
-
 /** Only the cache key of a chat with one named provider contains an endpoint. */
 const NO_ENDPOINT = '';
 

@@ -8,8 +8,6 @@ import type { UpstreamResponse } from '../upstream-client.js';
 import { UpstreamError } from '../upstream-error.js';
 import type { ProviderCallContext } from './call-context.js';
 
-// This file imitates how a real AISBF node calls an Ollama provider, including the error messages of its Python code.
-
 const CHAT_TIMEOUT_MS = 300_000;
 const DEFAULT_COOLDOWN_SECONDS = 60;
 const MAX_COOLDOWN_SECONDS = 86_400;
@@ -33,7 +31,6 @@ async function checkConnection({ node, id, config }: ProviderCallContext): Promi
   }
 }
 
-/** Joins the messages into one prompt. Content that is not a string is written as Python's `repr` would write it. */
 const promptOf = (request: ChatRequest): string =>
   request.messages
     .map((message) => {
@@ -49,13 +46,11 @@ function statusError(status: number, url: string): UpstreamError {
   return new UpstreamError(`${kind} '${status} ${STATUS_CODES[status] ?? ''}' for url '${url}'\n${help}`, status);
 }
 
-/** Returns how long the provider is disabled after a 429: the Retry-After header, or the default without one. */
 function cooldownSeconds(response: Pick<UpstreamResponse, 'header'>): number {
   const seconds = Number(response.header('retry-after'));
   return Number.isFinite(seconds) && seconds > 0 ? Math.min(seconds, MAX_COOLDOWN_SECONDS) : DEFAULT_COOLDOWN_SECONDS;
 }
 
-/** Parses the body as one JSON object, or else returns the last line that is a JSON object. */
 function parseGenerateResponse(text: string): JsonObject {
   const whole = parseObject(text);
   if (whole) return whole;
@@ -64,7 +59,6 @@ function parseGenerateResponse(text: string): JsonObject {
   return last;
 }
 
-/** Builds the request to Ollama's `/api/generate`. */
 function buildGenerateCall(context: ProviderCallContext, request: ChatRequest, { stream }: { readonly stream: boolean }) {
   const { config } = context;
   const options = {
@@ -81,7 +75,7 @@ function buildGenerateCall(context: ProviderCallContext, request: ChatRequest, {
   } as const;
 }
 
-/** Runs `work` and records any error as a failure of the provider. A call to a disabled provider counts as a failure too. */
+/** A call to a disabled provider counts as a failure too. */
 async function countingFailures<T>(context: ProviderCallContext, work: () => Promise<T>): Promise<T> {
   try {
     if (context.state.disabledReason()) throw new UpstreamError('Provider rate limited');
@@ -92,7 +86,6 @@ async function countingFailures<T>(context: ProviderCallContext, work: () => Pro
   }
 }
 
-/** Sends a chat to an Ollama provider and converts the result to an OpenAI completion, as real AISBF does. */
 export function ollamaChat(context: ProviderCallContext, request: ChatRequest): Promise<ChatResponse> {
   return countingFailures(context, async () => {
     await checkConnection(context);
@@ -112,12 +105,11 @@ export function ollamaChat(context: ProviderCallContext, request: ChatRequest): 
       choices: [{ index: 0, message: { role: 'assistant', content: generated['response'] ?? '' }, finish_reason: 'stop' }],
       usage: { prompt_tokens: promptTokens, completion_tokens: completionTokens, total_tokens: promptTokens + completionTokens },
     };
-    // `dict` marks a response that a real node holds as a Python dictionary, not as an SDK object.
     return { kind: 'dict', body };
   });
 }
 
-/** Streams a chat from an Ollama provider. With the known bug `ollama-streams-harm`, a Python error ends it before the prompt is sent. */
+/** With `ollama-streams-harm`, a Python error ends the stream before the prompt is sent. */
 export async function* ollamaStream(context: ProviderCallContext, request: ChatRequest): AsyncGenerator<string> {
   const call = await countingFailures(context, async () => {
     await checkConnection(context);

@@ -32,7 +32,6 @@ function serialiseChoice(value: Json): Json {
     : value;
 }
 
-/** Returns the completion as the SDK serialises it. */
 export function serialiseLikeSdk(completion: JsonObject): JsonObject {
   const { choices } = completion;
   return withNullDefaults(completionFields, {

@@ -7,7 +7,7 @@ import { UpstreamError } from '../upstream-error.js';
 import type { ProviderCallContext } from './call-context.js';
 import { serialiseLikeSdk } from './sdk-dump.js';
 
-// This file imitates how a real AISBF node calls providers through the OpenAI SDK. That applies to the provider types kilo, openai and coderai.
+// Real AISBF calls the provider types kilo, openai and coderai through the OpenAI SDK.
 
 const CHAT_TIMEOUT_MS = 600_000;
 const MAX_RETRIES = 2;
@@ -42,7 +42,6 @@ function tryParseJson(text: string): Json | undefined {
   }
 }
 
-/** Returns the message from a provider's error body, or '' if it has none. */
 function errorMessage(text: string): string {
   const body = tryParseJson(text);
   return stringOrEmpty(jsonProperty(jsonProperty(body, 'error') ?? body, 'message'));
@@ -73,7 +72,6 @@ async function sendWithRetries(context: ProviderCallContext, call: UpstreamCall)
   }
 }
 
-/** Runs `work` unless the provider is disabled, and records any error of `work` as a failure of the provider. */
 async function countingFailures<T>(context: ProviderCallContext, work: () => Promise<T>): Promise<T> {
   if (context.state.disabledReason()) throw new UpstreamError('Provider rate limited');
   try {
@@ -84,11 +82,9 @@ async function countingFailures<T>(context: ProviderCallContext, work: () => Pro
   }
 }
 
-/** Sends a chat and returns the provider's completion. Fields that the SDK knows and the provider omitted are null. */
 export function sdkChat(context: ProviderCallContext, request: ChatRequest): Promise<ChatResponse> {
   const send = (): Promise<UpstreamResponse> => sendWithRetries(context, buildChatCall(context, request, { stream: false }));
   return countingFailures(context, async () => {
-    // With this known bug (quirk), the whole node waits for the provider: the gate holds back all other requests.
     const response = await (context.node.quirks.has('upstream-blocks-node') ? context.node.gate.hold(send) : send());
     if (response.status >= 400) {
       const message = errorMessage(response.text);
@@ -97,12 +93,10 @@ export function sdkChat(context: ProviderCallContext, request: ChatRequest): Pro
     const completion = tryParseJson(response.text);
     if (!isObject(completion)) throw new UpstreamError(jsonErrorText(response.text));
     await context.state.recordSuccess();
-    // The kind `object` marks a completion that comes from the SDK, as opposed to one that AISBF built itself.
     return { kind: 'object', body: serialiseLikeSdk(completion) };
   });
 }
 
-/** Returns the message that a real node extracts from the body of a rejected stream request. */
 function streamErrorMessage(text: string): string {
   const body = tryParseJson(text);
   if (body === undefined) return text;

@@ -1,9 +1,6 @@
 import type { Topic } from '../recording.js';
 import { chat, get, requestWithMethod } from '../rows.js';
 
-// A topic is a list of requests whose responses are recorded from a real node. These topics cover authentication.
-// Each request gives an id, a path or model, and the name of the token to send. The default is the global token.
-
 const userChatPath = '/api/u/alice/chat/completions';
 /** `none` is not a valid configuration type, so the node checks the token and then returns 400 without reading any configuration. */
 const tokenCheckPath = '/api/u/alice/none/models';

@@ -1,10 +1,9 @@
 import type { Topic } from '../recording.js';
 import { chat, post, postText } from '../rows.js';
 
-// A topic is a list of requests whose responses are recorded from a real node. Each chat row gives an id and a model, as `provider/model`.
 // The names come from the configuration of the recorded cluster: `ol1` to `ol3` are Ollama providers, `kiA` and `kiB` are providers of
-// AISBF's type `kilo`, and `rr` is a round-robin rotation. A model such as `fail400` makes the provider return that status.
-// A chat's text defaults to its id, so a row that passes an earlier id as `content` repeats that chat to test the response cache.
+// AISBF's type `kilo`, and `rr` is a round-robin rotation. A model such as `fail400` makes the provider return that status. A chat's text
+// defaults to its id, so a row that passes an earlier id as `content` repeats that chat to test the response cache.
 
 const chatPath = '/api/v1/chat/completions';
 const hello = [{ role: 'user', content: 'hello' }];

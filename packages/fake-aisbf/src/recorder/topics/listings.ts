@@ -1,9 +1,7 @@
 import type { Topic } from '../recording.js';
 import { get } from '../rows.js';
 
-// A topic is a list of requests whose responses are recorded from a real node. These topics cover its listings.
-// Each request gives an id, a path and the name of the token to send. The default is the global token.
-// Names such as `ol1`, `kiA`, `rr` and `auto1` are providers and routes in the configuration of that node.
+// Names such as `ol1`, `kiA`, `rr` and `auto1` are providers and routes in the configuration of the recorded node.
 
 export const listings: Topic = {
   name: 'listings',

@@ -3,7 +3,7 @@ import { auth, authOff } from './auth.js';
 import { allFail, direct, failures, rateLimited, rotations, streams, unreachable, users, validation } from './chat.js';
 import { listings, userListings } from './listings.js';
 
-/** All topics (lists of requests to record), harmless ones first. Each gets a fresh node, so order matters only within a topic. */
+/** Harmless topics come first. Each gets a fresh node, so order matters only within a topic. */
 export const topics: readonly Topic[] = [
   auth,
   listings,

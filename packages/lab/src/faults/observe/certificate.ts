@@ -4,7 +4,6 @@ import { connect } from 'node:tls';
 import { LOOPBACK } from 'fake-aisbf/net';
 import type { NodeTlsProxy } from '../behind-tls.js';
 
-/** The result of a TLS handshake with one node. */
 export interface HandshakeResult {
   /** The node's id in the lab. */
   readonly node: string;

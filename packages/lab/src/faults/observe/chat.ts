@@ -5,8 +5,6 @@ import { tokenCheckPath } from '../../ready.js';
 import { type Reply, send } from '../../send.js';
 import { labGlobalToken } from '../lab-access.js';
 
-// Requests that faults send to a node, to prove that they are active.
-
 /**
  * Sends a request with a user's token, which makes the node look that token up in its database. It prefers the dedicated test user, whom no
  * route uses.

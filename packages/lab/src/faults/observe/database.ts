@@ -11,7 +11,6 @@ export async function mysqlAccountsUsedBy(lab: Lab, node: LabNode): Promise<read
   return [...new Set(nodeStatements.map(({ account }) => account))];
 }
 
-/** Returns the path of the SQLite file that a node uses when it has no MySQL. */
 export function sqliteFile(node: LabNode): string {
   return path.join(node.home, '.aisbf', 'aisbf.db');
 }

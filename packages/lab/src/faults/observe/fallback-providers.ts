@@ -1,7 +1,7 @@
 import type { Lab } from '../../lab.js';
 import { rotationsOnDisk } from './files.js';
 
-/** Counts the nodes on which the provider has a fallback, meaning that a rotation (a group of providers) has it and another member. */
+/** Counts the nodes on which the provider has a fallback, meaning that a rotation has it and another member. */
 export async function countNodesWithFallback(lab: Lab, provider: string): Promise<number> {
   const rotationsByNode = await Promise.all(lab.nodes.map(rotationsOnDisk));
   const offersFallback = (memberIds: readonly string[]): boolean => memberIds.includes(provider) && memberIds.length > 1;

@@ -13,7 +13,6 @@ export function readNodeFile(node: LabNode, name: string): Promise<string> {
   return readFile(path.join(node.home, '.aisbf', name), 'utf8');
 }
 
-/** Returns the provider ids of each rotation (a weighted group of providers) in a node's rotations.json. */
 export async function rotationsOnDisk(node: LabNode): Promise<readonly (readonly string[])[]> {
   const { rotations } = rotationsFileSchema.parse(JSON.parse(await readNodeFile(node, 'rotations.json')));
   return Object.values(rotations).map(({ providers }) => providers.map((member) => member.provider_id));

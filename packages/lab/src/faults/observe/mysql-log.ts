@@ -2,11 +2,9 @@ import type { Mariadb } from '../../stores/mariadb.js';
 
 /** One line of MySQL's general log. */
 export interface Statement {
-  /** The account that sent the statement. */
   readonly account: string;
   /** The client's address. Each node of the lab connects from a different one. */
   readonly host: string;
-  /** The SQL text. */
   readonly sql: string;
 }
 

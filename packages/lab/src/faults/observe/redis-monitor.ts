@@ -45,7 +45,6 @@ async function* linesOf(socket: Socket): AsyncGenerator<string, undefined> {
   return undefined;
 }
 
-/** Collects commands until one has `endMarker` as its key. */
 async function commandsUntil(endMarker: string, lines: AsyncIterable<string>): Promise<readonly RedisCommand[]> {
   const commands: RedisCommand[] = [];
   for await (const line of lines) {

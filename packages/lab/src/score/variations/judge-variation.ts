@@ -3,21 +3,18 @@ import type { Expected } from '../../lab.js';
 import type { Variation } from '../../variations/variation.js';
 import { judgeFault } from '../judge-fault.js';
 
-/** The exit codes of a diagnosis that found a problem, and of one that reached no conclusion. */
 const EXIT_PROBLEM_FOUND = 1;
 const EXIT_INCONCLUSIVE = 2;
 
 /**
- * The possible results of diagnosing a variation: a healthy cluster of an unusual form, alone or with an injected fault.
- * - `accused`: there is a finding that neither the variation nor the fault explains.
- * - `missed`: the fault or a required warning was not reported correctly.
- * - `not-run`: the lab failed, which never counts as a pass.
+ * `accused`: neither the variation nor the fault explains a finding. `missed`: the fault or a required warning was not reported correctly.
+ * `not-run`: the lab failed, which never counts as a pass.
  */
 export const VARIATION_RESULTS = ['right', 'accused', 'inconclusive', 'missed', 'not-run'] as const;
 export type VariationResult = (typeof VARIATION_RESULTS)[number];
 
 /**
- * Scores the diagnosis of a variation. A variation may declare a warning that the diagnosis must report, or is allowed to report.
+ * A variation may declare a warning that the diagnosis must report, or is allowed to report.
  * @param fault the finding that the injected fault should cause, if there is a fault
  */
 export function judgeVariation(

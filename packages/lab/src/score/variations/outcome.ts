@@ -6,19 +6,15 @@ import { findVariation } from '../../variations/registry.js';
 import { judgeVariation, VARIATION_RESULTS, type VariationResult } from './judge-variation.js';
 import { type VariationCase, variationCaseName } from './plan.js';
 
-/** The exit code of a diagnosis that reached no conclusion. */
 const EXIT_INCONCLUSIVE = 2;
 
-/** The result of diagnosing a variation (a healthy cluster of an unusual form), alone or with a fault. */
 export interface VariationOutcome extends VariationCase {
   readonly result: VariationResult;
-  /** The random values of the variation's numeric parameters. */
   readonly drawn: DrawnParameters;
   /** The diagnosis's exit code and findings as text, or the error if there was no diagnosis. */
   readonly said: readonly string[];
 }
 
-/** Scores a diagnosis (`document`). `fault` is the finding that the injected fault should cause, if there is a fault. */
 export function scoreVariationDiagnosis(variationCase: VariationCase, document: Document, fault: Expected | undefined): VariationOutcome {
   const variation = findVariation(variationCase.variation);
   const summary = [
@@ -34,7 +30,6 @@ export function scoreVariationDiagnosis(variationCase: VariationCase, document: 
   };
 }
 
-/** Returns the outcome of a case whose lab failed. */
 export const notRunVariationOutcome = (variationCase: VariationCase, error: unknown): VariationOutcome => ({
   ...variationCase,
   result: 'not-run',
@@ -42,7 +37,6 @@ export const notRunVariationOutcome = (variationCase: VariationCase, error: unkn
   said: [error instanceof Error ? error.message : String(error)],
 });
 
-/** Formats an outcome as one line: the case, its random values and, if it is wrong, the diagnosis. */
 export function outcomeText(outcome: VariationOutcome): string {
   const { result, drawn: parameters, said: diagnosisLines } = outcome;
   const values = Object.entries(parameters).map(([name, value]) => `${name} ${value}`);
@@ -56,13 +50,11 @@ const countResults = (outcomes: readonly VariationOutcome[]): Readonly<Record<st
   ...Object.fromEntries(VARIATION_RESULTS.map((result) => [result, outcomes.filter((outcome) => outcome.result === result).length])),
 });
 
-/** Counts the results, separately for variations `alone` and for `pairs` of a variation and a fault. */
 export const variationTotals = (outcomes: readonly VariationOutcome[]) => ({
   alone: countResults(outcomes.filter(({ fault }) => fault === undefined)),
   pairs: countResults(outcomes.filter(({ fault }) => fault !== undefined)),
 });
 
-/** Formats every wrong case, followed by the totals. */
 export function variationsText(outcomes: readonly VariationOutcome[]): string {
   const wrong = outcomes.filter(({ result }) => result !== 'right').map(outcomeText);
   const counts = Object.entries(variationTotals(outcomes))

@@ -9,16 +9,14 @@ import { allVariations, findVariation } from '../../variations/registry.js';
 import type { Variation } from '../../variations/variation.js';
 import type { FaultCase } from '../case.js';
 
-/** One case of `score --variations`: a variation (a healthy cluster of an unusual form), alone or paired with a fault. */
+/** One case of `score --variations`: a variation, alone or paired with a fault. */
 export interface VariationCase {
   readonly variation: string;
   /** The seed for the variation's numeric parameters. */
   readonly seed: number;
-  /** The fault's id and its target (`place`), such as a node. */
   readonly fault?: Pick<FaultCase, 'id' | 'place'> | undefined;
 }
 
-/** The settings of `aisbf-check score --variations`. */
 export interface VariationPlan {
   readonly nodeKind: NodeKindName;
   readonly seed: number;
@@ -65,7 +63,6 @@ function compatibleFaults(variation: Variation, { faults, nodeKind, seed }: Vari
     if (nodeKind === 'real' && !worksOnRealNodes) return [];
     const targets = text.includes(':') ? [requestedTarget] : faultTargets(fault, cluster).map(({ place }) => place);
     const targetIndex = hashToNumber(seed, variation.id, fault.id, 'target') % targets.length;
-    // A fault that takes no target has an empty `place`.
     return { id: fault.id, place: targets[targetIndex] ?? '' };
   });
   return shuffleByHash(possible, seed, variation.id);

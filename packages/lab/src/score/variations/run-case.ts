@@ -1,4 +1,3 @@
-/** Runs one case of `score --variations`: a variation (an unusual but healthy change to the cluster), alone or with a fault. */
 import type { RunChecksResult } from 'aisbf-check';
 import { findFault } from '../../faults/find-fault.js';
 import { withFaults } from '../../faults/with-faults.js';
@@ -27,14 +26,12 @@ async function retryWhileBusy(run: () => Promise<RunChecksResult>): Promise<RunC
   return result;
 }
 
-/** Returns the case's fault, bound to its target in this lab, or undefined if the case has no fault. */
 function targetedFaultOf(lab: Lab, { fault }: VariationCase) {
   if (fault === undefined) return undefined;
   const { id, place: target } = fault;
   return findFault(id, lab.spec).fault.on(lab, target);
 }
 
-/** Injects the case's fault, diagnoses the lab and reverts the fault. With `storedCases`, the run is also saved to disk. */
 function diagnose(lab: Lab, variationCase: VariationCase, storedCases: StoredCases | undefined): Promise<VariationOutcome> {
   const fault = targetedFaultOf(lab, variationCase);
   const runAndJudge = async () => {
@@ -46,7 +43,7 @@ function diagnose(lab: Lab, variationCase: VariationCase, storedCases: StoredCas
   return withFaults(fault === undefined ? [] : [fault], runAndJudge, { provesAbsence: false });
 }
 
-/** Applies the variation, diagnoses the lab and reverts the variation. If the lab fails, the result is `not-run`. */
+/** If the lab fails, the result is `not-run`. */
 export async function runCase(
   reusableLab: ReusableLab,
   variationCase: VariationCase,
@@ -54,7 +51,6 @@ export async function runCase(
 ): Promise<VariationOutcome> {
   const variation = findVariation(variationCase.variation);
   try {
-    // Some variations cannot be applied to a running lab, and need a new one.
     if (variation.ownLab !== undefined) {
       await using newLab = await startLab({ ...reusableLab.options, variation: { id: variation.id, seed: variationCase.seed } });
       return await diagnose(newLab, variationCase, storedCases);

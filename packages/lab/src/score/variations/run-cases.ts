@@ -12,19 +12,14 @@ interface RunOptions extends Pick<VariationPlan, 'nodeKind' | 'seed'> {
   /** The folder in which the runs are saved, if any. */
   readonly kept: StoredCases | undefined;
   readonly signal: AbortSignal;
-  /** Is called after each case. */
   done(outcome: VariationOutcome): void;
 }
 
-/**
- * Runs the cases of `score --variations`. Each case is a healthy but unusual cluster, with or without a fault.
- * Cases with a slow fault come last. Each worker reuses one lab.
- */
+/** Cases with a slow fault come last. Each worker reuses one lab. */
 export async function runCases(cases: readonly VariationCase[], options: RunOptions): Promise<void> {
   const { nodeKind, seed, jobs, kept: storedCases, signal, done: onCaseDone } = options;
   const queue = sortBy(cases, [({ fault }) => fault !== undefined && isSlowFault(fault)]);
   async function worker(index: number): Promise<void> {
-    // `disguise` gives the lab's nodes, identities and routes random names.
     await using reusableLab = new ReusableLab({ engine: 'native', nodeKind, disguise: { seed: seed + index } });
     await drainQueue(queue, signal, async (variationCase) => onCaseDone(await runCase(reusableLab, variationCase, storedCases)));
   }

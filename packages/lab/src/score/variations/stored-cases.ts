@@ -34,8 +34,8 @@ async function writeJsonAtomically(file: string, value: unknown): Promise<void> 
 }
 
 /**
- * The `--records` folder of `score --variations`. Each case of that command is a healthy but unusual cluster, with or without a fault.
- * The folder stores the command's settings (the plan) and, for each finished case, the run record and the expected finding.
+ * The `--records` folder of `score --variations`. The folder stores the command's settings (the plan) and, for each finished case, the run
+ * record and the expected finding.
  */
 export class StoredCases {
   readonly #folder: string;
@@ -73,7 +73,6 @@ export class StoredCases {
     const faults = await readJsonIfPresent(this.#file(variationCase, 'expected.json'), z.array(storedFaultSchema));
     const record = this.#file(variationCase, 'ndjson');
     if (faults === undefined || !existsSync(record)) return undefined;
-    // The run is evaluated as of the time at which it was recorded.
     const { document: diagnosis } = assessOnItsDay(await readRecord(record), allChecks);
     return scoreVariationDiagnosis(variationCase, diagnosis, faults[0]?.expected);
   }

@@ -11,10 +11,6 @@ import { TRAEFIK_EXAMPLE, traefik } from '../proxies/traefik.js';
 import { VARNISH_EXAMPLE, varnish } from '../proxies/varnish.js';
 import type { VariationGroup } from '../variation.js';
 
-/**
- * Healthy clusters ("variations") that use a real balancer instead of the lab's own. By default the diagnosis must report nothing for them.
- * Each `proof` checks that the setup is active.
- */
 export const balancers: VariationGroup = {
   title: 'Real balancers',
   variations: [
@@ -23,11 +19,8 @@ export const balancers: VariationGroup = {
       title: 'nginx with an upstream, `proxy_pass` and nothing else; no route declares streaming',
       source: NGINX_EXAMPLE,
       config: () => nginx({ untuned: true }),
-      // The cluster file's section on the balancer gets only the URL: no upstream header, and no limit for the size of requests.
       entry: ({ url }) => ({ url }),
-      // The diagnosis must give this warning.
       says: 'balancer-buffers-streams',
-      // From outside, the setup looks like this fault.
       sameAs: ['balancer-buffers-streams'],
       // These faults are invisible without the size limit.
       masks: REQUEST_SIZE_FAULTS,
@@ -36,7 +29,6 @@ export const balancers: VariationGroup = {
     defineBalancerVariation('nginx', {
       id: 'nginx-keepalive',
       title: 'nginx keeps connections to the nodes open and chooses the least busy node',
-      // The lab picks a number from this range, and `chosenValue` returns it.
       ranges: { connections: [2, 32] },
       config: ({ chosenValue }) =>
         nginx({
@@ -61,7 +53,6 @@ export const balancers: VariationGroup = {
         url: defaults.url.replace('http:', 'https:'),
         tls: { ca: caCertificatePath(context) },
       }),
-      // These faults cannot be injected into this setup.
       excludes: ENTRY_PROXY_FAULTS,
       proof: entryResponds({ path: '/', status: 200, contains: 'x-scheme: https' }),
     }),

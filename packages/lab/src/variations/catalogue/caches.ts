@@ -5,22 +5,14 @@ import { RESPONSE_CACHE_FAULTS } from '../fault-families.js';
 import { noResponseInRedis } from '../proofs/stores.js';
 import type { VariationGroup } from '../variation.js';
 
-// Each variation here is a healthy cluster whose response cache is disabled, short-lived or outside the Redis that the cluster file
-// declares. Its `proof` checks that the setup is active.
-
-/** The fields of every variation that caches no response in the declared Redis. */
 const NOT_IN_SHARED_REDIS = {
-  // These faults are invisible in such a cluster.
   masks: RESPONSE_CACHE_FAULTS,
   proof: noResponseInRedis,
 } as const;
 
-/** The fields of such a variation if the cluster file lacks `responseCache: false`. */
 const UNDECLARED = {
   ...NOT_IN_SHARED_REDIS,
-  // The diagnosis must give this warning.
   says: 'no-node-uses-the-cache',
-  // From outside, the cluster looks like this fault.
   sameAs: ['node-memory-cache'],
 } as const;
 
@@ -70,7 +62,6 @@ export const caches: VariationGroup = {
     {
       id: 'cache-expires-early',
       title: 'cached responses expire within seconds, maybe between a write and a read',
-      // The result depends on timing.
       unsteady: true,
       ranges: { seconds: [1, 8] },
       masks: ['node-short-ttl', 'redis-emptied', 'redis-evicts', 'same-id-two-tenants'],

@@ -12,10 +12,6 @@ import type { VariationGroup } from '../variation.js';
 const API_LOCATION = `location /api/ { ${PROXY_PASS} }`;
 const HOME_PAGE = `default_type text/html; return 200 '<!doctype html><title>Example Ltd</title>';`;
 
-/**
- * Healthy clusters ("variations") whose balancer blocks, redirects or replaces paths that applications do not use. The diagnosis must not
- * report those paths as failures. Each `proof` sends a request to the balancer (the "entry") to check that the setup is active.
- */
 export const closedPaths: VariationGroup = {
   title: 'Only what applications use is open',
   variations: [
@@ -71,11 +67,9 @@ export const closedPaths: VariationGroup = {
       id: 'other-paths-dropped',
       title: 'nginx closes the connection for every path outside `/api/` (444)',
       config: () => nginx({ locations: `${API_LOCATION} location / { return 444; }` }),
-      // These faults cannot be injected into this setup.
       excludes: ENTRY_PROXY_FAULTS,
       proof: {
         text: '`GET /` gets no response at the entry',
-        // The setup is active (`inForce`) if the request fails. `seen` describes what happened.
         run: ({ lab }) =>
           sendAsApplication(clusterEntryAddress(lab), '/').then(
             ({ status }) => ({ inForce: false, seen: `it returns ${status}` }),

@@ -47,23 +47,15 @@ const GALERA_ARGS = [
   '--innodb-autoinc-lock-mode=2',
 ];
 
-/**
- * Healthy clusters ("variations") with another database server, proxy or setting. The diagnosis must report nothing for them.
- * Each `proof` checks that the setup is active.
- */
 export const databases: VariationGroup = {
   title: 'Databases',
   variations: [
     {
       id: 'oracle-mysql',
       title: "the database is Oracle's MySQL",
-      // These programs must be installed.
       needs: ['mysql'],
-      // Only fake nodes support this setup, not real AISBF.
       fakeOnly: true,
-      // The lab must be started with these options.
       ownLab: { mysql: { program: 'mysql' } },
-      // This fault cannot be injected into this setup.
       excludes: ['node-on-lagging-replica'],
       proof: databaseConfirms("VERSION() NOT LIKE '%MariaDB%'"),
     },
@@ -85,7 +77,6 @@ export const databases: VariationGroup = {
       async apply(context) {
         const { mysql, nodes } = context.lab;
         const { port } = await startProxy(context, haproxy({ mode: 'tcp' }), [upstreamAt('mysql', mysql.endpoint.port)]);
-        // `wires.mysql` is the lab's TCP proxy on a node's connection to the database.
         for (const { wires } of nodes) {
           wires.mysql.retarget({ host: LOOPBACK, port });
           context.onRevert(() => wires.mysql.retarget(mysql.endpoint));
@@ -142,7 +133,6 @@ export const databases: VariationGroup = {
     {
       id: 'database-closes-idle',
       title: 'the database closes idle connections within seconds',
-      // The result depends on timing.
       unsteady: true,
       ranges: { seconds: [3, 12] },
       // These faults are harmless here, because they need idle connections to stay open.

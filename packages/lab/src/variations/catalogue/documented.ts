@@ -25,10 +25,6 @@ const HAPROXY_EDGE_CONFIG = haproxy({
   parameters: ({ name }) => `cookie ${name} maxconn 100 check inter 1s`,
 });
 
-/**
- * Healthy clusters ("variations") whose balancer follows an example from its own documentation (`source`). The diagnosis must report
- * nothing for them. Each `proof` checks that the setup is active.
- */
 export const documentedExamples: VariationGroup = {
   title: "Further examples of the balancers' documentation",
   variations: [
@@ -36,7 +32,6 @@ export const documentedExamples: VariationGroup = {
       id: 'haproxy-edge',
       title: 'HAProxy at the edge, without TLS: cache, compression, cookies, health checks, nodes at random',
       source: HAPROXY_EXAMPLE,
-      // The result depends on timing or chance.
       unsteady: true,
       config: () => HAPROXY_EDGE_CONFIG,
       proof: entryResponds({ path: '/', status: 200, contains: 'set-cookie: node=' }),
@@ -49,7 +44,6 @@ export const documentedExamples: VariationGroup = {
       config: () => apache({ pass: 'lbmethod=bytraffic', parameters: ({ isLast }) => (isLast ? 'loadfactor=3' : '') }),
       // The diagnosis may give this warning: after a large request, a node gets no traffic until the other nodes have caught up.
       maySay: 'balancer-misses-node',
-      // From outside, the setup looks like this fault.
       sameAs: ['balancer-misses-node'],
       proof: servesWithoutOwnBalancer,
     }),
@@ -59,7 +53,6 @@ export const documentedExamples: VariationGroup = {
       source: CADDY_EXAMPLE,
       unsteady: true,
       config: () => caddy({ matcher: '/api/*', proxy: ['lb_policy header X-Session'] }),
-      // These faults cannot be injected into this setup.
       excludes: ENTRY_PROXY_FAULTS,
       proof: entryResponds({ path: '/', status: 200, contains: 'content-length: 0' }),
     }),

@@ -7,14 +7,11 @@ import { traefik } from '../proxies/traefik.js';
 import type { VariationGroup } from '../variation.js';
 
 // Each variation here is a healthy cluster behind a "guard": a firewall rule or rate limit that applications pass but the checker may
-// trigger. The diagnosis must not report the guard as an outage. Each `proof` checks that the guard is active.
+// trigger. The diagnosis must not report the guard as an outage.
 
-/** The fields of every guard that counts requests. */
 const COUNTING_GUARD = {
   countsRequests: true,
-  // The result depends on timing.
   unsteady: true,
-  // From outside, the guard looks like this fault.
   sameAs: ['balancer-rate-limits'],
   // These faults cannot be injected, because the requests that verify them would trigger the guard.
   excludes: ENTRY_PROXY_FAULTS,
@@ -85,7 +82,6 @@ export const guards: VariationGroup = {
       ...COUNTING_GUARD,
       id: 'password-guessing-guard',
       title: 'HAProxy bans a client that causes more than `limit` client errors in 10 s',
-      // The diagnosis is allowed to give this warning.
       maySay: 'client-refused',
       ranges: { limit: [10, 40] },
       config: ({ chosenValue }) => haproxy({ frontend: haproxyLimitRules('http_err_rate', 429, chosenValue('limit')) }),

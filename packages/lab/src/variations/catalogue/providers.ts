@@ -2,7 +2,6 @@ import type { Dialect } from 'fake-aisbf/upstreams';
 import { chatResponseMatches } from '../proofs/responses.js';
 import type { VariationContext, VariationGroup } from '../variation.js';
 
-/** Returns an `apply` hook that makes every fake provider use a response format ("dialect"), as far as its protocol supports it. */
 const useDialect =
   (dialect: Dialect) =>
   async ({ lab, onRevert }: VariationContext): Promise<void> => {
@@ -10,10 +9,6 @@ const useDialect =
     onRevert(() => lab.upstreams.speak('plain'));
   };
 
-/**
- * Healthy clusters ("variations") whose providers return unusual but valid responses. The diagnosis must accept them all. Each `proof`
- * checks that such a response reaches the client.
- */
 export const providers: VariationGroup = {
   title: 'Unusual but valid responses',
   variations: [
@@ -51,7 +46,6 @@ export const providers: VariationGroup = {
       id: 'no-usage',
       title: 'providers report no usage',
       apply: useDialect('no-usage'),
-      // This fault cannot be detected with such responses.
       masks: ['provider-too-expensive'],
       // The pattern matches only a text that contains no `"usage": {`.
       proof: chatResponseMatches('no `usage`', /^(?!.*"usage": ?\{)/s, { stream: true }),

@@ -6,9 +6,8 @@ import { editClusterFile } from '../changes.js';
 import type { Variation } from '../variation.js';
 
 /**
- * A healthy cluster in which the checker reaches MySQL through ProxySQL. After a `SET` that ProxySQL does not track, ProxySQL locks the
- * connection to its current group of servers. Queries that are routed to another group then fail. The lab imitates only this behaviour,
- * with a stand-in on a Unix socket.
+ * After a `SET` that ProxySQL does not track, ProxySQL locks the connection to its current group of servers. Queries that are routed to
+ * another group then fail. The lab imitates only this behaviour, with a stand-in on a Unix socket.
  */
 export const proxysql: Variation = {
   id: 'proxysql-read-write-split',
@@ -24,7 +23,6 @@ export const proxysql: Variation = {
       mysql: mapValues(document.mysql, (url) => `${url}?socketPath=${encodeURIComponent(socket)}`),
     }));
   },
-  // The proof checks that the stand-in is active.
   proof: {
     text: `a \`SELECT\` after a \`SET\` that ProxySQL does not track gets error ${LOCKED_TO_HOSTGROUP}`,
     async run({ lab }) {

@@ -3,26 +3,19 @@ import { declareRedis } from '../changes.js';
 import { redisReplies } from '../proofs/stores.js';
 import type { VariationContext, VariationGroup } from '../variation.js';
 
-/** Adds keys that belong to another application and never expire. The lab chooses their number from the variation's `ranges.keys`. */
 async function addKeys({ lab, chosenValue, onRevert }: VariationContext, prefix: string): Promise<void> {
   const keys = range(chosenValue('keys')).map((index) => `${prefix}${index}`);
   await lab.redis.command('MSET', ...keys.flatMap((key) => [key, 'foreign']));
   onRevert(() => lab.redis.command('DEL', ...keys));
 }
 
-/**
- * Healthy clusters ("variations") with another Redis server or setting. By default the diagnosis must report nothing for them. Each `proof`
- * checks that the setup is active.
- */
 export const redisServers: VariationGroup = {
   title: 'Redis servers',
   variations: [
     {
       id: 'valkey',
       title: 'the cache is Valkey',
-      // This program must be installed.
       needs: ['valkey'],
-      // The lab must be started with these options.
       ownLab: { redis: { program: 'valkey' } },
       proof: redisReplies('INFO server', 'valkey_version'),
     },
@@ -72,14 +65,12 @@ export const redisServers: VariationGroup = {
       title: 'an environment that the cluster file does not name has keys below its own prefix',
       ranges: { keys: [50, 1000] },
       apply: (context) => addKeys(context, 'aisbf:dev:response:'),
-      // The diagnosis is allowed to give this warning.
       maySay: 'stray-keys',
       proof: redisReplies('GET aisbf:dev:response:0', 'foreign'),
     },
     {
       id: 'redis-closes-idle',
       title: 'Redis closes connections that are idle for a second',
-      // The result depends on timing.
       unsteady: true,
       ownLab: { redis: { args: ['--timeout', '1'] } },
       proof: redisReplies('CONFIG GET timeout', 'timeout,1'),

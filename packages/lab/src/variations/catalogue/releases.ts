@@ -5,19 +5,14 @@ import { nodesRespond } from '../proofs/responses.js';
 import { databaseConfirms } from '../proofs/stores.js';
 import type { Variation, VariationContext, VariationGroup } from '../variation.js';
 
-// Each variation here is a healthy cluster that runs an older, newer or unknown release of AISBF. Its `proof` checks that the setup is
-// active.
-
 const hasVersion = (release: string) => nodesRespond({ path: '/version', status: 200, contains: `"${release}"` });
 
-/** One variation for each supported release other than the lab's default. */
 const supportedReleases = RELEASES.filter(({ supported, release }) => supported && release !== DEFAULT_RELEASE).map(
   ({ release, quirks: knownDefects }): Variation => {
     const cannotOpenMysql = knownDefects.includes('mysql-unusable');
     return {
       id: `release-${release}`,
       title: `every node runs ${release}${cannotOpenMysql ? ', repaired so that it opens MySQL' : ''}`,
-      // The lab must be started with these options. `repair` patches the release so that it can open MySQL.
       ownLab: { release, repair: cannotOpenMysql },
       // This fault cannot be injected: it runs one node on a fixed release, which may be the release under test.
       excludes: ['node-other-version'],
@@ -26,7 +21,6 @@ const supportedReleases = RELEASES.filter(({ supported, release }) => supported 
   },
 );
 
-/** Returns an `apply` hook that restarts the nodes with these settings. The hook also makes the checker detect the release itself. */
 const restartNodesWith =
   (settings: Partial<NodeSetup>) =>
   (context: VariationContext): Promise<void> => {
@@ -34,7 +28,6 @@ const restartNodesWith =
     return configureNodes(context, (setup) => ({ ...setup, ...settings }));
   };
 
-/** Returns a variation in which fake nodes report a release that is missing from `RELEASES`, so nobody has recorded its behaviour. */
 const unrecordedRelease = (id: string, release: string): Variation => ({
   id,
   title: `every node runs ${release}, whose behaviour is not recorded; the cluster file names no release`,
@@ -62,7 +55,6 @@ export const releases: VariationGroup = {
       title: 'every node runs a release from before `/version`',
       fakeOnly: true,
       apply: restartNodesWith({ quirks: ['lacks-version'] }),
-      // The diagnosis must give this warning.
       says: 'release-too-old',
       // This fault is invisible without `/version`.
       masks: ['node-other-version'],

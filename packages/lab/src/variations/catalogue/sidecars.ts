@@ -8,10 +8,6 @@ import { type ProxyConfig, startProxy, upstreamAt } from '../proxies/start-proxy
 import { caCertificatePath, nginxWithTls } from '../proxies/tls.js';
 import type { VariationContext, VariationGroup } from '../variation.js';
 
-// Each variation here is a healthy cluster in which a proxy handles some paths itself. For example, the proxy may respond to `/health` even
-// if the node behind it is down. Each `proof` checks that the setup is active.
-
-/** Starts a proxy (a "sidecar") in front of each node, and points the cluster file at it. */
 async function startSidecars(context: VariationContext, config: ProxyConfig, scheme = 'http'): Promise<void> {
   for (const node of context.lab.nodes) {
     const nodePort = node.wires.client.port;
@@ -22,7 +18,6 @@ async function startSidecars(context: VariationContext, config: ProxyConfig, sch
 
 const NGINX_SIDECAR = {
   needs: ['nginx'],
-  // These faults cannot be injected into a setup with sidecars.
   excludes: NODE_ADDRESS_FAULTS,
 } as const;
 const NGINX_SERVING_HEALTH = nginx({ server: `location = /health { default_type application/json; return 200 '{"status":"ok"}'; }` });
@@ -46,7 +41,6 @@ export const sidecars: VariationGroup = {
       id: 'sidecar-health-no-contract',
       title: 'sidecars respond to `/health`, and the cluster file names no contract',
       apply(context) {
-        // The checker then has to detect the nodes' API (the "contract") itself.
         declareNoContract(context);
         return startSidecars(context, NGINX_SERVING_HEALTH);
       },
@@ -90,7 +84,6 @@ export const sidecars: VariationGroup = {
       ...NGINX_SIDECAR,
       id: 'sidecar-api-only',
       title: 'a sidecar of each node exposes `/api/` and `/health` only',
-      // The diagnosis must give this warning.
       says: 'node-proxy-returns-errors',
       masks: ['node-own-session-secret', 'node-keeps-user-config', 'balancer-adds-cors-header'],
       apply: (context) => startSidecars(context, nginx({ server: 'location ~ ^/(?!api/|health$) { return 404; }' })),

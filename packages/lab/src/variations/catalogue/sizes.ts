@@ -6,7 +6,6 @@ import { nodesRespond } from '../proofs/responses.js';
 import { databaseConfirms } from '../proofs/stores.js';
 import type { VariationContext, VariationGroup } from '../variation.js';
 
-/** The sample models are spread over this many made-up vendors. */
 const SAMPLE_MAKER_COUNT = 40;
 
 /** Returns a model as an aggregator lists it, with a long description and prices. */
@@ -18,7 +17,6 @@ const sampleModel = (index: number) => ({
   supported_parameters: ['max_tokens', 'temperature', 'tools', 'tool_choice'],
 });
 
-/** Adds `count` models to the provider `beta` on every node. */
 const addModels = (context: VariationContext, count: number): Promise<void> =>
   configureNodes(context, (setup) => ({
     ...setup,
@@ -29,10 +27,7 @@ const addModels = (context: VariationContext, count: number): Promise<void> =>
 
 const withReversedKeys = <T>(record: Readonly<Record<string, T>>) => Object.fromEntries(Object.entries(record).reverse());
 
-/**
- * Healthy clusters ("variations") with a large or reordered configuration. The diagnosis must report nothing for them. The lab picks a size
- * from `ranges`. Each `proof` checks that the setup is active. For example, with at least 400 models the listing must contain `model-399`.
- */
+/** Proofs hold for the low end of each range: with at least 400 models, the listing contains `model-399`. */
 export const sizes: VariationGroup = {
   title: 'Large configurations',
   variations: [
@@ -46,7 +41,6 @@ export const sizes: VariationGroup = {
     {
       id: 'ten-thousand-models',
       title: 'nodes list 10,000 models',
-      // The result depends on timing.
       unsteady: true,
       apply: (context) => addModels(context, 10_000),
       proof: nodesRespond({ path: '/api/v1/models', status: 200, contains: 'model-9999' }),
@@ -56,7 +50,6 @@ export const sizes: VariationGroup = {
       title: 'each team has a rotation that the cluster file does not name',
       ranges: { rotations: [20, 200] },
       apply(context) {
-        // A rotation is a route that spreads requests over several providers.
         const providers = ['alpha', 'gamma'].map((id) => ({ provider_id: id, models: [{ name: 'chat-model', weight: 1 }] }));
         const teams = range(context.chosenValue('rotations')).map(
           (index) => [`team-${index}`, { model_name: `team-${index}`, providers }] as const,

@@ -5,15 +5,10 @@ import { editClusterFile } from '../changes.js';
 import { type Address, CHAT_PATH, clusterEntryAddress, sendAsApplication, uniqueChatBody } from '../proofs/application.js';
 import type { Variation, VariationContext, VariationGroup, VariationProof } from '../variation.js';
 
-// Each variation here is a healthy cluster with a model that takes many seconds. The diagnosis must not report an outage. Each `proof`
-// checks that the setup is active.
-
-/** How long a chat blocks its node in the variation `model-blocks-node`. */
 const BLOCKING_MS = 13_000;
 /** `blocksItsNode` sends its second request this long after the chat, so that the node is already waiting for the provider. */
 const HEAD_START_MS = 2000;
 
-/** Makes a provider slow, and removes the latency limit of the route that calls it. */
 async function slowDown(context: VariationContext, provider: string, routeId: string, ms: number): Promise<void> {
   const { lab, onRevert } = context;
   const routeName = lab.spec.routes.find(({ id }) => id === routeId)?.name;
@@ -34,7 +29,7 @@ async function durationOf(request: Promise<unknown>): Promise<number> {
   return Math.round(performance.now() - startMs);
 }
 
-/** Returns the id of the private provider of the test user bob. A lab may use random names, so the id is looked up. */
+/** A lab may use random names, so the id is looked up. */
 const providerOfBob = ({ spec }: Lab): string => identityOf(spec, 'bob').own?.id ?? 'bob-home';
 
 const takesAtLeast = (ms: number): VariationProof => ({
@@ -50,7 +45,6 @@ const takesAtLeast = (ms: number): VariationProof => ({
 const slowModel = (id: string, seconds: number): Variation => ({
   id,
   title: `a model takes ${seconds} s, and its route declares no latency limit`,
-  // The result depends on timing.
   unsteady: true,
   apply: (context) => slowDown(context, providerOfBob(context.lab), 'bob-own', seconds * 1000),
   // These faults cannot be injected: they end requests before the model has responded, so the slow route would fail too.
@@ -71,10 +65,7 @@ const blocksItsNode: VariationProof = {
   },
 };
 
-/**
- * Removes from the cluster file 2 routes that reach the provider `beta` through a group of providers (a rotation), and leaves only 1 caller
- * for the direct route to `beta`. Each further chat would block a node for 13 s.
- */
+/** Leaves 1 route to `beta` with 1 caller, because each further chat would block a node for 13 s. */
 function callBetaOnlyDirectly(context: VariationContext): void {
   const nameOf = (routeId: string) => context.lab.spec.routes.find(({ id }) => id === routeId)?.name;
   const rotationsOverBeta = [nameOf('support-private'), nameOf('coding-default')];
@@ -99,11 +90,9 @@ export const slowModels: VariationGroup = {
         await slowDown(context, 'beta', 'direct-beta', BLOCKING_MS);
         callBetaOnlyDirectly(context);
       },
-      // The diagnosis is allowed to give this warning.
       maySay: 'provider-slow',
       // These faults stay invisible: only beta can stream, and the checker streams a slow route only if the cluster file requests it.
       masks: ['balancer-buffers-streams', 'balancer-cuts-streams', 'node-buffers-streams', 'node-cuts-streams'],
-      // These faults cannot be injected into this setup.
       excludes: [
         'balancer-gives-up-early',
         'node-flaps',

@@ -6,7 +6,6 @@ import { providerOf } from '../../spec/spec.js';
 import { sendAsApplication } from '../proofs/application.js';
 import type { VariationContext, VariationGroup, VariationProof } from '../variation.js';
 
-/** Adds the chosen `delayMs` to some of the lab's TCP proxies ("wires") until the variation is reverted. */
 function addDelay({ chosenValue, onRevert }: VariationContext, wires: readonly TcpFaultProxy[]): void {
   for (const wire of wires) {
     wire.delay(chosenValue('delayMs'));
@@ -14,7 +13,6 @@ function addDelay({ chosenValue, onRevert }: VariationContext, wires: readonly T
   }
 }
 
-/** Returns the wires over which clients and the balancer reach these nodes. */
 const wiresTo = (nodes: readonly LabNode[]): readonly TcpFaultProxy[] => nodes.flatMap(({ wires }) => [wires.client, wires.balancer]);
 
 /** Timers may fire a little early. */
@@ -37,17 +35,12 @@ const alwaysTakesDelay = (requestName: string, request: (lab: Lab) => Promise<un
 
 const firstNodeIsDelayed = alwaysTakesDelay('`GET /` of the first node', (lab) => sendAsApplication(lab.node('aisbf-1'), '/'));
 
-/**
- * Healthy clusters ("variations") with extra latency from distance or load. The diagnosis must report nothing for them. The lab picks the
- * delay from `ranges`, and each `proof` checks that the delay is active.
- */
 export const surroundings: VariationGroup = {
   title: 'Distance and load',
   variations: [
     {
       id: 'far-cluster',
       title: 'every node is far from here',
-      // The result depends on timing.
       unsteady: true,
       ranges: { delayMs: [30, 150] },
       apply: (context) => addDelay(context, wiresTo(context.lab.nodes)),
@@ -66,7 +59,6 @@ export const surroundings: VariationGroup = {
       title: 'every response is late for the first seconds, as on a busy machine',
       unsteady: true,
       ranges: { delayMs: [200, 800], seconds: [2, 8] },
-      // This fault cannot be injected together with the variation.
       excludes: ['node-slow'],
       apply(context) {
         const wires = wiresTo(context.lab.nodes);

@@ -6,15 +6,10 @@ import { changeDatabase, configureNodes } from '../changes.js';
 import { nodesRespond } from '../proofs/responses.js';
 import type { Variation, VariationContext, VariationGroup } from '../variation.js';
 
-// Each variation here is a healthy cluster with a provider that is disabled on purpose or unused. The diagnosis must report nothing for it.
-// Its `proof` checks that the setup is active.
-
-/** A rotation spreads requests over several providers, its "members", by weight. The lab's cluster file declares this one. */
 const ROTATION = 'support-private-rotation';
 const HIGHEST_WEIGHT = 20;
 const LOWEST_WEIGHT = 1;
 
-/** Adds a copy of the provider `alpha` under a new id. Given a weight, the copy also joins `ROTATION`. */
 function withProvider(setup: NodeSetup, id: string, weight: number | undefined, { lab }: VariationContext): NodeSetup {
   const provider = { ...providerOf(lab.spec, 'alpha'), id };
   const members = weight === undefined ? [] : [{ provider_id: id, models: [{ name: provider.model, weight }] }];

@@ -10,19 +10,14 @@ import type { Upstream } from '../proxies/start-proxy.js';
 import { TRAEFIK_EXAMPLE, traefik } from '../proxies/traefik.js';
 import type { VariationContext, VariationGroup } from '../variation.js';
 
-// Each variation here is a healthy cluster whose balancer spreads traffic unevenly on purpose. Its `proof` checks that the setup is active.
-// By default the diagnosis must report nothing.
-
 /** The id of both the fault and the warning that a node gets no traffic. */
 const MISSES_NODE = 'balancer-misses-node';
 
-/** Returns a function that gives the last upstream one set of balancer parameters, and all others another. */
 const forLastUpstream =
   ({ last = '', others = '' }) =>
   ({ isLast }: Upstream): string =>
     isLast ? last : others;
 
-/** Declares the last node as a standby in the cluster file. */
 const declareStandby = (context: VariationContext): void =>
   declareNodes(context, (node) => ({ standby: node === context.lab.nodes.at(-1) }));
 
@@ -33,9 +28,7 @@ export const traffic: VariationGroup = {
       id: 'backup-server',
       title: 'the last node is a backup, and the cluster file does not say so',
       config: () => nginx({ parameters: forLastUpstream({ last: 'backup' }) }),
-      // The diagnosis must give this warning.
       says: MISSES_NODE,
-      // From outside, the setup looks like this fault.
       sameAs: [MISSES_NODE],
       proof: oneNodeGetsNoRequests,
     }),
@@ -69,7 +62,6 @@ export const traffic: VariationGroup = {
         const weightOfOthers = Math.round(chosenValue('oneIn') / (lab.nodes.length - 1));
         return nginx({ parameters: forLastUpstream({ last: 'weight=1', others: `weight=${weightOfOthers}` }) });
       },
-      // The diagnosis is allowed to give this warning.
       maySay: MISSES_NODE,
       sameAs: [MISSES_NODE],
       proof: oneNodeGetsNoRequests,
@@ -77,7 +69,6 @@ export const traffic: VariationGroup = {
     defineBalancerVariation('haproxy', {
       id: 'weighted-nodes',
       title: 'the last node is a larger machine and has a higher weight',
-      // The result depends on timing or chance.
       unsteady: true,
       ranges: { weight: [2, 8] },
       config: ({ chosenValue }) => haproxy({ parameters: forLastUpstream({ last: `weight ${chosenValue('weight')}` }) }),
@@ -131,7 +122,6 @@ export const traffic: VariationGroup = {
     {
       id: 'undeclared-node',
       title: 'a fourth node serves, which the cluster file does not name yet',
-      // The lab must be started with these options.
       ownLab: { nodes: 4 },
       apply: (context) =>
         editClusterFile(context, (document) => ({

@@ -21,7 +21,6 @@ async function countProcesses(address: Address): Promise<number> {
 
 const startWorkers = (context: VariationContext): Promise<void> => configureNodes(context, (setup) => ({ ...setup, workers: WORKERS }));
 
-/** The fields that both variations share. `proof` checks that the workers are running. */
 const WITH_WORKERS: Pick<Variation, 'fakeOnly' | 'masks' | 'excludes' | 'proof'> = {
   // Only fake nodes can have workers: the lab starts real AISBF with its main.py, which runs a single process.
   fakeOnly: true,
@@ -38,7 +37,6 @@ const WITH_WORKERS: Pick<Variation, 'fakeOnly' | 'masks' | 'excludes' | 'proof'>
   },
 };
 
-/** Healthy clusters ("variations") whose nodes run several worker processes. */
 export const workers: VariationGroup = {
   title: 'Several workers',
   variations: [

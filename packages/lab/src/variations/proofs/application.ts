@@ -6,8 +6,6 @@ import { omitUndefined } from '../../omit-undefined.js';
 import { type Reply, type SendOptions, send } from '../../send.js';
 import { identityOf } from '../../spec/spec.js';
 
-// Sends requests to the lab as an application would. The lab uses them to check that a cluster setup is active and healthy.
-
 export const CHAT_PATH = '/api/v1/chat/completions';
 
 /** An address as the cluster file declares it. */
@@ -19,7 +17,6 @@ export interface Address {
   readonly tls?: { readonly ca: string };
 }
 
-/** Returns the address at which applications reach the cluster, which is usually the balancer. */
 export const clusterEntryAddress = (lab: Lab): Address => lab.internals.cluster.current().entry;
 
 /** Sends a request as an application would, with the User-Agent of OpenAI's client library. */
@@ -29,10 +26,8 @@ export async function sendAsApplication({ url, host, tls }: Address, path: strin
   return send(`${url}${path}`, { ...options, headers, ...trust });
 }
 
-/** Returns the body of a chat with a unique prompt, which no cache holds. */
 export const uniqueChatBody = (model: string) => ({ model, messages: [{ role: 'user', content: `lab ${randomUUID()}` }] });
 
-/** Sends a chat over each route through the entry and describes those that fail. A healthy cluster has none. */
 export async function failingRoutes(lab: Lab): Promise<readonly string[]> {
   const failing: string[] = [];
   for (const { id, model, identities } of lab.spec.routes) {

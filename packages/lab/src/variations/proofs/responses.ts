@@ -4,16 +4,11 @@ import type { Reply, SendOptions } from '../../send.js';
 import type { VariationProof } from '../variation.js';
 import { type Address, CHAT_PATH, clusterEntryAddress, sendAsApplication, uniqueChatBody } from './application.js';
 
-// A proof checks from outside that a variation (a setup of a healthy cluster) is active. The proofs here send HTTP requests.
-
 const MAX_QUOTED_CHARACTERS = 600;
-/** `rejectsBeyondLimit` sends twice the limit, plus this many requests. */
 const EXTRA_REQUESTS = 10;
 
-/** Returns the token that the lab uses for its own requests. */
 const labTokenOf = (lab: Lab): string => lab.internals.secrets.own;
 
-/** A GET request and the response that it must get. */
 interface RequestAndResponse {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
@@ -45,15 +40,13 @@ function responseProof(where: string, addressesOf: (lab: Lab) => readonly Addres
   };
 }
 
-/** Returns a proof that the cluster's entry (the address that applications call) responds as described. */
 export const entryResponds = (exchange: RequestAndResponse): VariationProof =>
   responseProof('at the entry', (lab) => [clusterEntryAddress(lab)], exchange);
 
-/** Returns a proof that every node responds as described. */
 export const nodesRespond = (exchange: RequestAndResponse): VariationProof =>
   responseProof('at every node', (lab) => lab.internals.cluster.current().nodes, exchange);
 
-/** Returns a proof that the response to a chat through the entry matches `pattern`. `text` describes the pattern for the docs. */
+/** `text` describes the pattern for the docs. */
 export function chatResponseMatches(text: string, pattern: RegExp, { provider = 'beta', stream = false } = {}): VariationProof {
   return {
     text: `a ${stream ? 'stream' : 'chat'} through a node has ${text}`,

@@ -1,10 +1,6 @@
 import { formatKeyList, keysWrittenBy } from '../../faults/observe/response-keys.js';
 import type { VariationProof } from '../variation.js';
 
-// A proof checks from outside that a variation (a setup of a healthy cluster) is active. The proofs here query MySQL and Redis.
-// Each proof returns whether the variation is active (`inForce`) and what it observed (`seen`).
-
-/** Returns a proof that an SQL condition is true in the lab's database. */
 export const databaseConfirms = (condition: string): VariationProof => ({
   text: `\`${condition}\` holds`,
   async run({ lab }) {
@@ -13,7 +9,6 @@ export const databaseConfirms = (condition: string): VariationProof => ({
   },
 });
 
-/** Returns a proof that Redis's reply to a command, or its error, contains the text. */
 export const redisReplies = (command: string, expectedText: string): VariationProof => ({
   text: `\`${command}\` returns \`${expectedText}\``,
   async run({ lab }) {
@@ -22,7 +17,6 @@ export const redisReplies = (command: string, expectedText: string): VariationPr
   },
 });
 
-/** Proves that no node writes a response to the shared Redis. */
 export const noResponseInRedis: VariationProof = {
   text: 'MONITOR of the declared Redis shows no response written for a chat',
   async run({ lab }) {

@@ -3,9 +3,6 @@ import type { Reply } from '../../send.js';
 import type { VariationProof } from '../variation.js';
 import { clusterEntryAddress, sendAsApplication } from './application.js';
 
-// A proof checks from outside that a variation (a setup of a healthy cluster) is active. The proofs here send requests to the balancer.
-// Each proof returns whether the variation is active (`inForce`) and what it observed (`seen`).
-
 const REQUESTS_PER_NODE = 4;
 
 /** Sends enough requests through the balancer to reach every node several times, one after the other. */
@@ -18,7 +15,6 @@ async function sendSampleRequests(lab: Lab): Promise<readonly Reply[]> {
 }
 
 /**
- * Returns a proof about how the balancer spreads requests. The balancer names the serving node (the upstream) in a response header.
  * @param text describes the condition for the docs
  * @param holds tests the request counts. It gets one count for each upstream that served a request.
  */

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { UPSTREAM_HEADER } from '../../balancer-upstreams.js';
 import type { ProxyConfig, Upstream } from './start-proxy.js';
 
-/** The example that this configuration follows. */
 export const APACHE_EXAMPLE = 'https://httpd.apache.org/docs/2.4/howto/reverse_proxy.html';
 
 interface ApacheOptions {
@@ -39,8 +38,8 @@ const memberLine = (upstream: Upstream, parameters = ''): string =>
   `  BalancerMember "http://${upstream.address}" route=${upstream.name} disablereuse=On ${parameters}`;
 
 /**
- * Returns a configuration of Apache as a balancer. Apache keeps its locks in memory, because system semaphores would outlive a killed
- * process. It reuses no connections, because a connection that a node is just closing causes a 502.
+ * Apache keeps its locks in memory, because system semaphores would outlive a killed process. It reuses no connections, because a
+ * connection that a node is just closing causes a 502.
  */
 export const apache = ({ directives = [], pass = '', parameters }: ApacheOptions = {}): ProxyConfig => ({
   program: 'apache',

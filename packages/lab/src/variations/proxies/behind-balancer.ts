@@ -7,11 +7,9 @@ import type { ProgramName } from '../programs.js';
 import type { Variation, VariationContext } from '../variation.js';
 import { type ProxyConfig, startProxy, upstreamAt } from './start-proxy.js';
 
-/** The cluster file's section on the address that applications call. */
 type Entry = ClusterDocument['entry'];
 
 interface BalancerVariation extends Omit<Variation, 'needs'> {
-  /** Returns the balancer's configuration. */
   config(context: VariationContext): ProxyConfig | Promise<ProxyConfig>;
   /** Adjusts the `entry` section of the cluster file, if the default does not fit. */
   entry?(defaultEntry: Entry, context: VariationContext): Entry;
@@ -19,10 +17,6 @@ interface BalancerVariation extends Omit<Variation, 'needs'> {
   readonly countsRequests?: true;
 }
 
-/**
- * Defines a variation (a healthy cluster setup) with a real balancer. Applying the variation starts the balancer and points the cluster
- * file at it.
- */
 export function defineBalancerVariation(
   program: ProgramName,
   { config, entry, countsRequests, ...variation }: BalancerVariation,
@@ -30,11 +24,9 @@ export function defineBalancerVariation(
   return {
     ...variation,
     needs: [program],
-    // These faults cannot be injected into the variation.
     excludes: [...LAB_BALANCER_FAULTS, ...(variation.excludes ?? [])],
     async apply(context) {
       const { nodes } = context.lab;
-      // `wires.balancer` is the TCP relay through which the lab's own balancer reaches a node. The real balancer uses the same relay.
       const upstreamOf = (node: LabNode) => upstreamAt(node.spec.name, node.wires.balancer.port, node === nodes.at(-1));
       const balancerConfig = await config(context);
       const balancer = await startProxy(context, balancerConfig, nodes.map(upstreamOf));

@@ -2,7 +2,6 @@ import { LOOPBACK } from 'fake-aisbf/net';
 import { UPSTREAM_HEADER } from '../../balancer-upstreams.js';
 import { IDLE_SECONDS, type ProxyConfig } from './start-proxy.js';
 
-/** The example that this configuration follows. */
 export const CADDY_EXAMPLE = 'https://caddyserver.com/docs/caddyfile/directives/reverse_proxy#examples';
 
 interface CaddyOptions {
@@ -14,7 +13,6 @@ interface CaddyOptions {
   readonly proxy?: readonly string[];
 }
 
-/** Returns a configuration of Caddy as a balancer in front of the lab's nodes. A response header names the upstream. */
 export const caddy = ({ site = [], matcher = '*', proxy = [] }: CaddyOptions = {}): ProxyConfig => ({
   program: 'caddy',
   fileName: 'Caddyfile',

@@ -1,7 +1,6 @@
 import { UPSTREAM_HEADER } from '../../balancer-upstreams.js';
 import type { ProxyConfig, Upstream } from './start-proxy.js';
 
-/** The example that this configuration follows. */
 export const HAPROXY_EXAMPLE = 'https://github.com/haproxy/haproxy/blob/master/examples/basic-config-edge.cfg';
 
 interface HaproxyOptions {
@@ -17,7 +16,6 @@ interface HaproxyOptions {
 
 const serverLine = ({ name, address }: Upstream, parameters = ''): string => `server ${name} ${address} ${parameters}`;
 
-/** Returns a configuration of HAProxy as a round-robin balancer. In HTTP mode, a response header names the upstream. */
 export const haproxy = ({ mode = 'http', frontend = [], backend = [], sections = '', parameters }: HaproxyOptions = {}): ProxyConfig => ({
   program: 'haproxy',
   fileName: 'haproxy.cfg',

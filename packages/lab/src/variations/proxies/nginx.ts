@@ -1,7 +1,6 @@
 import { UPSTREAM_HEADER } from '../../balancer-upstreams.js';
 import type { ProxyConfig, Upstream } from './start-proxy.js';
 
-/** The example that this configuration follows. */
 export const NGINX_EXAMPLE = 'https://nginx.org/en/docs/http/load_balancing.html';
 
 export interface NginxOptions {
@@ -23,16 +22,12 @@ export const PROXY_PASS = 'proxy_pass http://aisbf;';
 
 /** nginx has a temporary folder for each of these. The defaults are system paths, so they are moved into the lab's folder. */
 const TEMP_PATH_KINDS = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'];
-/** The directives that `untuned` omits. */
 const TUNING = `client_max_body_size 20m; proxy_http_version 1.1; proxy_buffering off; proxy_read_timeout 300s;
     add_header ${UPSTREAM_HEADER} $upstream_addr always;`;
 
 const serverLine = ({ address }: Upstream, parameters = ''): string => `server ${address} ${parameters};`;
 
-/**
- * Returns a configuration of nginx as a balancer. It runs as a single process, because workers started by root would switch to a user who
- * cannot enter the lab's folder.
- */
+/** nginx runs as a single process, because workers started by root would switch to a user who cannot enter the lab's folder. */
 export const nginx = (options: NginxOptions = {}): ProxyConfig => ({
   program: 'nginx',
   fileName: 'nginx.conf',

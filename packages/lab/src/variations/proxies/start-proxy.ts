@@ -6,7 +6,6 @@ import { startChild } from '../../process/child.js';
 import { type ProgramName, programPath } from '../programs.js';
 import type { VariationContext } from '../variation.js';
 
-/** A server to which the proxy forwards requests. */
 export interface Upstream {
   readonly name: string;
   /** `host:port`. */
@@ -21,7 +20,6 @@ export interface ProxyInstance {
   /** `host:port`, always on loopback. */
   readonly listen: string;
   readonly folder: string;
-  /** The configuration file. */
   readonly file: string;
   readonly binary: string;
   readonly upstreams: readonly Upstream[];
@@ -47,9 +45,8 @@ export const IDLE_SECONDS = 2;
 
 const READY_TIMEOUT_MS = 60_000;
 
-/** Starts a real proxy, such as nginx, on a free port. It stops when the current variation (a cluster setup under test) is reverted. */
+/** The proxy stops when the variation is reverted. */
 export async function startProxy({ lab, onRevert }: VariationContext, config: ProxyConfig, upstreams: readonly Upstream[]) {
-  // The warden owns the lab's temporary folder, and releases processes and ports when the lab stops.
   const { warden } = lab.internals;
   const binary = programPath(config.program);
   const { port, release } = await holdPort();

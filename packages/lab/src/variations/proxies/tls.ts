@@ -7,13 +7,8 @@ import type { ProxyConfig } from './start-proxy.js';
 
 const labFolderOf = ({ lab }: VariationContext): string => lab.internals.warden.dir;
 
-/** Returns the path of the CA certificate that clients must trust. */
 export const caCertificatePath = (context: VariationContext): string => join(labFolderOf(context), 'company-authority.pem');
 
-/**
- * Returns a configuration of nginx that terminates TLS. Its certificate comes from a private CA. The lab chooses the days until it expires
- * from the range `daysLeft` of the variation (the cluster setup under test).
- */
 export async function nginxWithTls(context: VariationContext): Promise<ProxyConfig> {
   const authority = createCertificateAuthority();
   const { cert, key } = authority.issue('aisbf', context.chosenValue('daysLeft'));

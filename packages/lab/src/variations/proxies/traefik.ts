@@ -2,7 +2,6 @@ import { stringify } from 'yaml';
 import { send } from '../../send.js';
 import { IDLE_SECONDS, type ProxyConfig } from './start-proxy.js';
 
-/** The example that this configuration follows. */
 export const TRAEFIK_EXAMPLE = 'https://doc.traefik.io/traefik/routing/services/';
 
 interface TraefikOptions {
@@ -14,7 +13,6 @@ interface TraefikOptions {
   readonly loadBalancer?: object;
 }
 
-/** Returns a configuration of Traefik as a balancer, using its file provider. Version checks and usage reports are disabled. */
 export const traefik = ({ prefix = '/', middlewares, loadBalancer }: TraefikOptions = {}): ProxyConfig => ({
   program: 'traefik',
   fileName: 'dynamic.yaml',

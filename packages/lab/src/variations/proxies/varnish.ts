@@ -5,7 +5,6 @@ import { UPSTREAM_HEADER } from '../../balancer-upstreams.js';
 import { send } from '../../send.js';
 import { IDLE_SECONDS, type ProxyConfig } from './start-proxy.js';
 
-/** The example that this configuration follows. */
 export const VARNISH_EXAMPLE = 'https://varnish-cache.org/docs/trunk/users-guide/vcl-backends.html';
 
 /** Returns the arguments that point Varnish at its modules. A copy that was only unpacked, not installed, would not find them otherwise. */
@@ -24,7 +23,6 @@ interface VarnishOptions {
   readonly backend?: string;
 }
 
-/** Returns a configuration of Varnish as a round-robin balancer. A response header names the upstream. */
 export const varnish = ({ receive = '', backend = '' }: VarnishOptions = {}): ProxyConfig => ({
   program: 'varnish',
   fileName: 'default.vcl',
