@@ -7,8 +7,8 @@ import { diagnoseLab } from '../diagnosis/clusters/diagnose-lab.js';
 
 /** Runs `work` while the fault `ID[:TARGET]` is injected. */
 export function withFault<T>(lab: Lab, name: string, work: () => Promise<T>): Promise<T> {
-  const { fault, place } = findFault(name, lab.spec);
-  return withFaults([fault.on(lab, place)], work, { provesAbsence: false });
+  const { fault, target } = findFault(name, lab.spec);
+  return withFaults([fault.on(lab, target)], work, { provesAbsence: false });
 }
 
 const CORRECT_DIAGNOSIS = { detected: true, culprit: true, layer: true, fix: true, symptom: true, exitCode: true, falseBlame: 0 };

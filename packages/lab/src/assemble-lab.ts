@@ -62,7 +62,7 @@ export function assembleLab(parts: LabParts): RunningLab {
   async function stop(): Promise<void> {
     const reverted = await Promise.allSettled([injector.close()]);
     // Each node and each extra database has TCP proxies in this process. The later steps run even if one of them fails to close.
-    const databaseProxies = extraDatabases.map(({ wire: proxy }) => proxy);
+    const databaseProxies = extraDatabases.map(({ wire }) => wire);
     const servers = [...everyNode, ...databaseProxies, ...parts.serversToClose];
     const closed = await Promise.allSettled(servers.map((server) => server.close()));
     await parts.removeContainers?.();

@@ -5,9 +5,9 @@ import type { LabSpec } from './spec/spec.js';
 /** The response header in which the balancer names the node that responded, by its id in the cluster file. */
 export const UPSTREAM_HEADER = 'x-aisbf-upstream';
 
-export function balancerUpstreams({ order, nodes: specNodes }: LabSpec, nodes: readonly LabNode[], host: string): BalancerUpstream[] {
-  const upstreams = nodes.map(({ spec: { name }, wires: proxies }) => ({ name, endpoint: { host, port: proxies.balancer.port } }));
-  if (order === undefined) return upstreams;
-  const orderedNames = order.nodes.map((id) => specNodes.find((node) => node.id === id)?.name);
+export function balancerUpstreams(labSpec: LabSpec, nodes: readonly LabNode[], host: string): BalancerUpstream[] {
+  const upstreams = nodes.map(({ spec: { name }, wires }) => ({ name, endpoint: { host, port: wires.balancer.port } }));
+  if (labSpec.order === undefined) return upstreams;
+  const orderedNames = labSpec.order.nodes.map((id) => labSpec.nodes.find((node) => node.id === id)?.name);
   return upstreams.toSorted((left, right) => orderedNames.indexOf(left.name) - orderedNames.indexOf(right.name));
 }

@@ -48,8 +48,7 @@ export function labSpecForOptions(
   const fullSpec = { ...configuredSpec(options, labSpec(specOptions)), ...latencyLimit };
   const { identities, routes } = options;
   const spec = narrowLabSpec(fullSpec, omitUndefined({ identities, routes }));
-  const { disguise: randomNames } = options;
-  return randomNames === undefined ? spec : randomizeNames(spec, randomNames.seed);
+  return options.disguise === undefined ? spec : randomizeNames(spec, options.disguise.seed);
 }
 
 /** @throws LabUsageError for a malformed rule or an unknown provider */
@@ -71,9 +70,9 @@ async function chooseNodeKind(options: LabOptions, spec: LabSpec, faults: readon
 }
 
 /** Whether a bug keeps this release from connecting to MySQL. Such nodes know no users, so they cannot pass the readiness test. */
-function cannotUseMysql({ repair: isBugPatched }: LabOptions, { contract, release }: LabSpec): boolean {
+function cannotUseMysql({ repair }: LabOptions, { contract, release }: LabSpec): boolean {
   const imitatesDocumentation = contract !== 'aisbf-0.99';
-  if (isBugPatched === true || imitatesDocumentation) return false;
+  if (repair === true || imitatesDocumentation) return false;
   const knownBugs = releaseLike(release, RELEASES)?.quirks;
   return knownBugs?.includes('mysql-unusable') === true;
 }
@@ -111,7 +110,7 @@ const MAX_CONCURRENT_STARTS = 16;
 async function startNodes(lab: RunningLab, faults: readonly TargetedFault[], { skipReadinessTest = false } = {}): Promise<void> {
   for (const fault of faults) await fault.prepare();
   await Promise.all([...lab.nodes, lab.staging].map(limitAsync((node: LabNode) => node.start(), MAX_CONCURRENT_STARTS)));
-  const brokenNodeIds = new Set(faults.flatMap(({ touches: affectedNodeIds }) => affectedNodeIds));
+  const brokenNodeIds = new Set(faults.flatMap(({ touches }) => touches));
   const healthyNodes = skipReadinessTest ? [] : [...lab.nodes, lab.staging].filter(({ spec }) => !brokenNodeIds.has(spec.id));
   await Promise.all(healthyNodes.map((node) => ensureStartedNodeReady(lab, node)));
   for (const fault of faults) await fault.finish();
@@ -178,7 +177,7 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
     if (script.length > 0) await lab.upstreams.script(script);
     // `lab.reset` returns the fake providers to the settings that are saved here.
     lab.internals.providerSettings.save();
-    const faults = requestedFaults.map(({ fault, place: target }) => fault.on(lab, target));
+    const faults = requestedFaults.map(({ fault, target }) => fault.on(lab, target));
     lab.place(faults);
     if (variation === undefined) await startNodes(lab, faults, { skipReadinessTest: cannotUseMysql(options, spec) });
     else await startNodesWithVariation(lab, faults, variation);

@@ -42,7 +42,7 @@ export function testInjectAndRevert(contract: LabContract): void {
     it.each(cases.map((fault) => [fault.id, fault] as const))(
       '%s is injected, proven and reverted, and changes the cluster file only if it must',
       async (id, fault) => {
-        const targeted = fault.on(lab, findFault(id, lab.spec).place);
+        const targeted = fault.on(lab, findFault(id, lab.spec).target);
         expect(targeted.expected).toEqual(fault.expect(lab.spec, targeted.place ?? ''));
         const during = await withFaults([targeted], () => Promise.resolve(portless(lab.clusterFile)));
         if (FAULTS_THAT_CHANGE_FILE.includes(id)) expect(during).not.toBe(healthy);

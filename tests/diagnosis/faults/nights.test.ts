@@ -93,8 +93,8 @@ it(`${NIGHTS.length} of ${ALL_NIGHTS.length} nights: one message for each cause 
       standing.delete(name);
     }
     for (const name of faults.filter((one) => !standing.has(one))) {
-      const { fault, place } = findFault(name, lab.spec);
-      const targeted = fault.on(lab, place);
+      const { fault, target } = findFault(name, lab.spec);
+      const targeted = fault.on(lab, target);
       await targeted.inject();
       standing.set(name, targeted);
     }

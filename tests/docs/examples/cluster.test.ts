@@ -117,8 +117,8 @@ test('the files at the top of README give the tests shown there', { timeout: 5 *
       text.replace(/https?:[^"]+/g, () => addresses.shift() ?? ''),
     );
   }
-  const { fault, place } = findFault('node-on-sqlite:aisbf-3', lab.spec);
-  const { tests } = await withFaults([fault.on(lab, place)], () => suite(folder, join(folder, 'aisbf-check.yaml')));
+  const { fault, target } = findFault('node-on-sqlite:aisbf-3', lab.spec);
+  const { tests } = await withFaults([fault.on(lab, target)], () => suite(folder, join(folder, 'aisbf-check.yaml')));
   const marks: Readonly<Record<string, string>> = { passed: '✓', failed: '×' };
   const shown = /^```text\n(.*?)\n```$/ms.exec(readme)?.[1];
   expect(tests.map(({ status, name }) => `${marks[status]} ${name}`)).toEqual(shown?.split('\n'));

@@ -44,7 +44,7 @@ describeDocker(`a lab behind HAProxy, on MariaDB and Valkey (AISBF_CHECK_SEED=${
   });
 
   it.each(drawSample(BALANCER_FAULTS, 2, seed))('%s is detected without false positives', { timeout: 4 * MINUTES }, async (id) => {
-    const { fault, place: target } = findFault(id, lab.spec);
+    const { fault, target } = findFault(id, lab.spec);
     await expectDiagnosed(lab, fault.on(lab, target));
   });
 

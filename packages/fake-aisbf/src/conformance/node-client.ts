@@ -83,6 +83,6 @@ export async function responseOf(node: Node, testRequest: Request): Promise<Repl
  * Returns undefined if the node has nothing configured to test the behaviour with.
  * @throws if the node does not respond
  */
-export async function seen(node: Node, { request: testRequest, show }: Behaviour): Promise<string | undefined> {
-  return show(await responseOf(node, testRequest));
+export async function seen(node: Node, { request, show }: Behaviour): Promise<string | undefined> {
+  return show(await responseOf(node, request));
 }

@@ -18,11 +18,11 @@ export const releaseName = ({ release, repaired }: Pick<Release, 'release' | 're
 
 /** Returns every recorded release, oldest first. */
 export const knownReleases = (): readonly Release[] =>
-  readReleases().flatMap(({ release, seen: recordedAsShipped, seenRepaired: recordedAfterRepair }) => {
+  readReleases().flatMap(({ release, seen, seenRepaired }) => {
     const variants: Release[] = [];
     const asShipped = { release, repaired: false };
     const afterRepair = { release, repaired: true };
-    if (recordedAsShipped !== undefined) variants.push({ name: releaseName(asShipped), ...asShipped, ...recordedAsShipped });
-    if (recordedAfterRepair !== undefined) variants.push({ name: releaseName(afterRepair), ...afterRepair, ...recordedAfterRepair });
+    if (seen !== undefined) variants.push({ name: releaseName(asShipped), ...asShipped, ...seen });
+    if (seenRepaired !== undefined) variants.push({ name: releaseName(afterRepair), ...afterRepair, ...seenRepaired });
     return variants;
   });

@@ -106,10 +106,10 @@ export function userUnknown(observations: readonly Sight[]): boolean {
 
 /** Compares a node with a release. A behaviour counts only if it was observed on the node and recorded for the release. */
 export function compareWith({ name, behaviours }: Release, observations: readonly Sight[]): Likeness {
-  const compared = observations.flatMap(({ id, title, citation, as: caller, seen: actual }) => {
+  const compared = observations.flatMap(({ id, title, citation, as, seen }) => {
     const expected = behaviours[id];
-    if (actual === undefined || expected === undefined) return [];
-    return [{ caller, responses: { id, title, citation, expected, seen: actual } }];
+    if (seen === undefined || expected === undefined) return [];
+    return [{ caller: as, responses: { id, title, citation, expected, seen } }];
   });
   const differing = compared.filter(({ responses }) => responses.expected !== responses.seen);
   const rejection = unknownTokenResponse(observations);

@@ -62,10 +62,10 @@ function statistics(node: FakeNode, session: SessionData): Readonly<Record<strin
 }
 
 /** With `reload-config-fails` the status is 500, although the reload takes effect. */
-function reload(node: FakeNode, { user_id: userId }: SessionData): Response {
+function reload(node: FakeNode, { user_id }: SessionData): Response {
   const headers = { vary: 'Cookie' };
-  if (typeof userId !== 'number') return Response.json({ error: 'Not authenticated' }, { status: 401, headers });
-  const cleared = node.quirks.has('keeps-user-config') ? 0 : node.users.forget(userId);
+  if (typeof user_id !== 'number') return Response.json({ error: 'Not authenticated' }, { status: 401, headers });
+  const cleared = node.quirks.has('keeps-user-config') ? 0 : node.users.forget(user_id);
   if (!node.quirks.has('reload-config-fails')) {
     const message = 'Configuration reloaded successfully. All changes have been applied immediately.';
     return Response.json({ message, handlers_cleared: cleared }, { headers });

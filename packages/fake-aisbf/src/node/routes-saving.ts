@@ -14,8 +14,8 @@ const jsonResult = (status: number, error?: string): Response =>
 /** Only users in the database can save. The admin account in aisbf.json would save to files, which the fake node does not support. */
 function userIdOrErrorResponse(session: SessionData | undefined): number | Response {
   if (session === undefined) return jsonResult(401, 'Not authenticated');
-  const { user_id: userId } = session;
-  return typeof userId === 'number' ? userId : jsonResult(501, 'The fake saves for users of the database only');
+  const { user_id } = session;
+  return typeof user_id === 'number' ? user_id : jsonResult(501, 'The fake saves for users of the database only');
 }
 
 async function save(node: FakeNode, c: NodeContext, kind: UserConfigKind, userId: number): Promise<Response> {

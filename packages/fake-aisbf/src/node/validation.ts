@@ -100,7 +100,7 @@ function checkStream(body: JsonObject): ValidationIssue[] {
 const toNumber = (value: Json | undefined): number | null | undefined => (value === undefined || value === null ? value : Number(value));
 
 function toRequest(body: JsonObject): ChatRequest {
-  const { tools, tool_choice: toolChoice } = body;
+  const { tools } = body;
   const temperature = toNumber(body['temperature']);
   const maxTokens = toNumber(body['max_tokens']);
   return {
@@ -110,7 +110,7 @@ function toRequest(body: JsonObject): ChatRequest {
     maxTokens,
     stream: toBoolean(body['stream']) ?? false,
     tools,
-    toolChoice,
+    toolChoice: body.tool_choice,
   };
 }
 

@@ -21,7 +21,7 @@ const providerConfig = (id: string, models: readonly string[]) => ({
 
 const rotationConfig = (id: string) => ({
   model_name: id,
-  providers: PROVIDERS.map(({ id: provider_id, weight }) => ({ provider_id, models: [{ name: MODEL, weight }] })),
+  providers: PROVIDERS.map(({ id, weight }) => ({ provider_id: id, models: [{ name: MODEL, weight }] })),
 });
 
 const autoselectConfig = (id: string) => ({

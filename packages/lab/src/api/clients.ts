@@ -20,10 +20,10 @@ export function identityToken({ spec, internals }: Lab, id: string | undefined):
 
 /** Reads the cluster file, because faults change the addresses and credentials there. */
 export function clientOptions(lab: Lab, id: string | undefined, options: TargetOptions = {}): ClientOptions {
-  const { on: nodeId } = parseOptions('clientOptions', targetOptionsSchema, options);
+  const { on } = parseOptions('clientOptions', targetOptionsSchema, options);
   const cluster = lab.internals.cluster.current();
   // The cluster file lists nodes under their names, which can differ from their ids in the lab.
-  const nodeName = nodeId === undefined ? undefined : chooseById('node', nodeId, lab.spec.nodes).name;
+  const nodeName = on === undefined ? undefined : chooseById('node', on, lab.spec.nodes).name;
   const { url } = nodeName === undefined ? cluster.entry : chooseById('node', nodeName, cluster.nodes);
   const { username, token } = findDeclaredIdentity(cluster, findIdentity(lab.spec.identities, id).name);
   return {

@@ -25,16 +25,16 @@ async function loadChecker() {
 }
 
 export function withSuspects(finding: Finding): LabFinding {
-  const byKind = groupBy(finding.culprits, ({ factor: kind }) => kind);
-  return { ...finding, suspects: mapValues(byKind, (suspects) => suspects.map(({ level: componentId }) => componentId)) };
+  const byKind = groupBy(finding.culprits, ({ factor }) => factor);
+  return { ...finding, suspects: mapValues(byKind, (suspects) => suspects.map(({ level }) => level)) };
 }
 
 export async function diagnose(lab: Lab, options: DiagnoseOptions = {}): Promise<Diagnosis> {
-  const { checks: ids, observeMs, record: recordPath } = parseOptions('diagnose', optionsSchema, options);
+  const { checks, observeMs, record } = parseOptions('diagnose', optionsSchema, options);
   const { allChecks, runChecksOnLab } = await loadChecker();
-  const selectedChecks = ids?.map((id) => chooseById('check', id, allChecks));
+  const selectedChecks = checks?.map((id) => chooseById('check', id, allChecks));
   // The checks run in their usual order, whatever the order of the ids. Undefined selects all.
-  const checks = selectedChecks && allChecks.filter((check) => selectedChecks.includes(check));
-  const { document: report } = await runChecksOnLab(lab, { checks, observeMs, record: recordPath });
-  return { ...report, findings: report.findings.map(withSuspects) };
+  const orderedChecks = selectedChecks && allChecks.filter((check) => selectedChecks.includes(check));
+  const { document } = await runChecksOnLab(lab, { checks: orderedChecks, observeMs, record });
+  return { ...document, findings: document.findings.map(withSuspects) };
 }

@@ -8,7 +8,7 @@ import type { InjectedFault, Lab, TargetedFault, TargetOptions } from '../lab.js
 import { omitUndefined } from '../omit-undefined.js';
 import { parseOptions, targetOptionsSchema } from './options.js';
 
-const nameOf = ({ id, place: target }: TargetedFault): string => (target === null ? id : `${id} on ${target}`);
+const nameOf = ({ id, place }: TargetedFault): string => (place === null ? id : `${id} on ${place}`);
 
 export class FaultInjector {
   readonly #lab: Lab;
@@ -84,7 +84,7 @@ export class FaultInjector {
 
   #resolve(request: string | Fault, requestedTarget: string | undefined): TargetedFault {
     const { spec, nodeKind, engine } = this.#lab;
-    const { fault, place: target } =
+    const { fault, target } =
       typeof request === 'object'
         ? findTarget(request, requestedTarget, spec)
         : findFault({ ...parseRequest(String(request)), ...omitUndefined({ place: requestedTarget }) }, spec);

@@ -16,9 +16,9 @@ export const configOption = ({ Option }: Pick<CommandKit, 'Option'>) =>
   ).argParser(collect);
 
 function faultList(): string {
-  const lines = [...knownFaults, ...outageFaults].map(({ id, at: targetKind, title }) => {
-    const placeholder = targetKind === 'user' ? 'IDENTITY' : targetKind.toUpperCase();
-    const usage = targetKind === 'none' ? id : `${id}:${placeholder}`;
+  const lines = [...knownFaults, ...outageFaults].map(({ id, at, title }) => {
+    const placeholder = at === 'user' ? 'IDENTITY' : at.toUpperCase();
+    const usage = at === 'none' ? id : `${id}:${placeholder}`;
     return `  ${usage.padEnd(40)} ${title}`;
   });
   return `\nFaults:\n${lines.join('\n')}\n`;

@@ -67,8 +67,8 @@ function createProgressPrinter({ stderr }: Io): ScoreProgress {
       stderr.write(`score: ${faults} faults at their targets, ${healthy} healthy labs\n`);
     },
     fault(outcome) {
-      const { seconds, failed: error } = outcome;
-      printCase(isFaultCasePassed(outcome), `${caseName(outcome)} (${seconds} s)${error === null ? '' : `: ${error}`}`);
+      const { seconds } = outcome;
+      printCase(isFaultCasePassed(outcome), `${caseName(outcome)} (${seconds} s)${outcome.failed === null ? '' : `: ${outcome.failed}`}`);
     },
     healthy(outcome) {
       printCase(isHealthyCasePassed(outcome), `healthy, ${outcome.options.contract}: ${sizeText(outcome.options)}`);

@@ -17,7 +17,7 @@ const DEFAULT_PAIR_COUNT = 150;
 
 function buildPlan(options: ScoreCommandOptions, storedPlan: VariationPlan | undefined): VariationPlan {
   // `--judge-only` evaluates the stored runs and starts no lab.
-  const { variation: variations, fault: faults, sample, records, judgeOnly } = options;
+  const { fault, sample, records, judgeOnly } = options;
   if (options.engine !== 'native')
     throw new LabUsageError('Failed to score variations: containers cannot have them. Please use --engine native.');
   if (judgeOnly && storedPlan === undefined) {
@@ -30,16 +30,16 @@ function buildPlan(options: ScoreCommandOptions, storedPlan: VariationPlan | und
       `Failed to resume: ${records} was begun with --seed ${storedPlan.seed} --node-kind ${storedPlan.nodeKind}. Please use these, or another folder.`,
     );
   }
-  const hasSelection = variations.length > 0 || faults.length > 0 || sample !== undefined;
+  const hasSelection = options.variation.length > 0 || fault.length > 0 || sample !== undefined;
   if (storedPlan !== undefined && !hasSelection) return { ...storedPlan, pairs: options.pairs ?? storedPlan.pairs };
   // By default, no pairs run if the user selected some variations but named no fault.
-  const defaultPairs = hasSelection && faults.length === 0 ? 0 : DEFAULT_PAIR_COUNT;
+  const defaultPairs = hasSelection && fault.length === 0 ? 0 : DEFAULT_PAIR_COUNT;
   return {
     nodeKind,
     seed,
-    variations,
+    variations: options.variation,
     sample,
-    faults,
+    faults: fault,
     pairs: options.pairs ?? defaultPairs,
   };
 }
@@ -72,7 +72,7 @@ export async function scoreVariations(options: ScoreCommandOptions, { stdout, st
       stderr.write(`score: ${outcomes.length}/${cases.length} ${outcomeText(outcome)}\n`);
     };
     const jobs = Math.max(1, options.jobs ?? concurrentLabCount(options));
-    await runCases(pending, { seed, nodeKind, kept: storedCases, done: reportOutcome, signal: interrupt.signal, jobs });
+    await runCases(pending, { seed, nodeKind, storedCases, onCaseDone: reportOutcome, signal: interrupt.signal, jobs });
   }
   const document = { version: 1, seed, nodeKind, planned: cases.length, totals: variationTotals(outcomes), variations: outcomes };
   stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : variationsText(outcomes));

@@ -41,8 +41,8 @@ export class DrillLab {
 
   /** Injects a fault that is given as for `lab --fault`. */
   async inject(name: string): Promise<void> {
-    const { fault, place } = findFault(name, this.lab.spec);
-    await this.lab.inject(fault, { on: place || undefined });
+    const { fault, target } = findFault(name, this.lab.spec);
+    await this.lab.inject(fault, { on: target || undefined });
   }
 
   run(specs: readonly Spec[]): Promise<Outcomes> {

@@ -17,10 +17,10 @@ import {
 } from './toolkit.js';
 
 const findProviderOwner = ({ identities }: LabSpec): SpecIdentity | undefined =>
-  identities.find(({ own: privateProvider, harness: isTestUser }) => privateProvider !== undefined && isTestUser !== true);
+  identities.find((identity) => identity.own !== undefined && identity.harness !== true);
 
 const privateProviderIds = ({ identities }: LabSpec): readonly string[] =>
-  identities.map(({ own: privateProvider }) => privateProvider?.id).filter((id) => id !== undefined);
+  identities.map((identity) => identity.own?.id).filter((id) => id !== undefined);
 
 /** The providers take this much longer than the balancer waits, which is enough on a busy machine too. */
 const MARGIN_MS = 700;

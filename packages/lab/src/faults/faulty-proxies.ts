@@ -36,17 +36,17 @@ export async function removeBalancerProxy(lab: Lab, proxy: FaultyHttpProxy | und
  * pointed at the proxy.
  */
 export async function addNodeProxy(lab: Lab, nodeId: string, behaviour: FaultyProxyBehaviour): Promise<FaultyHttpProxy> {
-  const { own: nodeEndpoint, wires } = lab.node(nodeId);
-  const proxy = await startProxy(lab, nodeEndpoint, behaviour);
+  const { own, wires } = lab.node(nodeId);
+  const proxy = await startProxy(lab, own, behaviour);
   wires.client.retarget(proxy.endpoint);
   wires.balancer.retarget(proxy.endpoint);
   return proxy;
 }
 
 export async function removeNodeProxy(lab: Lab, nodeId: string, proxy: FaultyHttpProxy | undefined): Promise<void> {
-  const { own: nodeEndpoint, wires } = lab.node(nodeId);
-  wires.client.retarget(nodeEndpoint);
-  wires.balancer.retarget(nodeEndpoint);
+  const { own, wires } = lab.node(nodeId);
+  wires.client.retarget(own);
+  wires.balancer.retarget(own);
   await proxy?.close();
 }
 

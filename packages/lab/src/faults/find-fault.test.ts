@@ -17,11 +17,11 @@ describe('findFault', () => {
     ['shared-prefix', 'staging'],
     ['all-nodes-fell-back', ''],
   ])('%s has the default target %s', (id, target) => {
-    expect(findFault(id, spec).place).toBe(target);
+    expect(findFault(id, spec).target).toBe(target);
   });
 
   it('takes the target from after the first colon', () => {
-    expect(findFault('node-down:aisbf-1', spec)).toMatchObject({ fault: { id: 'node-down' }, place: 'aisbf-1' });
+    expect(findFault('node-down:aisbf-1', spec)).toMatchObject({ fault: { id: 'node-down' }, target: 'aisbf-1' });
   });
 
   it('rejects an unknown fault, suggests the closest and lists all', () => {

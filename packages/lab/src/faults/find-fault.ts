@@ -8,8 +8,8 @@ import { knownFaults } from './registry.js';
 
 export interface FoundFault {
   readonly fault: Fault;
-  /** The id of the target. It is empty if the fault takes none. */
-  readonly place: string;
+  /** Empty if the fault takes none. */
+  readonly target: string;
 }
 
 /** Parses a fault given as `ID[:TARGET]`, e.g. `node-down:aisbf-2`. */
@@ -21,9 +21,9 @@ export function parseRequest(request: FaultRequest | string): FaultRequest {
 
 /** @throws LabUsageError for an unknown fault or target. */
 export function findFault(request: FaultRequest | string, spec: LabSpec): FoundFault {
-  const { id, place: target } = parseRequest(request);
+  const { id, place } = parseRequest(request);
   const fault = chooseById('fault', id, [...knownFaults, ...outageFaults]);
-  return findTarget(fault, target, spec);
+  return findTarget(fault, place, spec);
 }
 
 export function findTarget(fault: Fault, target: string | undefined, spec: LabSpec): FoundFault {
@@ -36,26 +36,26 @@ export function findTarget(fault: Fault, target: string | undefined, spec: LabSp
   const targets = fault.targets(spec);
   if (target === undefined) {
     const defaultTarget = fault.defaultTarget(spec);
-    if (defaultTarget !== undefined) return { fault, place: defaultTarget };
+    if (defaultTarget !== undefined) return { fault, target: defaultTarget };
     const takesNoTarget = fault.at === 'none';
-    if (takesNoTarget) return { fault, place: '' };
+    if (takesNoTarget) return { fault, target: '' };
     throw new LabUsageError(`Failed to inject ${id}: it has no target in a lab of ${spec.nodes.length} nodes. Please use more nodes.`);
   }
-  if (targets.includes(target)) return { fault, place: target };
+  if (targets.includes(target)) return { fault, target };
   const advice = targets.length === 0 ? 'Please give its name only, it takes no target.' : `Please choose one of: ${targets.join(', ')}.`;
   throw new LabUsageError(`Failed to inject ${id} at ${target}: the fault has no such target.${didYouMean(target, targets)} ${advice}`);
 }
 
-export function assertFaultSupportsNodeKind({ id, released: worksOnRealNodes }: Fault, kind: NodeKindName): void {
-  if (worksOnRealNodes || kind !== 'real') return;
+export function assertFaultSupportsNodeKind({ id, released }: Fault, kind: NodeKindName): void {
+  if (released || kind !== 'real') return;
   throw new LabUsageError(
     `Failed to inject ${id}: released nodes cannot show it. Please use --node-kind fake for it, or nodeKind: 'fake' in a test.`,
   );
 }
 
-export function assertFaultSupportsEngine({ id, engine: requiredEngine }: Fault, engine: EngineName): void {
-  if (requiredEngine === undefined || requiredEngine === engine) return;
+export function assertFaultSupportsEngine(fault: Fault, engine: EngineName): void {
+  if (fault.engine === undefined || fault.engine === engine) return;
   throw new LabUsageError(
-    `Failed to inject ${id}: only the ${requiredEngine} engine can inject it. Please use --engine ${requiredEngine} for it, or engine: '${requiredEngine}' in a test.`,
+    `Failed to inject ${fault.id}: only the ${fault.engine} engine can inject it. Please use --engine ${fault.engine} for it, or engine: '${fault.engine}' in a test.`,
   );
 }

@@ -23,23 +23,23 @@ export const mysqlTableLocked = defineFault<HeldSessions>({
   async injectBeforeNodesStart({ lab }) {
     return createHeldSessions(lab);
   },
-  async injectAfterNodesStart({ lab, target: table }, sessions) {
+  async injectAfterNodesStart({ lab, target }, sessions) {
     const openTransaction = await sessions?.open('production');
     await openTransaction?.query('START TRANSACTION');
-    await openTransaction?.query(`SELECT COUNT(*) FROM ${table}`);
+    await openTransaction?.query(`SELECT COUNT(*) FROM ${target}`);
     const migration = await sessions?.open('production');
     // The statement never gets the lock. It ends when its session is killed.
-    migration?.query(`ALTER TABLE ${table} COMMENT = 'migrated'`).catch(() => undefined);
+    migration?.query(`ALTER TABLE ${target} COMMENT = 'migrated'`).catch(() => undefined);
     for (let poll = 0; poll < MAX_POLLS; poll++) {
-      const isBlocked = (await countBlockedMigrations(lab, table)) > 0;
+      const isBlocked = (await countBlockedMigrations(lab, target)) > 0;
       if (isBlocked) return;
       await setTimeout(POLL_INTERVAL_MS);
     }
   },
   revert: async (_context, sessions) => sessions?.end(),
-  async proveActive({ lab, target: table }) {
-    const migrations = await countBlockedMigrations(lab, table);
-    return { isActive: migrations > 0, observed: `${migrations} migrations of ${table} wait for a lock` };
+  async proveActive({ lab, target }) {
+    const migrations = await countBlockedMigrations(lab, target);
+    return { isActive: migrations > 0, observed: `${migrations} migrations of ${target} wait for a lock` };
   },
   expectedDiagnosis: () => expectedFinding({ faultyLayer: 'database', fixCategory: 'infrastructure', suspects: [suspect.store('mysql')] }),
 });

@@ -12,13 +12,13 @@ export const nodeFlaps = defineFault({
   worksOnRealNodes: true,
   targetKind: 'node',
   async injectAfterNodesStart({ lab, target }) {
-    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
-    clientProxy.reset(RESET_EVERY_NTH);
-    balancerProxy.reset(RESET_EVERY_NTH);
+    const { wires } = lab.node(target);
+    wires.client.reset(RESET_EVERY_NTH);
+    wires.balancer.reset(RESET_EVERY_NTH);
   },
   async revert({ lab, target }) {
-    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
-    await Promise.all([clientProxy.revert(), balancerProxy.revert()]);
+    const { wires } = lab.node(target);
+    await Promise.all([wires.client.revert(), wires.balancer.revert()]);
   },
   async proveActive({ lab, target }) {
     const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));

@@ -12,7 +12,7 @@ import {
 } from './toolkit.js';
 
 function findTestUser(lab: Lab): SpecIdentity {
-  const user = lab.spec.identities.find(({ harness: isTestUser }) => isTestUser === true);
+  const user = lab.spec.identities.find((identity) => identity.harness === true);
   if (user === undefined) throw new Error('Failed to find the dedicated test user: the lab has none. Please start it with one.');
   return user;
 }
@@ -22,10 +22,10 @@ export const nodeKeepsUserConfig = defineFault({
   title: "a node never reloads a user's configuration",
   worksOnRealNodes: false,
   targetKind: 'node',
-  possibleTargets({ nodes, identities, contract: imitatedApi }) {
+  possibleTargets({ nodes, identities, contract }) {
     // The playbook does not cover user configuration.
-    const hasUserConfig = imitatedApi === 'aisbf-0.99';
-    const hasTestUser = identities.some(({ harness: isTestUser }) => isTestUser === true);
+    const hasUserConfig = contract === 'aisbf-0.99';
+    const hasTestUser = identities.some((identity) => identity.harness === true);
     return hasUserConfig && hasTestUser ? nodes.map(({ id }) => id) : [];
   },
   nodesToRestart: onlyTargetNode,

@@ -17,12 +17,12 @@ export const nodeLosesLongResponses = defineFault({
   targetKind: 'node',
   randomParameters: { bytes: { min: 600, max: 8000 } },
   async injectAfterNodesStart({ lab, target, parameter }) {
-    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
-    for (const proxy of [clientProxy, balancerProxy]) proxy.loseLongResponses(Math.round(parameter('bytes')));
+    const { wires } = lab.node(target);
+    for (const proxy of [wires.client, wires.balancer]) proxy.loseLongResponses(Math.round(parameter('bytes')));
   },
   async revert({ lab, target }) {
-    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
-    await Promise.all([clientProxy.revert(), balancerProxy.revert()]);
+    const { wires } = lab.node(target);
+    await Promise.all([wires.client.revert(), wires.balancer.revert()]);
   },
   async proveActive({ lab, target, parameter }) {
     const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));

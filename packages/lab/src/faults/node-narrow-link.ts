@@ -15,13 +15,13 @@ export const nodeNarrowLink = defineFault({
   possibleTargets: allNodesIfAtLeast(2),
   randomParameters: { bytesPerSecond: { min: 5_000, max: 20_000 } },
   async injectAfterNodesStart({ lab, target, parameter }) {
-    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
-    clientProxy.throttle(Math.round(parameter('bytesPerSecond')));
-    balancerProxy.throttle(Math.round(parameter('bytesPerSecond')));
+    const { wires } = lab.node(target);
+    wires.client.throttle(Math.round(parameter('bytesPerSecond')));
+    wires.balancer.throttle(Math.round(parameter('bytesPerSecond')));
   },
   async revert({ lab, target }) {
-    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
-    await Promise.all([clientProxy.revert(), balancerProxy.revert()]);
+    const { wires } = lab.node(target);
+    await Promise.all([wires.client.revert(), wires.balancer.revert()]);
   },
   async proveActive({ lab, target }) {
     const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));

@@ -6,13 +6,13 @@ export const nodeOfStaging = defineFault({
   worksOnRealNodes: true,
   targetKind: 'node',
   async injectAfterNodesStart({ lab, target }) {
-    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
-    for (const proxy of [clientProxy, balancerProxy]) proxy.retarget(directEndpoint(lab.staging));
+    const { wires } = lab.node(target);
+    for (const proxy of [wires.client, wires.balancer]) proxy.retarget(directEndpoint(lab.staging));
   },
   async revert({ lab, target }) {
     const node = lab.node(target);
-    const { client: clientProxy, balancer: balancerProxy } = node.wires;
-    for (const proxy of [clientProxy, balancerProxy]) proxy.retarget(directEndpoint(node));
+    const { wires } = node;
+    for (const proxy of [wires.client, wires.balancer]) proxy.retarget(directEndpoint(node));
   },
   async proveActive({ lab, target }) {
     const { url } = lab.node(target);

@@ -9,8 +9,8 @@ export const nodeOtherRedisDb = defineFault({
   targetKind: 'node',
   nodesToRestart: onlyTargetNode,
   editNodeConfig(config) {
-    const { cache, response_cache: responseCache } = config.aisbf;
-    const cacheSettings = { cache: { ...cache, redis_db: OTHER_DB }, response_cache: { ...responseCache, redis_db: OTHER_DB } };
+    const { cache, response_cache } = config.aisbf;
+    const cacheSettings = { cache: { ...cache, redis_db: OTHER_DB }, response_cache: { ...response_cache, redis_db: OTHER_DB } };
     return { ...config, aisbf: { ...config.aisbf, ...cacheSettings } };
   },
   async revert({ lab }) {

@@ -10,14 +10,14 @@ interface RestartLoop {
 }
 
 async function runRestartLoop(node: LabNode, upMs: number, downMs: number, signal: AbortSignal): Promise<void> {
-  const { client: clientProxy, balancer: balancerProxy } = node.wires;
+  const { wires } = node;
   const wait = (ms: number): Promise<unknown> => pause(ms, undefined, { signal, ref: false }).catch(() => undefined);
   while (!signal.aborted) {
     await wait(upMs);
     if (signal.aborted) return;
-    await Promise.all([clientProxy.refuse(), balancerProxy.refuse()]);
+    await Promise.all([wires.client.refuse(), wires.balancer.refuse()]);
     await wait(downMs);
-    await Promise.all([clientProxy.revert(), balancerProxy.revert()]);
+    await Promise.all([wires.client.revert(), wires.balancer.revert()]);
   }
 }
 
@@ -40,18 +40,18 @@ export const nodeRestarts = defineFault<RestartLoop>({
     await loop?.ended;
   },
   async proveActive({ lab, target, parameter }) {
-    const { own: nodeEndpoint, wires: proxies } = lab.node(target);
+    const { own, wires } = lab.node(target);
     const cycleMs = 1000 * (parameter('up') + parameter('down'));
     const deadline = Date.now() + 2 * cycleMs;
     // Whether the port was open, with one entry for each change. A full cycle has 3 entries, e.g. open, closed, open.
     const portHistory: boolean[] = [];
     const hasSeenFullCycle = (): boolean => portHistory.length >= 3;
     while (Date.now() < deadline && !hasSeenFullCycle()) {
-      const isOpen = await acceptsConnections({ host: '127.0.0.1', port: proxies.client.port });
+      const isOpen = await acceptsConnections({ host: '127.0.0.1', port: wires.client.port });
       if (portHistory.at(-1) !== isOpen) portHistory.push(isOpen);
       await pause(POLL_INTERVAL_MS);
     }
-    const isRunning = await acceptsConnections(nodeEndpoint);
+    const isRunning = await acceptsConnections(own);
     return {
       isActive: isRunning && portHistory.length > 1,
       observed: `the clients' port is ${portHistory.map((isOpen) => (isOpen ? 'open' : 'closed')).join(', then ')}`,

@@ -17,13 +17,13 @@ export const nodeSlow = defineFault({
   targetKind: 'node',
   slowToDiagnose: true,
   async injectAfterNodesStart({ lab, target }) {
-    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
-    clientProxy.delay(delayAboveLatencyLimitMs(lab.spec));
-    balancerProxy.delay(delayAboveLatencyLimitMs(lab.spec));
+    const { wires } = lab.node(target);
+    wires.client.delay(delayAboveLatencyLimitMs(lab.spec));
+    wires.balancer.delay(delayAboveLatencyLimitMs(lab.spec));
   },
   async revert({ lab, target }) {
-    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
-    await Promise.all([clientProxy.revert(), balancerProxy.revert()]);
+    const { wires } = lab.node(target);
+    await Promise.all([wires.client.revert(), wires.balancer.revert()]);
   },
   async proveActive({ lab, target }) {
     const { proxiedUrl, directUrl } = nodeUrls(lab.node(target));

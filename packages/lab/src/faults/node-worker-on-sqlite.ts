@@ -19,13 +19,13 @@ export const nodeWorkerOnSqlite = defineFault<NodeWorker>({
       return { ...config, aisbf: { ...config.aisbf, database } };
     });
     if (worker === undefined) throw new Error('Failed to start a second worker: this engine has none. Please use the native engine.');
-    const { client: clientProxy, balancer: balancerProxy } = node.wires;
-    for (const proxy of [clientProxy, balancerProxy]) proxy.divert(directEndpoint(worker), Math.round(parameter('every')));
+    const { wires } = node;
+    for (const proxy of [wires.client, wires.balancer]) proxy.divert(directEndpoint(worker), Math.round(parameter('every')));
     return worker;
   },
   async revert({ lab, target }, worker) {
-    const { client: clientProxy, balancer: balancerProxy } = lab.node(target).wires;
-    await Promise.all([clientProxy.revert(), balancerProxy.revert()]);
+    const { wires } = lab.node(target);
+    await Promise.all([wires.client.revert(), wires.balancer.revert()]);
     await worker?.stop();
   },
   async proveActive({ lab, target }) {

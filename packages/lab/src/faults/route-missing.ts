@@ -26,7 +26,7 @@ function findRouteDefinition(labSpec: LabSpec, routeId: string): RouteDefinition
   if (prefix === 'autoselect') return { kind: prefix, id, file: 'autoselect.json' };
   if (prefix === 'rotation') return { kind: prefix, id, file: 'rotations.json' };
   if (prefix !== 'user-provider') return { kind: 'provider', id: prefix, file: 'providers.json' };
-  const owner = labSpec.identities.find(({ own: privateProvider }) => privateProvider?.id === id);
+  const owner = labSpec.identities.find((identity) => identity.own?.id === id);
   if (owner === undefined) throw new Error(`Failed to inject route-missing at ${routeId}: no user owns ${id}. Please report this.`);
   return { kind: 'row', id, owner };
 }
@@ -46,24 +46,24 @@ export const routeMissing = defineFault({
   targetKind: 'route',
   // All nodes restart even if only a row changes, because a node reads a user's provider ids only once.
   nodesToRestart: allNodes,
-  editNodeConfig: (config, { lab, target: routeId }) => withoutDefinition(config, findRouteDefinition(lab.spec, routeId)),
-  async injectBeforeNodesStart({ lab, target: routeId }) {
-    const definition = findRouteDefinition(lab.spec, routeId);
+  editNodeConfig: (config, { lab, target }) => withoutDefinition(config, findRouteDefinition(lab.spec, target)),
+  async injectBeforeNodesStart({ lab, target }) {
+    const definition = findRouteDefinition(lab.spec, target);
     if (definition.kind === 'row') await lab.mysql.root(`DELETE FROM ${userProvidersTable(lab)} WHERE provider_id = ?`, [definition.id]);
   },
-  async revert({ lab, target: routeId }) {
-    const definition = findRouteDefinition(lab.spec, routeId);
+  async revert({ lab, target }) {
+    const definition = findRouteDefinition(lab.spec, target);
     if (definition.kind !== 'row') return;
-    const { own: privateProvider, username } = definition.owner;
-    if (privateProvider === undefined) return;
+    const { username } = definition.owner;
+    if (definition.owner.own === undefined) return;
     const { schema } = lab.spec.environments.production;
     await lab.mysql.root(
       `INSERT INTO ${userProvidersTable(lab)} (user_id, provider_id, config) SELECT id, ?, ? FROM ${schema}.users WHERE username = ?`,
-      [definition.id, JSON.stringify(providerJson(privateProvider)), username ?? ''],
+      [definition.id, JSON.stringify(providerJson(definition.owner.own)), username ?? ''],
     );
   },
-  async proveActive({ lab, target: routeId }) {
-    const definition = findRouteDefinition(lab.spec, routeId);
+  async proveActive({ lab, target }) {
+    const definition = findRouteDefinition(lab.spec, target);
     if (definition.kind === 'row') {
       const rows = await lab.mysql.root(`SELECT id FROM ${userProvidersTable(lab)} WHERE provider_id = ?`, [definition.id]);
       return { isActive: rows.length === 0, observed: `MySQL holds ${rows.length} rows of ${definition.id}` };

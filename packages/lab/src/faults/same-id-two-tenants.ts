@@ -25,9 +25,7 @@ interface Tenants {
 
 function findTenants(labSpec: LabSpec): Tenants | undefined {
   const route = labSpec.routes.find(({ model }) => model.startsWith('rotation:'));
-  const user = labSpec.identities.find(
-    ({ own: privateProvider, harness: isTestUser }) => privateProvider !== undefined && isTestUser !== true,
-  );
+  const user = labSpec.identities.find((identity) => identity.own !== undefined && identity.harness !== true);
   if (route === undefined || user === undefined) return undefined;
   return { route, rotation: route.model.slice('rotation:'.length), user };
 }
@@ -41,9 +39,7 @@ function requireTenants(labSpec: LabSpec): Tenants {
 const schemaOf = (lab: Lab): string => lab.spec.environments.production.schema;
 
 async function countAllProviderCalls(lab: Lab): Promise<number> {
-  const privateProviders = lab.spec.identities
-    .map(({ own: privateProvider }) => privateProvider)
-    .filter((provider) => provider !== undefined);
+  const privateProviders = lab.spec.identities.map((identity) => identity.own).filter((provider) => provider !== undefined);
   const providers = [...lab.spec.providers, ...privateProviders];
   const counts = await Promise.all(providers.map(({ id }) => countProviderCalls(lab, id)));
   return counts.reduce((sum, count) => sum + count, 0);
@@ -59,8 +55,7 @@ export const sameIdTwoTenants = defineFault({
   nodesToRestart: allNodes,
   async injectBeforeNodesStart({ lab }) {
     const { rotation, user } = requireTenants(lab.spec);
-    const { own: privateProvider } = user;
-    const member = { provider_id: privateProvider?.id, models: [{ name: privateProvider?.model, weight: 1 }] };
+    const member = { provider_id: user.own?.id, models: [{ name: user.own?.model, weight: 1 }] };
     const config = { model_name: rotation, providers: [member] };
     await lab.mysql.root(
       `INSERT INTO ${schemaOf(lab)}.user_rotations (user_id, rotation_id, config) SELECT id, ?, ? FROM ${schemaOf(lab)}.users WHERE username = ?`,

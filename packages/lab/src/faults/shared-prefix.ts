@@ -8,13 +8,13 @@ export const sharedPrefix = defineFault({
   nodesToRestart: (labSpec) => [labSpec.staging.id],
   editNodeConfig(config, { lab }) {
     const { cachePrefix, responsePrefix } = lab.spec.environments.production;
-    const { cache, response_cache: responseCache } = config.aisbf;
+    const { cache, response_cache } = config.aisbf;
     return {
       ...config,
       aisbf: {
         ...config.aisbf,
         cache: { ...cache, redis_key_prefix: cachePrefix },
-        response_cache: { ...responseCache, redis_key_prefix: responsePrefix },
+        response_cache: { ...response_cache, redis_key_prefix: responsePrefix },
       },
     };
   },

@@ -6,8 +6,8 @@ const MAX_PROOF_ATTEMPTS = 3;
 
 async function proveWithRetries(fault: TargetedFault, shouldBeActive: boolean): Promise<{ isActive: boolean; observed: string }> {
   for (let attempt = 1; ; attempt += 1) {
-    const { inForce: isActive, seen: observed } = await fault.prove();
-    if (isActive === shouldBeActive || attempt === MAX_PROOF_ATTEMPTS) return { isActive, observed };
+    const { inForce, seen } = await fault.prove();
+    if (inForce === shouldBeActive || attempt === MAX_PROOF_ATTEMPTS) return { isActive: inForce, observed: seen };
   }
 }
 

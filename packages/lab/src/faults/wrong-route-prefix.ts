@@ -10,10 +10,10 @@ import {
   symptoms,
 } from './toolkit.js';
 
-function withOppositeKind({ id, kind: declaredKind, harness, token }: ClusterIdentity): ClusterIdentity {
+function withOppositeKind({ id, kind, harness, token }: ClusterIdentity): ClusterIdentity {
   const keptFields = harness === undefined ? { token } : { harness, token };
   // The scope `both` makes a user's token valid for the API and for MCP.
-  if (declaredKind === 'global') return { id, kind: 'user', username: id, scope: 'both', role: 'user', ...keptFields };
+  if (kind === 'global') return { id, kind: 'user', username: id, scope: 'both', role: 'user', ...keptFields };
   return { id, kind: 'global', ...keptFields };
 }
 
@@ -27,15 +27,15 @@ export const wrongRoutePrefix = defineFault({
   async proveActive({ lab, target }) {
     const { schema } = lab.spec.environments.production;
     const token = lab.token(target);
-    const { kind: declaredKind } = findDeclaredIdentity(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
+    const { kind } = findDeclaredIdentity(lab.internals.cluster.current(), identityOf(lab.spec, target).name);
     const rows = await lab.mysql.root(`SELECT id FROM ${schema}.user_api_tokens WHERE token = ?`, [token]);
     const files = await Promise.all(lab.nodes.map((node) => readNodeFile(node, 'aisbf.json')));
     const isGlobalToken = files.some((file) => file.includes(token));
     const isStoredAsUserToken = rows.length === 1 && !isGlobalToken;
     const isStoredAsGlobalToken = rows.length === 0 && isGlobalToken;
     return {
-      isActive: declaredKind === 'global' ? isStoredAsUserToken : isStoredAsGlobalToken,
-      observed: `the cluster file says ${declaredKind}; MySQL holds ${rows.length} such tokens, aisbf.json ${isGlobalToken ? 'lists' : 'does not list'} it`,
+      isActive: kind === 'global' ? isStoredAsUserToken : isStoredAsGlobalToken,
+      observed: `the cluster file says ${kind}; MySQL holds ${rows.length} such tokens, aisbf.json ${isGlobalToken ? 'lists' : 'does not list'} it`,
     };
   },
   expectedDiagnosis: (labSpec, target) =>

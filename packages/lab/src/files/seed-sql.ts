@@ -50,12 +50,11 @@ function userSeed(user: SpecIdentity, userId: number, token: string, userExists:
     `INSERT INTO user_api_tokens (user_id, token, description, scope)
       VALUES (${userId}, ${sqlStringLiteral(token)}, 'seed', ${sqlStringLiteral(user.scope ?? 'both')})`,
   ];
-  const { own: privateProvider } = user;
-  if (privateProvider === undefined) return joinStatements(...inserts);
-  const config = sqlStringLiteral(JSON.stringify(providerJson(privateProvider)));
+  if (user.own === undefined) return joinStatements(...inserts);
+  const config = sqlStringLiteral(JSON.stringify(providerJson(user.own)));
   return joinStatements(
     ...inserts,
-    `INSERT INTO user_providers (user_id, provider_id, config) VALUES (${userId}, ${sqlStringLiteral(privateProvider.id)}, ${config})`,
+    `INSERT INTO user_providers (user_id, provider_id, config) VALUES (${userId}, ${sqlStringLiteral(user.own.id)}, ${config})`,
   );
 }
 

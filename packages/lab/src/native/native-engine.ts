@@ -23,13 +23,13 @@ const CONNECTIONS_PER_NODE = 10;
 
 /** The nodes themselves are started later. */
 async function buildLab(plan: LabPlan, watchdog: LabWatchdog): Promise<RunningLab> {
-  const { spec, secrets, nodeKind: kind } = plan;
+  const { spec, secrets, nodeKind } = plan;
   const maxConnections = Math.max(DEFAULT_MAX_CONNECTIONS, CONNECTIONS_PER_NODE * spec.nodes.length);
   // The binary log is on, so that a replica can follow this server.
   const mysqlArgs = ['--log-bin=binlog', `--max-connections=${maxConnections}`, ...(plan.mysql?.args ?? [])];
   const startSeededMysql = async () => {
     const server = await startMariadb(watchdog, { name: 'mysql', program: plan.mysql?.program, args: mysqlArgs });
-    const tablesSql = await kind.tables(spec, server, watchdog);
+    const tablesSql = await nodeKind.tables(spec, server, watchdog);
     await server.script(serverSeed(spec, secrets, tablesSql));
     return { mysql: server, tables: tablesSql };
   };
@@ -38,7 +38,15 @@ async function buildLab(plan: LabPlan, watchdog: LabWatchdog): Promise<RunningLa
     startRedis(watchdog, { name: 'redis', ...plan.redis }),
     startUpstreams(watchdog, upstreamNames(spec)),
   ]);
-  const shared = { spec, secrets, kind, warden: watchdog, mysql: mysql.endpoint, redis: redis.endpoint, upstreams: fakeProviders };
+  const shared = {
+    spec,
+    secrets,
+    kind: nodeKind,
+    warden: watchdog,
+    mysql: mysql.endpoint,
+    redis: redis.endpoint,
+    upstreams: fakeProviders,
+  };
   const [staging, ...nodes] = await Promise.all([spec.staging, ...spec.nodes].map((node) => setUpNativeNode(node, shared)));
   if (staging === undefined) throw new Error('Failed to start the lab: it has no staging node. Please report this.');
   const balancedNodes = balancerUpstreams(spec, nodes, '127.0.0.1');

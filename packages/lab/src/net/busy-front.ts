@@ -3,8 +3,8 @@ import type { Endpoint } from './endpoint.js';
 import { type ListeningServer, listenOnLoopback } from './http-server.js';
 
 function forward(incoming: IncomingMessage, reply: ServerResponse, to: Endpoint): void {
-  const { method, url: path, headers } = incoming;
-  const outgoing = request({ ...to, method, path, headers, agent: false }, (response) => {
+  const { method, headers } = incoming;
+  const outgoing = request({ ...to, method, path: incoming.url, headers, agent: false }, (response) => {
     reply.writeHead(response.statusCode ?? 502, response.headers);
     response.pipe(reply);
   });

@@ -57,7 +57,7 @@ function environment(node: NodeStart): Launch['env'] {
 }
 
 export async function localLaunchCommand(node: NodeStart, { repair }: LaunchOptions): Promise<Launch> {
-  const { python, share: workingDirOf } = places();
+  const { python, share } = places();
   const isRoot = process.getuid?.() === 0;
   const unshareCommand = isRoot ? await findUnshare() : undefined;
   const switches: string[] = [];
@@ -69,7 +69,7 @@ export async function localLaunchCommand(node: NodeStart, { repair }: LaunchOpti
   const pythonArgs = [...script, '--port', String(node.port)];
   const command = unshareCommand ?? python;
   const args = unshareCommand === undefined ? pythonArgs : [...AS_NOBODY_ARGS, python, ...pythonArgs];
-  return { command, args, env: environment(node), cwd: workingDirOf(node.release) };
+  return { command, args, env: environment(node), cwd: share(node.release) };
 }
 
 /**
@@ -77,12 +77,12 @@ export async function localLaunchCommand(node: NodeStart, { repair }: LaunchOpti
  * root, so that it logs below HOME.
  */
 export function containerLaunchCommand(node: ContainerNodeStart, { repair }: LaunchOptions): Omit<ContainerLaunch, 'readyTimeoutMs'> {
-  const { environment: virtualEnvironment, packages, tokenizers, share: workingDirOf, release: releaseFolderOf } = places();
+  const paths = places();
   const switches = ['--unprivileged', ...(repair ? ['--repair'] : [])];
   return {
     command: ['python3', launcherFile(), ...switches, '--', '--port', String(node.port)],
-    env: { ...pythonSettings(), PYTHONPATH: packages, TIKTOKEN_CACHE_DIR: tokenizers },
-    mounts: [virtualEnvironment, releaseFolderOf(node.release), dirname(launcherFile())],
-    workingDir: workingDirOf(node.release),
+    env: { ...pythonSettings(), PYTHONPATH: paths.packages, TIKTOKEN_CACHE_DIR: paths.tokenizers },
+    mounts: [paths.environment, paths.release(node.release), dirname(launcherFile())],
+    workingDir: paths.share(node.release),
   };
 }

@@ -32,23 +32,26 @@ const MIN_TABLES = 50;
 
 /** Turns off the node's use of Redis, because this node only has to create tables. */
 function withoutRedis(setup: NodeSetup): NodeSetup {
-  const { cache, response_cache: responses } = setup.aisbf;
-  return { ...setup, aisbf: { ...setup.aisbf, cache: { ...cache, type: 'sqlite' }, response_cache: { ...responses, backend: 'memory' } } };
+  const { cache, response_cache } = setup.aisbf;
+  return {
+    ...setup,
+    aisbf: { ...setup.aisbf, cache: { ...cache, type: 'sqlite' }, response_cache: { ...response_cache, backend: 'memory' } },
+  };
 }
 
 /**
  * Starts a single node on an empty schema, and dumps the tables that the node creates.
  * One node does this alone, because several nodes would race to create AISBF's encryption key.
  */
-async function dumpFirstStart({ spec, server, warden: watchdog, start }: TablesOptions): Promise<string> {
+async function dumpFirstStart({ spec, server, warden, start }: TablesOptions): Promise<string> {
   const password = randomBytes(16).toString('hex');
   const account = `${sqlStringLiteral(SCHEMA)}@'%'`;
   await server.script(`CREATE DATABASE ${SCHEMA}; CREATE USER ${account} IDENTIFIED BY ${sqlStringLiteral(password)};
     GRANT ALL ON ${SCHEMA}.* TO ${account}`);
   const reservation = await holdPort();
-  const home = join(watchdog.dir, 'nodes', 'first-start');
-  const { staging: stagingNode, contract: apiContract, release } = spec;
-  const setup = buildSetup(spec, stagingNode, {
+  const home = join(warden.dir, 'nodes', 'first-start');
+  const { contract, release } = spec;
+  const setup = buildSetup(spec, spec.staging, {
     folder: `${home}/.aisbf`,
     port: reservation.port,
     mysql: server.endpoint,
@@ -64,12 +67,12 @@ async function dumpFirstStart({ spec, server, warden: watchdog, start }: TablesO
     id: 'first-start',
     home,
     port: reservation.port,
-    contract: apiContract,
+    contract,
     release,
     quirks: [],
     // This port is closed, so the node reaches no provider.
     proxy: 'http://127.0.0.1:9',
-    warden: watchdog,
+    warden,
   });
   await node.stop();
   reservation.release();

@@ -12,10 +12,10 @@ export interface SpecResult {
 
 export function specResultsOf(cases: readonly JudgedCase[]): readonly SpecResult[] {
   return cases
-    .filter(({ cell: testCase }) => testCase.check === 'specs')
-    .map(({ cell: testCase, verdict: { status, code, reason } }) => {
-      const { part: specName = '', node, entry: balancer } = testCase;
-      return { spec: specName, on: node ?? balancer ?? 'cluster', status: code === 'skipped-by-spec' ? code : status, reason };
+    .filter(({ cell }) => cell.check === 'specs')
+    .map(({ cell, verdict: { status, code, reason } }) => {
+      const { part = '', node, entry } = cell;
+      return { spec: part, on: node ?? entry ?? 'cluster', status: code === 'skipped-by-spec' ? code : status, reason };
     });
 }
 
@@ -29,7 +29,7 @@ export function healthyDifferences(results: readonly SpecResult[]): readonly str
 
 /** The specs must fail where the scenario says, and nowhere else. */
 export function failureDifferences({ fails }: Pick<Scenario, 'fails'>, results: readonly SpecResult[]): readonly string[] {
-  const expected = fails.flatMap(({ spec, on: targets, because }) => targets.map((target) => ({ spec, on: target, because })));
+  const expected = fails.flatMap(({ spec, on, because }) => on.map((target) => ({ spec, on: target, because })));
   const hasSameSpecAndTarget = (left: Pick<SpecResult, 'spec' | 'on'>, right: typeof left) =>
     left.spec === right.spec && left.on === right.on;
   const missing = expected.flatMap((failure) => {
@@ -58,7 +58,7 @@ function describeFinding(finding: ExpectedFinding): string {
 }
 
 function toScenarioFinding({ id, symptom, layer, fix, culprits }: ComparedFinding): ExpectedFinding {
-  const suspects = culprits.map(({ factor: kind, level: name }) => `${kind} ${name}`);
+  const suspects = culprits.map(({ factor, level }) => `${factor} ${level}`);
   return { id, symptom: symptom ?? undefined, layer: layer ?? undefined, fix: fix ?? undefined, suspects };
 }
 

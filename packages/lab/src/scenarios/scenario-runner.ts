@@ -120,7 +120,7 @@ export class ScenarioRunner implements AsyncDisposable {
     assertNoDifferences(scenario, 'in a healthy lab', healthyDifferences(healthyResults));
 
     for (const name of scenario.fault) {
-      const { fault, place: target } = findFault(name, lab.spec);
+      const { fault, target } = findFault(name, lab.spec);
       const compare = () => runAssertions(name).then(() => differencesWithFault(scenario, runChecksOnLab));
       const differences = await withFaults([fault.on(lab, target)], compare, { provesAbsence: false });
       assertNoDifferences(scenario, `with ${name}`, differences);

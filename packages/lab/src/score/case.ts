@@ -57,9 +57,9 @@ export interface HealthyOutcome extends HealthyCase {
 }
 
 export function isFaultCasePassed(outcome: FaultOutcome): boolean {
-  const { inForce, detected, culprit, layer, fix, symptom, exitCode, falseBlame: falsePositives, healed: reverted } = outcome;
+  const { inForce, detected, culprit, layer, fix, symptom, exitCode } = outcome;
   const isDiagnosedCorrectly = [detected, culprit, layer, fix, symptom, exitCode].every(Boolean);
-  return inForce && isDiagnosedCorrectly && falsePositives === 0 && reverted;
+  return inForce && isDiagnosedCorrectly && outcome.falseBlame === 0 && outcome.healed;
 }
 
 export const isHealthyCasePassed = ({ falseAlarms, failed }: HealthyOutcome): boolean => failed === null && falseAlarms.length === 0;
@@ -67,9 +67,9 @@ export const isHealthyCasePassed = ({ falseAlarms, failed }: HealthyOutcome): bo
 export const sizeText = ({ nodes, identities, routes }: LabSize): string =>
   `${nodes} nodes, ${identities.length} identities, ${routes.length} routes`;
 
-export function caseName({ id, place: target, drawn: parameters, size }: Pick<FaultOutcome, 'id' | 'place' | 'drawn' | 'size'>): string {
-  const details = Object.entries(parameters).map(([name, value]) => `${name} ${Number(value.toPrecision(3))}`);
+export function caseName({ id, place, drawn, size }: Pick<FaultOutcome, 'id' | 'place' | 'drawn' | 'size'>): string {
+  const details = Object.entries(drawn).map(([name, value]) => `${name} ${Number(value.toPrecision(3))}`);
   if (size !== undefined) details.push(sizeText(size));
-  const faultName = target === '' ? id : `${id}:${target}`;
+  const faultName = place === '' ? id : `${id}:${place}`;
   return details.length === 0 ? faultName : `${faultName} [${details.join(', ')}]`;
 }

@@ -14,8 +14,7 @@ export interface CheckLabOptions extends Omit<RunChecksOptions, 'cluster' | 'env
 
 /** Runs checks against a lab as a user would, with nothing but its cluster file and environment variables. */
 export async function runChecksOnLab(lab: Lab, { observeMs, completions, ...options }: CheckLabOptions = {}): Promise<RunChecksResult> {
-  const { dir: labFolder } = lab.internals.warden;
-  const file = join(labFolder, 'checks.yaml');
+  const file = join(lab.internals.warden.dir, 'checks.yaml');
   const clusterYaml = parseDocument(lab.clusterFile);
   if (observeMs !== undefined) clusterYaml.setIn(['limits', 'observeMs'], observeMs);
   if (completions !== undefined) clusterYaml.setIn(['budget', 'completions'], completions);

@@ -7,7 +7,7 @@ type Judged = Pick<FaultOutcome, 'detected' | 'culprit' | 'layer' | 'fix' | 'sym
 /** Returns a text such as `node aisbf-2, route chat`, which is equal for the same suspects in any order. */
 const suspectsKey = (suspects: Expected['culprits']): string =>
   suspects
-    .map(({ factor: kind, level: name }) => `${kind} ${name}`)
+    .map(({ factor, level }) => `${factor} ${level}`)
     .sort()
     .join(', ');
 

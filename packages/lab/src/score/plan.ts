@@ -73,11 +73,11 @@ function requestedCases({ engine, nodeKind, faults }: ScoreOptions): readonly { 
   if (faults.length === 0) {
     return knownFaults
       .filter((fault) => fault.engine === undefined || fault.engine === engine)
-      .filter(({ released: worksOnRealNodes }) => nodeKind === 'fake' || worksOnRealNodes)
+      .filter(({ released }) => nodeKind === 'fake' || released)
       .flatMap((fault) => faultTargets(fault, spec));
   }
   return faults.flatMap((text) => {
-    const { fault, place: target } = findFault(text, spec);
+    const { fault, target } = findFault(text, spec);
     const namesTarget = text.includes(':');
     return namesTarget ? [{ id: fault.id, place: target }] : faultTargets(fault, spec);
   });
@@ -88,12 +88,12 @@ function requestedCases({ engine, nodeKind, faults }: ScoreOptions): readonly { 
  * @throws LabUsageError for an unknown fault or target
  */
 export function faultCases(options: ScoreOptions): readonly FaultCase[] {
-  const { sample, oneTarget, drawnSizes: hasRandomSizes, draws: repetitions, seed } = options;
+  const { sample, oneTarget, seed } = options;
   let cases: readonly FaultCase[] = requestedCases(options).map(({ id, place = NO_TARGET }) => ({ id, place }));
-  if (repetitions > 0) cases = withRandomValues(cases, repetitions, seed);
-  else if (oneTarget || hasRandomSizes) cases = oneCasePerFault(cases, seed);
+  if (options.draws > 0) cases = withRandomValues(cases, options.draws, seed);
+  else if (oneTarget || options.drawnSizes) cases = oneCasePerFault(cases, seed);
   if (sample !== undefined) cases = randomSample(cases, sample, seededRandom(seed));
-  return hasRandomSizes ? withRandomSizes(cases, seed) : cases;
+  return options.drawnSizes ? withRandomSizes(cases, seed) : cases;
 }
 
 /** A fault of a provider that no route uses is undetectable. */
@@ -115,12 +115,11 @@ function withRandomSizes(cases: readonly FaultCase[], seed: number): readonly Fa
       if (!hasTestUser || spec.routes.length < MIN_TO_COMPARE) continue;
       const { fault } = findFault(id, labSpec({ nodes: DEFAULT_NODE_COUNT }));
       if (!fault.isPossible(spec)) continue;
-      const { at: targetKind } = fault;
       const possible = faultTargets(fault, spec).map(({ place = NO_TARGET }) => ({ id, place }));
-      const detectable = possible.filter(({ place }) => isDetectable(targetKind, place, spec));
+      const detectable = possible.filter(({ place }) => isDetectable(fault.at, place, spec));
       const picked = pickRandomCase(detectable, id, random);
       if (picked === undefined) continue;
-      const lacksRequiredTarget = picked.place === NO_TARGET && targetKind !== 'none';
+      const lacksRequiredTarget = picked.place === NO_TARGET && fault.at !== 'none';
       if (!lacksRequiredTarget) return { ...picked, size };
     }
   });

@@ -94,8 +94,7 @@ async function scoreInNewLab(lab: LabOptions, fault: FaultCase, options: ScoreOp
 async function scoreInReusedLab(reusableLab: ReusableLab, fault: FaultCase, options: ScoreOptions): Promise<FaultOutcome> {
   try {
     const outcome = await scoreFault(await reusableLab.get(), fault, options);
-    const { healed: wasReverted } = outcome;
-    if (!wasReverted) await reusableLab.drop();
+    if (!outcome.healed) await reusableLab.drop();
     return outcome;
   } catch (error) {
     await reusableLab.drop();

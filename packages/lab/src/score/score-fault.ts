@@ -38,14 +38,14 @@ export async function scoreFault(
   fault: FaultCase,
   { records, otherClients = 0, completions }: Partial<Pick<ScoreOptions, 'records' | 'otherClients' | 'completions'>> = {},
 ): Promise<FaultOutcome> {
-  const { id, place: target, seed, size } = fault;
+  const { id, place, seed, size } = fault;
   const startedAt = performance.now();
   const seconds = (): number => Math.round((performance.now() - startedAt) / 100) / 10;
-  const request = target === '' ? { id } : { id, place: target };
-  const { fault: definition } = findFault(request, lab.spec);
+  const request = place === '' ? { id } : { id, place };
+  const definition = findFault(request, lab.spec).fault;
   const random = seed === undefined ? undefined : seededRandom(seed);
-  const targeted = definition.on(lab, target, random);
-  const faultCase = { id, place: target, ...omitUndefined({ size }) };
+  const targeted = definition.on(lab, place, random);
+  const faultCase = { id, place, ...omitUndefined({ size }) };
   let outcome: FaultOutcome = { ...faultCase, ...NOTHING_SUCCEEDED, drawn: targeted.drawn, failed: null, seconds: 0 };
   try {
     await withFaults([targeted], async () => {

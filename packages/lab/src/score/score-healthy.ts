@@ -14,9 +14,9 @@ const MISSING_USER_SUSPECT = suspect.setting('identities');
  * @returns the titles of the false positives, plus a note if a lab without a user lacks that report
  */
 export function falseAlarmsIn(findings: Document['findings'], hasUser: boolean): readonly string[] {
-  const reportsMissingUser = ({ culprits: suspects }: Document['findings'][number]): boolean =>
-    suspects.length === 1 &&
-    suspects.every(({ factor, level }) => factor === MISSING_USER_SUSPECT.factor && level === MISSING_USER_SUSPECT.level);
+  const reportsMissingUser = ({ culprits }: Document['findings'][number]): boolean =>
+    culprits.length === 1 &&
+    culprits.every(({ factor, level }) => factor === MISSING_USER_SUSPECT.factor && level === MISSING_USER_SUSPECT.level);
   if (hasUser) return findings.map(({ title }) => title);
   const titles = findings.filter((finding) => !reportsMissingUser(finding)).map(({ title }) => title);
   return findings.some(reportsMissingUser) ? titles : [...titles, 'nothing says that no user is declared'];

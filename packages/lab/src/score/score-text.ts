@@ -10,13 +10,13 @@ function faultTable(faults: readonly FaultOutcome[], color: boolean): string {
   const yesOrNo = (value: boolean): string => (value ? style.green('yes') : style.red('NO'));
   const table = new Table({ head: TABLE_HEADER, style: { head: [], border: [], compact: true } });
   for (const outcome of faults) {
-    const { id, place: target, inForce, detected, culprit, layer, fix, falseBlame: falsePositiveCount, seconds } = outcome;
-    const falsePositives = falsePositiveCount === 0 ? '0' : style.red(String(falsePositiveCount));
+    const { id, inForce, detected, culprit, layer, fix, seconds } = outcome;
+    const falsePositives = outcome.falseBlame === 0 ? '0' : style.red(String(outcome.falseBlame));
     const mark = isFaultCasePassed(outcome) ? style.green('✓') : style.red('✗');
     table.push([
       mark,
       id,
-      target || '-',
+      outcome.place || '-',
       yesOrNo(inForce),
       yesOrNo(detected),
       yesOrNo(culprit),
@@ -30,12 +30,12 @@ function faultTable(faults: readonly FaultOutcome[], color: boolean): string {
 }
 
 function missText(outcome: FaultOutcome): string {
-  const { failed: error, found, healed: reverted, symptom: hasRightSymptom, exitCode: hasRightExitCode } = outcome;
+  const { found } = outcome;
   const details = [`found: ${found.join('; ') || 'nothing'}`];
-  if (!hasRightSymptom) details.push('another symptom');
-  if (!hasRightExitCode) details.push('another exit code');
-  if (!reverted) details.push('still in force after the revert');
-  return `  ✗ ${caseName(outcome)}  ${error ?? details.join(' | ')}`;
+  if (!outcome.symptom) details.push('another symptom');
+  if (!outcome.exitCode) details.push('another exit code');
+  if (!outcome.healed) details.push('still in force after the revert');
+  return `  ✗ ${caseName(outcome)}  ${outcome.failed ?? details.join(' | ')}`;
 }
 
 function describeLab({ options: { nodes, contract, identities, routes } }: HealthyOutcome): string {

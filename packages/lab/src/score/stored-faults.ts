@@ -28,12 +28,12 @@ export interface StoredFault {
 }
 
 /** Writes a fault's expected finding into the folder, and returns the path for its run record. */
-export async function storeFault(folder: string, { id, place: target, seed }: FaultCase, expected: Expected): Promise<string> {
+export async function storeFault(folder: string, { id, place, seed }: FaultCase, expected: Expected): Promise<string> {
   // An example of a name is `node-lacks-rotation@aisbf-2@7`: the fault, its target and the seed. The last 2 are optional.
-  const parts = [id, target.replaceAll('/', '+'), seed].filter((part) => part !== undefined && part !== '');
+  const parts = [id, place.replaceAll('/', '+'), seed].filter((part) => part !== undefined && part !== '');
   const name = join(folder, parts.join('@'));
   await mkdir(folder, { recursive: true });
-  await writeFile(`${name}${EXPECTED_SUFFIX}`, `${JSON.stringify({ id, place: target, expected }, null, 2)}\n`);
+  await writeFile(`${name}${EXPECTED_SUFFIX}`, `${JSON.stringify({ id, place, expected }, null, 2)}\n`);
   return `${name}.ndjson`;
 }
 

@@ -36,11 +36,11 @@ export const unforeseenTotals = (outcomes: readonly UnforeseenOutcome[]): readon
 
 const isWrong = ({ named, innocent }: UnforeseenOutcome): boolean => !named || innocent.length > 0;
 
-function missText({ id, place: target, without, named, offered, innocent, found }: UnforeseenOutcome): string {
+function missText({ id, place, without, named, offered, innocent, found }: UnforeseenOutcome): string {
   const problems: string[] = [];
   if (!named) problems.push(offered ? 'the component is an alternative only' : 'the component is not named');
   if (innocent.length > 0) problems.push(`innocent: ${innocent.join(', ')}`);
-  const name = target === '' ? id : `${id}:${target}`;
+  const name = place === '' ? id : `${id}:${place}`;
   const findingTitles = found.join('; ') || 'nothing';
   return `  ✗ ${name} without ${ROW_LABELS[without]}: ${problems.join('; ')} | found: ${findingTitles}`;
 }
@@ -49,9 +49,9 @@ export function unforeseenText(outcomes: readonly UnforeseenOutcome[]): string {
   const misses = outcomes.filter(isWrong).map(missText);
   const share = (part: number, all: number): string => `${part} of ${all} (${((100 * part) / Math.max(1, all)).toFixed(1)} %)`;
   const rows = unforeseenTotals(outcomes).map(({ without, faults, named, offered, quiet }) => {
-    const { named: minNamed, quiet: minQuiet } = REQUIRED_PERCENT[without];
-    const columns = [ROW_LABELS[without], share(named, faults), `${minNamed} %`, share(offered, faults), share(quiet, faults)];
-    return `| ${[...columns, minQuiet === undefined ? '-' : `${minQuiet} %`].join(' | ')} |`;
+    const required = REQUIRED_PERCENT[without];
+    const columns = [ROW_LABELS[without], share(named, faults), `${required.named} %`, share(offered, faults), share(quiet, faults)];
+    return `| ${[...columns, required.quiet === undefined ? '-' : `${required.quiet} %`].join(' | ')} |`;
   });
   const head = ['switched off', 'component named', 'demanded', 'or among the alternatives', 'nobody innocent named', 'demanded'];
   const table = [`| ${head.join(' | ')} |`, `| ${head.map(() => '---').join(' | ')} |`, ...rows];

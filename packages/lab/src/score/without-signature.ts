@@ -30,11 +30,11 @@ function findingsOfFault(findings: readonly Finding[], { expected }: StoredFault
 export async function* scoreWithMatchingRulesDisabled(folder: string): AsyncIterable<UnforeseenOutcome> {
   const findingIdsByRule = new Map(allRules.map((rule) => [rule, new Set<string>()]));
   const findingIdsByFault = new Map<string, readonly string[]>();
-  const nameOf = ({ id, place: target }: StoredFault): string => `${id}:${target}`;
+  const nameOf = ({ id, place }: StoredFault): string => `${id}:${place}`;
   for await (const fault of readStoredFaults(folder)) {
-    const { view: testResults, document } = assessWith(fault, allRules);
+    const { view, document } = assessWith(fault, allRules);
     for (const [rule, ids] of findingIdsByRule) {
-      for (const { finding } of rule.propose(testResults)) ids.add(finding.id);
+      for (const { finding } of rule.propose(view)) ids.add(finding.id);
     }
     findingIdsByFault.set(
       nameOf(fault),
@@ -48,10 +48,10 @@ export async function* scoreWithMatchingRulesDisabled(folder: string): AsyncIter
       const disabledRules = without === 'all' ? allRules : ownRules;
       const enabledRules = allRules.filter((rule) => !disabledRules.includes(rule));
       const { findings } = assessWith(fault, enabledRules).document;
-      const { id, place: target, expected } = fault;
+      const { id, place, expected } = fault;
       yield {
         id,
-        place: target,
+        place,
         without,
         rules: disabledRules.map((rule) => rule.id),
         ...scoreBlamedComponents(findings, expected),

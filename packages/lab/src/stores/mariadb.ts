@@ -55,7 +55,7 @@ export async function startMariadb(watchdog: LabWatchdog, options: MariadbOption
   await mkdir(join(folder, 'tmp'), { recursive: true });
   await copyTemplate(await mysqlDataTemplate(program, watchdog.dir), dataDir);
 
-  const { root, script, ping: isUp } = queryAsRoot(name, () => ({ socketPath }));
+  const { root, script, ping } = queryAsRoot(name, () => ({ socketPath }));
   const startServer = () =>
     startChild({
       name,
@@ -78,7 +78,7 @@ export async function startMariadb(watchdog: LabWatchdog, options: MariadbOption
       env: { PATH: process.env['PATH'], LC_ALL: 'C' },
       cwd: folder,
       warden: watchdog,
-      ready: isUp,
+      ready: ping,
       readyTimeoutMs: READY_TIMEOUT_MS,
     });
 

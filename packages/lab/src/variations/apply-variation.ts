@@ -31,14 +31,14 @@ export async function applyVariation(lab: Lab, variation: Variation, seed?: numb
 
   // A variation without `apply` was set up when the lab started, so it was never absent.
   if (variation.apply !== undefined) {
-    const { inForce: wasActiveBefore, seen: observationBefore } = await variation.proof.run(context);
-    if (wasActiveBefore) throw toApplyError(`its proof holds without it: ${observationBefore}`);
+    const { inForce, seen } = await variation.proof.run(context);
+    if (inForce) throw toApplyError(`its proof holds without it: ${seen}`);
     await variation.apply(context);
   }
   const failing = await failingRoutes(lab);
   if (failing.length > 0) throw toApplyError(`the cluster is not healthy with it: ${failing.join('; ')}`);
-  const { inForce: isActive, seen: observation } = await variation.proof.run(context);
-  if (!isActive) throw toApplyError(`it is not in force: ${observation}`);
+  const { inForce, seen } = await variation.proof.run(context);
+  if (!inForce) throw toApplyError(`it is not in force: ${seen}`);
   for (const reset of afterProofCallbacks) await reset();
   return async () => {
     for (const undo of revertCallbacks) await undo();

@@ -29,9 +29,9 @@ Some faults use a component that a variation replaces, such as the lab's own bal
 const labelledIds = (label: string, ids: readonly string[] = []): readonly string[] =>
   ids.length === 0 ? [] : [`${label} ${ids.map((id) => `\`${id}\``).join(', ')}`];
 
-function expectedWarningText({ says, maySay }: Variation): string {
-  const id = says ?? maySay;
-  return id === undefined ? 'nothing' : `${says === undefined ? 'nothing, or ' : ''}[${id}](../findings/${id}.md)`;
+function expectedWarningText({ requiredWarning, allowedWarning }: Variation): string {
+  const id = requiredWarning ?? allowedWarning;
+  return id === undefined ? 'nothing' : `${requiredWarning === undefined ? 'nothing, or ' : ''}[${id}](../findings/${id}.md)`;
 }
 
 function tableRow(variation: Variation): string {
@@ -57,6 +57,6 @@ it('no two variations or faults have the same id', () => {
 it('variations name only faults and findings that exist', () => {
   const faults = allVariations.flatMap(({ sameAs = [], masks = [], excludes = [] }) => [...sameAs, ...masks, ...excludes]);
   expect(faults.filter((id) => !allFaults.some((fault) => fault.id === id))).toEqual([]);
-  const findings = allVariations.flatMap(({ says, maySay }) => says ?? maySay ?? []);
+  const findings = allVariations.flatMap(({ requiredWarning, allowedWarning }) => requiredWarning ?? allowedWarning ?? []);
   expect(findings.filter((id) => !existsSync(join(DOCS, 'findings', `${id}.md`)))).toEqual([]);
 });

@@ -50,9 +50,9 @@ export interface Variation {
   /** Ranges of numbers by name, such as `{ delayMs: [30, 150] }`. The lab chooses one value from each. */
   readonly ranges?: FaultParameterRanges;
   /** The id of the one warning that the diagnosis must give. By default it must report nothing. */
-  readonly says?: string;
-  /** The id of a warning that the diagnosis may give. Use it instead of `says` if the warning depends on chance or on the chosen values. */
-  readonly maySay?: string;
+  readonly requiredWarning?: string;
+  /** The id of a warning that the diagnosis may give, depending on chance or on the chosen values. */
+  readonly allowedWarning?: string;
   /** The ids of faults that look like this variation from outside. */
   readonly sameAs?: readonly string[];
   /** Faults that are harmless or invisible in such a cluster. */

@@ -14,13 +14,13 @@ export interface HandshakeResult {
 }
 
 /** Performs a TLS handshake with a node's TLS proxy, as a client that trusts the lab's CA. */
-export async function tryTlsHandshake({ labId: node, ca, server }: NodeTlsProxy): Promise<HandshakeResult> {
+export async function tryTlsHandshake({ labId, ca, server }: NodeTlsProxy): Promise<HandshakeResult> {
   const socket = connect({ host: LOOPBACK, port: server.port, ca: await readFile(ca) });
   try {
     await once(socket, 'secureConnect');
-    return { node, expiresAt: new Date(socket.getPeerCertificate().valid_to) };
+    return { node: labId, expiresAt: new Date(socket.getPeerCertificate().valid_to) };
   } catch (error) {
-    return { node, errorCode: error instanceof Error && 'code' in error ? String(error.code) : String(error) };
+    return { node: labId, errorCode: error instanceof Error && 'code' in error ? String(error.code) : String(error) };
   } finally {
     socket.destroy();
   }

@@ -11,7 +11,7 @@ import { labGlobalToken } from '../lab-access.js';
  */
 export function requestWithUserToken(lab: Lab, node: LabNode): Promise<Reply> {
   const users = lab.spec.identities.filter(({ kind }) => kind === 'user');
-  const user = users.find(({ harness: isTestUser }) => isTestUser === true) ?? users[0];
+  const user = users.find((identity) => identity.harness === true) ?? users[0];
   return send(`${node.url}${tokenCheckPath(lab)}`, { token: user === undefined ? '' : lab.token(user.id) });
 }
 

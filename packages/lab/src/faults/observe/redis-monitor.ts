@@ -21,8 +21,8 @@ export async function watchRedis(endpoint: Endpoint, during: () => Promise<unkno
   try {
     const lines = linesOf(socket);
     socket.write('MONITOR\r\n');
-    const { value: firstLine } = await lines.next().catch((cause: unknown) => Promise.reject(toWatchError(cause)));
-    if (firstLine !== '+OK') throw toWatchError(firstLine ?? 'it closed the connection');
+    const { value } = await lines.next().catch((cause: unknown) => Promise.reject(toWatchError(cause)));
+    if (value !== '+OK') throw toWatchError(value ?? 'it closed the connection');
     // The error is caught here and thrown below. Otherwise it would be an unhandled rejection while `during` runs.
     const collecting = commandsUntil(endMarker, lines).catch((cause: unknown) => toWatchError(cause));
     await during();

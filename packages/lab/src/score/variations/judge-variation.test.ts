@@ -32,7 +32,7 @@ it.each<Row>([
   ['another warning', 'accused', [named, other], 0],
   ['exit code 2', 'inconclusive', [named], 2],
 ])('alone, %s is %s', (_, result, findings, exitCode) => {
-  expect(judgeVariation({ findings, exitCode }, { says: 'named' })).toBe(result);
+  expect(judgeVariation({ findings, exitCode }, { requiredWarning: 'named' })).toBe(result);
 });
 
 it.each<Row>([
@@ -43,5 +43,5 @@ it.each<Row>([
   ['the fault and something else', 'accused', [down, other], 1],
 ])('in a pair, %s is %s', (_, result, findings, exitCode) => {
   const fault = expectedFinding({ faultyLayer: 'cache', fixCategory: 'infrastructure', suspects: [suspect.store('redis')] });
-  expect(judgeVariation({ findings, exitCode }, { says: 'named' }, fault)).toBe(result);
+  expect(judgeVariation({ findings, exitCode }, { requiredWarning: 'named' }, fault)).toBe(result);
 });

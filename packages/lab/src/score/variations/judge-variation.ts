@@ -19,23 +19,21 @@ export type VariationResult = (typeof VARIATION_RESULTS)[number];
  */
 export function judgeVariation(
   { findings, exitCode }: Pick<Document, 'findings' | 'exitCode'>,
-  { says: requiredWarningId, maySay: allowedWarningId }: Pick<Variation, 'says' | 'maySay'>,
+  { requiredWarning, allowedWarning }: Pick<Variation, 'requiredWarning' | 'allowedWarning'>,
   fault?: Expected,
 ): VariationResult {
-  const warningId = requiredWarningId ?? allowedWarningId;
+  const warningId = requiredWarning ?? allowedWarning;
   const isExpectedWarning = ({ id, severity }: Finding): boolean => id === warningId && severity !== 'error' && severity !== 'critical';
   const warning = findings.find(isExpectedWarning);
   const otherFindings = findings.filter((finding) => finding !== warning);
   if (fault === undefined) {
     if (otherFindings.length > 0 || exitCode === EXIT_PROBLEM_FOUND) return 'accused';
     if (exitCode === EXIT_INCONCLUSIVE) return 'inconclusive';
-    return requiredWarningId !== undefined && warning === undefined ? 'missed' : 'right';
+    return requiredWarning !== undefined && warning === undefined ? 'missed' : 'right';
   }
   const judgement = judgeFault({ findings: otherFindings, exitCode }, fault);
-  const { falseBlame: falsePositives, culprit: hasRightSuspects, layer: hasRightLayer, fix: hasRightFix } = judgement;
-  const { exitCode: hasRightExitCode } = judgement;
-  if (falsePositives > 0) return 'accused';
+  if (judgement.falseBlame > 0) return 'accused';
   if (exitCode === EXIT_INCONCLUSIVE) return 'inconclusive';
   // The symptom is not compared, because the symptom that clients see depends on the balancer.
-  return hasRightSuspects && hasRightLayer && hasRightFix && hasRightExitCode ? 'right' : 'missed';
+  return judgement.culprit && judgement.layer && judgement.fix && judgement.exitCode ? 'right' : 'missed';
 }

@@ -38,11 +38,11 @@ export const notRunVariationOutcome = (variationCase: VariationCase, error: unkn
 });
 
 export function outcomeText(outcome: VariationOutcome): string {
-  const { result, drawn: parameters, said: diagnosisLines } = outcome;
-  const values = Object.entries(parameters).map(([name, value]) => `${name} ${value}`);
+  const { result } = outcome;
+  const values = Object.entries(outcome.drawn).map(([name, value]) => `${name} ${value}`);
   const caseName = variationCaseName(outcome);
   const name = values.length === 0 ? caseName : `${caseName} [${values.join(', ')}]`;
-  return result === 'right' ? `✓ ${name}` : `✗ ${name} ${result}: ${diagnosisLines.join(' | ')}`;
+  return result === 'right' ? `✓ ${name}` : `✗ ${name} ${result}: ${outcome.said.join(' | ')}`;
 }
 
 const countResults = (outcomes: readonly VariationOutcome[]): Readonly<Record<string, number>> => ({

@@ -51,17 +51,16 @@ function shuffleByHash<T extends { readonly id: string }>(items: readonly T[], .
 
 /** Returns the faults that can be diagnosed despite the variation. Their order is random, and each has a random target. */
 function compatibleFaults(variation: Variation, { faults, nodeKind, seed }: VariationPlan): readonly FaultCase[] {
-  const { sameAs: indistinguishable = [], masks: invisible = [], excludes: impossible = [] } = variation;
-  const incompatibleIds = [...indistinguishable, ...invisible, ...impossible];
+  const { sameAs = [], masks = [], excludes = [] } = variation;
+  const incompatibleIds = [...sameAs, ...masks, ...excludes];
   const cluster = labSpec({ nodes: 3 });
   const requested = faults.length > 0 ? faults : allFaults.map(({ id }) => id);
   const possible = requested.flatMap((text) => {
-    const { fault, place: requestedTarget } = findFault(text, cluster);
+    const { fault, target } = findFault(text, cluster);
     // `allFaults` holds only the faults that work without containers.
     if (isFaultListed(fault, incompatibleIds) || !allFaults.includes(fault)) return [];
-    const { released: worksOnRealNodes } = fault;
-    if (nodeKind === 'real' && !worksOnRealNodes) return [];
-    const targets = text.includes(':') ? [requestedTarget] : faultTargets(fault, cluster).map(({ place }) => place);
+    if (nodeKind === 'real' && !fault.released) return [];
+    const targets = text.includes(':') ? [target] : faultTargets(fault, cluster).map(({ place }) => place);
     const targetIndex = hashToNumber(seed, variation.id, fault.id, 'target') % targets.length;
     return { id: fault.id, place: targets[targetIndex] ?? '' };
   });

@@ -14,8 +14,8 @@ import type { StoredCases } from './stored-cases.js';
 const EXIT_INCONCLUSIVE = 2;
 
 /** Whether the run was inconclusive because the machine was too busy. A user would repeat such a run. */
-function wasTooBusy({ document, view: { cells: testResults } }: RunChecksResult): boolean {
-  return document.exitCode === EXIT_INCONCLUSIVE && testResults.some(({ verdict }) => verdict.data['because'] === 'busy');
+function wasTooBusy({ document, view: { cells } }: RunChecksResult): boolean {
+  return document.exitCode === EXIT_INCONCLUSIVE && cells.some(({ verdict }) => verdict.data['because'] === 'busy');
 }
 
 const MAX_RUNS = 3;
@@ -28,8 +28,7 @@ async function retryWhileBusy(run: () => Promise<RunChecksResult>): Promise<RunC
 
 function targetedFaultOf(lab: Lab, { fault }: VariationCase) {
   if (fault === undefined) return undefined;
-  const { id, place: target } = fault;
-  return findFault(id, lab.spec).fault.on(lab, target);
+  return findFault(fault.id, lab.spec).fault.on(lab, fault.place);
 }
 
 function diagnose(lab: Lab, variationCase: VariationCase, storedCases: StoredCases | undefined): Promise<VariationOutcome> {

@@ -10,14 +10,14 @@ interface RunOptions extends Pick<VariationPlan, 'nodeKind' | 'seed'> {
   /** The number of labs that run at once. */
   readonly jobs: number;
   /** The folder in which the runs are saved, if any. */
-  readonly kept: StoredCases | undefined;
+  readonly storedCases: StoredCases | undefined;
   readonly signal: AbortSignal;
-  done(outcome: VariationOutcome): void;
+  onCaseDone(outcome: VariationOutcome): void;
 }
 
 /** Cases with a slow fault come last. Each worker reuses one lab. */
 export async function runCases(cases: readonly VariationCase[], options: RunOptions): Promise<void> {
-  const { nodeKind, seed, jobs, kept: storedCases, signal, done: onCaseDone } = options;
+  const { nodeKind, seed, jobs, storedCases, signal, onCaseDone } = options;
   const queue = sortBy(cases, [({ fault }) => fault !== undefined && isSlowFault(fault)]);
   async function worker(index: number): Promise<void> {
     await using reusableLab = new ReusableLab({ engine: 'native', nodeKind, disguise: { seed: seed + index } });

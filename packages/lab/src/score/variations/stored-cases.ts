@@ -73,8 +73,8 @@ export class StoredCases {
     const faults = await readJsonIfPresent(this.#file(variationCase, 'expected.json'), z.array(storedFaultSchema));
     const record = this.#file(variationCase, 'ndjson');
     if (faults === undefined || !existsSync(record)) return undefined;
-    const { document: diagnosis } = assessOnItsDay(await readRecord(record), allChecks);
-    return scoreVariationDiagnosis(variationCase, diagnosis, faults[0]?.expected);
+    const { document } = assessOnItsDay(await readRecord(record), allChecks);
+    return scoreVariationDiagnosis(variationCase, document, faults[0]?.expected);
   }
 
   #file(variationCase: VariationCase, suffix: string): string {

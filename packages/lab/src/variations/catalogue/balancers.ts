@@ -20,7 +20,7 @@ export const balancers: VariationGroup = {
       source: NGINX_EXAMPLE,
       config: () => nginx({ untuned: true }),
       entry: ({ url }) => ({ url }),
-      says: 'balancer-buffers-streams',
+      requiredWarning: 'balancer-buffers-streams',
       sameAs: ['balancer-buffers-streams'],
       // These faults are invisible without the size limit.
       masks: REQUEST_SIZE_FAULTS,

@@ -12,7 +12,7 @@ const NOT_IN_SHARED_REDIS = {
 
 const UNDECLARED = {
   ...NOT_IN_SHARED_REDIS,
-  says: 'no-node-uses-the-cache',
+  requiredWarning: 'no-node-uses-the-cache',
   sameAs: ['node-memory-cache'],
 } as const;
 

@@ -43,7 +43,7 @@ export const documentedExamples: VariationGroup = {
       unsteady: true,
       config: () => apache({ pass: 'lbmethod=bytraffic', parameters: ({ isLast }) => (isLast ? 'loadfactor=3' : '') }),
       // The diagnosis may give this warning: after a large request, a node gets no traffic until the other nodes have caught up.
-      maySay: 'balancer-misses-node',
+      allowedWarning: 'balancer-misses-node',
       sameAs: ['balancer-misses-node'],
       proof: servesWithoutOwnBalancer,
     }),

@@ -82,7 +82,7 @@ export const guards: VariationGroup = {
       ...COUNTING_GUARD,
       id: 'password-guessing-guard',
       title: 'HAProxy bans a client that causes more than `limit` client errors in 10 s',
-      maySay: 'client-refused',
+      allowedWarning: 'client-refused',
       ranges: { limit: [10, 40] },
       config: ({ chosenValue }) => haproxy({ frontend: haproxyLimitRules('http_err_rate', 429, chosenValue('limit')) }),
       proof: rejectsBeyondLimit(429, 'wrong tokens', '/health', { token: 'wrong' }),

@@ -65,7 +65,7 @@ export const redisServers: VariationGroup = {
       title: 'an environment that the cluster file does not name has keys below its own prefix',
       ranges: { keys: [50, 1000] },
       apply: (context) => addKeys(context, 'aisbf:dev:response:'),
-      maySay: 'stray-keys',
+      allowedWarning: 'stray-keys',
       proof: redisReplies('GET aisbf:dev:response:0', 'foreign'),
     },
     {

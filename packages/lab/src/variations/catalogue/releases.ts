@@ -8,8 +8,8 @@ import type { Variation, VariationContext, VariationGroup } from '../variation.j
 const hasVersion = (release: string) => nodesRespond({ path: '/version', status: 200, contains: `"${release}"` });
 
 const supportedReleases = RELEASES.filter(({ supported, release }) => supported && release !== DEFAULT_RELEASE).map(
-  ({ release, quirks: knownDefects }): Variation => {
-    const cannotOpenMysql = knownDefects.includes('mysql-unusable');
+  ({ release, quirks }): Variation => {
+    const cannotOpenMysql = quirks.includes('mysql-unusable');
     return {
       id: `release-${release}`,
       title: `every node runs ${release}${cannotOpenMysql ? ', repaired so that it opens MySQL' : ''}`,
@@ -55,7 +55,7 @@ export const releases: VariationGroup = {
       title: 'every node runs a release from before `/version`',
       fakeOnly: true,
       apply: restartNodesWith({ quirks: ['lacks-version'] }),
-      says: 'release-too-old',
+      requiredWarning: 'release-too-old',
       // This fault is invisible without `/version`.
       masks: ['node-other-version'],
       proof: nodesRespond({ path: '/version', status: 404 }),

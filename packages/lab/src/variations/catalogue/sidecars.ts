@@ -84,7 +84,7 @@ export const sidecars: VariationGroup = {
       ...NGINX_SIDECAR,
       id: 'sidecar-api-only',
       title: 'a sidecar of each node exposes `/api/` and `/health` only',
-      says: 'node-proxy-returns-errors',
+      requiredWarning: 'node-proxy-returns-errors',
       masks: ['node-own-session-secret', 'node-keeps-user-config', 'balancer-adds-cors-header'],
       apply: (context) => startSidecars(context, nginx({ server: 'location ~ ^/(?!api/|health$) { return 404; }' })),
       proof: nodesRespond({ path: '/', status: 404 }),

@@ -90,7 +90,7 @@ export const slowModels: VariationGroup = {
         await slowDown(context, 'beta', 'direct-beta', BLOCKING_MS);
         callBetaOnlyDirectly(context);
       },
-      maySay: 'provider-slow',
+      allowedWarning: 'provider-slow',
       // These faults stay invisible: only beta can stream, and the checker streams a slow route only if the cluster file requests it.
       masks: ['balancer-buffers-streams', 'balancer-cuts-streams', 'node-buffers-streams', 'node-cuts-streams'],
       excludes: [

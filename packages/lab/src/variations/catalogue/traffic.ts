@@ -28,7 +28,7 @@ export const traffic: VariationGroup = {
       id: 'backup-server',
       title: 'the last node is a backup, and the cluster file does not say so',
       config: () => nginx({ parameters: forLastUpstream({ last: 'backup' }) }),
-      says: MISSES_NODE,
+      requiredWarning: MISSES_NODE,
       sameAs: [MISSES_NODE],
       proof: oneNodeGetsNoRequests,
     }),
@@ -62,7 +62,7 @@ export const traffic: VariationGroup = {
         const weightOfOthers = Math.round(chosenValue('oneIn') / (lab.nodes.length - 1));
         return nginx({ parameters: forLastUpstream({ last: 'weight=1', others: `weight=${weightOfOthers}` }) });
       },
-      maySay: MISSES_NODE,
+      allowedWarning: MISSES_NODE,
       sameAs: [MISSES_NODE],
       proof: oneNodeGetsNoRequests,
     }),
@@ -128,7 +128,7 @@ export const traffic: VariationGroup = {
           ...document,
           nodes: document.nodes.filter(({ id }) => id !== context.lab.nodes.at(-1)?.spec.name),
         })),
-      says: 'balancer-uses-unknown-upstream',
+      requiredWarning: 'balancer-uses-unknown-upstream',
       proof: requestSpreadProof(
         'some go to a node that is not declared',
         (counts, lab) => counts.length > lab.internals.cluster.current().nodes.length,

@@ -45,7 +45,7 @@ export const workers: VariationGroup = {
       id: 'two-workers',
       title: 'each node runs two workers, as with `WEB_CONCURRENCY=2`',
       // The cluster file does not declare the workers, so the diagnosis must give this warning.
-      says: 'node-has-several-processes',
+      requiredWarning: 'node-has-several-processes',
       apply: startWorkers,
     },
     {
