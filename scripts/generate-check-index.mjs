@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { path, writeGenerated } from './generated.mjs';
 
 const CHECKS = 'packages/aisbf-check/src/checks';
-const INDEX = 'docs/index/checks.md';
+const INDEX = 'docs/reference/checks.md';
 const NAMES = 'packages/aisbf-check/src/run/vitest/check-names.ts';
 
 const checks = ['verify', 'audit', 'watch']

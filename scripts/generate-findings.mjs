@@ -30,7 +30,7 @@ function section([symptom, words]) {
   return `## ${words}\n\n| finding | title | layer | fix | severity |\n|---|---|---|---|---|\n${rows.map(row).join('\n')}`;
 }
 
-const INDEX = 'docs/index/findings.md';
+const INDEX = 'docs/reference/findings.md';
 const symptoms = [...Object.entries(SYMPTOM_WORDS), [null, 'None of the four symptoms']].map(([symptom, words]) => [
   symptom,
   words[0].toUpperCase() + words.slice(1),

@@ -1,4 +1,4 @@
-# A job for the workflows of other repositories: a gate before a deployment, or a nightly run (docs/ci.md).
+# A job for the workflows of other repositories: a gate before a deployment, or a nightly run (docs/reference/deploy.md).
 name: check
 on:
   workflow_call:

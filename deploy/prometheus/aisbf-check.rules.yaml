@@ -1,4 +1,4 @@
-# Alert rules for what `--report openmetrics` writes. docs/metrics.md explains them; aisbf-check.rules.test.yaml has their unit tests.
+# Alert rules for what `--report openmetrics` writes. `aisbf-check explain metrics` describes the metrics; aisbf-check.rules.test.yaml has their unit tests.
 groups:
   - name: aisbf-check
     rules:

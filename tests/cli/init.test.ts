@@ -60,7 +60,7 @@ test('writes omitted settings as comments that are valid when uncommented', () =
 });
 
 test('every variable is documented', () => {
-  const page = readFileSync(new URL('../../docs/init.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../docs/reference/commands.md', import.meta.url), 'utf8');
   for (const [name] of INIT_VARIABLES) expect(page).toContain(`\`${name}\``);
 });
 

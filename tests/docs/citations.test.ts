@@ -61,12 +61,13 @@ test('the index of the notes has every section', () => {
 
 test('every link to a heading of a page leads to that heading', () => {
   const anchors = (page: string): readonly string[] => [...read(page).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) => anchorOf(heading));
-  const links = filesIn('docs', '.md').flatMap((page) =>
-    [...read(page).matchAll(/\]\((?<to>[^)#\s:]*)#(?<anchor>[^)\s]+)\)/g)].map(({ groups: { to = '', anchor = '' } = {} }) => ({
-      link: `${page}: ${to}#${anchor}`,
-      to: to === '' ? page : posix.join(posix.dirname(page), to),
-      anchor,
-    })),
+  const links = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', 'tests/README.md', ...filesIn('docs', '.md')].flatMap(
+    (page) =>
+      [...read(page).matchAll(/\]\((?<to>[^)#\s:]*)#(?<anchor>[^)\s]+)\)/g)].map(({ groups: { to = '', anchor = '' } = {} }) => ({
+        link: `${page}: ${to}#${anchor}`,
+        to: to === '' ? page : posix.join(posix.dirname(page), to),
+        anchor,
+      })),
   );
   expect(links.length).toBeGreaterThan(50);
   expect(links.filter(({ to, anchor }) => !anchors(to).includes(anchor)).map(({ link }) => link)).toEqual([]);

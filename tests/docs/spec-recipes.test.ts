@@ -9,9 +9,10 @@ import { observedBriefly } from '../support/observed-briefly.js';
 const page = readFileSync(new URL('../../docs/specs.md', import.meta.url), 'utf8');
 const recipes = [...page.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, recipe = '']) => recipe);
 
-test('the guide to specs names every key', () => {
+test('the reference names every key', () => {
+  const reference = readFileSync(new URL('../../docs/reference/spec-keys.md', import.meta.url), 'utf8');
   const keys = [specSchema, expectSchema, conditionsSchema].flatMap(({ shape }) => Object.keys(shape));
-  expect(keys.filter((key) => !page.includes(`\`${key}\``))).toEqual([]);
+  expect(keys.filter((key) => !reference.includes(`\`${key}\``))).toEqual([]);
 });
 
 test('the ten recipes of the guide pass on a healthy lab', { timeout: 180_000 }, async () => {

@@ -1,4 +1,4 @@
-# Every value is described in values.schema.json, which helm checks; docs/kubernetes.md explains how they belong together.
+# Every value is described in values.schema.json, which helm checks; `aisbf-check explain kubernetes` explains how they belong together.
 
 image:
   # Where your nodes pull the image from. Required.

@@ -16,16 +16,17 @@ test('actionlint reports no problem in the workflows', () => {
   expect({ status, stdout, stderr }).toEqual({ status: 0, stdout: '', stderr: '' });
 });
 
-/** The workflows of docs/ci.md, rewritten to use local paths so that actionlint can check their inputs. */
-const documentedWorkflows = [...readFileSync(join(root, 'docs/ci.md'), 'utf8').matchAll(/^```yaml\n(name: .*?)^```$/gms)].map(
-  ([, text = '']) =>
-    text
-      .replace('OWNER/aisbf-check/.github', './.github')
-      .replace('OWNER/aisbf-check@v1', './')
-      .replace(/(check\.yml)@v1/, '$1'),
+const pages = ['docs/ci.md', 'docs/reference/deploy.md'].map((page) => readFileSync(join(root, page), 'utf8'));
+
+/** The workflows of the manual, rewritten to use local paths so that actionlint can check their inputs. */
+const documentedWorkflows = [...pages.join('\n').matchAll(/^```yaml\n(name: .*?)^```$/gms)].map(([, text = '']) =>
+  text
+    .replace('OWNER/aisbf-check/.github', './.github')
+    .replace('OWNER/aisbf-check@v1', './')
+    .replace(/(check\.yml)@v1/, '$1'),
 );
 
-test('actionlint reports no problem in the workflows of docs/ci.md', () => {
+test('actionlint reports no problem in the workflows of the manual', () => {
   expect(documentedWorkflows).toHaveLength(3);
   for (const input of documentedWorkflows) {
     const args = ['-no-color', '-stdin-filename', '.github/workflows/shown.yml', '-'];

@@ -6,7 +6,7 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { aWorkspace } from '../../cli/command-line.js';
 
-const page = readFileSync(new URL('../../../docs/ci.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../docs/reference/deploy.md', import.meta.url), 'utf8');
 const [step] = z.tuple([z.object({ run: z.string() })]).parse(parse(/^- name: restore the history[^`]*/m.exec(page)?.[0] ?? ''));
 
 /** A stand-in for `gh`. It lists runs, the newest first, and fails to download an artifact that a run lacks. */

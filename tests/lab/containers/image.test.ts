@@ -20,7 +20,7 @@ import { describeDocker } from './support/when-docker.js';
 
 const IMAGE = `aisbf-check-test:${randomUUID()}`;
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-/** The size that the image adds to its base according to docs/ci.md, plus a margin. */
+/** The size that the image adds to its base, plus a margin. */
 const MAX_BYTES = 70e6;
 let folder: string;
 let base: string;
@@ -34,7 +34,7 @@ async function project(name: string, files: Readonly<Record<string, string>>): P
   return projectFolder;
 }
 
-/** Runs the image as docs/ci.md shows, but on the host network, where the test servers listen. */
+/** Runs the image as docs/reference/deploy.md shows, but on the host network, where the test servers listen. */
 async function runImage(projectFolder: string, env: Readonly<Record<string, string>>, ...args: readonly string[]) {
   const variables = Object.keys(env).flatMap((name) => ['--env', name]);
   const options = ['--rm', '--read-only', '--cap-drop', 'ALL', '--network', 'host', '--volume', `${projectFolder}:/work`, ...variables];

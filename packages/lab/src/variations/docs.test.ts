@@ -12,7 +12,7 @@ const INTRODUCTION = `# Variations
 <!-- Generated from packages/lab/src/variations: npx vitest run --project unit variations/docs -u -->
 
 A variation is a legitimate difference of a healthy cluster, the counterpart of a [fault](faults.md). The diagnosis must end with exit code 0 and report
-nothing, or the one warning that is named here. [The score](../lab.md#the-score-of-variations) tests that, alone and beside faults.
+nothing, or the one warning that is named here. [The score](../internals/score.md#variations) tests that, alone and beside faults.
 
     npm run setup -- --variations
     npx --no-install aisbf-check lab --variation api-only -- diagnose

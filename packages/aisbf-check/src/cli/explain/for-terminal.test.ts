@@ -33,3 +33,10 @@ test('every page fits the width, except for code', async () => {
     expect([id, ...lines.filter((line) => line.length > 80 && !line.startsWith('    '))]).toEqual([id]);
   }
 });
+
+test('every command that replaces a link prints a page', () => {
+  const pages = allPages();
+  const named = pages.flatMap(({ text }) => [...forTerminal(text, 80).matchAll(/aisbf-check explain ([\w-]+)`\)/g)].map(([, id]) => id));
+  expect(named.length).toBeGreaterThan(100);
+  expect(named.filter((name) => !pages.some(({ id }) => id === name))).toEqual([]);
+});

@@ -1,13 +1,15 @@
 import { marked, type Tokens } from 'marked';
 import { runnable } from '../../model/runnable.js';
 
-/** Matches a link to another page, `[words](folder/ID.md#anchor)`, and captures the words and the id. */
-const PAGE_LINK = /\[([^\]]+)\]\((?:[\w./-]*\/)?([\w-]+)\.md(?:#[\w-]*)?\)/g;
+/** Matches a link to another page, `[words](folder/ID.md#anchor)`, and captures the words, the folder and the id. */
+const PAGE_LINK = /\[([^\]]+)\]\(([\w./-]*\/|)([\w-]+)\.md(?:#[\w-]*)?\)/g;
 
 /** Matches a link to a page for contributors. Those pages are not in the package, so no command prints them. */
 const INTERNAL_LINK = /\[([^\]]+)\]\([\w./-]*?(internals\/[\w./-]+)(?:#[\w-]*)?\)/g;
 
-/** Matches a link within the same page. */
+/** In the repository, the page of a check is the README in its folder. */
+const CHECK_LINK = /\([\w./-]*\/checks\/\w+\/([\w-]+)\/README\.md\)/g;
+
 const ANCHOR_LINK = /\[([^\]]+)\]\(#[\w-]*\)/g;
 
 /** Replaces each link to another page with the command that prints that page. */
@@ -15,8 +17,10 @@ const linksToCommands = (text: string): string =>
   text
     .replace(ANCHOR_LINK, '$1')
     .replace(INTERNAL_LINK, '$1 (`docs/$2` in the source repository)')
-    .replace(PAGE_LINK, (_link, words: string, id: string) => {
-      if (id === 'README') return `${words} (\`aisbf-check explain\`)`;
+    .replace(CHECK_LINK, '($1.md)')
+    .replace(PAGE_LINK, (_link, words: string, folder: string, id: string) => {
+      // No command prints README, CHANGELOG or SECURITY.
+      if (id === id.toUpperCase()) return `${words} (\`${folder.replaceAll('../', '')}${id}.md\` in the source repository)`;
       return words.replaceAll('`', '') === id ? `\`${id}\`` : `${words} (\`aisbf-check explain ${id}\`)`;
     });
 

@@ -4,16 +4,14 @@ export const NO_SYMPTOM = 'none of the four';
 /** Pages print this note after each command that starts a lab. */
 export const LAB_NEEDED = 'The lab is a package of its own, aisbf-check-lab: see `aisbf-check explain install`.';
 
-/** A documentation page that `aisbf-check explain` can print. */
 export interface Page {
   readonly id: string;
-  /** A `guide` is a whole file in `docs`. Guides are found only by id, because their long texts would match almost any search. */
-  readonly kind: 'symptom' | 'finding' | 'check' | 'fault' | 'faq' | 'guide';
+  /** Guides and topics are found only by id, because their long texts would match almost any search. */
+  readonly kind: 'symptom' | 'finding' | 'check' | 'fault' | 'faq' | 'guide' | 'topic';
   /** The summary is one sentence. */
   readonly summary: string;
   /** The symptom as the playbook words it, or `NO_SYMPTOM`. Checks and FAQ entries have none. */
   readonly symptom?: string;
-  /** The layer of the cluster that the page is about, such as `database` or `cache`. */
   readonly layer?: string;
   /** The content, as Markdown. */
   readonly text: string;

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { containerFaults } from '../../../../lab/src/docker/faults/registry.js';
 import { allFaults } from '../../../../lab/src/faults/registry.js';
@@ -27,6 +27,24 @@ test.each(faults.map(({ id }) => id))('the fault %s says what it is and how it i
   expect(text).toContain('(a fault of the lab)');
   expect(text).toContain(`--fault ${id}`);
 });
+
+test('every name of an earlier version prints a page', () => {
+  const names = readFileSync(new URL('../fixtures/explain-names.txt', docs), 'utf8').trim().split('\n');
+  expect(names.length).toBeGreaterThan(300);
+  expect(names.filter((name) => !/^# .+\n\n.+/.test(page(name)))).toEqual([]);
+});
+
+test('a topic prints its sections with their subsections, and nothing after them', () => {
+  expect(page('is-it-safe-in-production').match(/^#+ .*/gm)).toEqual(['# Permissions', '### Cooldowns']);
+  expect(page('engines').match(/^#+ .*/gm)).toEqual(['# Engines', '# Containers']);
+});
+
+test.each([
+  ['cluster-file', '`acceptedDifferences[]`'],
+  ['specs', '`finishReason`'],
+  ['init', '`AISBF_CHECK_NODES`'],
+  ['own-checks', '`severity`'],
+])('%s lists the keys that messages promise there', (id, key) => expect(page(id)).toContain(key));
 
 test('one id may be a finding and a fault: both are printed', () => {
   expect(page('node-errors').match(/^# /gm)?.length).toBeGreaterThan(1);

@@ -13,7 +13,7 @@ const MOVED_PAGES: ReadonlyMap<string, string> = new Map([
   ['bad-targets', 'bad-targets'],
   ['diagnosis-bench', 'diagnosis-bench'],
   ['full-results', 'figures'],
-  ['performance', 'performance'],
+  ['performance', 'figures'],
 ]);
 
 /** Returns a notice if the page has moved to the contributor documentation, otherwise undefined. */
@@ -65,7 +65,7 @@ export async function resolveQuery(query: string, pages: readonly Page[]): Promi
   const { searchPages, matchingSymptom } = await import('./search-pages.js');
   const hits = searchPages(
     query,
-    pages.filter(({ kind }) => kind !== 'guide'),
+    pages.filter(({ kind }) => kind !== 'guide' && kind !== 'topic'),
   );
   const symptom = matchingSymptom(query, hits);
   if (symptom !== undefined) return { pages: [symptom] };
