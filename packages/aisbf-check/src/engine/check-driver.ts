@@ -1,13 +1,7 @@
-/**
- * Runs checks. A check is a generator (`Judging`) that does no I/O: it yields the probes (requests) that it waits for, and is resumed with
- * the responses so far. An `Observation` is the recorded outcome of one probe.
- */
-
 import type { Observation } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import { canResume, type Judging, type Responses } from './judging.js';
 
-/** A generator that has not finished, and the probes that it waits for. */
 interface WaitingTask {
   readonly generator: Judging<unknown>;
   awaited: readonly ProbeRequest[];
@@ -18,11 +12,7 @@ interface WaitingTask {
 const MAX_STEPS = 10_000;
 const STEP_LIMIT_MESSAGE = `it still waits for probes after ${MAX_STEPS} steps`;
 
-/**
- * Runs many check generators cooperatively. Each yields the probes that it waits for, and is resumed once one of them has a response.
- * The driver sends nothing: its caller sends the returned probes and calls it again.
- * @see Judging
- */
+/** Runs generators cooperatively. It sends nothing: its caller sends the returned probes and calls it again. */
 export class CheckDriver {
   #waiting: WaitingTask[] = [];
   /** The probe lists that were yielded since probes were last returned to the caller. */
@@ -86,7 +76,6 @@ export class CheckDriver {
     return [...pending.values()];
   }
 
-  /** Resumes each task once, and drops those that finish or throw. */
   #step(tasks: readonly WaitingTask[], responses: Responses, onError: (generator: Judging<unknown>, error: unknown) => void): void {
     const finished = new Set<WaitingTask>();
     for (const task of tasks) {

@@ -1,5 +1,3 @@
-/** Defines what a check is. */
-
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
 import type { Effect } from '../model/effect.js';

@@ -1,7 +1,6 @@
 import stringify from 'fast-json-stable-stringify';
 import type { Json } from '../model/test-result.js';
 
-/** The nodes that return the same value. */
 interface Group {
   readonly value: Json;
   readonly nodes: readonly string[];
@@ -19,7 +18,6 @@ export interface Comparison {
   readonly processes: number;
   /** The nodes grouped by value, largest group first. */
   readonly groups: readonly Group[];
-  /** Maps each node to its group. */
   readonly groupOf: ReadonlyMap<string, Group>;
 }
 

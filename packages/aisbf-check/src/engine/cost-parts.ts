@@ -1,14 +1,7 @@
-/**
- * Helpers for estimating how many requests and chat completions a test case costs. An estimate consists of parts. Test cases that send
- * the same requests give that part the same `sharedAs` name, so that it is counted once.
- */
-
 import type { Cost, CostPart } from './check.js';
 
-/** Returns the cost of requests that are not chats. */
 export const costOfReads = (requests: number, sharedAs?: string): CostPart => ({ requests, completions: 0, sharedAs });
 
-/** Returns the cost of chats, each of which is a request and a completion. */
 export const costOfChats = (completions: number, sharedAs?: string): CostPart => ({ requests: completions, completions, sharedAs });
 
 export const sumOfCosts = (costs: readonly Cost[]): Cost => ({

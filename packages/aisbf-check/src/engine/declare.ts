@@ -96,7 +96,6 @@ export type DeclarationName = keyof typeof DECLARATIONS;
 
 export const isDeclarationName = (name: unknown): name is DeclarationName => typeof name === 'string' && Object.hasOwn(DECLARATIONS, name);
 
-/** Returns the name of the first declaration with this key. A result stores the key of a missing setting in `data.declare`. */
 export const declarationWithKey = (key: string): DeclarationName | undefined =>
   Object.keys(DECLARATIONS)
     .filter(isDeclarationName)
@@ -105,14 +104,12 @@ export const declarationWithKey = (key: string): DeclarationName | undefined =>
 /** Returns the end of a message that says what to add: `add mysql: { url: ... }`. */
 export const declarationHint = (name: DeclarationName): string => `add ${DECLARATIONS[name].example}`;
 
-/** Why a check does not apply to a cluster. */
 export interface SkipReason {
   readonly why: string;
   /** The setting that `why` tells the user to add, if any. */
   readonly missingSetting?: DeclarationName | undefined;
 }
 
-/** Returns the reason why a check that needs this setting does not apply: `the cluster file has no MySQL; add mysql: { url: ... }`. */
 export const missingSettingReason = (
   name: DeclarationName,
   problem = `the cluster file has no ${DECLARATIONS[name].what}`,

@@ -9,8 +9,6 @@ import { jsonOf } from './responses.js';
 import { needMissing, skippedForMissingSetting, worst } from './results.js';
 import { nameAsKey, sharedAcrossCases } from './shared.js';
 
-// Reads AISBF's JSON endpoints with suitable credentials. A global identity is a token from the nodes' configuration, not a user's token.
-
 /** A value that was read from the cluster, with the keys of the probes that it came from. */
 export interface Reading<T> {
   readonly value: T;
@@ -25,18 +23,15 @@ export function* fetchJsonBody(ctx: CheckContext, request: HttpRequest, endpoint
   return { value: yield* jsonOf(ctx, request, schemaOf(ctx, endpoint)), evidence: [request.key] };
 }
 
-/** Builds a token probe (a request that shows whether a token is accepted) on one node for each global identity. */
 export const globalProbes = (ctx: CheckContext, node: string): readonly HttpRequest[] =>
   globalIdentities(ctx.cluster).map((identity) => tokenProbe(ctx, toNode(node), asIdentity(identity.id)));
 
-/** Sends the {@link globalProbes} to a node, once per run, and returns the outcome of each. */
 const tryGlobalTokens = sharedAcrossCases(
   nameAsKey,
   (ctx, node: string): Judging<readonly Attempt<unknown>[]> =>
     together(globalProbes(ctx, node).map((request) => attempt(jsonOf(ctx, request, schemaOf(ctx, ctx.contract.tokenProbe))))),
 );
 
-/** Returns the worst result among the attempts that ended early, or undefined if none did. */
 export function worstOf(attempts: readonly Attempt<unknown>[]): ProbeResult | undefined {
   const endedEarly = attempts.filter((outcome) => outcome.kind === 'ended');
   return worst(endedEarly.map(({ verdict: result }) => result));
@@ -77,7 +72,7 @@ export function* nodeEndpoint(ctx: CheckContext, node: string, endpoint: Endpoin
   return yield* fetchJsonBody(ctx, getRequest(ctx, { to: toNode(node), bearer, path: ctx.contract.endpoints[endpoint].path }), endpoint);
 }
 
-/** Reads a known endpoint from any destination. A neighbour (a node of another environment) is read with the identity declared for it. */
+/** Reads a known endpoint from any destination. A neighbour is read with the identity declared for it. */
 export function* fetchEndpoint(ctx: CheckContext, to: Destination, endpoint: EndpointId): Judging<Reading<unknown>> {
   if (to.kind === 'node') return yield* nodeEndpoint(ctx, to.id, endpoint);
   const bearer: Bearer = to.kind === 'neighbour' ? { kind: 'neighbour', name: to.name } : asNobody;

@@ -2,7 +2,6 @@ import { compile, TreeInterpreter } from '@jmespath-community/jmespath';
 import { messageOf } from '../record/record-error.js';
 import { type PlainJson, toJson } from './json.js';
 
-/** The value that a JMESPath expression selects, or the reason why it could not be applied. */
 export type Projection = { readonly value: PlainJson } | { readonly error: string };
 
 /** JavaScript and JMESPath sort strings in the same order, unless a string has UTF-16 surrogates (as an emoji does). */

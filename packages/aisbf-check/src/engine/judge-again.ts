@@ -1,8 +1,3 @@
-/**
- * Repeats a test case with new requests. A check is a generator (`Judging`) that yields probes (requests) and is resumed with their
- * responses. Probes with the same key are sent only once, so a repetition adds a suffix to each key and hides that suffix from the check.
- */
-
 import type { Observation } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import type { TestCase } from '../model/test-case.js';
@@ -14,10 +9,9 @@ import type { Judging, Responses } from './judging.js';
 const repeatSuffix = (nth: number): string => ` again-${nth}`;
 const REPEAT_SUFFIX = / again-\d+$/;
 
-/** True if this probe key belongs to a repetition of a test case. */
 export const isRepeat = (key: string): boolean => REPEAT_SUFFIX.test(key);
 
-/** Returns the context for the nth repetition. Its new seed changes prompts and names, so no node has a cached response for them. */
+/** A new seed changes prompts and names, so no node has a cached response for them. */
 export const contextForRepetition = (ctx: CheckContext, nth: number): CheckContext => ({
   ...ctx,
   seed: `${ctx.seed}-${nth}`,
@@ -31,7 +25,7 @@ function isRepeatable(request: ProbeRequest): boolean {
   return request.effect === 'read' || request.chat !== undefined;
 }
 
-/** Appends a suffix to the request's key, so that it is sent anew. Returns undefined for a multi-step or unrepeatable request. */
+/** Probes with equal keys are sent only once, so a repetition needs a suffix. Returns undefined for an unrepeatable request. */
 function withKeySuffix(request: ProbeRequest, suffix: string): ProbeRequest | undefined {
   const isMultiStep = request.kind === 'bracket' || request.kind === 'convergence';
   if (isMultiStep || !isRepeatable(request)) return undefined;
@@ -42,7 +36,7 @@ function withKeySuffix(request: ProbeRequest, suffix: string): ProbeRequest | un
   return { ...request, key, chat: { ...chat, again: { ...again, key: `${again.key}${suffix}` } } };
 }
 
-/** Returns only the responses of one repetition, with the suffix removed from their keys. The check thus does not notice the repetition. */
+/** Hides the suffix, so that the check does not notice the repetition. */
 function responsesWithSuffix(responses: Responses, suffix: string): Responses {
   const withoutSuffix = (observation: Observation): Observation => {
     const { question: request } = observation;

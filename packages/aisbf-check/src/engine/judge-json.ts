@@ -6,7 +6,6 @@ import type { ProbeResult } from '../model/test-result.js';
 import { fail, unknown } from './results.js';
 import { rateLimitResult } from './without-response.js';
 
-/** The parsed body, or the test result (`verdict`) that explains why there is none. */
 export type JsonRead = { readonly kind: 'json'; readonly json: unknown } | { readonly kind: 'verdict'; readonly verdict: ProbeResult };
 
 const asVerdict = (value: ProbeResult): JsonRead => ({ kind: 'verdict', verdict: value });
@@ -18,7 +17,6 @@ export function judgeJson(request: HttpRequest, response: ExchangeWithResponse<P
   const view = responseView(http);
   const limited = rateLimitResult(request, view);
   if (limited !== undefined) return asVerdict(limited);
-  // A refusal is the reason for which a node rejected the caller, such as an unknown token.
   const refusal = http.status === 200 ? undefined : interpretation.refusal;
   if (refusal !== undefined)
     return asVerdict(
@@ -36,7 +34,6 @@ export function judgeJson(request: HttpRequest, response: ExchangeWithResponse<P
   const violatesSchema = (): boolean => schema !== undefined && !schema.safeParse(view.json).success;
   if (view.json === undefined || http.incomplete === true || violatesSchema()) {
     const reason = `${request.path} returned 200 with an unexpected body (${describeResponseBody(http)})`;
-    // `garbage` is the result code for an unexpected body.
     return asVerdict(fail('garbage', reason, evidence, { status: http.status }));
   }
   return { kind: 'json', json: view.json };

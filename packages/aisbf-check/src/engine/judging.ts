@@ -1,8 +1,3 @@
-/**
- * The building blocks for writing checks as generators. A probe is a request that a check wants sent, identified by its key.
- * An `Observation` is the recorded outcome of a probe.
- */
-
 import { isGeneralEvidence } from '../contracts/spec-traffic.js';
 import type { Observation } from '../model/observation.js';
 import { memoizePerObject } from '../model/once.js';
@@ -96,7 +91,6 @@ export function* afterAll(): Judging<Responses> {
   return generalEvidenceIn(yield []);
 }
 
-/** True if at least one of the awaited probes has an outcome. */
 export const canResume = (responses: Responses, awaited: readonly ProbeRequest[]): boolean =>
   awaited.some(({ key }) => responses.get(key) !== undefined);
 

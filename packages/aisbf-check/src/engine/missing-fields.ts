@@ -3,7 +3,7 @@ import { didYouMean, isTypoOf } from '../cluster-file/did-you-mean.js';
 import { isJsonObject } from '../model/json-value.js';
 import type { PlainJson } from './json.js';
 
-// JMESPath turns a missing field into null, and drops it from lists. This file finds out what an expression looked for in vain.
+// JMESPath turns a missing field into null, and drops it from lists.
 
 type Node = ReturnType<typeof compile>;
 
@@ -19,7 +19,6 @@ export interface Absence {
 
 const MAX_LISTED_FIELDS = 6;
 
-/** Says that a field is missing, and names the nearest one, or else the first few. */
 export function missingField(name: string, fields: readonly string[]): Pick<Absence, 'text' | 'isMisspelt'> {
   const suggestion = didYouMean(name, fields);
   const listed = `${fields.slice(0, MAX_LISTED_FIELDS).join(', ')}${fields.length > MAX_LISTED_FIELDS ? ', ...' : ''}`;

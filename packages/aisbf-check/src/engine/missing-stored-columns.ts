@@ -6,7 +6,6 @@ const PARENTHESIZED = /\((?:[^()]|\([^()]*\))*\)/;
 const STRING_LITERAL = /'[^']*'/;
 const LIST_ITEM = new RegExp(`(?:${PARENTHESIZED.source}|${STRING_LITERAL.source}|[^,])+`, 'g');
 
-/** Splits a SQL list at its commas, except for commas inside parentheses and string literals. */
 const splitSqlList = (list: string): readonly string[] => list.match(LIST_ITEM) ?? [];
 
 /** Returns the column names of one of this tool's SELECT statements, or an empty list if the SQL does not name them. */

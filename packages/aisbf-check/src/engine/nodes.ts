@@ -1,12 +1,10 @@
-/** Selects the nodes, identities (API tokens) and routes of a cluster file that the checks work with. */
-
 import type { Cluster, ClusterNode, Identity, Route } from '../cluster-file/cluster.js';
 import type { Effect } from '../model/effect.js';
 import { memoizePerObject } from '../model/once.js';
 import type { Destination } from '../model/probe-request.js';
 import type { CheckContext } from './check.js';
 
-/** Returns the nodes to test. Drained nodes (taken out of service) are left out. */
+/** Returns the nodes to test, without the drained ones. */
 export const probedNodes = memoizePerObject((cluster: Cluster): readonly ClusterNode[] =>
   cluster.nodes.filter((node) => node.drain === undefined),
 );
@@ -29,13 +27,9 @@ export function userIdentities(cluster: Cluster): readonly Identity[] {
 /** Returns the routes whose chats should succeed, leaving out those that are declared to be rejected. */
 export const routesExpectedToSucceed = ({ routes }: Cluster): readonly Route[] => routes.filter(({ expect }) => expect.status === 200);
 
-/** The dedicated test user, if the cluster file declares one. */
 export const testUserOf = (cluster: Cluster): Identity | undefined => userIdentities(cluster).find(({ harness }) => harness === true);
 
-/**
- * Returns the users whose database rows a check may write. Normally that is only the dedicated test user.
- * `legacyWrites` is set when an old run record is re-evaluated, and permits every user.
- */
+/** Only the test user may get rows, except in the replay of an old record. */
 export const writableUsers = ({ cluster, legacyWrites }: CheckContext): readonly Identity[] =>
   userIdentities(cluster).filter(({ harness }) => harness === true || legacyWrites === true);
 

@@ -1,8 +1,3 @@
-/**
- * Re-evaluates checks against a stored run record, without sending anything. A check is a generator (`Judging`) that yields the requests
- * that it waits for. The record holds an `Observation` for each request of the run: the request (`question`) and its response.
- */
-
 import type { Observation } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import { CheckDriver } from './check-driver.js';
@@ -40,7 +35,6 @@ class ResponsesSoFar implements Responses {
   }
 }
 
-/** Runs a check, and passes its value and the number of its missing requests to `onDone`. */
 function* countingMissingRequests<T>(check: Judging<T>, onDone: (replayed: Replayed<T>) => void): Judging<void> {
   const missingKeys = new Set<string>();
   let step = check.next();
@@ -53,7 +47,6 @@ function* countingMissingRequests<T>(check: Judging<T>, onDone: (replayed: Repla
   onDone({ kind: 'value', value: step.value, missing: missingKeys.size });
 }
 
-/** A run sends its requests in rounds. Groups the observations by their round, first round first. */
 function roundsOf(observations: readonly Observation[]): readonly (readonly Observation[])[] {
   const rounds = new Map<number, Observation[]>();
   for (const observation of observations) {

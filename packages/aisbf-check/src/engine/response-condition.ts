@@ -12,7 +12,6 @@ const listIn = (json: unknown, key: string): readonly unknown[] | undefined => {
   return Array.isArray(list) ? list : undefined;
 };
 
-/** True if the response has the JSON list `condition.list`, and the item is present in it or absent from it, as the condition demands. */
 function matchesListing(view: ResponseView, condition: ResponseCondition): boolean {
   if (condition.kind !== 'item' || view.status !== 200) return false;
   const list = listIn(view.json, condition.list);
@@ -21,10 +20,7 @@ function matchesListing(view: ResponseView, condition: ResponseCondition): boole
   return isPresent === condition.present;
 }
 
-/**
- * Returns true if a polled response meets the condition that the poll waits for: a rejection, SQL rows, or an item in a JSON list.
- * An unrelated response, such as an error page, shows neither the presence nor the absence of an item.
- */
+/** An unrelated response, such as an error page, shows neither the presence nor the absence of an item. */
 export function meetsResponseCondition(request: Step, outcome: Outcome, condition: ResponseCondition): boolean {
   if (outcome.kind !== 'answered') return false;
   if (condition.kind === 'refusal') return interpretResponse(request, outcome).refusal === condition.refusal;

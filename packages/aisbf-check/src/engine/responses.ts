@@ -1,8 +1,3 @@
-/**
- * Helpers for checks that need an HTTP response. A check is a generator (`Judging`) that yields requests for the runner to send.
- * `end` stops the current test case with the given result.
- */
-
 import type { Endpoint, ResponseView } from '../contracts/contract.js';
 import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../contracts/exchange.js';
 import { responseView } from '../contracts/http-response.js';
@@ -30,7 +25,6 @@ export function responseOf(request: ProbeRequest, observation: Observation): Ans
   if (result !== undefined) end(result);
   const exchange = exchangeOf(request, observation);
   if (hasResponse(exchange)) return Object.assign(exchange, { view: responseView(exchange.http), observation });
-  // `foreign-answer` means that the response is of another kind, such as SQL rows.
   return end(unknown('inconclusive', `${request.key} did not get an HTTP response`, [request.key], { because: 'foreign-answer' }));
 }
 

@@ -1,5 +1,3 @@
-/** Builds the results of test cases. Together, these results decide the verdict of a run. */
-
 import type { ResultData, ResultKind, ResultStatus, TestResult } from '../model/test-result.js';
 import { DECLARATIONS, type DeclarationName, declarationHint } from './declare.js';
 
@@ -65,7 +63,6 @@ export const skippedForMissingSetting: SkippedResultBuilder<DeclarationName> = (
     missingSetting: name,
   });
 
-/** Returns a builder for the result of a test case that lacks the permission to spend tokens (`spends`) or to change data (`mutates`). */
 const notAllowed = (allow: 'spends' | 'mutates') => (reason: string) =>
   notEvaluated('withheld', `${reason}, and ${allow} is not allowed`, [], { because: 'effect-not-allowed', allow });
 
@@ -80,7 +77,6 @@ export const withData = <K extends ResultKind>(base: TestResult<K>, data: Partia
 
 const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated', 'pass', 'not-applicable'];
 
-/** True if the test case was skipped only because the cluster file lacks a setting. */
 export const isSkippedForMissingSetting = ({ data }: TestResult): boolean => typeof data['declare'] === 'string';
 
 /**

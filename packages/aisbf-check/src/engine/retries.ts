@@ -1,5 +1,3 @@
-// Polling until a change becomes visible: the backoff, and the loop that specs, convergence probes and store reads share.
-
 const FIRST_PAUSE_MS = 20;
 const MAX_PAUSE_MS = 500;
 
@@ -13,12 +11,10 @@ export function maxPollsWithin(withinMs: number): number {
   return polls;
 }
 
-/** Holds the result of one poll, and says whether and when to poll again. */
 export interface PollAttempt<Result> {
   readonly result: Result;
   /** True ends the polling with this result. */
   readonly isFinal: boolean;
-  /** How long to wait before the next poll. */
   readonly pauseMs: number;
 }
 

@@ -1,8 +1,3 @@
-/**
- * Lets test cases share one generator, so that its steps run only once.
- * A `Judging` generator yields the requests that it waits for, and is resumed with the responses so far.
- */
-
 import { memoizePerObject } from '../model/once.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import type { CheckContext } from './check.js';
@@ -18,7 +13,6 @@ interface SharedGenerator<T> {
   readonly missingRequests: ProbeRequest[];
 }
 
-/** Resumes the shared generator once. */
 function advance<T>(shared: SharedGenerator<T>, responses: Responses): void {
   const { step, missingRequests } = shared;
   if (step.done !== true) missingRequests.push(...step.value.filter(({ key }) => responses.lacks?.(key) === true));
@@ -73,5 +67,4 @@ export function sharedAcrossCases<S, T>(
   };
 }
 
-/** The `cacheKeyOf` function for a string argument. */
 export const nameAsKey = (name: string): string => name;

@@ -9,9 +9,7 @@ export type SoleCallers = ReadonlyMap<string, string>;
 export const soleCallerKey = (node: string, route: string): string => `${node} ${route}`;
 
 interface PlannedCases {
-  /** The test cases of the plan. */
   readonly cells: readonly TestCase[];
-  /** The number of chat completions that the full plan would need. It is set only if the plan was reduced. */
   readonly completionsForAll?: number;
 }
 

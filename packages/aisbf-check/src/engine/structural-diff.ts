@@ -2,8 +2,6 @@ import stringify from 'fast-json-stable-stringify';
 import { isJsonList } from '../model/json-value.js';
 import type { Json } from '../model/test-result.js';
 
-// Describes the differences between 2 JSON values in short lines for a report.
-
 const MAX_LINES = 8;
 const MAX_CHARS = 120;
 

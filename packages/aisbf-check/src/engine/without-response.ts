@@ -1,8 +1,3 @@
-/**
- * Turns a request without a usable response into a test result. The outcome of a request is `answered`, `unanswered` (it was sent and
- * failed) or `withheld` (it was never sent). A store is MySQL or Redis.
- */
-
 import type { ResponseView } from '../contracts/contract.js';
 import { clientRateLimitSchema } from '../contracts/schemas.js';
 import { destinationName } from '../model/key.js';
@@ -36,13 +31,11 @@ const OUTAGE_DESCRIPTIONS: Partial<Record<ErrorClass, string>> = {
 /** With these errors the store is reachable and rejects only this statement. */
 const QUERY_FAILED: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['store-error', 'store-locked', 'store-read-only']);
 
-/** Returns the store that a key of the cluster file, such as `mysql.url`, belongs to. */
 function storeOfSetting(setting: string | undefined): string | undefined {
   if (setting?.startsWith('mysql')) return 'MySQL';
   return setting?.startsWith('redis') ? 'Redis' : undefined;
 }
 
-/** Returns the result for a failed request to a store. It names the error and the cluster file key of the connection. */
 function storeResult(outcome: Extract<Outcome, { kind: 'unanswered' }>, defaultName: string, evidence: readonly string[]): ProbeResult {
   const { class: errorClass, message, setting } = outcome;
   const store = storeOfSetting(setting) ?? defaultName;
@@ -65,12 +58,10 @@ export function withoutResponse(request: ProbeRequest, outcome: Outcome | undefi
   if (outcome === undefined || (outcome.kind === 'withheld' && outcome.because === 'not-asked'))
     return notEvaluated('withheld', outcome?.detail ?? `${request.key} was not sent`, evidence, { because: 'not-asked' });
   if (outcome.kind === 'withheld') {
-    // `need-missing` means that a prerequisite is missing. `detail` names the prerequisite.
     if (outcome.because === 'need-missing') return needMissing(outcome.detail, `skipped: ${outcome.detail}`, evidence);
     return notEvaluated('withheld', `skipped: ${outcome.detail}`, evidence, { because: outcome.because });
   }
   if (outcome.kind === 'answered') return undefined;
-  // The observer is the machine that runs this tool.
   if (outcome.class === 'observer')
     return unknown('observer-failed', `this machine could not send to ${targetName(request)}: ${outcome.message}`, evidence, {
       class: outcome.class,
@@ -87,7 +78,6 @@ export function withoutResponse(request: ProbeRequest, outcome: Outcome | undefi
   return fail('no-answer', `${targetName(request)} did not respond (${outcome.class})`, evidence, { class: outcome.class });
 }
 
-/** Returns a failure if the node applied its client rate limit to the request (HTTP 429), otherwise undefined. */
 export function rateLimitResult(request: ProbeRequest, view: ResponseView): ProbeResult | undefined {
   if (view.status !== 429 || !clientRateLimitSchema.safeParse(view.json).success) return undefined;
   return fail('rate-limited', `${targetName(request)} rate-limits its clients`, [request.key], { by: 'client', status: view.status });

@@ -5,16 +5,13 @@ import { notSentPlaceholder } from './not-sent.js';
 import { sharedAcrossCases } from './shared.js';
 
 interface Snapshot {
-  /** The responses that all checks have received so far. */
   readonly responses: Responses;
   /** A copy of the run's context. Results are cached for each context object, so the copy keeps them out of the caches of the live run. */
   readonly ctx: CheckContext;
 }
 
-/** There is only one snapshot, so its cache key is constant. */
 const SNAPSHOT_KEY = '';
 
-/** Waits until all test cases are idle, then takes one snapshot that all of them share. */
 const sharedSnapshot = sharedAcrossCases(
   () => SNAPSHOT_KEY,
   function* (ctx, _: undefined): Judging<Snapshot> {

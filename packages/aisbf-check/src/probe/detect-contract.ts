@@ -12,9 +12,6 @@ import { omitUndefined } from '../model/omit-undefined.js';
 import type { Bearer, Destination, HttpRequest } from '../model/probe-request.js';
 import type { ContractDecided } from '../record/events.js';
 
-// A contract describes the API of one AISBF release. This file finds out which contract the nodes of a cluster follow.
-
-/** The contract that a run tests against, with the reason for choosing it. */
 export interface ContractChoice {
   readonly contract: Contract;
   readonly why: string;
@@ -39,7 +36,6 @@ export function declaredContract(cluster: Cluster): ContractChoice | undefined {
   };
 }
 
-/** Returns true if a check tests which tokens the nodes accept. */
 export const testsTokens = ({ layer }: Pick<Check, 'layer'>): boolean => layer === 'auth';
 
 const globalTokensOf = (cluster: Cluster): readonly Bearer[] =>
@@ -55,7 +51,6 @@ export function contractRequests(cluster: Cluster): readonly HttpRequest[] {
     ]);
 }
 
-/** Collects what a node's responses reveal: its version, and which endpoints are open without a token. */
 function readNodeTraits(node: string, cluster: Cluster, responses: Responses): NodeTraits {
   const responseTo = (path: string, bearer: Bearer) => {
     const response = httpResponseOf(responses.get(buildGetRequest(node, path, bearer).key));
@@ -68,7 +63,6 @@ function readNodeTraits(node: string, cluster: Cluster, responses: Responses): N
   const version = [...globalTokensOf(cluster), NO_TOKEN]
     .map((bearer) => versionOf(responseTo('/version', bearer)?.json))
     .find((candidate) => candidate !== undefined);
-  // `healthOpen` and `versionOpen` mean that the endpoint needs no token. `healthClosed` means that a gateway rejected the request.
   const healthAccess =
     health?.status === undefined ? {} : { healthOpen: health.status === 200, healthClosed: health.status < 500 && health.isFromGateway };
   const versionAccess = anonymousVersion === undefined ? {} : { versionOpen: anonymousVersion.status === 200 };
@@ -109,7 +103,6 @@ export function detectContract(cluster: Cluster, responses: Responses): Contract
   };
 }
 
-/** Returns the event that stores the choice in the run record. */
 export const decidedEvent = ({ contract, why }: ContractChoice): ContractDecided => ({
   type: 'contract-decided',
   contract: contract.id,

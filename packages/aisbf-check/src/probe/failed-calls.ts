@@ -4,10 +4,7 @@ import { possibleTargetsOf } from './scheduler/required-locks.js';
 import { chatResultOf } from './targets/chat-result.js';
 import { countsAgainstProvider, type FailedCall } from './targets/provider-guard.js';
 
-/**
- * Returns the pairs of node and provider whose chats failed in a run. A later run avoids these pairs, because further failures would make
- * the node disable the provider for a while (a cooldown).
- */
+/** A later run avoids these pairs of node and provider, because further failures would start a cooldown. */
 export function failedCalls({ started, observations }: Pick<RunRecord, 'started' | 'observations'>): readonly FailedCall[] {
   const calls = observations.flatMap(({ question: request, outcome }) => {
     if (request.kind !== 'http' || request.chat === undefined) return [];

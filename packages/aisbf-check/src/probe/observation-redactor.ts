@@ -17,7 +17,6 @@ import { RUN_VARIABLES } from '../specs/file/variables.js';
 import { withRedactedVariables } from '../specs/send/with-variables.js';
 import { fillExpression, type Variables } from '../specs/variables.js';
 
-/** The inputs of a step's expectations, before or after a redaction. */
 interface StepInputs {
   readonly response: Response;
   readonly variables: Variables;
@@ -77,7 +76,6 @@ export class ObservationRedactor {
     return this.#withDifferences({ ...observation, question }, source, before, after, captures);
   }
 
-  /** Redacts a text of a spec's response or result. */
   text(text: string): string {
     return this.#captured.text(this.redactor.text(text));
   }

@@ -21,7 +21,6 @@ export type Selection = Readonly<Record<string, readonly string[]>>;
 
 /** The test cases of a run, with upper bounds for the requests and chat completions that they need. */
 export interface Plan {
-  /** The test cases. Each item holds a check and one of its test cases (`cell`). */
   readonly cells: readonly PlannedCase[];
   readonly notApplicable: Planned['notApplicable'];
   readonly worstCase: Cost;
@@ -53,7 +52,6 @@ export const isInQuickRun = (cluster: Cluster, testCase: TestCase): boolean =>
   declaredSpecNameOf(cluster, testCase) !== undefined ||
   cluster.require?.includes(testCase.check) === true;
 
-/** Counts the requests that detect which AISBF release and API (the contract) the nodes have. */
 const countDetectionRequests = ({ cluster }: CheckContext, checks: readonly Check[]): number =>
   declaredContract(cluster) === undefined || checks.some(testsTokens) ? contractRequests(cluster).length : 0;
 
@@ -94,12 +92,10 @@ export const selectsAnyCase = (checks: readonly Check[], ctx: CheckContext, sele
 /** Returns the worst-case cost of each test case. A request that several test cases share is counted once. */
 function worstCaseCosts(cases: readonly PlannedCase[], ctx: CheckContext, reportProblem: ReportProblem): readonly Cost[] {
   const free: Cost = { requests: 0, completions: 0 };
-  // A check may reuse the requests of another check, which it names in `asksAs`. If both are planned, only the other check is charged.
   const reusedCheckIds = new Set(cases.map(({ check }) => check.asksAs));
   const reusedCaseIds = new Set(cases.filter(({ check }) => reusedCheckIds.has(check.id)).map(({ cell: testCase }) => caseId(testCase)));
   const isPaidByOtherCheck = ({ asksAs: reusedCheckId }: Check, testCase: TestCase): boolean =>
     reusedCheckId !== undefined && reusedCaseIds.has(caseId({ ...testCase, check: reusedCheckId }));
-  // `sharesCost` returns a group name for the test cases of a check that send the same requests. Only the first in a group is charged.
   const chargedGroups = new Set<string>();
   const isPaidByEarlierCase = (check: Check, testCase: TestCase): boolean => {
     const groupName = check.sharesCost?.(testCase);
@@ -109,7 +105,6 @@ function worstCaseCosts(cases: readonly PlannedCase[], ctx: CheckContext, report
     chargedGroups.add(key);
     return false;
   };
-  // A check may also split its cost into parts. A part that several test cases share is charged once.
   const sumUnchargedParts = costCounter();
   const costOf = ({ check, cell: testCase }: PlannedCase): Cost => {
     if (isPaidByOtherCheck(check, testCase) || isPaidByEarlierCase(check, testCase)) return free;
@@ -118,7 +113,6 @@ function worstCaseCosts(cases: readonly PlannedCase[], ctx: CheckContext, report
   return cases.map((planned) => guarded(planned.check, 'estimate the cost of', reportProblem, () => costOf(planned), free));
 }
 
-/** Returns the part of a plan that one shard runs. */
 function planOfShard(
   wholePlan: Pick<Plan, 'cells' | 'costs'>,
   ctx: CheckContext,
@@ -150,7 +144,6 @@ export function planRun(
     if (why !== undefined) notApplicable.push(describeInapplicable(check, why, ctx));
     else for (const cell of casesOf(check, ctx, selection, reportProblem)) cases.push({ check, cell });
   }
-  // If the budget is too small for all chats, each route is called by one identity on each node instead of by all identities.
   const reduced = spreadIdentities(cases, ctx.cluster);
   const affordableCases = reduced?.cells ?? cases;
   const wholePlan = { cells: affordableCases, costs: worstCaseCosts(affordableCases, ctx, reportProblem) };

@@ -164,10 +164,8 @@ async function executeRun(
     const soleCallers = soleCallersIn(planned);
     const ctx: CheckContext = { ...planningContext, ...omitUndefined({ soleCallers }) };
     const results = new Map<CaseId, TestResult>();
-    // A test case is a generator: it yields the probes that it needs, and the scheduler resumes it with their responses.
     const runTestCase = function* ({ check, cell: testCase }: PlannedCase, context: CheckContext) {
       const generator = judgeCase(check, testCase, context);
-      // For a check that the user wrote, the session notes the requested paths, and records the responses of those paths in full.
       const trackedGenerator = userChecks.has(check) ? session.listings.watchOwnCheck(generator) : generator;
       const result = yield* trackedGenerator;
       results.set(caseId(testCase), result);
@@ -201,7 +199,6 @@ async function executeRun(
       // A spec that has ended learns nothing from the later stages.
       stopReason = await sendCases(plannedCases.filter(({ cell }) => cell.check !== SPECS_CHECK || !results.has(caseId(cell))));
     }
-    // All test cases have a result now, unless the run was stopped. The caller may choose some of them to run again.
     if (needsAllStages && stopReason === undefined && chooseRepeats !== undefined) {
       const choose = (soFar: RunRecord, maxRequests: number) => chooseRepeats(soFar, results, maxRequests);
       stopReason = await repeatCases(session, plannedCases, ctx, firstEvents, choose);

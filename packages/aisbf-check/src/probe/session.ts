@@ -48,7 +48,7 @@ function pathPatternOf(request: string): RegExp {
   return new RegExp(`^${escapedParts.join('[^/]*')}$`);
 }
 
-/** Returns a predicate: does a `consistency` item of the cluster file read this path? Such an item may read any field of the response. */
+/** A `consistency` item may read any field of the response. */
 function declaredPathsIn({ consistency }: Pick<Cluster, 'consistency'>): (path: string) => boolean {
   const patterns = consistency.map(({ request }) => pathPatternOf(request));
   return memoize((path: string) => patterns.some((pattern) => pattern.test(path)));
@@ -56,28 +56,22 @@ function declaredPathsIn({ consistency }: Pick<Cluster, 'consistency'>): (path: 
 
 /** Returns true if aborting the run may have left this outcome incomplete. */
 function isCutOff(outcome: Outcome): boolean {
-  // These two kinds of probe are sequences of requests, which may have stopped halfway.
+  // A sequence may have stopped halfway.
   if (outcome.kind === 'answered') return outcome.answer.kind === 'bracket' || outcome.answer.kind === 'convergence';
-  // The probe was skipped (`withheld`), or it failed on this machine (`observer`).
   return outcome.kind === 'withheld' || outcome.class === 'observer';
 }
 
-/** Details of how a probe was sent, for the record. */
 export interface SentProbe {
   readonly attempt: number;
   readonly traceparent?: string | undefined;
   /** When its outcome was known, in milliseconds since the run began. The default is now. */
   readonly doneMs?: number;
-  /** Set if the request was accepted only with another User-Agent, or only after waiting for a rate limit. */
   readonly admission?: Admission | undefined;
-  /** The trivial request that was sent beside a slow chat, to test whether the whole node was blocked. */
   readonly sideProbe?: SideProbe | undefined;
   readonly isRepeatAlone?: true;
 }
 
-/** Holds the state of one run: its limits, what it knows about each target, its connections, and the observations so far. */
 export class Session {
-  /** The observations so far, by probe key. An observation is a probe with its outcome. */
   readonly seen = new LiveResponses();
   readonly memory = new MemoryGuard();
   readonly locks = new Locks();
@@ -113,7 +107,6 @@ export class Session {
   context: CheckContext | undefined;
   /** The current wave of probes, which is recorded with each observation. A new round starts after all probes of the last round have ended. */
   round = 0;
-  /** Aborts the requests in flight. */
   readonly signal: AbortSignal;
   /** Keys of requests that an interruption does not abort once they are sent. */
   readonly uninterruptible = new Set<string>();
@@ -222,7 +215,7 @@ export class Session {
     if (outcome.kind === 'withheld' && wasSentBefore) return observation;
     if (this.#earlyEnd.signal.aborted && isCutOff(outcome)) return observation;
     this.loadMonitor.record(outcome, attempt);
-    // This strips unused fields from configuration listings. It returns undefined for a listing that is recorded only in `close`.
+    // This is undefined for a listing that is recorded only in `close`.
     const recorded = this.listings.forRecord(observation);
     this.seen.add(recorded ?? observation);
     if (recorded !== undefined) this.emit({ type: 'observed', observation: recorded });
@@ -243,7 +236,6 @@ export class Session {
     return [...this.#problems, ...this.#leftovers.messages];
   }
 
-  /** Notes that test data is being written, was removed, or could not be removed. */
   trackTestData(event: TestDataEvent): void {
     const redacted = event.state === 'left' ? { ...event, why: this.redactor.text(event.why) } : event;
     this.#leftovers.track(redacted);

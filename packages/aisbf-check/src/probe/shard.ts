@@ -12,7 +12,6 @@ export interface ShardOf {
   readonly of: number;
 }
 
-/** The provider and model that the chats of a route go to. */
 interface RouteTarget {
   readonly provider: string;
   /** Identifies the model. Two routes to the same model send the same chats. */
@@ -29,7 +28,6 @@ const targetsByRoute = ({ cluster, contract }: CheckContext): ReadonlyMap<string
 
 /** `casesWithOneUsageRow` lists the test cases that count usage rows. It labels them with a check id, which is not needed here. */
 const NO_CHECK_ID = '';
-/** The name of the group for all test cases that cannot be split off. */
 const SHARED_GROUP = '';
 const NO_PROVIDER = '';
 
@@ -44,14 +42,11 @@ const splittableRoutes = memoizePerObject((ctx: CheckContext) => {
 /** Test cases that must run on one machine, because their results are compared or they use the same chats. */
 interface Group {
   readonly provider: string;
-  /** The indexes of the test cases in the plan. */
   readonly caseIndexes: number[];
   requests: number;
 }
 
-/** The part of a run's plan that the split needs. */
 interface PlanToSplit {
-  /** The test cases. */
   readonly cells: readonly { readonly cell: TestCase }[];
   /** The maximum number of requests of each test case, in the order of `cells`. */
   readonly costs: readonly { readonly requests: number }[];
@@ -82,7 +77,6 @@ function groupsIn(ctx: CheckContext, { cells, costs }: PlanToSplit): readonly Gr
   return allGroups.toSorted((a, b) => providerOrder.indexOf(a.provider) - providerOrder.indexOf(b.provider));
 }
 
-/** Returns the largest number of shards that a plan can be split into. */
 export const maxShardCount = (ctx: CheckContext, plan: PlanToSplit): number => groupsIn(ctx, plan).length;
 
 /** Splits the groups, in order, into shards that send about equally many requests. No shard is empty if there are enough groups. */

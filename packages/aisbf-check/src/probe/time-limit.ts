@@ -1,4 +1,3 @@
-/** Holds a signal that aborts when the `--timeout` of a run is reached. Disposing it stops the timer. */
 export interface TimeLimit extends Disposable {
   readonly signal: AbortSignal;
 }

@@ -3,7 +3,6 @@ import type { CheckContext, Cost } from '../engine/check.js';
 import { costCounter, sumOfCosts } from '../engine/cost-parts.js';
 import { isInQuickRun, type Plan } from './plan.js';
 
-/** An estimate of what a run sends to a healthy cluster. */
 export interface UsualCost {
   readonly total: Cost;
   /** The cost of each test case, in the order of the plan. */
@@ -12,11 +11,9 @@ export interface UsualCost {
 
 /** Estimates the cost of a plan on a healthy cluster. The estimate never exceeds the plan's worst case. */
 export function usualCostOfPlan({ cells: plannedCases, costs: maxCosts, worstCase }: Plan, ctx: CheckContext, isQuick = false): UsualCost {
-  // The counter charges a request that several test cases share only once.
   const countCost = costCounter();
   const costs = plannedCases.map(({ cell: testCase }, index) => {
     if (isQuick && !isInQuickRun(ctx.cluster, testCase)) return countCost([]);
-    // A test case without an estimate is charged its maximum cost.
     const costParts = usualCostOf(testCase, ctx) ?? maxCosts.slice(index, index + 1);
     return countCost(costParts);
   });

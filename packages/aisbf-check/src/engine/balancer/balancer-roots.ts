@@ -5,8 +5,6 @@ import { probedNodes } from '../nodes.js';
 import { asNobody, getRequest, toNode } from '../probes/http.js';
 import { connectionRequests } from './new-connections.js';
 
-// Builds the `GET /` ("root") requests that show how the balancer spreads traffic, and the direct requests to compare them with.
-
 const SINGLE_NODE_REQUESTS = 3;
 /** The accepted probability that a fair balancer sends no request to one of its nodes. */
 const MAX_MISS_PROBABILITY = 0.001;
@@ -27,17 +25,14 @@ export function requestsToReachAllNodes(nodes: number): number {
   return Math.max(2 * nodes, Math.ceil(Math.log(MAX_MISS_PROBABILITY / nodes) / Math.log(1 - 1 / nodes)));
 }
 
-/** Returns how many requests are sent one at a time, so that their order can be analyzed. */
 function sequenceLength(nodes: number): number {
   const wantedLength = Math.max(MIN_SEQUENTIAL_REQUESTS, requestsToReachAllNodes(nodes), MIN_PERIODS * (nodes + 1));
   return Math.min(MAX_SEQUENTIAL_REQUESTS, wantedLength);
 }
 
-/** Builds a `GET /` through the balancer on a new connection. */
 export const balancerRootRequest = (ctx: CheckContext, nth: number | string): HttpRequest =>
   getRequest(ctx, { to: { kind: 'balancer' }, bearer: asNobody, path: ctx.contract.endpoints.root.path, fresh: true, nth });
 
-/** Builds all `GET /` requests through the balancer. The first ones are marked `inTurn`, so the runner sends them one at a time. */
 export const balancerRootRequests = memoizePerObject((ctx: CheckContext): readonly HttpRequest[] => {
   const nodes = probedNodes(ctx.cluster).length;
   const sequentialCount = sequenceLength(nodes);
@@ -48,7 +43,6 @@ export const balancerRootRequests = memoizePerObject((ctx: CheckContext): readon
   }));
 });
 
-/** Builds a `GET /` to a node directly. */
 export const nodeRootRequest = (ctx: CheckContext, node: string): HttpRequest =>
   getRequest(ctx, { to: toNode(node), bearer: asNobody, path: ctx.contract.endpoints.root.path });
 

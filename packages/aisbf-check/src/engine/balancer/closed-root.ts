@@ -18,23 +18,19 @@ import { sendRootRequests } from './root-request.js';
 /** A token that is limited to the MCP endpoints cannot chat. */
 const mayChat = ({ scope }: Identity): boolean => scope !== 'mcp';
 
-/** Returns the first declared identity that may chat, if any. */
 const callerOf = ({ cluster }: CheckContext): Identity | undefined =>
   [...globalIdentities(cluster), ...userIdentities(cluster)].find(mayChat);
 
-/** Builds an empty chat to replace each `GET /` through the balancer. The list is empty if no identity may chat. */
 export function emptyBalancerChats(ctx: CheckContext, series = 'application'): readonly HttpRequest[] {
   const caller = callerOf(ctx);
   if (caller === undefined) return [];
   const path = ctx.contract.chatPath(caller.username);
-  // Each chat uses a new connection (`fresh`). It is sent sequentially (`inTurn`) if the request that it replaces is.
   return balancerRootRequests(ctx).map(({ inTurn }, nth) => ({
     ...emptyChatRequest({ kind: 'balancer' }, asIdentity(caller.id), path, { fresh: true, nth: `${series}-${nth}` }),
     ...omitUndefined({ inTurn }),
   }));
 }
 
-/** Builds the same empty chat for a node directly. The list is empty if no identity may chat. */
 export function emptyDirectChats(ctx: CheckContext, node: string): readonly HttpRequest[] {
   const caller = callerOf(ctx);
   return caller === undefined ? [] : [emptyChatRequest(toNode(node), asIdentity(caller.id), ctx.contract.chatPath(caller.username))];

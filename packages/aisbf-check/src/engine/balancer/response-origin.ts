@@ -2,7 +2,6 @@ import { responseView } from '../../contracts/http-response.js';
 import { digest } from '../../model/key.js';
 import type { HttpResponse } from '../../model/observation.js';
 
-/** The evidence of which node served a request through the balancer. */
 export interface Origin {
   /** The node that served the request. `by` says what identified it: the balancer's `header`, or a response unique to it (`effect`). */
   readonly served?: { readonly node: string; readonly by: 'header' | 'effect' };
@@ -10,7 +9,6 @@ export interface Origin {
   readonly isForeign: boolean;
 }
 
-/** The fingerprints of the nodes' responses to the same request. */
 export interface ResponseFingerprints {
   /** Maps a fingerprint to the nodes that always return it. */
   readonly nodes: ReadonlyMap<string, readonly string[]>;
@@ -18,7 +16,6 @@ export interface ResponseFingerprints {
   readonly coversAllNodes: boolean;
 }
 
-/** The number of hex digits in a fingerprint. */
 const FINGERPRINT_LENGTH = 24;
 
 /** Hashes the status and body of a response. Headers are ignored, because they vary between responses. */
@@ -42,11 +39,9 @@ export function fingerprintsOf(responses: ReadonlyMap<string, readonly HttpRespo
   return { nodes, coversAllNodes: stableNodes === responses.size };
 }
 
-/** Returns the nodes whose response differs from that of every other node. */
 export const uniqueNodes = ({ nodes }: ResponseFingerprints): ReadonlySet<string> =>
   new Set([...nodes.values()].filter((alike) => alike.length === 1).flat());
 
-/** Determines which node served a response that came through the balancer. */
 export function originOf({ nodes, coversAllNodes }: ResponseFingerprints, http: HttpResponse): Origin {
   const [matchingNode, secondMatch] = nodes.get(fingerprintOf(http)) ?? [];
   const isForeign = coversAllNodes && matchingNode === undefined;

@@ -38,7 +38,6 @@ function* send(ctx: CheckContext, request: HttpRequest): Judging<RootRequest> {
   return { ...exchange, ...omitUndefined({ verdict }) };
 }
 
-/** Sends the requests concurrently and judges each response. */
 export const sendRootRequests = (ctx: CheckContext, requests: readonly HttpRequest[]): Judging<readonly RootRequest[]> =>
   together(requests.map((request) => send(ctx, request)));
 

@@ -8,12 +8,10 @@ import { emptyBalancerChats, emptyDirectChats, isRootClosed } from './closed-roo
 import { fingerprintsOf, type Origin, originOf, type ResponseFingerprints, uniqueNodes } from './response-origin.js';
 import { isEvidenceOfTarget, type RootRequest, sendRootRequests } from './root-request.js';
 
-/** A request through the balancer, with the evidence of which node served it. */
 export type BalancedRequest = RootRequest & Origin;
 
 /** The responses to the same request (`GET /`) through the balancer and from each node directly. */
 export interface RootTraffic {
-  /** All requests through the balancer. */
   readonly sent: readonly RootRequest[];
   /** The requests through the balancer, except those that were skipped or failed on this machine. */
   readonly balanced: readonly BalancedRequest[];
@@ -26,7 +24,6 @@ export interface RootTraffic {
    * cluster file lacks the `upstream` key of a node.
    */
   readonly maybeNodes: ReadonlySet<string>;
-  /** The fingerprints of the nodes' responses. */
   readonly prints: ResponseFingerprints;
   /**
    * The balancer's response to `GET /`, if the balancer does not expose that page. Empty chats are then sent through the balancer instead,
@@ -37,7 +34,6 @@ export interface RootTraffic {
 
 const NONE: ReadonlySet<string> = new Set();
 
-/** Returns the unknown upstream names that may be aliases of declared nodes. */
 function namesThatMayBeNodes(ctx: CheckContext, balanced: readonly BalancedRequest[]): ReadonlySet<string> {
   const unknownUpstreams = balanced.flatMap(({ http, verdict: problem, isForeign }) => {
     const upstream = http?.servedBy;
@@ -55,7 +51,6 @@ function namesThatMayBeNodes(ctx: CheckContext, balanced: readonly BalancedReque
   return names;
 }
 
-/** Adds the serving node to each request. Requests that were skipped or failed on this machine are dropped. */
 export const withServingNodes = (fingerprints: ResponseFingerprints, sent: readonly RootRequest[]): readonly BalancedRequest[] =>
   sent.filter(isEvidenceOfTarget).map((request) => {
     const origin = request.http === undefined ? { isForeign: false } : originOf(fingerprints, request.http);
@@ -76,7 +71,6 @@ function* chatTraffic(ctx: CheckContext, nodes: readonly string[], directRoots: 
 
 /** Sends `GET /` through the balancer often enough to reach every node, and also to each node directly. All checks share the result. */
 export const sendRootTraffic = sharedAcrossCases(
-  // The cache key is constant, so this runs once for all test cases of a run.
   () => '',
   function* (ctx, _: undefined): Judging<RootTraffic> {
     const nodes = probedNodes(ctx.cluster).map(({ id }) => id);

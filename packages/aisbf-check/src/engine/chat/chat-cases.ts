@@ -5,13 +5,9 @@ import type { CheckContext, Cost, CostPart } from '../check.js';
 import { costOfChats, costOfReads } from '../cost-parts.js';
 import { globalIdentities, identityOf, isEffectAllowed, probedNodes } from '../nodes.js';
 
-// Lists the test cases of checks that chat over the declared routes, and estimates their cost in requests and in completions (chats).
-// A route leads to a single provider, or to a group of providers: a rotation, or an autoselect, which chooses among rotations.
-
 /** The assumed maximum number of providers behind one route. */
 export const MAX_MEMBERS = 16;
 
-/** Returns a test case for each route and each of its identities: on every node, and through the balancer if one is declared (`cluster.entry`). */
 export function chatCases(ctx: CheckContext, check: string, routes: readonly Route[]): readonly TestCase[] {
   const routeIdentityPairs = routes.flatMap((route) => route.identities.map((identity) => ({ check, identity, route: route.id })));
   const casesOnNodes = probedNodes(ctx.cluster).flatMap(({ id }) =>
@@ -25,12 +21,10 @@ export function chatCases(ctx: CheckContext, check: string, routes: readonly Rou
 /** Before a chat, the run reads listings from the node (such as its rotations) to learn the route's providers. This is an allowance for them. */
 const LISTINGS_BEFORE_CHAT = 4;
 
-/** Returns how many reads a node gets before a chat: 1 to test each global token, plus the listings. */
 export const readCountBeforeChat = ({ cluster }: CheckContext): number => globalIdentities(cluster).length + LISTINGS_BEFORE_CHAT;
 
-/** Returns the maximum cost of a chat test case. Before a group is called, each of its providers gets a "control" chat to show that it works. */
+/** Returns the maximum cost of a chat test case, with its control chats. */
 export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
-  // Without the permission `spends`, no chat is sent.
   if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
   const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
   const model = ctx.contract.parseModel(route?.model ?? '');
@@ -47,7 +41,6 @@ export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
   const attempts = hasTimeLimit ? 2 : 1;
   // A node gets the chat at each endpoint, and for a group also a control chat for each provider.
   const chatsPerNode = endpoints + (isSingleProvider ? 0 : MAX_MEMBERS);
-  // A chat through the balancer (a test case without a node) is first sent to every node, and then to each endpoint of the balancer.
   const chatsPerAttempt = testCase.node === undefined ? chatsPerNode * nodeCount + endpoints : chatsPerNode;
   const completions = attempts * chatsPerAttempt;
   return { requests: completions + nodeCount * readCountBeforeChat(ctx), completions };
@@ -58,7 +51,6 @@ export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
  * nodes, so a plan counts those once. Otherwise the cost would grow with the square of the number of nodes.
  */
 export function splitOffSharedReadCost({ requests, completions }: Cost, { node }: TestCase, ctx: CheckContext): readonly CostPart[] {
-  // A test case without a node goes through the balancer, and its cost is not split.
   if (node === undefined || requests === 0) return [{ requests, completions }];
   const nodeCount = probedNodes(ctx.cluster).length;
   const readsPerNode = readCountBeforeChat(ctx);
@@ -70,10 +62,6 @@ export function splitOffSharedReadCost({ requests, completions }: Cost, { node }
 /** An estimate cannot know the members of a rotation. It assumes this many providers in the cluster. */
 const USUAL_PROVIDERS = 3;
 
-/**
- * Returns the estimated cost of one chat over a declared route. The text is a label: costs with the same label stand for the same requests,
- * and are counted once, even across checks.
- */
 export const usualRouteChatCost = ({ node, identity, route }: Omit<TestCase, 'check'>): CostPart =>
   costOfChats(1, `chat ${node} ${identity} ${route}`);
 

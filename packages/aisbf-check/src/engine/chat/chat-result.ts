@@ -11,10 +11,6 @@ import { attempt, type Judging } from '../judging.js';
 import { answered, type Response } from '../responses.js';
 import { fail, pass, unknown, withData } from '../results.js';
 
-// Turns the response to a chat into a test result. The "meaning" of a response is its classification, such as `completed` or `in-cooldown`.
-// Rotations and autoselects are groups of models from which a node chooses.
-
-/** The result codes of chats, in addition to those of any probe. */
 export type ChatCode =
   | 'route-unknown'
   | 'provider-unknown'
@@ -26,7 +22,6 @@ export type ChatCode =
   | 'internal-error'
   | 'gateway-error';
 
-/** The data in the result of a chat. */
 export type ChatData = {
   readonly meaning: ChatMeaning['code'];
   /** The name of the upstream exactly as the balancer's header gives it. */
@@ -56,7 +51,6 @@ export interface ChatKind {
 
 type Data = Partial<ChatData & ProbeData>;
 
-/** Maps the meaning of a failed chat's response to a result code. */
 const RESULT_CODES: Readonly<Record<Exclude<ChatMeaning['code'], 'completed'>, ChatCode | ProbeCode>> = {
   refused: 'refused',
   'route-unknown': 'route-unknown',
@@ -66,7 +60,6 @@ const RESULT_CODES: Readonly<Record<Exclude<ChatMeaning['code'], 'completed'>, C
   'manually-disabled': 'in-cooldown',
   'all-providers-failed': 'all-providers-failed',
   'upstream-failed': 'upstream-failed',
-  // `garbage` is the code for a response with an unusable body.
   'upstream-garbled': 'garbage',
   'upstream-rate-limited': 'rate-limited',
   'client-rate-limited': 'rate-limited',
@@ -99,7 +92,6 @@ function* chatData(ctx: CheckContext, meaning: ChatMeaning, http: HttpResponse):
   };
 }
 
-/** Returns whether the provider (`upstream`) or a limit on this client caused the failure, if the code shows that. */
 function originOf(code: ChatMeaning['code']): Pick<Data, 'by'> {
   if (code === 'upstream-rate-limited' || code === 'upstream-garbled') return { by: 'upstream' };
   return code === 'client-rate-limited' ? { by: 'client' } : {};
@@ -119,7 +111,6 @@ function judgeFailedChat(
 
 const MAX_QUOTED_CHARS = 200;
 
-/** Quotes the beginning of a completion on one line. */
 const quoted = ({ text = '' }: ChatMeaning): string =>
   JSON.stringify(text.length > MAX_QUOTED_CHARS ? `${text.slice(0, MAX_QUOTED_CHARS)}…` : text);
 
@@ -192,14 +183,12 @@ export function* sendAndJudgeChat(
   return code === 'ok' ? pass(reason, evidence, data) : fail(code, reason, evidence, { ...data, ...mismatchData });
 }
 
-/** The id and text of a completion, and the provider that the response names. */
 export interface Completion {
   readonly id: string | undefined;
   readonly text: string | undefined;
   readonly servedBy?: string;
 }
 
-/** Sends a chat and returns its completion, or undefined if it did not complete. */
 export function* sendForCompletion(request: HttpRequest): Judging<Completion | undefined> {
   const response = yield* attempt(answered(request));
   if (response.kind === 'ended') return undefined;

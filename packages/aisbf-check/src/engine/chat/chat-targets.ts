@@ -4,8 +4,7 @@ import type { Refusal } from '../../model/refusal.js';
 import { attempt, type Judging } from '../judging.js';
 import { answered } from '../responses.js';
 
-// AISBF offers a model under different paths and names, depending on the caller's role. Each pair of path and model name is a "target".
-// The "meaning" of a response is its classification, such as `completed` or `route-unknown`.
+// AISBF offers a model under different paths and names, depending on the caller's role.
 
 const UNKNOWN_ROUTE_CODES: ReadonlySet<ChatMeaning['code']> = new Set(['route-unknown', 'provider-unknown', 'model-malformed']);
 const WRONG_PATH_REFUSALS: ReadonlySet<Refusal> = new Set(['user-token-on-global-path', 'global-token-on-user-path']);
@@ -14,19 +13,15 @@ const WRONG_PATH_REFUSALS: ReadonlySet<Refusal> = new Set(['user-token-on-global
 export const isWrongTarget = ({ code, refusal }: ChatMeaning): boolean =>
   UNKNOWN_ROUTE_CODES.has(code) || (refusal !== undefined && WRONG_PATH_REFUSALS.has(refusal));
 
-/** Sends a chat and returns the meaning of its response, or undefined if there is no response. */
 export function* sendAndClassifyChat(request: HttpRequest): Judging<ChatMeaning | undefined> {
   const response = yield* attempt(answered(request));
   return response.kind === 'value' ? response.value.reading.meaning : undefined;
 }
 
-/** Builds a chat for one target. */
 export type ChatRequestBuilder = (to: Destination, target: ChatTarget) => HttpRequest | undefined;
 
-/** A chat that was sent to one target, and the meaning of its response. */
 export interface ChatAttempt {
   readonly target: ChatTarget;
-  /** The request that was sent. */
   readonly question: HttpRequest;
   readonly meaning: ChatMeaning | undefined;
 }

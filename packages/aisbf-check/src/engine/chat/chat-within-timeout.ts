@@ -25,13 +25,13 @@ export function* chatWithinTimeout(ctx: CheckContext, route: Route, chat: Chat, 
   if (http?.status !== 200) return original;
   const wasInTime = http.headersMs <= headersTimeoutMs.ms && observation.durationMs <= requestTimeoutMs.ms;
   if (wasInTime) return original;
-  // The repetition keeps the settings with which the runner protects the providers. `nth` is only a label that makes it a separate chat.
+  // The repetition keeps the settings with which the runner protects the providers.
   const { providers, sentinel, mayEndEarly } = original.chat;
   const rebuilt = chatRequest(ctx, { ...chat, to: original.to, providers, mayEndEarly, nth: 'alone', ...(sentinel && { sentinel }) });
   if (rebuilt?.chat === undefined) return original;
   const repetition: HttpRequest = { ...rebuilt, isOptional: true, chat: { ...rebuilt.chat, confirms: original.key } };
   const { outcome } = yield* observe(repetition);
-  // A run can be replayed from its stored record. Records of earlier versions do not contain the repetition.
+  // Records of earlier versions do not contain the repetition.
   const wasNeverSent = outcome.kind === 'withheld' && outcome.because === 'not-asked';
   return wasNeverSent ? original : repetition;
 }

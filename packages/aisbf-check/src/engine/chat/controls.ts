@@ -11,10 +11,8 @@ import { toNode } from '../probes/http.js';
 import { isIdentityRejected } from './identity-rejected.js';
 import { fetchRouteProviders } from './members.js';
 
-// A rotation is a group of models (its members) from which a node chooses. A control chat calls the provider of one member directly, to show
-// whether that provider works.
+// A control chat calls the provider of one member directly, to show whether that provider works.
 
-/** An identity, and the model name with which it calls a provider directly. */
 type Caller = { readonly identity: Identity; readonly model: ModelRef };
 
 function canCall(ctx: CheckContext, { identity, model }: Caller): boolean {
@@ -38,7 +36,7 @@ const declaredCallers = memoizePerObject((ctx: CheckContext): Readonly<Partial<R
 /** Returns the possible callers of a member, best first: declared routes with the member's model, other declared routes, then any identity. */
 function rankedCallers(ctx: CheckContext, to: Destination, member: Member): readonly Caller[] {
   const model: ModelRef = { kind: 'provider', id: member.provider, model: member.model };
-  // A neighbour is a node of another environment. Only the identity in its `probe` setting is valid on that node.
+  // Only the identity in its `probe` setting is valid on a neighbour.
   if (to.kind === 'neighbour') {
     const probe = ctx.cluster.neighbours.find((neighbour) => neighbour.name === to.name)?.probe;
     return probe === undefined ? [] : [{ identity: probe.identity, model }];

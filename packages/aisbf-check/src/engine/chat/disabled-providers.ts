@@ -10,8 +10,6 @@ import { sendAndClassifyChat } from './chat-targets.js';
 import { controlChatsFor } from './controls.js';
 import type { RouteProviders } from './members.js';
 
-// Finds out why AISBF has disabled a provider. Each `yield*` sends requests to the cluster and waits for their responses.
-
 /** Why nodes reject a chat without calling its provider. Before 0.99.92 their 503 gives no reason (see docs/internals/aisbf D4). */
 export interface DisabledProvider {
   /** The cause: a manual switch (`hand`), a usage limit, or a cooldown after failed calls. Undefined if it is unknown. */
@@ -23,7 +21,6 @@ export interface DisabledProvider {
 /** The Redis key of a cooldown expires this much later than the cooldown itself. */
 const KEY_OUTLIVES_SECONDS = 60;
 
-/** Builds the reads for the 3 causes: a manual switch and a usage limit in MySQL, and a cooldown in Redis. */
 function readsFor({ cluster: { mysql, redis }, contract }: CheckContext, provider: string) {
   const inventory = mysql === undefined ? undefined : contract.inventoryQueries.find(({ id }) => id === 'disabled-providers');
   const sql = 'SELECT user_id, provider_id, disabled_until FROM provider_disabled_state WHERE disabled_until > UNIX_TIMESTAMP() LIMIT 500';
@@ -73,13 +70,11 @@ export function whyDisabled(
   return { by: detail.includes('cooldown') ? 'cooldown' : undefined, facts: [] };
 }
 
-/** Whether a node's response to a chat reports that the provider is disabled. */
 export const saysDisabled = ({ code }: ChatMeaning): boolean => code === 'in-cooldown' || code === 'manually-disabled';
 
 /** Reads from MySQL and Redis why a provider is disabled. Returns undefined if the chat was not rejected for a disabled provider. */
 export function* lookUpDisabled(ctx: CheckContext, chat: HttpRequest): Judging<DisabledProvider | undefined> {
   const { provider } = chat.factors;
-  // `sendAndClassifyChat` waits for the response to the chat and classifies it, for example as `in-cooldown`.
   const meaning = yield* sendAndClassifyChat(chat);
   if (provider === undefined || meaning === undefined || !saysDisabled(meaning)) return undefined;
   const observations = yield* observeAll(compact(Object.values(readsFor(ctx, provider))));
@@ -88,9 +83,8 @@ export function* lookUpDisabled(ctx: CheckContext, chat: HttpRequest): Judging<D
 }
 
 /**
- * Returns the providers that a route can reach. To find out, it sends a direct chat (a "control") to each provider of the route.
- * A node skips providers that are disabled manually or do not exist, so these providers are left out.
- * A provider in cooldown is included, because its cooldown may end at any moment.
+ * A node skips providers that are disabled manually or do not exist, so these are left out. A provider in cooldown is included, because
+ * its cooldown may end at any moment.
  */
 export function* reachableProviders(
   ctx: CheckContext,

@@ -9,9 +9,6 @@ import { routesExpectedToSucceed } from '../nodes.js';
 import { directProvidersOf } from '../probes/chat.js';
 import { needMissing } from '../results.js';
 
-// Finds the providers behind a model name. A rotation spreads chats over its members, which are pairs of provider and model.
-// An autoselect first calls a model, its "selector", to choose one of several rotations.
-
 /** The providers that a chat may reach. For an autoselect, they include the provider of the selector. */
 export interface RouteProviders {
   readonly members: readonly Member[];
@@ -38,7 +35,6 @@ const possibleSelectors = (ctx: CheckContext): readonly Member[] =>
     return model?.kind === 'provider' ? [{ provider: model.id, model: model.model }] : [];
   });
 
-/** Returns the providers of the autoselect `id`: the members of its rotations, and its selector. */
 function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Judging<RouteProviders> {
   const autoselects = yield* fetchEndpoint(ctx, to, 'autoselects');
   const rotations = ctx.contract.rotationsOf((yield* fetchEndpoint(ctx, to, 'rotations')).value);
@@ -46,7 +42,7 @@ function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Jud
   if (autoselect === undefined) return fromMembers([]);
   const selectorsOf = (): readonly Member[] => {
     if (autoselect.selector !== undefined) return [autoselect.selector];
-    // A neighbour is a node of another environment, to which the routes of the cluster file do not apply.
+    // The routes of the cluster file do not apply to a neighbour.
     return to.kind === 'neighbour' ? [] : possibleSelectors(ctx);
   };
   const selectors = selectorsOf();

@@ -14,14 +14,12 @@ import { type ChatKind, sendForCompletion } from './chat-result.js';
 import type { Chat } from './identity-chat.js';
 import { sendChat } from './send-chat.js';
 
-// Recognizes a chat that failed only because its user lacks the role `admin`, which AISBF requires for global (not user-owned) routes.
+// AISBF requires the role `admin` for routes that the user does not own.
 
-/** What a node's root page lists. */
 export interface RootListing {
   has(model: ModelRef): boolean;
 }
 
-/** Parses the public page `GET /`, which lists the ids of providers, rotations and autoselects. An invalid page lists nothing. */
 function rootListing(json: unknown): RootListing {
   const root = rootSchema.safeParse(json);
   if (!root.success) return { has: () => false };
@@ -39,7 +37,6 @@ function mayLackRole({ identity, model }: Chat, result: TestResult): boolean {
   return isOrdinaryUser && isGlobalRoute && UNKNOWN_ROUTE_CODES.includes(result.code);
 }
 
-/** Returns the first of these nodes whose root page lists the route. */
 function* nodeWithRoute(ctx: CheckContext, nodes: readonly string[], { model }: Chat): Judging<string | undefined> {
   const roots = yield* together(nodes.map((node) => attempt(nodeEndpoint(ctx, node, 'root'))));
   return nodes.find((_, index) => {

@@ -22,9 +22,6 @@ import { explainByMissingRole } from './role.js';
 import { sendChat, sendThroughBalancer } from './send-chat.js';
 import { whyNoStream } from './streamable.js';
 
-// Sends a chat over a route of the cluster file and evaluates the response. Each `yield*` sends requests and waits for their responses.
-
-/** A route, and the chat with which one identity calls it. */
 export interface RouteAndChat {
   readonly route: Route;
   readonly chat: Chat;
@@ -32,7 +29,6 @@ export interface RouteAndChat {
 
 const kindOf = (model: ModelRef): string => (model.kind === 'provider' ? 'direct' : model.kind);
 
-/** Returns the route and chat of a test case, or undefined if its route, identity or model is unknown. */
 export function routeAndChatOf(ctx: CheckContext, testCase: TestCase): RouteAndChat | undefined {
   const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
   const identity = identityOf(ctx.cluster, testCase.identity ?? '');
@@ -40,28 +36,24 @@ export function routeAndChatOf(ctx: CheckContext, testCase: TestCase): RouteAndC
   if (route === undefined || identity === undefined || model === undefined) return undefined;
   const promptOption = route.expect.prompt === undefined ? {} : { routePrompt: route.expect.prompt };
   const streamOption = route.expect.streaming === true ? { stream: true as const } : {};
-  // `lookTwice` repeats the chat once if its response is too slow.
   return { route, chat: { identity, model, lookTwice: true, ...promptOption, ...streamOption } };
 }
 
 export const destinationOf = (testCase: TestCase): Destination =>
   testCase.node === undefined ? { kind: 'balancer' } : toNode(testCase.node);
 
-/** Returns the providers of the chat's model according to each node that the test case may reach. Unreadable listings are left out. */
 function* providerListingsOf(ctx: CheckContext, testCase: TestCase, { identity, model }: Chat): Judging<readonly RouteProviders[]> {
   const nodes = nodesReachedThrough(ctx, destinationOf(testCase));
   const listings = yield* together(nodes.map((node) => attempt(fetchRouteProviders(ctx, toNode(node), model, identity))));
   return listings.filter((listing) => listing.kind === 'value').map(({ value }) => value);
 }
 
-/** Returns the providers that may write an autoselect's response. A provider that it calls only to choose a model is not among them. */
 function* respondersOf(ctx: CheckContext, testCase: TestCase, chat: Chat): Judging<Pick<Partial<ChatData>, 'responders'>> {
   if (chat.model.kind !== 'autoselect') return {};
   const listings = yield* providerListingsOf(ctx, testCase, chat);
   return { responders: uniq(listings.flatMap(({ responders = [] }) => responders)).toSorted() };
 }
 
-/** Returns the provider, or the candidate providers, of a test case as `Factors`: the properties by which the diagnosis groups results. */
 export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: RouteAndChat): Judging<Factors> {
   const { model } = chat;
   if (model.kind === 'provider' || model.kind === 'user-provider') return { provider: model.id };
@@ -96,9 +88,8 @@ const DEFAULT_EXPECTATION: Expectation = { status: 200 };
 
 /** The judged chat of a route. The checks `route-matrix`, `latency` and `cost` all use it. */
 export interface RouteChat {
-  /** The test result of the chat. */
   readonly verdict: TestResult<ChatKind>;
-  /** The request (`question`) and its outcome. Undefined if nothing was sent. */
+  /** Undefined if nothing was sent. */
   readonly sent?: { readonly question: HttpRequest; readonly observation: Observation };
 }
 

@@ -20,9 +20,6 @@ import { fetchRouteProviders, type RouteProviders } from './members.js';
 import { waitForSentinel } from './sentinel.js';
 import { withStreamEnding } from './streamable.js';
 
-// Sends chats without putting a failing provider into cooldown, which would affect real users.
-// A chat's "targets" are the pairs of path and model name that may serve it. Some imported names call a target a `way`.
-
 /** With a small budget, only one assigned identity calls a route on a node. Returns the chat with that identity, if one is assigned. */
 function withAssignedCaller(ctx: CheckContext, node: string, chat: Chat): Chat {
   const { cluster, soleCallers } = ctx;
@@ -38,7 +35,6 @@ interface AddressedChat {
   readonly chat: Chat;
 }
 
-/** Returns a cache key that is equal for equal chats. */
 const chatCacheKey = ({ identity, model, stream, lookTwice, routePrompt }: Chat): string =>
   JSON.stringify([identity.id, model, stream, lookTwice, routePrompt]);
 const addressedChatCacheKey = ({ to, chat }: AddressedChat): string => JSON.stringify([destinationName(to), chatCacheKey(chat)]);
@@ -49,7 +45,6 @@ export function providerGroupNameOf({ identity, model }: Pick<Chat, 'identity' |
   return `${ownerPrefix}${modelName(model)}`;
 }
 
-/** Returns a "skipped" result if the AISBF release has no endpoint for this chat, otherwise undefined. */
 export function whyChatIsImpossible(ctx: CheckContext, { identity, model }: Chat): ProbeResult | undefined {
   if (ctx.contract.chatWays(model, identity).length > 0) return undefined;
   return skippedForMissingSetting(
@@ -58,10 +53,6 @@ export function whyChatIsImpossible(ctx: CheckContext, { identity, model }: Chat
   );
 }
 
-/**
- * Returns a function that builds the request for a destination and a target. If the providers are unknown, the request gets a group name
- * in the field `sentinel`. The runner sends the chats of such a group one at a time.
- */
 const requestBuilder =
   (ctx: CheckContext, chat: Chat, providers: readonly string[] | undefined): ChatRequestBuilder =>
   (to, way) =>
@@ -91,7 +82,6 @@ function* waitForTurn(ctx: CheckContext, { to, chat }: AddressedChat): Judging<C
   return previous?.meaning?.code === 'completed' ? previous.target : undefined;
 }
 
-/** Sends control chats (direct chats that show whether each provider works), and returns the providers that the chat can reach. */
 function* sendControls(ctx: CheckContext, { to, chat }: AddressedChat, routeProviders: RouteProviders): Judging<readonly string[]> {
   if (!isDirect(chat)) return yield* reachableProviders(ctx, to, routeProviders);
   if (chat.stream === true) yield* observeAll(yield* controlChatsFor(ctx, to, routeProviders.members));
@@ -116,7 +106,6 @@ function* sendIfDeclared(ctx: CheckContext, { to, chat }: AddressedChat): Judgin
   });
 }
 
-/** A chat that is safe to send. */
 export interface PreparedChat {
   readonly buildRequest: ChatRequestBuilder;
   /** The targets to try, most likely first. */
@@ -171,7 +160,6 @@ export function* sendChat(ctx: CheckContext, to: Destination, chat: Chat): Judgi
   if (to.kind !== 'node' || isProven) return sent.question;
   const workingTarget = yield* provenTarget(ctx, chat);
   if (workingTarget === undefined || workingTarget === sent.target) return sent.question;
-  // Another target worked on some node, so send the chat again with that target.
   const { buildRequest } = yield* prepareChat(ctx, { to, chat });
   const request = buildRequest(to, workingTarget);
   if (request === undefined) return sent.question;

@@ -8,8 +8,6 @@ import { globLiteral, redisRequest } from '../probes/redis.js';
 import { notEvaluated } from '../results.js';
 import type { ChatAttempt } from './chat-targets.js';
 
-// Protects providers from a chat whose providers are unknown: a single node, the "sentinel", gets the chat before all other nodes.
-
 /** Returns the order in which nodes get a chat. Each route starts at a different node, so that first failures do not all land on one node. */
 function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {
   const nodes = probedNodes(ctx.cluster).map(({ id }) => id);
@@ -30,20 +28,17 @@ function* needsNextSentinel({ question: request, meaning: parsedResponse }: Chat
   return !reachedProvider || code === 'internal-error' || code === 'gateway-error' || isUnrecognizedResponse;
 }
 
-/** Builds the Redis scan for providers in cooldown. Returns undefined if no Redis is declared. */
 const cooldownKeysRequest = ({ cluster }: CheckContext, group: string, when: 'before' | 'after'): RedisRequest | undefined =>
   cluster.redis === undefined
     ? undefined
     : redisRequest({ name: 'scan', pattern: `${globLiteral(cluster.redis.cachePrefix)}*provider_disabled:*` }, `${when} ${group}`);
 
-/** Sends a scan and returns the keys that it found, or undefined if there is no scan or no response. */
 function* keysOf(request: RedisRequest | undefined): Judging<readonly string[] | undefined> {
   if (request === undefined) return undefined;
   const { outcome } = yield* observe(request);
   return outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? (outcome.answer.keys ?? []) : undefined;
 }
 
-/** A chat whose providers are unknown. */
 export interface UnknownProvidersChat {
   readonly model: ModelRef;
   /** The name shared by all chats that reach the same providers. */

@@ -11,18 +11,16 @@ import { needMissing } from '../results.js';
 import type { Chat } from './identity-chat.js';
 import { fetchRouteProviders } from './members.js';
 
-// Decides whether a chat may be streamed. Some AISBF releases fail on a stream to an Ollama provider, and then disable that provider.
+// Some AISBF releases fail on a stream to an Ollama provider, and then disable that provider.
 
 /** The type of a provider that the node does not list. */
 const UNKNOWN_TYPE = '';
 
-/** A provider that may write a stream, with its type as a node lists it. */
 interface Responder {
   readonly provider: string;
   readonly type: string;
 }
 
-/** Returns the providers that may write the response to a chat on one node. */
 function* respondersOn(ctx: CheckContext, node: string, { identity, model }: Chat): Judging<readonly Responder[]> {
   const { providers, responders = providers } = yield* fetchRouteProviders(ctx, toNode(node), model, identity);
   const listed = ctx.contract.providersOf((yield* fetchEndpoint(ctx, toNode(node), 'providers')).value);
@@ -42,7 +40,6 @@ function* listingBehind(ctx: CheckContext, to: Destination, chat: Chat): Judging
   return { responders: listings.flatMap((listing) => (listing.kind === 'value' ? listing.value : [])) };
 }
 
-/** Sets `mayEndEarly` on a streamed chat if the AISBF release may drop the end of the stream, so that a missing end is not a failure. */
 export function* withStreamEnding(ctx: CheckContext, to: Destination, chat: Chat): Judging<Chat> {
   if (chat.stream !== true) return chat;
   const listing = yield* listingBehind(ctx, to, chat);

@@ -12,8 +12,6 @@ import { factorsOf } from './http.js';
 
 export { MAX_TOKENS };
 
-// Builds chat requests. A model names either one provider, or a group of models from which the node chooses (a rotation or an autoselect).
-
 const NONCE_LENGTH = 20;
 
 export interface ChatOptions {
@@ -70,13 +68,11 @@ function withCustomPrompt({ salt }: CheckContext, prompt: string, { routePrompt,
 
 export const messagesOf = (prompt: string): CacheKeyParts['messages'] => [{ role: 'user', content: prompt }];
 
-/** Classifies a model by how it reaches providers. The runner uses this to avoid harm: failed chats can put a provider into cooldown. */
 export function providerRoutingKind(model: ModelRef): ChatHarm['kind'] {
   if (model.kind === 'provider' || model.kind === 'user-provider') return 'direct';
   return model.kind === 'rotation' || model.kind === 'user-rotation' ? 'rotation' : 'autoselect';
 }
 
-/** Returns the provider that a direct model names, or undefined for rotations and autoselects. */
 export function directProvidersOf(model: ModelRef, identity: Identity): readonly string[] | undefined {
   if (model.kind === 'provider') return [model.id];
   return model.kind === 'user-provider' ? [userProviderName(identity, model.id)] : undefined;
@@ -139,7 +135,6 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
     kind: 'http',
     key: requestKey({ ...httpFields, ...omitUndefined({ nth }) }),
     effect: 'spends',
-    // The diagnosis groups results by these attributes.
     factors: { ...factorsOf(to, bearer), ...providerFactor, ...omitUndefined({ candidates: options.providers }) },
     ...httpFields,
     chat: {

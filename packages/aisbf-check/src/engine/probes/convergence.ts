@@ -4,9 +4,7 @@ import { convergenceKey } from '../../model/series-key.js';
 
 export interface ConvergenceOptions {
   readonly title: string;
-  /** The effect (read, spend tokens or write) decides which permission the probe needs. */
   readonly effect: Effect;
-  /** The attributes (node, identity and so on) by which the diagnosis groups results. */
   readonly factors?: Factors;
   readonly setup?: ConvergenceRequest['setup'];
   readonly changes: ConvergenceRequest['changes'];
@@ -15,7 +13,6 @@ export interface ConvergenceOptions {
   readonly afterwards?: ConvergenceRequest['afterwards'];
 }
 
-/** Builds a convergence probe: the runner makes each change in turn and polls the nodes until they show it, then cleans up. */
 export function convergenceRequest({
   title,
   effect,

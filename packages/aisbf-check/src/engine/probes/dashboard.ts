@@ -5,11 +5,8 @@ import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
 import { asNobody, factorsOf, toNode } from './http.js';
 
-// Builds requests to AISBF's web dashboard, which uses session cookies instead of bearer tokens.
-
 const BALANCER: Destination = { kind: 'balancer' };
 
-/** Returns the name of the cookie jar that holds the account's session from that node. */
 const jarOf = (account: DashboardAccount, node: string): string => `${account.id}'s session from ${node}`;
 
 /**
@@ -19,7 +16,6 @@ const jarOf = (account: DashboardAccount, node: string): string => `${account.id
 export const loginRequest = (ctx: CheckContext, node: string, account: DashboardAccount): HttpRequest =>
   loginAt(ctx, toNode(node), account);
 
-/** Builds the request that posts the dashboard's login form through the balancer. */
 export const balancerLoginRequest = (ctx: CheckContext, account: DashboardAccount): HttpRequest => loginAt(ctx, BALANCER, account);
 
 function loginAt(ctx: CheckContext, to: Destination, account: DashboardAccount): HttpRequest {
@@ -33,7 +29,6 @@ function loginAt(ctx: CheckContext, to: Destination, account: DashboardAccount):
     jar: jarOf(account, destinationName(to)),
   };
   return {
-    // The key identifies the request: equal keys are sent only once. The diagnosis groups results by the attributes in `factors`.
     kind: 'http',
     key: requestKey(parts),
     effect: 'read',
@@ -75,7 +70,6 @@ export function failedLoginRequest(ctx: CheckContext, node: string, name: string
   return { kind: 'http', key: requestKey({ ...parts, nth }), effect: 'mutates', factors: factorsOf(parts.to, parts.bearer), ...parts };
 }
 
-/** Builds a dashboard request to `node` with the session cookie that `loginNode` issued. */
 export function sessionRequest(ctx: CheckContext, node: string, account: DashboardAccount, loginNode: string): HttpRequest {
   const parts = {
     to: toNode(node),
@@ -93,7 +87,6 @@ export function sessionRequest(ctx: CheckContext, node: string, account: Dashboa
   };
 }
 
-/** Builds a dashboard request through the balancer, on a new connection, with the cookies of {@link balancerLoginRequest}. */
 export function balancerSessionRequest(ctx: CheckContext, account: DashboardAccount, nth: number): HttpRequest {
   const jar = jarOf(account, destinationName(BALANCER));
   const parts = { to: BALANCER, bearer: asNobody, method: 'GET' as const, path: ctx.contract.dashboard.probe, jar, fresh: true };
@@ -101,7 +94,6 @@ export function balancerSessionRequest(ctx: CheckContext, account: DashboardAcco
   return { kind: 'http', key: requestKey({ ...parts, nth }), effect: 'read', factors, ...parts };
 }
 
-/** Builds a request that changes something on a node's dashboard, with the session from that node. */
 function dashboardAction(
   account: DashboardAccount,
   node: string,
@@ -118,7 +110,6 @@ function dashboardAction(
   };
 }
 
-/** Builds the request that saves a rotation (a named group of models) of the account's user. */
 export function saveRotationRequest(
   { contract }: CheckContext,
   node: string,
@@ -130,7 +121,6 @@ export function saveRotationRequest(
   return dashboardAction(account, node, { method: 'POST', path: rotation.path, body: { [rotation.id]: id, [rotation.config]: config } });
 }
 
-/** Builds the request that deletes a rotation of the account's user. */
 export const removeRotationRequest = ({ contract }: CheckContext, node: string, account: DashboardAccount, id: string): HttpRequest =>
   dashboardAction(account, node, { method: 'DELETE', path: `${contract.dashboard.rotation.path}/${encodeURIComponent(id)}` });
 

@@ -5,13 +5,10 @@ import { memoizePerObject } from '../../model/once.js';
 import type { Bearer, Destination, Factors, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
 
-// Builds the HTTP requests that checks send. The `key` of a request identifies it: requests with equal keys are sent only once in a run.
-
 export const toNode = (id: string): Destination => ({ kind: 'node', id });
 export const asIdentity = (id: string): Bearer => ({ kind: 'identity', id });
 export const asNobody: Bearer = { kind: 'none' };
 
-/** Returns the factors of a request: the attributes (node, identity and so on) with which the diagnosis correlates failures. */
 export function factorsOf(to: Destination, bearer: Bearer): Factors {
   return {
     ...(to.kind === 'node' ? { node: to.id, entry: 'direct' as const } : {}),
@@ -36,7 +33,6 @@ export interface GetOptions {
 /** Caches GET requests. Checks build the same request many times, each key needs a digest, and a large cluster has thousands of them. */
 const getRequestCache = memoizePerObject((_: Cluster) => new Map<string, HttpRequest>());
 
-/** Describes a destination or a bearer as text, such as `node a`, for use in a key of the request cache. */
 function cacheNameOf(party: Destination | Bearer): string {
   if ('id' in party) return `${party.kind} ${party.id}`;
   return 'name' in party ? `${party.kind} ${party.name}` : party.kind;

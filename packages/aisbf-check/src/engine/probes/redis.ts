@@ -29,5 +29,4 @@ export function redisRequest(op: RedisRequest['op'], nth?: number | string, orig
   };
 }
 
-/** Escapes a text so that it matches literally in a Redis glob pattern. */
 export const globLiteral = (text: string): string => text.replace(/[\\*?[\]^]/g, '\\$&');

@@ -5,10 +5,9 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
 import { modelName, routesByModel } from './chat.js';
 
-/** Returns a cached lookup from the model name in a chat's body to the time-outs of the routes that use this model. */
 const timeoutsByModel = memoizePerObject((ctx: CheckContext) => {
   const { cluster, contract } = ctx;
-  // A model that no route names is being tested as a member of a rotation (a group of models), and any route may depend on it.
+  // A model that no route names is being tested as a member of a rotation, and any route may depend on it.
   const timeoutsOfAllRoutes = chatTimeouts(cluster.limits, cluster.routes);
   return memoize((requestedModel: string): Timeouts => {
     const model = contract.parseModel(requestedModel);
@@ -19,7 +18,7 @@ const timeoutsByModel = memoizePerObject((ctx: CheckContext) => {
 
 /** Returns the time-outs of a request. The runner applies them, and reports quote them. */
 export function timeoutsOf(ctx: CheckContext, { chat, body, step: specStep }: HttpRequest): Timeouts {
-  // A spec is a test that the user wrote. Its steps may set their own time-out, and belong to no declared route.
+  // The step of a spec belongs to no declared route.
   if (specStep?.timeoutMs !== undefined) return specTimeouts(specStep.timeoutMs);
   if (specStep !== undefined && chat !== undefined) return chatTimeouts(ctx.cluster.limits, []);
   if (chat === undefined) return nonChatTimeouts(ctx.cluster.limits);

@@ -51,5 +51,4 @@ export function sqlRequest({
 /** Captures the table name after FROM, JOIN, INTO or UPDATE. It skips MySQL's own `information_schema`. */
 const TABLE_REFERENCE = /\b(?:FROM|JOIN|INTO|UPDATE)\s+(?!information_schema\b)([a-z_]\w*)/gi;
 
-/** Returns the tables that one of this tool's statements reads or writes, in order of appearance. */
 export const tablesIn = (sql: string): readonly string[] => [...new Set([...sql.matchAll(TABLE_REFERENCE)].map(([, table = '']) => table))];

@@ -2,7 +2,6 @@ import { destinationName } from '../../model/key.js';
 import type { Destination, TlsRequest } from '../../model/probe-request.js';
 import { asNobody, factorsOf } from './http.js';
 
-/** Builds a probe that performs a TLS handshake with a node or the balancer. */
 export const tlsRequest = (to: Destination): TlsRequest => ({
   kind: 'tls',
   key: `TLS handshake with ${destinationName(to)}`,

@@ -18,15 +18,13 @@ const withLimit = ({ sql, params = [], ...options }: SqlOptions): SqlRequest =>
   sqlRequest({ ...options, params, sql: `${sql} LIMIT ${MAX_ROWS}`, asks: { sql, params } });
 const TABLE = 'user_api_tokens';
 
-/** The SQL statements that manage a canary row: a temporary API token that this tool inserts to see whether nodes accept it. */
+/** The SQL statements that manage a canary row. */
 export interface TokenRow {
   /** A placeholder name by which probes refer to the token. The token's value is generated at first use. */
   readonly ephemeral: string;
-  /** Deletes the rows that killed runs left behind. */
   readonly deleteLeftovers: SqlRequest;
   readonly insert: SqlRequest;
   readonly count: SqlRequest;
-  /** Returns the statement that enables (1) or disables (0) the token. */
   setActive(active: 0 | 1): SqlRequest;
   readonly remove: SqlRequest;
 }

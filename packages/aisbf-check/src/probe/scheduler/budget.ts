@@ -4,7 +4,6 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { Spent } from '../../record/events.js';
 import { costOf, tokensReserved, tokensTaken } from '../../record/tokens-of.js';
 
-/** What one request consumes of the budget, or what all requests so far have consumed. */
 interface Usage {
   readonly requests: number;
   readonly completions: number;
@@ -73,7 +72,6 @@ export class BudgetLedger {
     this.#used = add(this.#used, { requests: 0, completions: 0, tokens: usedTokens - tokensReserved(request) });
   }
 
-  /** What the run has used so far. It includes the cost in money if the budget has a price for tokens. */
   get spent(): Spent {
     const cost = costOf(this.#used.tokens, this.limit);
     return cost === undefined ? this.#used : { ...this.#used, cost };

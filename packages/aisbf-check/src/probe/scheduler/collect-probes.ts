@@ -6,10 +6,8 @@ import type { TestCase } from '../../model/test-case.js';
 import type { Session } from '../session.js';
 import { describeThrown } from '../transports/error-codes.js';
 
-/** A test case with the check it belongs to. */
 export interface PlannedCase {
   readonly check: Check;
-  /** The test case, such as one route on one node. */
   readonly cell: TestCase;
 }
 
@@ -19,11 +17,7 @@ export interface PlannedCase {
  */
 export type CollectProbes = (onlyNew?: boolean) => readonly ProbeRequest[];
 
-/**
- * Starts all test cases. Each is a generator (`Judging`) that yields the probes it needs. A test case that throws is reported as a problem
- * of the run, and the others continue.
- * @param createGenerator creates the generator of one test case
- */
+/** A test case that throws is reported as a problem of the run, and the others continue. */
 export function startTestCases(
   session: Pick<Session, 'seen' | 'problem'>,
   planned: readonly PlannedCase[],

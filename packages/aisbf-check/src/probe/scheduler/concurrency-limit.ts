@@ -1,6 +1,5 @@
 import { type Release, Semaphore } from './locks.js';
 
-/** Limits the number of requests in flight, for each target and in total. */
 export class ConcurrencyLimit {
   readonly #targets = new Map<string, Semaphore>();
   readonly #total: Semaphore;

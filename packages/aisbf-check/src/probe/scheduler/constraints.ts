@@ -2,14 +2,10 @@ import { destinationName } from '../../model/key.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import { lowestPhase, PHASE, phaseOf } from './phase.js';
 
-// The rules for which probes may run at the same time. Every probe belongs to a phase. The phases are numbered from harmless to
-// disruptive: reads, writes, direct chats (which name one provider), chats to routes with several providers, and so on.
-
 type Probes = readonly ProbeRequest[];
 
 /** What the constraints know about the probes that have started and have no outcome yet. */
 export interface Activity {
-  /** True if no probe is pending. */
   readonly isIdle: boolean;
   /** The pending probes that new probes may have to wait for. Overdue reads are left out, so that a hanging target does not stall the run. */
   readonly awaited: Probes;
@@ -17,12 +13,10 @@ export interface Activity {
   readonly blockedTargets: ReadonlySet<string>;
 }
 
-/** Returns the candidates that this constraint allows to start. */
 type Constraint = (candidates: Probes, activity: Activity) => Probes;
 
 /** Decides which of the wanted probes may start now. It has state, so each run of the scheduler's loop needs a new instance. */
 export class Constraints {
-  /** The constraints filter the candidates one after the other. */
   readonly #constraints: readonly Constraint[] = [
     cheapProbesFirst(),
     chatsBeforePacedProbes,
@@ -34,7 +28,7 @@ export class Constraints {
   ];
 
   startable(wanted: Probes, activity: Activity): Probes {
-    // A follow-up is a later step of a user-written test. It bypasses all constraints, because its time limit is already running.
+    // A follow-up bypasses all constraints, because its time limit is already running.
     const followUps = wanted.filter(({ step }) => step?.isFollowUp === true);
     if (followUps.length > 0) return followUps;
     return this.#constraints.reduce((candidates, constraint) => constraint(candidates, activity), wanted);
@@ -52,7 +46,7 @@ function cheapProbesFirst(): Constraint {
   };
 }
 
-/** A paced probe pauses before it is sent. Paced probes take seconds and block new chats, so all ordinary chats go first. */
+/** Paced probes take seconds and block new chats, so all ordinary chats go first. */
 function chatsBeforePacedProbes(candidates: Probes, { awaited }: Activity): Probes {
   const hasChats = candidates.some(isOrdinaryChat) || awaited.some(isOrdinaryChat);
   return hasChats ? candidates.filter((probe) => !isPaced(probe)) : candidates;
@@ -93,7 +87,7 @@ function earliestPhaseFirst(candidates: Probes, { awaited }: Activity): Probes {
   return awaited.length === 0 ? lowestPhase(candidates) : candidates;
 }
 
-/** A user-written test that changes the cluster has `exclusiveTest` set. Such tests run after all other candidates, one test at a time. */
+/** Specs that change the cluster run after all other candidates, one at a time. */
 function oneExclusiveTestAtATime(candidates: Probes): Probes {
   const nonExclusive = candidates.filter(({ step }) => step?.exclusiveTest === undefined);
   if (nonExclusive.length > 0) return nonExclusive;
@@ -107,7 +101,6 @@ function oneExclusiveTestAtATime(candidates: Probes): Probes {
  */
 function isCheap(probe: ProbeRequest): boolean {
   if (phaseOf(probe) > PHASE.directChats) return false;
-  // A bracket is a probe that reads a store before and after some HTTP requests, its stimuli.
   if (probe.kind === 'bracket') return probe.stimuli.every(isCheap);
   if (probe.kind !== 'http') return true;
   const { chat, to, bodyBytes: paddedBodyBytes } = probe;
@@ -129,6 +122,5 @@ function targetsOf(probe: ProbeRequest): readonly string[] {
   return probe.kind === 'bracket' ? probe.stimuli.map(({ to }) => destinationName(to)) : [];
 }
 
-/** Returns the key of a probe, and the keys of the HTTP requests that it contains. */
 const keysOf = (probe: ProbeRequest): readonly string[] =>
   probe.kind === 'bracket' ? [probe.key, ...probe.stimuli.map(({ key }) => key)] : [probe.key];

@@ -55,7 +55,6 @@ class GroupLock {
     });
   }
 
-  /** Admits waiters from the head of the queue for as long as they may share the lock with its holders. */
   #admit(): void {
     for (;;) {
       const head = this.#queue[0];

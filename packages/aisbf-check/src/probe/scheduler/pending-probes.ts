@@ -8,13 +8,9 @@ import { sendBatch } from './send-batch.js';
 /** While no response arrives, the scheduler checks this often for overdue requests. */
 const OVERDUE_CHECK_MS = 100;
 
-/**
- * Tracks the probes that the scheduler has started. Probes that start together form a batch, and several batches may run at once.
- * `session.seen` holds the outcomes by probe key.
- */
+/** Probes that start together form a batch, and several batches may run at once. */
 export class PendingProbes {
   readonly #batches = new Map<Promise<unknown>, readonly ProbeRequest[]>();
-  /** The keys of all probes in running batches. */
   readonly #keysInBatches = new Set<string>();
   readonly #errors: unknown[] = [];
   /** The probes that were pending when the current round began. The round ends when all of these probes have an outcome. */
@@ -22,7 +18,6 @@ export class PendingProbes {
 
   constructor(readonly session: Session) {}
 
-  /** True if no batch is running. */
   get isEmpty(): boolean {
     return this.#batches.size === 0;
   }
@@ -50,12 +45,10 @@ export class PendingProbes {
     if (isNewRound) this.#roundProbes = this.#withoutOutcome();
   }
 
-  /** Removes the probes that are already part of a running batch. */
   exclude(probes: readonly ProbeRequest[]): readonly ProbeRequest[] {
     return this.isEmpty ? probes : probes.filter(({ key }) => !this.#keysInBatches.has(key));
   }
 
-  /** Summarizes the pending probes for the rules that decide which probes may start next. */
   activity(): Activity {
     const { inFlight, health } = this.session;
     const pending = this.#withoutOutcome();

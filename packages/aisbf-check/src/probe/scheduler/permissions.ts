@@ -2,12 +2,8 @@ import type { Allowance, Effect } from '../../model/effect.js';
 import type { Outcome, WithheldBecause } from '../../model/observation.js';
 import type { BracketRequest, ConvergenceRequest, ProbeRequest } from '../../model/probe-request.js';
 
-// Enforces `--allow`. Every request declares its effect, such as `read` or `mutates`, and every effect but `read` needs permission.
-
-/** Returns the outcome of a probe that was skipped ("withheld") instead of sent. */
 export const withheldOutcome = (because: WithheldBecause, detail: string): Outcome => ({ kind: 'withheld', because, detail });
 
-/** A convergence probe changes the cluster. For each change, watchers poll the nodes until the nodes show that change. */
 function stepsOfConvergence({ setup, changes, teardown, afterwards }: ConvergenceRequest): readonly ProbeRequest[] {
   const changeSteps = changes.flatMap(({ make: write, watchers }) => {
     const pollSteps = watchers.flatMap(({ first: preparation = [], ask: poll }) => [...preparation, poll]);
@@ -16,7 +12,6 @@ function stepsOfConvergence({ setup, changes, teardown, afterwards }: Convergenc
   return [...setup, ...changeSteps, ...teardown, ...afterwards];
 }
 
-/** A bracket probe reads MySQL or Redis before, during and after some HTTP requests. */
 function stepsOfBracket({
   setup,
   before,
@@ -34,10 +29,8 @@ function stepsOf(request: ProbeRequest): readonly ProbeRequest[] {
   return request.kind === 'bracket' ? stepsOfBracket(request) : [];
 }
 
-/** Returns the effects of a probe and of all its steps. */
 const effectsOf = (request: ProbeRequest): ReadonlySet<Effect> => new Set([request, ...stepsOf(request)].map(({ effect }) => effect));
 
-/** Returns a skipped outcome if the probe has a side effect that `--allow` does not permit, and otherwise undefined. */
 export function skipIfEffectForbidden(request: ProbeRequest, allow: readonly Allowance[]): Outcome | undefined {
   const missing = [...effectsOf(request)].filter((effect) => effect !== 'read' && !allow.includes(effect));
   if (missing.length === 0) return undefined;

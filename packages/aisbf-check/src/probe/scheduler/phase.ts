@@ -3,17 +3,14 @@ import type { HttpRequest, ProbeRequest } from '../../model/probe-request.js';
 /** The order in which the scheduler prefers probes, from harmless to disruptive. Phases may overlap where constraints.ts allows it. */
 export const PHASE = {
   reads: 0,
-  /** Test rows, configuration changes, and user-written tests that write. */
+  /** Test rows, configuration changes, and specs that write. */
   writes: 1,
-  /** Chats that name one provider. */
   directChats: 2,
-  /** Chats to a route that rotates among several providers. */
   rotations: 3,
-  /** Chats to a route that chooses the model itself. */
   autoselects: 4,
   /** Chats of several users that must overlap on a node. */
   concurrentChats: 5,
-  /** Requests of user-written tests that may deliberately make a provider fail. */
+  /** Requests of specs that may deliberately make a provider fail. */
   providerFailures: 6,
   /** Requests that exhaust a rate limit or are meant to be rejected. A firewall may block this client after them. */
   rejections: 7,
@@ -26,14 +23,14 @@ const CHAT_PHASES = { direct: PHASE.directChats, rotation: PHASE.rotations, auto
 function httpPhase(request: HttpRequest): Phase {
   if (request.step?.mayFailProvider === true) return PHASE.providerFailures;
   if (request.chat) return request.chat.atOnce ? PHASE.concurrentChats : CHAT_PHASES[request.chat.kind];
-  // `afterChats` marks a request that must go last, because it could get later chats rejected.
+  // These requests go last, because they could get later chats rejected.
   const hasWrongToken = request.bearer.kind === 'wrong';
   if (request.afterChats === true || hasWrongToken) return PHASE.rejections;
   if (request.effect === 'read') return PHASE.reads;
   return request.effect === 'mutates' ? PHASE.writes : PHASE.rejections;
 }
 
-/** A bracket is a probe that reads MySQL or Redis before and after some HTTP requests. It gets the latest phase that any step needs. */
+/** A bracket gets the latest phase that any of its steps needs. */
 function bracketPhase({ effect, setup, stimuli: httpRequests }: Extract<ProbeRequest, { kind: 'bracket' }>): Phase {
   const storePhase = effect === 'mutates' || setup.length > 0 ? PHASE.writes : PHASE.reads;
   const spendsTokens = effect === 'spends';
@@ -42,7 +39,6 @@ function bracketPhase({ effect, setup, stimuli: httpRequests }: Extract<ProbeReq
 }
 
 export function phaseOf(request: ProbeRequest): Phase {
-  // Both probes change the cluster. An exclusive test is a user-written test that writes. A convergence probe times how a change spreads.
   if (request.step?.exclusiveTest !== undefined || request.kind === 'convergence') return PHASE.writes;
   if (request.kind === 'http') return httpPhase(request);
   if (request.kind === 'bracket') return bracketPhase(request);
@@ -52,7 +48,6 @@ export function phaseOf(request: ProbeRequest): Phase {
 const lowestPhaseNumber = (requests: readonly ProbeRequest[]): number =>
   requests.reduce((lowest, request) => Math.min(lowest, phaseOf(request)), Number.POSITIVE_INFINITY);
 
-/** Returns only the requests of the earliest phase that occurs in the list. */
 export function lowestPhase(requests: readonly ProbeRequest[]): readonly ProbeRequest[] {
   const lowest = lowestPhaseNumber(requests);
   return requests.filter((request) => phaseOf(request) === lowest);

@@ -3,8 +3,7 @@ import { destinationName } from '../../model/key.js';
 import type { BracketRequest, HttpRequest } from '../../model/probe-request.js';
 import type { LockRequest } from './locks.js';
 
-// Lists the locks that a request must hold. Locks are acquired in alphabetical order of their keys. The prefixes `a`, `aa`, `b` and
-// `d` exist only to fix that order. Holders with the same `group` share a lock. A lock without a group is exclusive.
+// Locks are acquired in alphabetical order of their keys. The prefixes `a`, `aa`, `b` and `d` exist only to fix that order.
 
 /** Returns the targets that may serve a request. Through the balancer that is every node that is not draining. */
 export function possibleTargetsOf(request: HttpRequest, cluster: Cluster): readonly string[] {
@@ -12,7 +11,6 @@ export function possibleTargetsOf(request: HttpRequest, cluster: Cluster): reado
   return cluster.nodes.filter((node) => node.drain === undefined).map((node) => node.id);
 }
 
-/** Returns the name of the lock on the request's token. */
 export const bearerKey = (request: HttpRequest): string => `a bearer ${JSON.stringify(request.bearer)}`;
 
 /**
@@ -36,10 +34,7 @@ export function chatLocks(request: HttpRequest, cluster: Cluster, isTokenLocked:
 /** Returns the lock under which requests go to a target one by one, for checks that depend on the order of arrival. */
 export const orderLock = ({ to }: HttpRequest): LockRequest => ({ key: `d order ${destinationName(to)}` });
 
-/**
- * Returns the token locks of brackets. A bracket is a probe that reads a store before and after some HTTP requests (`stimuli`).
- * While a bracket measures how much a usage counter rises, no other chat may use the bracket's tokens.
- */
+/** While a bracket measures how much a usage counter rises, no other chat may use the bracket's tokens. */
 export function tokenLocks(brackets: readonly BracketRequest[]): readonly LockRequest[] {
   const measuresUsage = (bracket: BracketRequest): boolean => bracket.after.some((step) => step.until.kind === 'risen-by');
   const chats = brackets.filter(measuresUsage).flatMap((bracket) => bracket.stimuli.filter((request) => request.chat));

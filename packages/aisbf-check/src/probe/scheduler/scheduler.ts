@@ -9,7 +9,7 @@ import { declaredCallsFirst } from './declared-calls.js';
 import { PendingProbes } from './pending-probes.js';
 import { StageOrder } from './stage-order.js';
 
-/** A round is one wave of probes and their responses. No check needs nearly this many, so the limit only stops a defective check. */
+/** No check needs nearly this many rounds, so the limit only stops a defective check. */
 const MAX_ROUNDS = 250;
 /** After each pass of its loop, the scheduler sleeps this many times as long as the pass took. That caps its share of the CPU. */
 const SLEEP_FACTOR = 10;
@@ -27,13 +27,7 @@ function mayInspect({ round, signal, inFlight, specWrites }: Session): boolean {
   return isUnderWay && inFlight.isQuiet && !specWrites.needsCleanup;
 }
 
-/**
- * The scheduler's loop. It collects the probes that the test cases want, starts those that the {@link Constraints} allow, waits for a
- * response, and repeats until all test cases have ended.
- *
- * @param createGenerator creates the generator of one test case, which yields the probes that it needs
- * @returns why the run ended early, if it did
- */
+/** Sends the probes that the test cases want until all have ended. Returns why the run ended early, if it did. */
 export async function sendAll(
   session: Session,
   planned: readonly PlannedCase[],
@@ -77,7 +71,7 @@ export async function sendAll(
     mustCollectAll = probesToStart.length < wanted.length;
     if (probesToStart.length > 0) {
       if (pending.hasRoundEnded) {
-        // A user-written test has a fixed number of steps, so rounds with such a step do not count towards the limit.
+        // A spec has a fixed number of steps, so rounds with such a step do not count towards the limit.
         if (probesToStart.some(({ step }) => step !== undefined)) maxRounds++;
         if (session.round === maxRounds) return `checks still wanted more probes after ${MAX_ROUNDS} rounds`;
         session.round++;

@@ -14,11 +14,6 @@ import { isSpecWrite, sendSpecWrite } from '../transports/sequences/send-spec-wr
 import { isExpensive } from './node-turns.js';
 import { skipIfEffectForbidden } from './permissions.js';
 
-/**
- * A probe that is one request. The other two kinds of probe are sequences of requests:
- * - A bracket reads MySQL or Redis before and after some HTTP requests (`stimuli`).
- * - A convergence makes a change and polls the nodes until they show it.
- */
 type SingleRequest = Exclude<ProbeRequest, BracketRequest | ConvergenceRequest>;
 
 const isConvergence = (request: ProbeRequest): request is ConvergenceRequest => request.kind === 'convergence';
@@ -53,7 +48,7 @@ export function inSendingOrder(requests: readonly SingleRequest[]): readonly Sin
 async function sendOne(session: Session, request: SingleRequest): Promise<void> {
   if ('pauseMs' in request && request.pauseMs !== undefined) await pause(request.pauseMs, session.signal);
   if (request.kind === 'http') {
-    // A write of a user-written test (a spec) must finish even if the run ends.
+    // A write must finish even if the run ends.
     if (isSpecWrite(request)) return session.finishBeforeClose(sendSpecWrite(session, request));
     await sendHttp(session, request, { maySkip: true });
     return;

@@ -3,9 +3,6 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { PlannedCase } from './collect-probes.js';
 
-// Shrinks the plan of a large cluster to fit its budget. An identity is a user or API token, and a route is a model that it may call.
-// A full plan has one chat for each combination of node, identity and route.
-
 /** With at most this many nodes, identities and routes, no chat is dropped, whatever the budget is. */
 const SMALL_CLUSTER = { node: 3, identity: 3, route: 6 } as const;
 
@@ -38,7 +35,6 @@ export function oneIdentityEach<T extends TestCase>(chats: readonly T[]): readon
 }
 
 interface ReducedPlan {
-  /** The test cases that remain. */
   readonly cells: readonly PlannedCase[];
   /** The completion budget at which no test case is dropped. */
   readonly completionsForAll: number;
@@ -52,7 +48,6 @@ export function spreadIdentities(planned: readonly PlannedCase[], { allow, budge
   const maxCompletions = budget?.completions;
   const maySpendTokens = allow.includes('spends');
   if (maxCompletions === undefined || !maySpendTokens) return undefined;
-  // `isChatOfEach` marks the checks that send one chat for each combination.
   const chatCases = planned.filter(({ check }) => check.isChatOfEach === true).map(({ cell: testCase }) => testCase);
   const chats = uniqBy(chatCases, chatKey);
   const directChats = chats.filter(({ node }) => node !== undefined);

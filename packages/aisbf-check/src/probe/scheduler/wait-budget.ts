@@ -80,12 +80,9 @@ export class WaitBudget {
    * be worth probing.
    */
   readonly #unhealthy = new Map<string, string>();
-  /** The provider links over which at least 1 chat has ended. */
   readonly #triedLinks = new Set<string>();
-  /** The provider links whose latest chat stalled. */
   readonly #linksThatJustStalled = new Set<string>();
   readonly #delaysByTarget = new Map<string, TargetDelays>();
-  /** The nodes that the run has probed. */
   readonly #nodes = new Set<string>();
   readonly #minRunMs: number;
   #stalledMs = 0;

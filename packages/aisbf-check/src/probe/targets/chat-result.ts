@@ -3,12 +3,9 @@ import { interpretResponse } from '../../contracts/reading.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
-/** The outcome of one chat, reduced to what decides whether further chats could harm its provider. */
 export type ChatResult =
   | {
-      /** A response arrived. */
       readonly kind: 'meaning';
-      /** What the response means, such as `completed` or `upstream-failed`. */
       readonly code: ChatMeaning['code'];
       readonly reachedProvider: boolean;
       readonly status: number;
@@ -19,7 +16,7 @@ export type ChatResult =
     }
   | { readonly kind: 'unanswered'; readonly class: ErrorClass };
 
-/** After these errors no connection existed, so no provider was called. `observer` is a failure of this machine. */
+/** After these errors no connection existed, so no provider was called. */
 export const NEVER_SENT: ReadonlySet<ErrorClass> = new Set([
   'refused',
   'connect-timeout',
@@ -30,11 +27,7 @@ export const NEVER_SENT: ReadonlySet<ErrorClass> = new Set([
   'observer',
 ]);
 
-/**
- * Reduces the outcome of a chat to a {@link ChatResult}. Returns undefined if the chat was skipped (`withheld`).
- *
- * @param late true if the chat exceeded its latency limit
- */
+/** Returns undefined if the chat was skipped. */
 export function chatResultOf(request: HttpRequest, outcome: Outcome, late = false): ChatResult | undefined {
   if (outcome.kind === 'withheld') return undefined;
   if (outcome.kind === 'unanswered') return { kind: 'unanswered', class: outcome.class };
@@ -51,6 +44,5 @@ export function chatResultOf(request: HttpRequest, outcome: Outcome, late = fals
   };
 }
 
-/** Returns true if the response was correct but exceeded the latency limit. */
 export const isLateCompletion = (result: ChatResult): boolean =>
   result.kind === 'meaning' && result.code === 'completed' && result.late === true;

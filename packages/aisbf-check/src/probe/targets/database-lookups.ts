@@ -4,10 +4,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { needsTokenLookup } from '../../patterns/series.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 
-/**
- * A node looks up user tokens in its database. If the database hangs, the node still serves all other requests. So the health of a node's
- * lookups is tracked separately, as if the lookups were another target. Returns the name of that extra target.
- */
+/** If its database hangs, a node still serves the requests that need no token lookup. So its lookups count as a target of their own. */
 export const lookupTargetOf = (target: string): string => `${target}, look-ups`;
 
 /** Returns true for a small request that a node serves without any store or provider. */

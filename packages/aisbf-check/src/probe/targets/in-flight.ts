@@ -31,7 +31,6 @@ export function waitingOf(sent: readonly (readonly [ProbeRequest, number])[], no
   return waitedMs.every((ms) => ms >= LONG_WAIT_MS) ? 'long' : 'flowing';
 }
 
-/** Tracks the HTTP requests and store reads that were sent and have no response yet, each with the time when it was sent. */
 export class InFlight {
   readonly #httpRequests = new Map<HttpRequest, number>();
   readonly #storeReads = new Map<ReadRequest, number>();
@@ -49,7 +48,6 @@ export class InFlight {
     this.#remove(this.#httpRequests, request);
   }
 
-  /** Tracks a store read until its outcome arrives. */
   async trackStoreRead<T>(request: ReadRequest, outcome: Promise<T>): Promise<T> {
     this.#storeReads.set(request, this.now());
     try {
@@ -65,7 +63,6 @@ export class InFlight {
     sentTimes.delete(request);
   }
 
-  /** Returns the requests that were sent at least `ms` ago. */
   waitingFor(ms: number): readonly ProbeRequest[] {
     const latestMs = this.now() - ms;
     return [...this.#httpRequests, ...this.#storeReads].filter(([, sentMs]) => sentMs <= latestMs).map(([request]) => request);

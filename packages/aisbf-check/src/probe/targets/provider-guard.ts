@@ -5,10 +5,6 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { type ChatResult, isLateCompletion, NEVER_SENT } from './chat-result.js';
 import { UnknownProviderGuard } from './unknown-provider-guard.js';
 
-// A node disables a provider for a while after repeated failures, which is called a cooldown. This file keeps the tool from causing one.
-// A direct chat names one provider. A rotation is a route that chooses among several providers.
-
-/** Describes a result for a message. The kind of a result is `unanswered`, or `meaning` if a response arrived. */
 const describeResult = (result: ChatResult): string =>
   result.kind === 'unanswered'
     ? `no response (${result.class})`
@@ -33,13 +29,11 @@ function troubleOf(result: ChatResult): 'cooldown' | 'slow' | 'error' {
   return isLateCompletion(result) ? 'slow' : 'error';
 }
 
-/** Names the kind of chat for a message. */
 function describeChat({ kind, stream }: NonNullable<HttpRequest['chat']>, throughBalancer: boolean): string {
   if (throughBalancer) return 'a chat through the balancer';
   return stream ? 'a stream' : `a ${kind}`;
 }
 
-/** Whether the node needs Redis to serve the request. */
 const needsCache = ({ chat, needsCache }: HttpRequest): boolean => chat !== undefined || needsCache === true;
 
 /** A call that failed at a provider. If the providers of a route are unknown, `provider` is the name of that route. */
@@ -60,7 +54,6 @@ interface LateChat {
 /** What is known about one provider on one node. */
 interface ProviderState {
   readonly isHealthy: boolean;
-  /** Why the provider is blocked. */
   readonly why?: string;
   /** Set if the provider is blocked only because of a late chat. */
   readonly lateChat?: LateChat;
@@ -111,7 +104,6 @@ export class ProviderGuard {
     this.#cacheGone = outcome;
   }
 
-  /** Records a request that got no response. */
   recordNoResponse(request: HttpRequest, targets: readonly string[], errorClass: ErrorClass): void {
     const [target] = targets;
     // With several possible targets it is unknown which node hung.
@@ -122,12 +114,10 @@ export class ProviderGuard {
   /** Records the result of a chat. @param targets the node that served it, or all candidates if that is unknown */
   record(request: HttpRequest, targets: readonly string[], result: ChatResult): void {
     const { chat } = request;
-    // `sentinel` is the name of a route whose providers are unknown.
     if (chat?.sentinel !== undefined) this.#unknownProviders.record(chat.sentinel, request.key, result);
     if (!chat?.providers || isBalancerError(request, result)) return;
     const failed = countsAgainstProvider(result);
     if (failed || isCompletion(result)) this.#recordDeclaredCall(request, result);
-    // `confirms` is set if this chat repeats a late chat, and holds the request key of that late chat.
     if (chat.confirms !== undefined && isCompletion(result) && !failed) this.#clear(chat.confirms);
     // Only a direct chat on a known node shows that a provider works. A rotation may have failed over to another provider.
     const provesHealth = isCompletion(result) && chat.kind === 'direct' && targets.length === 1;
@@ -156,7 +146,6 @@ export class ProviderGuard {
     return this.#stateOf(provider, target) !== undefined;
   }
 
-  /** Returns what is known against the members that a route would call. */
   failedMembers({ chat }: HttpRequest, targets: readonly string[]): readonly ProviderState[] {
     const states = targets.flatMap((target) => (chat?.providers ?? []).flatMap((provider) => this.#stateOf(provider, target) ?? []));
     return states.filter(({ isHealthy, trouble }) => !isHealthy && trouble !== 'cooldown');

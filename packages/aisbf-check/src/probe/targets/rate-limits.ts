@@ -9,7 +9,6 @@ const targetOf = ({ to }: HttpRequest): string => destinationName(to);
 /** Names a target together with the identity that calls it, such as `node-1 alice`, because a node limits each token separately. */
 const callerOf = (request: HttpRequest): string => `${targetOf(request)} ${request.factors.identity ?? request.bearer.kind}`;
 
-/** Tracks the rate limits that a run has hit, and paces later requests so that they are accepted. */
 export class RateLimits {
   // A key of these maps is a target (`targetOf`) for the limit of a gateway, or a caller (`callerOf`) for the limit of a node.
   readonly #acceptedCounts = new Map<string, number>();

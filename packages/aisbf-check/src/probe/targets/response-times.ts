@@ -16,13 +16,12 @@ interface Statistics {
 export const ALL_READS = 'reads';
 export const ALL_CHATS = 'chats';
 
-/** Returns the method and path. The query is dropped, because most probes add a random query to bypass caches. */
+/** The query is dropped, because most probes add a random query to bypass caches. */
 export const endpointOf = ({ method, path }: HttpRequest): string => `${method} ${path.split('?', 1)[0]}`;
 
 /** Returns the groups that a request belongs to, the most specific first. */
 const groupsOf = (request: HttpRequest): readonly string[] => (request.chat === undefined ? [endpointOf(request), ALL_READS] : [ALL_CHATS]);
 
-/** Collects the response times of the whole cluster by group (an endpoint, all reads, or all chats), and derives time-outs from them. */
 export class ResponseTimes {
   readonly #groups = new Map<string, Statistics>();
 

@@ -5,8 +5,7 @@ import { isSlow } from '../../patterns/slow-thresholds.js';
 import { SLOW_CHAT_MS } from '../../patterns/standstills.js';
 import { type ChatLoad, mayShareNode } from '../scheduler/node-turns.js';
 
-// An AISBF node serves no other request while it waits for some types of provider (docs/internals/aisbf 12.B 11). So when a chat is slow,
-// this file sends a trivial request, the side probe, to test whether the whole node is blocked.
+// An AISBF node serves no other request while it waits for some types of provider (docs/internals/aisbf 12.B 11).
 
 /** A request behind a pending chat checks this often whether that chat has ended. */
 const RECHECK_MS = 500;
@@ -14,7 +13,6 @@ const RECHECK_MS = 500;
 interface SlowChat {
   readonly request: HttpRequest;
   readonly sentMs: number;
-  /** The chat's time-out. */
   readonly limitMs: number;
   end?: { readonly atMs: number; readonly isAnswered: boolean };
   sideProbe?: { readonly atMs: number; answeredMs?: number };
@@ -40,7 +38,6 @@ function hasQuickSideProbe({ sideProbe }: SlowChat): boolean {
   return sideProbe?.answeredMs !== undefined && sideProbe.answeredMs - sideProbe.atMs < SLOW_CHAT_MS;
 }
 
-/** Tracks the chats that take long, sends their side probes, and extends the time-outs of the requests behind them. */
 export class SlowChats implements ChatLoad {
   readonly #chats: SlowChat[] = [];
   /** Whether the node stayed responsive during every slow chat of a kind. */

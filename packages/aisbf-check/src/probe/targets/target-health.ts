@@ -27,7 +27,6 @@ const MIN_RESPONSES_TO_CALL_SLOW = 8;
 /** The lower bounds of shortened time-outs. They keep a short pause of a node, the balancer or this machine from causing a time-out. */
 const MIN_TIMEOUT_MS = { usual: 2_000, unknownEndpoint: 5_000, hangingTarget: 250 } as const;
 
-/** What the run has seen of one target. */
 class TargetState {
   hasResponded = false;
   timeouts = 0;
@@ -56,18 +55,16 @@ export class TargetHealth {
 
   constructor(readonly cluster: Cluster) {}
 
-  /** Learns from the outcome of an HTTP request. */
   record(request: HttpRequest, outcome: Outcome): void {
     const target = targetName(request);
-    // `step` marks a request of a user-written test. It may have a short time-out or call a slow endpoint, which must not shorten other waits.
+    // A spec may have a short time-out or call a slow endpoint, which must not shorten other waits.
     const isUnansweredUserStep = request.step !== undefined && outcome.kind === 'unanswered';
     if (isUnansweredUserStep && request.step?.timeoutMs !== undefined) return;
     if (isUnansweredUserStep) this.#stateOf(target).hasLostSpecStep = true;
     // Only a node can be blamed for a time-out. Behind a balancer, other nodes may still respond.
     const isNode = request.to.kind === 'node';
     this.recordReachability(target, outcome, isNode && needsOnlyNode(request, this.cluster));
-    // A node's token lookups in MySQL are tracked as a separate target. The time-out of a chat says nothing about these lookups, because
-    // the chat may be waiting for its provider.
+    // The time-out of a chat says nothing about token lookups, because the chat may be waiting for its provider.
     const isEvidenceOfLookup = request.chat === undefined || outcome.kind === 'answered';
     if (isEvidenceOfLookup && needsTokenLookup(request, this.cluster)) {
       this.recordReachability(lookupTargetOf(target), lookUpOutcome(outcome), isNode);
@@ -99,7 +96,6 @@ export class TargetHealth {
     else if (outcome.kind === 'unanswered' && outcome.class === 'store-timeout') this.#hangingStores.add(store);
   }
 
-  /** Notes how long the latest read of a target took, whatever its outcome. */
   recordDuration(request: ProbeRequest, tookMs: number): void {
     const isChat = request.kind === 'http' && request.chat !== undefined;
     const isRedisWatch = request.kind === 'redis' && request.op.name === 'watched';
@@ -114,7 +110,6 @@ export class TargetHealth {
     return this.#stateOf(target).timeouts > 0;
   }
 
-  /** Returns true if every response of the target took seconds. */
   hasOnlySlowResponses(target: string): boolean {
     const { timedResponses, quickestMs } = this.#stateOf(target);
     return timedResponses >= MIN_RESPONSES_TO_CALL_SLOW && isSlow(quickestMs, 'stalledResponse');
@@ -180,7 +175,6 @@ export class TargetHealth {
     // If MySQL or Redis hangs, the nodes will hang too. So time-outs are shortened even before a node has timed out.
     const isStoreHanging = this.#hangingStores.size > 0;
     if (relevantTimeouts <= 0 && !isStoreHanging) return undefined;
-    // `lateAfterMs` is the latency limit of a chat.
     const keepsHanging = (state.hangsSinceResponse ?? 0) >= MANY_TIMEOUTS;
     if (keepsHanging) {
       const minMs = request.effect === 'read' ? MIN_TIMEOUT_MS.hangingTarget : MIN_TIMEOUT_MS.usual;

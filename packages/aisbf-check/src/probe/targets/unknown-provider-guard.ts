@@ -40,14 +40,13 @@ export class UnknownProviderGuard {
     this.#routes.set(route, { ...UNTRIED_ROUTE, stopReason });
   }
 
-  /** Returns why the route must get no further chat, or undefined. */
   forbids(route: string): string | undefined {
     const stopReason = this.#routes.get(route)?.stopReason;
     return stopReason === undefined ? undefined : `the members of ${route} are unknown, and ${stopReason}`;
   }
 }
 
-/** Returns the state of a route after one more chat. In the reasons, "them" refers to the route's providers. */
+/** In the reasons, "them" refers to the route's providers. */
 function withResult(state: RouteState, requestKey: string, result: ChatResult): RouteState {
   if (result.kind === 'unanswered')
     return NEVER_SENT.has(result.class) ? state : withAmbiguousFailure(state, requestKey, `no response (${result.class})`);

@@ -19,7 +19,6 @@ const OUR_USER_AGENT = undefined;
  */
 const CONTROL_USER_AGENTS = [CLIENT_USER_AGENT, CLIENT_USER_AGENT, OUR_USER_AGENT, OUR_USER_AGENT, CLIENT_USER_AGENT] as const;
 
-/** Sends a control request. An undefined `userAgent` means ours. */
 type SendControl = (request: HttpRequest, userAgent: string | undefined) => Promise<Outcome>;
 
 const isDropped = (outcome: Outcome): boolean => outcome.kind === 'unanswered' && ['closed', 'reset'].includes(outcome.class);
@@ -36,7 +35,6 @@ const scopeOf = ({ to, method, path }: HttpRequest): string => `${destinationNam
 function controlFor({ kind, key, factors, to, bearer, method, path, chat, effect }: HttpRequest): HttpRequest | undefined {
   if (chat === undefined && effect !== 'read') return undefined;
   const emptyBody = method === 'POST' ? { body: {} } : {};
-  // `factors` are the labels of the request, and `fresh` sends it on a new connection.
   return { kind, key, factors, to, bearer, method, path, effect: 'read', fresh: true, ...emptyBody };
 }
 

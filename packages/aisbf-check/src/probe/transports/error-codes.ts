@@ -1,5 +1,3 @@
-// Extracts codes and messages from the errors that Node and its network libraries throw.
-
 /** Causes are followed only this deep, so that a cycle cannot recurse forever. */
 const MAX_CAUSE_DEPTH = 5;
 
@@ -30,7 +28,6 @@ export function describeThrown(thrown: unknown): string {
 /** These codes mean that this machine ran out of file descriptors, local ports or memory. The target is not at fault. */
 export const OUT_OF_RESOURCES: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'EADDRNOTAVAIL', 'EADDRINUSE', 'ENOBUFS', 'ENOMEM']);
 
-/** The code of a temporary DNS failure. */
 export const TEMPORARY_DNS_FAILURE = 'EAI_AGAIN';
 
 /** Returns true if this machine failed and not the target. Only then may a request be retried. */
@@ -41,7 +38,6 @@ export function isLocalFailure(thrown: unknown): boolean {
 /** Node 20 to 24 use this code for every certificate defect that has no code of its own, such as SHA-1. Only the message names the defect. */
 export const UNNAMED_CERTIFICATE_ERROR = 'UNSPECIFIED';
 
-/** The codes of certificate and handshake errors begin with these prefixes. */
 const TLS_CODE_PREFIXES = [
   'ERR_TLS_',
   'ERR_SSL_',
@@ -58,5 +54,4 @@ const TLS_CODE_PREFIXES = [
   'PATH_LENGTH_',
 ];
 
-/** Matches the codes of certificate and handshake errors. */
 export const TLS_CODE = new RegExp(`^(${TLS_CODE_PREFIXES.join('|')}|${UNNAMED_CERTIFICATE_ERROR}$)`);

@@ -10,7 +10,6 @@ import type { HttpAttempt } from './http/http-probe.js';
 import { outcomeOfThrown } from './safe-outcome.js';
 
 interface Attempt extends HttpAttempt {
-  /** The result of a trivial request that was sent during a slow chat, to test whether the whole node was blocked. */
   readonly sideProbe: SideProbe | undefined;
   readonly failedUnderLoad: boolean;
 }
@@ -19,7 +18,6 @@ interface Attempt extends HttpAttempt {
 interface LastAttempt extends Attempt {
   readonly fromMs: number;
   readonly toMs: number;
-  /** Set if the request needed another User-Agent, or had to wait for a rate limit. */
   readonly admission: Admission | undefined;
 }
 
@@ -29,7 +27,6 @@ async function sendOnce(session: Session, request: HttpRequest, traceparent: str
   // The context is unset early in a run. The default time-outs then apply.
   const timeouts = context === undefined ? nonChatTimeouts(session.cluster.limits) : timeoutsOf(context, request);
   const hasOwnTimeout = request.step?.timeoutMs !== undefined;
-  // The time-out for the headers is shortened if the target has timed out before. Otherwise this value is undefined.
   const headersTimeoutMs = hasOwnTimeout ? undefined : session.health.headersTimeoutMs(request);
   // A request that is stuck behind a slow chat gets more time. A shortened time-out is never extended.
   const isShortened = headersTimeoutMs !== undefined;
@@ -70,7 +67,6 @@ export async function sendAndResendIfBlocked(
   const deadlineMs = session.now() + maxWaitMs;
   const rateLimitRejections: LimitResponse[] = [];
   for (;;) {
-    // A request is paced (slowed down) if a rate limit is known to apply to it.
     const isWaitTooLong = rateLimits.isPaced(request) && !(await rateLimits.waitForSlot(request, deadlineMs));
     const fromMs = session.now();
     const userAgent = userAgents.userAgentFor(request);

@@ -12,10 +12,7 @@ export async function safeOutcome(send: () => Promise<Outcome>): Promise<Outcome
   }
 }
 
-/** Converts an error to an outcome. */
 export function outcomeOfThrown(error: unknown): Outcome {
-  // The cluster file lacks a setting that the request needs, so the request counts as skipped (`withheld`).
   if (error instanceof NeedMissing) return withheldOutcome('need-missing', error.message);
-  // Any other error is a defect of this tool. The error class `observer` blames this tool instead of the cluster.
   return { kind: 'unanswered', class: 'observer', message: `the runner failed: ${describeThrown(error)}` };
 }

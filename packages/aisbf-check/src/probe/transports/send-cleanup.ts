@@ -11,7 +11,6 @@ export async function sendCleanupRequest(session: Session, request: HttpRequest)
   return session.observe(request, outcome, fromMs, { attempt: 1, traceparent }).outcome;
 }
 
-/** Sends a clean-up request without recording it. */
 export async function sendCleanupUnrecorded(session: Session, request: HttpRequest) {
   const fromMs = session.now();
   const traceparent = session.trace.next();

@@ -20,7 +20,6 @@ const SHORT_WAIT_MS = 2_000;
 /** Some requests must arrive in order. A request has surely arrived after this time, so the next may be sent even if the first hangs. */
 const SURELY_ARRIVED_MS = 250;
 
-/** Returns how long a request may wait for a rate limit. */
 function maxWaitOf({ afterChats, pauseMs, to }: HttpRequest): number {
   const isSentAtSetTime = pauseMs !== undefined;
   // The last requests to the balancer are inessential, because no route of the cluster file depends on them.
@@ -37,17 +36,14 @@ interface SendOptions {
   readonly isAlone?: boolean;
 }
 
-/** The outcome of a request, and when and how it was sent. */
 export interface SentRequest {
   readonly outcome: Outcome;
   readonly fromMs: number;
   readonly sent: SentProbe;
-  /** True for a chat that succeeded, but exceeded its latency limit. */
   readonly late?: boolean;
   readonly mustRepeatAlone?: true;
 }
 
-/** Sends and records one HTTP request. The request is skipped if it is not allowed, exceeds the budget, or could harm a provider. */
 export async function sendHttp(session: Session, request: HttpRequest, options: SendOptions = {}): Promise<Observation> {
   const { holdsTokenLock = false } = options;
   const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, holdsTokenLock));
@@ -114,11 +110,9 @@ export async function sendLockFree(session: Session, request: HttpRequest): Prom
 const isRepeatable = ({ effect, chat, inTurn }: HttpRequest): boolean =>
   chat === undefined ? effect === 'read' && !inTurn : chat.isOtherInference === true && chat.providers?.length === 0;
 
-/** Returns a skipped outcome if the target is known to be slow, or if the run has already waited too long for the target. */
 const skipIfUnhealthy = (session: Session, request: HttpRequest): Outcome | undefined =>
   session.health.skipIfSlow(request) ?? session.waitBudget.skipIfUsedUp(request);
 
-/** Returns a skipped outcome if the request could make a node disable a provider, or is a chat to an unhealthy target. */
 export function skipIfHarmful(session: Session, request: HttpRequest): Outcome | undefined {
   const unhealthy = request.chat === undefined ? undefined : skipIfUnhealthy(session, request);
   if (unhealthy !== undefined) return unhealthy;
@@ -128,7 +122,6 @@ export function skipIfHarmful(session: Session, request: HttpRequest): Outcome |
 
 const reasonOf = ({ reason }: AbortSignal): string => (reason instanceof Error ? reason.message : String(reason));
 
-/** Returns a skipped outcome if the run was interrupted. */
 export const skipIfInterrupted = (session: Session): Outcome | undefined =>
   session.signal.aborted ? withheldOutcome('interrupted', `the run ended before it was sent: ${reasonOf(session.signal)}`) : undefined;
 
@@ -150,7 +143,6 @@ async function send(session: Session, request: HttpRequest, options: SendOptions
       traceparent,
       maxWaitMs,
     );
-    // The budget replaces the tokens that it reserved with the tokens that were used.
     session.budget.settle(request, outcome);
     const sent = { attempt, traceparent, admission, sideProbe, doneMs: toMs };
     if (failedUnderLoad && !isAlone && isRepeatable(request)) return { outcome, fromMs, sent, mustRepeatAlone: true };

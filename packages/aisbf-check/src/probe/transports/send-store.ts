@@ -5,8 +5,6 @@ import { skipIfEffectForbidden, withheldOutcome } from '../scheduler/permissions
 import type { Session } from '../session.js';
 import { withSecretsInStatement } from './step-secrets.js';
 
-// Sends commands to the stores, MySQL and Redis.
-
 /** These errors mean that the store is down for every client, not only for this account. */
 const STORE_DOWN: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['store-refused', 'store-timeout']);
 
@@ -29,12 +27,11 @@ function withSecretsRestored({ redactor }: Session, request: RedisRequest): Redi
   return 'key' in op ? { ...request, op: { ...op, key: redactor.restore(op.key) } } : request;
 }
 
-/** Reads MySQL or Redis as one step of a sequence, which is a probe with several steps. */
 export async function readInSequence(session: Session, request: ReadRequest): Promise<Outcome> {
   if (request.kind !== 'redis') return runStatement(session, request);
   const outcome = await session.redis.send(withSecretsRestored(session, request));
   session.health.recordStore(request.kind, outcome);
-  // Chats hang while Redis is down. The provider guard decides which chats may be sent, so it must know of the outage (`cacheGone`).
+  // Chats hang while Redis is down, so the provider guard must know of the outage.
   if (outcome.kind === 'answered') session.providerGuard.cacheGone = undefined;
   else if (outcome.kind === 'unanswered' && STORE_DOWN.has(outcome.class)) session.providerGuard.cacheGone = outcome;
   return outcome;

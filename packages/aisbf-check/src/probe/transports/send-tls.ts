@@ -11,7 +11,6 @@ export async function sendTls(session: Session, request: TlsRequest): Promise<vo
   const releaseSlot = await session.concurrency.acquire(target);
   try {
     const fromMs = session.now();
-    // `observe` writes the outcome to the run record.
     session.observe(request, await performHandshake(session, request, target), fromMs);
   } finally {
     releaseSlot();

@@ -10,17 +10,14 @@ export class NeedMissing extends Error {
   override readonly name = 'NeedMissing';
 }
 
-/** Returns the webhook addresses and keys of the notification channels. */
 export function notifySecrets({ slack, teams, webhook, pagerduty, email, github }: NonNullable<Cluster['notify']>): readonly Secret[] {
   const all = [slack, teams, webhook?.url, webhook?.key, pagerduty?.routingKey, email?.smtp, github?.token];
   return all.filter((secret) => secret !== undefined);
 }
 
-/** Returns every secret of the cluster file. */
 export function secretsOf(cluster: Cluster): readonly Secret[] {
   const { mysql, redis } = cluster;
   const storeUrls = [mysql?.url, mysql?.writeUrl, mysql?.nodesAccount, redis?.url];
-  // A neighbour is another environment, such as staging. The cluster file may give a token for probing a neighbour.
   const neighbourTokens = cluster.neighbours.map((neighbour) => neighbour.probe?.identity.token);
   const passwords = (cluster.dashboards ?? []).map((account) => account.password);
   const identityTokens = cluster.identities.map((identity) => identity.token);

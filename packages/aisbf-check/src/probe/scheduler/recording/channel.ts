@@ -5,7 +5,6 @@ export class Channel<T> implements AsyncIterableIterator<T, undefined> {
   #batch: Iterator<T> = [].values();
   /** Set once the writers have finished, with the error if they failed. */
   #end: { readonly error?: unknown } | undefined;
-  /** Wakes the reader while it waits for an item. */
   #wake: (() => void) | undefined;
 
   push(item: T): void {

@@ -16,9 +16,8 @@ function reduced(observation: Observation, path: string): Observation {
 }
 
 /**
- * Strips configuration listings, such as a node's list of providers, before they go into the run record. Only the fields that built-in
- * checks read are kept, because any other field may hold a secret.
- * A listing is kept whole if the cluster file or an "own check" reads it. An own check is a check that the user wrote.
+ * Keeps only the fields of a configuration listing that built-in checks read, because any other field may hold a secret. A listing is kept
+ * whole if the cluster file or an own check reads it.
  */
 export class ListingReducer {
   readonly #isDeclared: (path: string) => boolean;
@@ -56,7 +55,6 @@ export class ListingReducer {
       .map(({ observation, path }) => (this.#isReadByOwnCheck(path) ? observation : reduced(observation, path)));
   }
 
-  /** Wraps one test case of an own check, and notes which paths it requests. A test case is a generator that yields its requests. */
   *watchOwnCheck<T>(testCase: Judging<T>): Judging<T> {
     let step = testCase.next();
     while (step.done !== true) {
@@ -72,11 +70,10 @@ export class ListingReducer {
     for (const request of requests) {
       if (request.kind === 'http') this.#pathsOfOwnChecks.add(withoutQuery(request.path));
       else if (request.kind === 'bracket') {
-        // A bracket reads a store before and after some HTTP requests.
         const { stimuli: httpRequests } = request;
         for (const { path } of httpRequests) this.#pathsOfOwnChecks.add(withoutQuery(path));
       } else if (request.kind === 'convergence') {
-        // A convergence probe makes changes and polls the nodes. It is assumed to read any listing.
+        // Its polls may read any listing.
         this.#mayOwnChecksReadAll = true;
       }
     }

@@ -1,7 +1,7 @@
 import type { Responses } from '../../../engine/judging.js';
 import type { Observation } from '../../../model/observation.js';
 
-/** Holds the observations (each a probe with its outcome) of a run in progress, by probe key. If a probe was sent twice, the later one wins. */
+/** If a probe was sent twice, the later observation wins. */
 export class LiveResponses implements Responses {
   readonly #byKey = new Map<string, Observation>();
   #resolveNext: (() => void) | undefined;
@@ -15,7 +15,6 @@ export class LiveResponses implements Responses {
     this.#next = undefined;
   }
 
-  /** Resolves when the next observation is added. */
   next(): Promise<void> {
     this.#next ??= new Promise((resolve) => {
       this.#resolveNext = resolve;

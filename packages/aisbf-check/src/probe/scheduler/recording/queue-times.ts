@@ -5,11 +5,8 @@ import type { ProbeRequest } from '../../../model/probe-request.js';
 const MIN_RECORDED_WAIT_MS = 10;
 
 interface Waiting {
-  /** When a test case first wanted the probe. */
   readonly wantedMs: number;
-  /** How long the scheduler held the probe back until its phase of the run began. */
   phaseMs: number;
-  /** How long the probe waited for locks. */
   lockMs: number;
 }
 
@@ -26,7 +23,6 @@ export class QueueTimes {
     for (const { key } of requests) if (!this.#waiting.has(key)) this.#waiting.set(key, { wantedMs, phaseMs: 0, lockMs: 0 });
   }
 
-  /** Notes that the scheduler has started these probes. */
   begin(requests: readonly ProbeRequest[]): void {
     const now = this.now();
     for (const { key } of requests) {
@@ -35,7 +31,6 @@ export class QueueTimes {
     }
   }
 
-  /** Notes that a probe has waited for a lock since `sinceMs`. */
   locked({ key }: ProbeRequest, sinceMs: number): void {
     const waiting = this.#waiting.get(key);
     if (waiting !== undefined) waiting.lockMs += this.now() - sinceMs;

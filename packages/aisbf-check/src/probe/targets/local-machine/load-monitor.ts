@@ -30,7 +30,6 @@ export class LoadMonitor {
   readonly #startTimes = systemTimes();
   readonly #startCpuUsage = process.cpuUsage();
   readonly #startedMs: number;
-  /** The CPU counters and the time at the end of the last closed slice. */
   #lastTimes = this.#startTimes;
   #lastMs: number;
   #localFailures = 0;
@@ -54,7 +53,6 @@ export class LoadMonitor {
   record(outcome: Outcome, attempt: number): void {
     this.#localFailures += attempt - 1;
     if (outcome.kind !== 'unanswered') return;
-    // The error class `observer` means that this machine failed.
     if (outcome.class === 'observer') this.#localFailures++;
     if (isLostConnection(outcome.class)) this.#lostConnections++;
   }
@@ -73,7 +71,6 @@ export class LoadMonitor {
     return this.unstarvedMsSince(this.now() - lastMs) <= maxUnstarvedShare * lastMs;
   }
 
-  /** Returns the slice that is still open. */
   #openSlice(): { readonly times: SystemTimes; readonly slice: Slice } {
     const [times, toMs] = [systemTimes(), this.now()];
     const waitedMs = times.waitedMs === undefined ? undefined : times.waitedMs - (this.#lastTimes.waitedMs ?? 0);
@@ -89,7 +86,6 @@ export class LoadMonitor {
     this.#lastMs = toMs;
   }
 
-  /** Stops measuring and returns the totals. */
   close(): ObserverHealth {
     clearInterval(this.#timer);
     clearImmediate(this.#pendingClose);
@@ -110,7 +106,6 @@ export class LoadMonitor {
     }
   }
 
-  /** Returns the measurements up to the last closed slice. */
   health(): ObserverHealth {
     const [load] = loadavg();
     const { user, system } = process.cpuUsage(this.#startCpuUsage);

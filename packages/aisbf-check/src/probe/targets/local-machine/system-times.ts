@@ -8,7 +8,6 @@ export interface SystemTimes {
   readonly ticks?: { readonly all: number; readonly stolen: number };
 }
 
-/** Returns the numbers in the first line of a file, or none if the file cannot be read. */
 function numbersIn(path: string): readonly number[] {
   try {
     const [first = ''] = readFileSync(path, 'utf8').split('\n');

@@ -11,10 +11,7 @@ export interface BodyDigest {
   readonly sha256: string;
 }
 
-/**
- * Collects a response body up to a size limit. A listing is a JSON body with an array of objects, such as a list of models.
- * A run record stores at most `BODY_CAP` bytes of a body. In a longer listing, each object is reduced to the wanted fields as it arrives.
- */
+/** A record stores at most `BODY_CAP` bytes of a body. In a longer listing, each object is reduced to the wanted fields as it arrives. */
 export class BodyReader {
   #chunks: Buffer[] = [];
   #bytes = 0;
@@ -53,7 +50,6 @@ export class BodyReader {
     return Buffer.concat(this.#chunks);
   }
 
-  /** Returns the reduced listing (`text`) and the digest of the original body (`whole`), or undefined if the body was not reduced. */
   reduced(): { readonly text: string; readonly whole: BodyDigest } | undefined {
     if (this.#listing === undefined) return undefined;
     const { hash, items } = this.#listing;

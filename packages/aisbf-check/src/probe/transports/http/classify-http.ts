@@ -34,7 +34,6 @@ const isParserError = (thrown: unknown): boolean =>
   thrown instanceof errors.HTTPParserError || (thrown instanceof errors.SocketError && thrown.message === 'bad response');
 
 function classOfCode(code: string): ErrorClass | undefined {
-  // The class `observer` means that this machine failed.
   if (OUT_OF_RESOURCES.has(code)) return 'observer';
   // Temporary DNS failures have been retried by now, so this name cannot be resolved.
   if (code === TEMPORARY_DNS_FAILURE) return 'dns';
@@ -42,10 +41,9 @@ function classOfCode(code: string): ErrorClass | undefined {
   return code.startsWith('HPE_') ? 'protocol' : CLASS_OF_CODE[code];
 }
 
-/** The fields of a failed request's outcome that can be derived from the thrown error. */
 type Unanswered = Omit<Extract<Outcome, { kind: 'unanswered' }>, 'kind' | 'setting'>;
 
-/** Classifies an error thrown by undici. An unknown error gets the class `observer`, which blames this machine and not the target. */
+/** An unknown error is blamed on this machine, and not on the target. */
 export function classifyHttpError(thrown: unknown): Unanswered {
   const message = describeThrown(thrown);
   if (thrown instanceof ProxyError) return { class: 'proxy', message: thrown.message, proxy: { url: thrown.url, trouble: thrown.trouble } };

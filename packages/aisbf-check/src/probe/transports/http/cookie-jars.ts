@@ -7,7 +7,6 @@ export class CookieJars {
 
   constructor(readonly redactor: Redactor) {}
 
-  /** Returns the value of the Cookie header, or undefined if the jar is empty. */
   header(jar: string): string | undefined {
     const cookies = [...(this.#jars.get(jar) ?? [])];
     return cookies.length === 0 ? undefined : cookies.map(([name, value]) => `${name}=${value.reveal()}`).join('; ');

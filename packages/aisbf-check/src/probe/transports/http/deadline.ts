@@ -1,4 +1,3 @@
-/** The error with which this process aborts a request. */
 export class RequestAborted extends Error {
   override readonly name = 'Ended';
   constructor(readonly why: 'deadline' | 'interrupted') {

@@ -1,7 +1,6 @@
 import { RequestAborted } from './deadline.js';
 import { type Extension, startExtendableTimer, type WasStarvedFor } from './extendable-timer.js';
 
-/** A request that can be aborted. */
 export interface Endable {
   end(reason: RequestAborted): void;
 }

@@ -46,7 +46,6 @@ export class Dispatchers {
     return this.#open(target, 1, localAddress);
   }
 
-  /** Ends every connection at once. */
   async close(): Promise<void> {
     const pools = await Promise.allSettled([...this.#pools.values(), ...this.#retired]);
     await Promise.all(pools.map((pool) => (pool.status === 'fulfilled' ? pool.value.destroy() : undefined)));
@@ -70,5 +69,4 @@ export class Dispatchers {
   }
 }
 
-/** Returns the key of a target's pool. `memoizePerObject` caches it for each target object. */
 const keyOf = memoizePerObject((target: HttpTarget): string => JSON.stringify([target.url.origin, target.host, target.tls]));

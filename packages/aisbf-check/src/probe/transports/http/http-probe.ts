@@ -39,7 +39,6 @@ export function sourceAddress({ url, route }: HttpTarget, clientNumber: number |
 
 const MAX_UPSTREAM_NAME_LENGTH = 200;
 
-/** Returns the names by which a balancer may refer to a node. */
 function namesOf(node: ClusterNode): readonly string[] {
   const { host, hostname, port, protocol } = new URL(node.url);
   const withPort = port === '' ? `${hostname}:${protocol === 'https:' ? 443 : 80}` : host;
@@ -63,7 +62,6 @@ const MAX_HEADERS = 64;
 
 const truncate = (text: string): string => (text.length > MAX_HEADER_VALUE_LENGTH ? `${text.slice(0, MAX_HEADER_VALUE_LENGTH)}…` : text);
 
-/** Returns the headers with lower-case names, repeated values joined, and within the limits above. */
 function readHeaders(raw: Readonly<Record<string, string | readonly string[] | undefined>>): Record<string, string> {
   const kept: Record<string, string> = {};
   let remainingHeaders = MAX_HEADERS;
@@ -145,7 +143,6 @@ export class HttpProbe {
       this.#fieldsToKeep(request),
     );
     try {
-      // A `fresh` request gets a connection of its own.
       const dispatcher = await (request.fresh
         ? this.#dispatchers.single(target, sourceAddress(target, request.fromAddress))
         : this.#dispatchers.pool(target));
@@ -212,7 +209,6 @@ export class HttpProbe {
     const incomplete = body.kind === 'broken-off' ? { incomplete: true } : {};
     const streamed = isEventStream({ headers }) ? omitUndefined(times) : {};
     const served = to.kind === 'balancer' ? servedBy(headers, this.cluster) : {};
-    // `whole` holds the size and hash of the original body if only some of its fields were kept.
     const whole = body.kind === 'whole' && body.whole !== undefined ? { whole: body.whole } : {};
     const undecodable = body.kind === 'whole' && body.undecodable ? { undecodable: true } : {};
     const response = { status, headers, body: body.text, truncated: false, ...whole, ...undecodable, headersMs };
@@ -225,7 +221,6 @@ export class HttpProbe {
     return method !== 'GET' || isStepOfUserTest || this.readWhole(path) ? undefined : LISTED_FIELDS;
   }
 
-  /** Encodes the request's body. A JSON body is padded with spaces to `bodyBytes`. */
   #body({ body, form, rawBody, bodyBytes = 0 }: HttpRequest): string | Buffer | null {
     if (rawBody !== undefined)
       return Buffer.concat(rawBody.map((part) => (typeof part === 'string' ? Buffer.from(part) : Buffer.from(part.base64, 'base64'))));
@@ -260,7 +255,6 @@ const proxyErrorIn = ({ route, origin }: HttpTarget, { status, headers }: Pick<H
 
 function unanswered(thrown: unknown, headersSeen: boolean): Outcome {
   if (!(thrown instanceof RequestAborted)) return { kind: 'unanswered', ...classifyHttpError(thrown) };
-  // The class `observer` attributes the failure to this machine.
   if (thrown.why === 'interrupted') return { kind: 'unanswered', class: 'observer', message: thrown.message };
   return { kind: 'unanswered', class: headersSeen ? 'body-timeout' : 'headers-timeout', message: thrown.message };
 }

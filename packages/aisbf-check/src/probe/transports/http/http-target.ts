@@ -4,18 +4,15 @@ import type { Destination } from '../../../model/probe-request.js';
 import { NeedMissing } from '../tokens.js';
 import { type ProxyRoute, proxyRouteTo } from './proxy-route.js';
 
-/** The address and connection settings of a node, the balancer or a neighbouring cluster. */
 export interface HttpTarget {
   readonly url: URL;
   readonly origin: string;
   /** The Host header to send, if it differs from the URL. */
   readonly host?: string;
   readonly tls?: Tls;
-  /** The proxy to use. Without it the connection is direct. */
   readonly route?: ProxyRoute;
 }
 
-/** The settings of a target as the cluster file declares them. */
 interface Declared {
   readonly url: string;
   readonly host?: string;
@@ -31,18 +28,13 @@ function toHttpTarget({ url, host, tls }: Declared, { proxy }: Cluster): HttpTar
   };
 }
 
-/**
- * Looks up a destination in the cluster file, which calls the balancer `entry` and other clusters `neighbours`.
- *
- * @throws {NeedMissing} if the destination is not declared, or is a drained node
- */
+/** @throws {NeedMissing} if the destination is not declared, or is a drained node */
 export function httpTargetOf(to: Destination, cluster: Cluster): HttpTarget {
   if (to.kind === 'balancer') {
     if (!cluster.entry) throw new NeedMissing('no entry (balancer) is declared');
     return toHttpTarget(cluster.entry, cluster);
   }
   if (to.kind === 'neighbour') {
-    // A neighbour's `probe` setting holds the address to which requests are sent.
     const probe = cluster.neighbours.find((neighbour) => neighbour.name === to.name)?.probe;
     if (!probe) throw new NeedMissing(`no probe of the neighbour ${to.name} is declared`);
     return toHttpTarget(probe, cluster);

@@ -16,7 +16,6 @@ export class ItemReducer {
   readonly #fields: ReadonlySet<string>;
   readonly #decoder = new StringDecoder('utf8');
   #text = '';
-  /** The current nesting depth of objects and arrays. */
   #depth = 0;
   /** The nesting depth of the outermost open array, or 0 outside arrays. */
   #listDepth = 0;

@@ -2,9 +2,7 @@ import type { ProxyServer } from '../../../cluster-file/cluster.js';
 import type { ProxyTrouble } from '../../../model/observation.js';
 import { codesOf, describeThrown } from '../error-codes.js';
 
-/** Why a request stopped at the proxy, and what the user should do. */
 interface Refusal {
-  /** The category of the failure. */
   readonly trouble: ProxyTrouble;
   readonly why: string;
   /** The advice. The message puts the word "Please" before it. */
@@ -29,7 +27,6 @@ export class ProxyError extends Error {
 
 const GATEWAY_STATUSES: ReadonlySet<number> = new Set([502, 503, 504]);
 
-/** Returns the error for a failed connection to the proxy itself. */
 export const unreachableProxy = ({ url }: ProxyServer, target: string, cause: unknown): ProxyError =>
   new ProxyError(
     url,
@@ -59,7 +56,6 @@ export function brokenTunnel({ url }: ProxyServer, target: string, cause: unknow
   );
 }
 
-/** Explains a status with which the proxy rejected a request. */
 function refusalOf(status: number, detail: string, hasLogin: boolean): Refusal {
   if (status === 407)
     return {
@@ -84,7 +80,6 @@ function refusalOf(status: number, detail: string, hasLogin: boolean): Refusal {
   return { trouble: 'failed', why: `its response is unexpected (${detail})`, please: 'read its log' };
 }
 
-/** Returns the error for a proxy that rejected CONNECT. */
 export const refusedTunnel = ({ url, login }: ProxyServer, target: string, status: number): ProxyError =>
   new ProxyError(url, target, refusalOf(status, `CONNECT: HTTP ${status}`, login !== undefined));
 

@@ -17,7 +17,6 @@ export function proxyRouteTo(url: string, host: string | undefined, setting: Pro
   return { kind: isForwarded(url, host, setting) ? 'forward' : 'tunnel', proxy };
 }
 
-/** Returns the header that logs in to the proxy, if it has credentials. */
 export const proxyHeaders = ({ login }: ProxyServer): Readonly<Record<string, string>> =>
   login === undefined ? {} : { 'proxy-authorization': `Basic ${Buffer.from(login.reveal(), 'utf8').toString('base64')}` };
 

@@ -8,9 +8,7 @@ export interface Resolution {
   readonly name: string;
   /** The order has no meaning. The list is empty if the lookup failed. */
   readonly addresses: readonly string[];
-  /** How long the lookup took. */
   readonly ms: number;
-  /** Why the lookup failed. */
   readonly problem?: string;
 }
 

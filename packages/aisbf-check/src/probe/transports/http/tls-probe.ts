@@ -103,7 +103,6 @@ const abortReasonOf = (thrown: unknown): RequestAborted | undefined => {
 function unanswered(thrown: unknown): Outcome {
   const abortReason = abortReasonOf(thrown);
   if (abortReason === undefined) return { kind: 'unanswered', ...classifyHttpError(thrown) };
-  // The class `observer` attributes the failure to this machine.
   if (abortReason.why === 'interrupted') return { kind: 'unanswered', class: 'observer', message: abortReason.message };
   return { kind: 'unanswered', class: 'connect-timeout', message: 'the handshake timed out' };
 }

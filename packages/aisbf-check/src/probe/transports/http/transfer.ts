@@ -25,7 +25,6 @@ class Arrivals {
   }
 }
 
-/** The status and headers of a response, and how long they took. */
 export interface Head {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
@@ -40,7 +39,6 @@ type ReceivedBody =
   /** Reading stopped after `bytes`. `packed` means that the body exceeded the limit only when it was decompressed. */
   | { readonly kind: 'too-large'; readonly bytes: number; readonly packed?: true };
 
-/** A response before redaction. */
 export interface Received extends Head {
   readonly body: ReceivedBody;
   /** When the chunks of the body arrived, in milliseconds since the request was sent. */

@@ -5,7 +5,6 @@ import { brokenTunnel, ProxyError, refusedTunnel, unreachableProxy } from './pro
 import { proxyHeaders } from './proxy-route.js';
 import { sentServerName } from './server-name.js';
 
-/** The limit for the headers of a response to CONNECT. */
 const MAX_HEADER_BYTES = 16 * 1024;
 
 export interface TunnelOptions {

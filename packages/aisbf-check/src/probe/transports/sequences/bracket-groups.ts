@@ -1,9 +1,8 @@
 import type { BracketRequest } from '../../../model/probe-request.js';
 
 /**
- * A bracket is a probe that reads MySQL or Redis before and after some HTTP requests, which are called its stimuli.
- * This function groups the brackets that share a stimulus, directly or through another bracket. The group then sends that request only
- * once, because a second copy might be served from a cache and leave no trace in the store.
+ * Groups the brackets that share a stimulus, directly or through another bracket. The group sends that request only once, because a second
+ * copy might be served from a cache and leave no trace in the store.
  */
 export function bracketGroups(brackets: readonly BracketRequest[]): readonly (readonly BracketRequest[])[] {
   const groupOfStimulus = new Map<string, Set<BracketRequest>>();

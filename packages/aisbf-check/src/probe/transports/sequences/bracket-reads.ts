@@ -6,8 +6,7 @@ import { safeOutcome } from '../safe-outcome.js';
 import { readInSequence } from '../send-store.js';
 import { evaluateCondition } from './read-condition.js';
 
-// A bracket is a probe that reads MySQL or Redis before, during (`meanwhile`) and after some HTTP requests, which are called its stimuli.
-// This file makes the reads during and after those requests. It polls with growing pauses, because a node may write with a delay.
+// The pauses between polls grow, because a node may write with a delay.
 
 const FIRST_PAUSE_MS = 20;
 const PAUSE_GROWTH = 1.5;
@@ -46,7 +45,6 @@ function readUntil(session: Session, step: Step, baseline: Outcome | undefined, 
   });
 }
 
-/** Runs the reads after the stimuli, concurrently. */
 export function readAfter(
   session: Session,
   bracket: BracketRequest,

@@ -9,17 +9,11 @@ import { readInSequence, runStatement } from '../send-store.js';
 import { readAfter, readMeanwhile } from './bracket-reads.js';
 import { Teardown } from './teardown.js';
 
-// A bracket is a probe that proves the effect of some HTTP requests, called its stimuli, in MySQL or Redis. It runs its setup, reads the
-// store, sends the stimuli, reads the store again, and tears down. An outcome of kind `withheld` means that something was skipped.
-
-/** The state of one bracket while it runs. */
 interface BracketState {
   readonly bracket: BracketRequest;
-  /** The results of the reads before the stimuli. */
   before: readonly Outcome[];
   readonly teardown: Teardown<BracketRequest>;
   readonly problems: string[];
-  /** The reads that run while the stimuli are in flight. */
   meanwhile?: Promise<BracketResponse['meanwhile']>;
   /** Set if the bracket was skipped or failed before its stimuli were sent. */
   earlyOutcome?: Outcome;
@@ -111,7 +105,6 @@ async function prepare(session: Session, state: BracketState): Promise<void> {
   if (failedRead) state.earlyOutcome = failedRead;
 }
 
-/** Sends each stimulus once, and returns the observations by the key of their request (`question`). */
 async function sendStimuli(session: Session, states: readonly BracketState[]): Promise<ReadonlyMap<string, Observation>> {
   const brackets = states.map((state) => state.bracket);
   const heldLockKeys = new Set(tokenLocks(brackets).map((lock) => lock.key));
@@ -145,7 +138,6 @@ async function readResults(session: Session, state: BracketState, sent: Readonly
   };
 }
 
-/** Adds the number of rows that a teardown statement deleted to the bracket's result. */
 function noteRemoved(state: BracketState, rows: number | undefined): void {
   const { result } = state;
   if (rows === undefined || result?.kind !== 'answered' || result.answer.kind !== 'bracket') return;

@@ -12,11 +12,7 @@ import { type SentRequest, sendUnrecorded, skipIfInterrupted } from '../send-htt
 import { readInSequence, runStatement } from '../send-store.js';
 import { mayHaveArrived, succeeded, Teardown } from './teardown.js';
 
-/**
- * Runs a convergence probe, which measures how changes spread through the cluster. After the setup, the probe makes its changes one by
- * one. After each change, watchers poll the nodes or the database until the change is visible. The teardown runs even after an
- * interruption.
- */
+/** The teardown runs even after an interruption. */
 export async function runConvergence(session: Session, request: ConvergenceRequest): Promise<void> {
   const fromMs = session.now();
   const skipped = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session) ?? skipIfOverBudget(session, request);
@@ -52,7 +48,6 @@ function skipIfOverBudget(session: Session, { changes }: ConvergenceRequest): Ou
   return shortfall === undefined ? undefined : withheldOutcome('budget', shortfall);
 }
 
-/** Runs the steps in order, and returns the outcome of the first that fails. */
 async function runUntilFailure(steps: readonly Step[], runStep: (step: Step) => Promise<Outcome>): Promise<Outcome | undefined> {
   for (const step of steps) {
     const outcome = await runStep(step);
@@ -121,12 +116,10 @@ async function watch(session: Session, watcher: Watcher, changedMs: number, with
     };
   });
   session.observe(request, last.attempt.outcome, last.attempt.fromMs, last.attempt.sent);
-  // In the stored format, `asked` is the number of polls, and `shown` has the times of the poll that first showed the change.
   const shown = last.isShown ? { askedMs: last.sentMs, cameMs: last.receivedMs } : undefined;
   return { ...omitUndefined({ node }), asked: last.count, lastMs: last.sentMs, ...omitUndefined({ shown }) };
 }
 
-/** Sends one poll without recording it. */
 async function sendPoll(session: Session, step: Step): Promise<SentRequest> {
   if (step.kind === 'http') return sendUnrecorded(session, step);
   const fromMs = session.now();

@@ -14,7 +14,6 @@ function columnOf(outcome: Outcome | undefined, column: string): number | undefi
   return value === undefined || value === null ? 0 : Number(value);
 }
 
-/** Whether the read found a row or a key. */
 function exists(outcome: Outcome): boolean {
   if (outcome.kind !== 'answered') return false;
   const { answer: response } = outcome;
@@ -30,10 +29,8 @@ function exists(outcome: Outcome): boolean {
  * @param before the result of the same read before the requests under test; only a condition on a counter needs it
  */
 export function evaluateCondition(outcome: Outcome, condition: Until, before: Outcome | undefined): ConditionState {
-  // With `once`, any response is enough.
   if (condition.kind === 'once') return outcome.kind === 'answered' ? 'satisfied' : 'never';
   if (condition.kind === 'key-exists') return exists(outcome) ? 'satisfied' : 'not-yet';
-  // The remaining kind of condition expects a counter to rise by exactly `condition.by`.
   const baseline = columnOf(before, condition.column);
   const current = columnOf(outcome, condition.column);
   if (baseline === undefined || current === undefined) return 'not-yet';

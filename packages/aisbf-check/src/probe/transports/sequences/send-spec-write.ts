@@ -8,15 +8,11 @@ import { sendCleanupUnrecorded } from '../send-cleanup.js';
 import { sendHttp } from '../send-http.js';
 import { CONNECTION_LOST, describeFailure } from './teardown.js';
 
-// A spec is a test that the user wrote. This file sends the steps of a spec that change the cluster or clean up afterwards.
-
 type Cleanup = NonNullable<StepOptions['cleanup']>;
 
-/** Returns true if the request is a step of a spec that changes the cluster or cleans up. Chats do not count. */
 export const isSpecWrite = ({ step, effect, chat }: HttpRequest): boolean =>
   step !== undefined && chat === undefined && (effect === 'mutates' || step.cleanup !== undefined);
 
-/** Whether the response to a cleanup step shows that the test data no longer exists. */
 function isGone(outcome: Outcome, { acceptedStatuses }: Cleanup): boolean {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return false;
   return matchesStatus(outcome.answer.status, ['2xx', 404, ...acceptedStatuses]);
@@ -32,7 +28,6 @@ async function sendCleanup(session: Session, request: HttpRequest, cleanup: Clea
   session.observe(request, outcome, fromMs, { attempt: isConnectionLost ? 2 : 1, traceparent });
 }
 
-/** Sends and records a write or a cleanup step of a spec. */
 export async function sendSpecWrite(session: Session, request: HttpRequest): Promise<void> {
   const { cleanup, writes = [] } = request.step ?? {};
   const isAllowedCleanup = cleanup !== undefined && skipIfEffectForbidden(request, session.cluster.allow) === undefined;

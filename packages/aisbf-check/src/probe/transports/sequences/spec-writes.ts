@@ -2,10 +2,8 @@ import type { Outcome } from '../../../model/observation.js';
 import type { TestData, TestDataEvent } from '../../../model/test-data.js';
 import { mayHaveWritten } from './teardown.js';
 
-/** Identifies test data by its description (`what`) and by the command that removes it (`removal`). */
 const keyOf = ({ what, removal }: TestData): string => `${what}\n${removal}`;
 
-/** Tracks the test data that user-written tests (specs) have written and not yet cleaned up, so that the run can print what stays behind. */
 export class SpecWrites {
   readonly #written = new Map<string, TestData>();
   #writesInFlight = 0;

@@ -72,12 +72,8 @@ function testDataRemovedBy(step: Step, cluster: string): TestData {
   return { what: `a test row in ${table} of cluster ${cluster}`, removal: printableSql(step) };
 }
 
-/**
- * Tracks the test data that a probe with several steps writes, removes it, and reports whatever stays behind. A bracket probe reads a store
- * around some HTTP requests. A convergence probe makes changes and waits until the nodes show them.
- */
+/** Tracks the test data that a sequence writes, removes it, and reports whatever stays behind. */
 export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
-  /** True while test data may exist. */
   #isDirty: boolean;
 
   constructor(
@@ -120,7 +116,6 @@ export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
     return problems;
   }
 
-  /** Describes the data that a teardown step removes. A probe may name an SQL statement (`manualTeardown`) for removing it by hand. */
   #dataOf(step: Step): TestData {
     const manual = this.request.kind === 'convergence' ? this.request.manualTeardown : undefined;
     return testDataRemovedBy(manual ?? step, this.session.cluster.name);

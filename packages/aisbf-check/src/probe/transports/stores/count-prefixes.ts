@@ -10,7 +10,6 @@ function groupOf(key: string): string {
 }
 
 export interface CountedKeys {
-  /** The number of keys for each prefix or group. */
   readonly counts: Readonly<Record<string, number>>;
   /** The number of keys that `counts` omits, because they match neither a listed prefix nor the pattern `wanted`. */
   readonly others: number;

@@ -49,7 +49,6 @@ export interface StatementResult {
 
 const hasErrorNumber = (error: unknown, number: number): boolean => error instanceof Error && 'errno' in error && error.errno === number;
 
-/** A small connection pool for one MySQL account. Connections are opened on demand. */
 export class MysqlAccount {
   #idle: readonly IdleConnection[] = [];
   readonly #slots = new Semaphore(MAX_CONNECTIONS);

@@ -9,9 +9,7 @@ import { toRecordableRow, toTypedTable } from './mysql-rows.js';
 import { outcomeOfStoreError } from './store-outcome.js';
 import { StoreReachability } from './store-reachability.js';
 
-/** The cluster file may declare 3 MySQL accounts: `read` and `write` for this tool, and `nodes`, the account of the AISBF nodes. */
 type AccountName = SqlRequest['account'];
-/** The key of the cluster file that holds the URL of each account. */
 const SETTINGS = { read: 'mysql.url', write: 'mysql.writeUrl', nodes: 'mysql.nodesAccount' } as const;
 
 /**
@@ -33,7 +31,6 @@ export class MysqlProbe {
   /** Runs a statement, and returns its result or its error as an outcome. @throws {NeedMissing} if the cluster file lacks the account */
   async send(request: SqlRequest): Promise<Outcome> {
     const account = this.#account(request.account);
-    // A parameter may refer to a token by name. It is replaced with the token's value here.
     const values = request.params.map((value) => this.tokens.sqlValue(value));
     const { step } = request;
     // A cleanup step runs even after an interruption.

@@ -17,7 +17,6 @@ const RECORDED_FIELDS: readonly string[] = [
 ];
 const FLUSH_CALL_COUNTS = /^cmdstat_flush(?:all|db):calls=(\d+)/gm;
 
-/** Extracts `RECORDED_FIELDS` from the output of INFO, and adds how often a database was flushed (`flushes`). */
 export function parseRedisInfo(info: string): Readonly<Record<string, string>> {
   const lines = info.split(/\r?\n/).map((line) => line.split(':'));
   const fields = lines

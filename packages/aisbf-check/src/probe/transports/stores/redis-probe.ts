@@ -16,7 +16,6 @@ import { addressOf, redisTls } from './store-tls.js';
 import { speaksPlainRedis, speaksTls } from './tls-or-plain.js';
 import { withStoreTimeout } from './with-timeout.js';
 
-/** A scan returns at most this many key names. */
 const MAX_KEY_NAMES = 1000;
 const REDIS_PORT = 6379;
 /** A scan takes many round trips, so it gets this multiple of the time-out of one command. */
@@ -24,17 +23,11 @@ const SCAN_TIMEOUT_FACTOR = 4;
 /** Our own connection timer runs this much longer than the timer of ioredis, so that the error of ioredis comes first. */
 const CONNECT_GRACE_MS = 500;
 
-/** An operation that only reads, and uses the shared connection. */
 type ReadOperation = Exclude<RedisRequest['op'], { readonly name: 'watch' | 'watched' }>;
 
 const answered = (answer: Omit<RedisResponse, 'kind'>): Outcome => ({ kind: 'answered', answer: { kind: 'redis', ...answer } });
 
-/**
- * Sends probes to the cluster's Redis. It reads the names and lifetimes of keys, never their values.
- *
- * The operation `watch` starts a background monitor (`RedisWatch`), and `watched` returns its measurements. The monitor may write canary
- * keys: test keys whose disappearance shows that Redis loses data.
- */
+/** Reads the names and lifetimes of keys, never their values. Only a watch writes, and only canary keys. */
 export class RedisProbe {
   #client: Promise<Redis> | undefined;
   readonly #reachability = new StoreReachability();
@@ -61,7 +54,6 @@ export class RedisProbe {
         return answered(this.#watch === undefined ? {} : { watch: await this.#watch.report(op.afterMs, this.signal) });
       return answered(await this.#read(url, op));
     } catch (thrown) {
-      // A `withheld` outcome means that the probe was not sent.
       if (op.name === 'watch' && this.signal.aborted) return withheldOutcome('interrupted', 'the run ended before Redis was watched');
       const tlsMismatch = await this.#detectTlsMismatch(url, thrown);
       return outcomeOfStoreError(tlsMismatch ?? thrown, 'redis.url');
@@ -94,7 +86,6 @@ export class RedisProbe {
     return {};
   }
 
-  /** Tells the `onTestData` listener whether the canary keys were written, removed or left behind, and how to delete them by hand. */
   #reportCanaries(state: TestDataState): void {
     const keys = this.#watch?.canaryKeys ?? [];
     if (keys.length === 0) return;

@@ -45,19 +45,14 @@ interface Canary {
   writtenMs?: number | undefined;
 }
 
-/** A sample as it is recorded: `[sentMs, tookMs, kind, failed]`. */
 type Sample = NonNullable<StoreWatch['looks']>[number];
 type SampleKind = Sample[2];
 
 const hasFailed = ([_sentMs, _tookMs, _kind, failed]: Sample): boolean => failed;
 
-/** A reply of a pipeline. */
 type Reply = readonly [error: Error | null, value?: unknown];
 
-/**
- * Samples Redis over a separate connection throughout a run. It measures how long small commands take, whether writes are accepted, and
- * whether its canary keys survive.
- */
+/** Samples Redis over a separate connection throughout a run. */
 export class RedisWatch {
   readonly #startedMs = performance.now();
   readonly #stop = new AbortController();
@@ -121,7 +116,6 @@ export class RedisWatch {
     const currentInfo = this.#firstInfo === undefined ? undefined : await this.#readInfo();
     const sortedLatenciesMs = this.#latenciesMs.toSorted((a, b) => a - b);
     const hasTrouble = this.#lateReplies.length > 0 || this.#samples.some(hasFailed);
-    // In the stored format, `looks` are the samples, `lost` counts lost connections, `words` are error messages, and `said` is INFO's output.
     return {
       forMs: Math.round(this.#elapsedMs()),
       replies: sortedLatenciesMs.length,
@@ -193,7 +187,6 @@ export class RedisWatch {
     return this.#keysOfNextSample().toWrite.length > 0 ? 'writes' : 'reads';
   }
 
-  /** Returns the keys that the next sample writes, and the keys that it looks up. */
   #keysOfNextSample(): { readonly toWrite: readonly Canary[]; readonly toFind: readonly Canary[] } {
     if (this.#deniedCommands.has('SET')) return { toWrite: [], toFind: [] };
     const [toWrite, toFind] = partition(
@@ -204,7 +197,6 @@ export class RedisWatch {
     return shouldTestWrite && this.#writeTestKey !== undefined ? { toWrite: [this.#writeTestKey], toFind: [] } : { toWrite, toFind };
   }
 
-  /** Records a sample. Missing permissions and failures of this machine do not count as failures of Redis. */
   #recordSample(sentMs: number, kind: SampleKind, errors: readonly unknown[]): void {
     const failed = errors.some((error) => !NOT_FAILURES_OF_REDIS.includes(classifyStoreError(error)));
     if (this.#samples.length < this.#periods * MAX_SAMPLES)

@@ -2,9 +2,6 @@ import type { ErrorClass, Outcome } from '../../../model/observation.js';
 import { ACCOUNT_DENIED, ACCOUNT_REJECTED } from '../../../model/redis-account-errors.js';
 import { codesOf, describeThrown, isLocalFailure, TLS_CODE } from '../error-codes.js';
 
-// Classifies the errors of the stores (MySQL and Redis), and converts them to probe outcomes.
-
-/** The store did not respond within this tool's time-out. */
 export class StoreTimeout extends Error {
   override readonly name = 'StoreTimeout';
 }
@@ -49,9 +46,7 @@ const CLASS_OF_CODE: Readonly<Record<string, ErrorClass>> = {
   EPROTO: 'store-tls',
 };
 
-/**
- * Maps the error numbers of MySQL and MariaDB. The 2 servers name their errors differently, and mysql2 knows only some of the names.
- */
+/** MySQL and MariaDB name their errors differently, and mysql2 knows only some of the names. */
 const CLASS_OF_NUMBER: ReadonlyMap<number, ErrorClass> = new Map<number, ErrorClass>([
   // The login failed. A connection without TLS to an account with `REQUIRE SSL` also gets 1045.
   [1045, 'store-rejected'],
@@ -98,16 +93,14 @@ const CLASS_OF_MESSAGE: readonly (readonly [RegExp, ErrorClass])[] = [
   [/^(Connection is closed|Stream isn't writeable|Socket closed)/, 'store-refused'],
 ];
 
-/** Returns the `errno` of an error, or 0 if it has none. */
 const errnoOf = (thrown: unknown): number =>
   thrown instanceof Error && 'errno' in thrown && typeof thrown.errno === 'number' ? thrown.errno : 0;
 
-/** Classifies an error of MySQL or Redis. An unknown error counts as a failure of that one statement. */
+/** An unknown error counts as a failure of that one statement. */
 export function classifyStoreError(thrown: unknown): ErrorClass {
   if (thrown instanceof StoreTimeout) return 'store-timeout';
   if (thrown instanceof TlsMismatch) return 'store-tls';
   if (thrown instanceof StoreLocked) return 'store-locked';
-  // The `observer` is the machine that runs this tool.
   if (isLocalFailure(thrown)) return 'observer';
   const byNumber = CLASS_OF_NUMBER.get(errnoOf(thrown));
   if (byNumber !== undefined) return byNumber;

@@ -6,7 +6,6 @@ export class StoreReachability {
   #reached = false;
   #timeout: StoreTimeout | undefined;
 
-  /** Records a successful connection. */
   reached(): void {
     this.#reached = true;
   }

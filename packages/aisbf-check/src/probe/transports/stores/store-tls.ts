@@ -7,9 +7,6 @@ import { sentServerName } from '../http/server-name.js';
 import { type TlsFiles, tlsOptions } from '../http/tls-options.js';
 import { TlsMismatch } from './store-outcome.js';
 
-// Builds the TLS options for connections to the stores, MySQL and Redis.
-
-/** The host and port of a store. */
 export interface Address {
   readonly host: string;
   readonly port: number;

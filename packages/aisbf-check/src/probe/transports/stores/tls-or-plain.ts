@@ -3,8 +3,6 @@ import { connect as connectPlain, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Address } from './store-tls.js';
 
-// Finds out whether a server uses TLS, in order to explain a failed connection.
-
 /** Returns true if the socket emits the event in time, with a value that `isExpected` accepts. It always closes the socket. */
 async function emitsInTime(
   socket: Socket,

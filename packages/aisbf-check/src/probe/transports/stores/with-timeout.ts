@@ -1,6 +1,5 @@
 import { StoreTimeout } from './store-outcome.js';
 
-/** Returns the result of `work`, or calls `giveUp` and throws if it takes longer than `ms`. @throws {StoreTimeout} */
 export async function withStoreTimeout<T>(ms: number, work: Promise<T>, description: string, giveUp: () => void = () => {}): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_resolve, reject) => {
