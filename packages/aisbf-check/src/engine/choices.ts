@@ -7,7 +7,7 @@ export const AUTHENTICATION_OFF = 'authentication is off, as the cluster file de
 
 export const isResponseCacheInMysql = ({ mysql }: Cluster): boolean => mysql?.responseCache === true;
 
-export const hasStickySessions = ({ entry: balancer }: Cluster): boolean => balancer?.stickySessions === true;
+export const hasStickySessions = ({ entry }: Cluster): boolean => entry?.stickySessions === true;
 
 export const declaredWorkers = (cluster: Cluster, node: string): number | undefined =>
   probedNodes(cluster).find(({ id }) => id === node)?.workers;

@@ -39,15 +39,15 @@ function withKeySuffix(request: ProbeRequest, suffix: string): ProbeRequest | un
 /** Hides the suffix, so that the check does not notice the repetition. */
 function responsesWithSuffix(responses: Responses, suffix: string): Responses {
   const withoutSuffix = (observation: Observation): Observation => {
-    const { question: request } = observation;
-    return { ...observation, question: { ...request, key: request.key.slice(0, -suffix.length) } };
+    const { question } = observation;
+    return { ...observation, question: { ...question, key: question.key.slice(0, -suffix.length) } };
   };
   return {
     get: (key) => {
       const observation = responses.get(`${key}${suffix}`);
       return observation === undefined ? undefined : withoutSuffix(observation);
     },
-    all: () => [...responses.all()].filter(({ question: request }) => request.key.endsWith(suffix)).map(withoutSuffix),
+    all: () => [...responses.all()].filter(({ question }) => question.key.endsWith(suffix)).map(withoutSuffix),
     lacks: (key) => responses.lacks?.(`${key}${suffix}`) === true,
   };
 }

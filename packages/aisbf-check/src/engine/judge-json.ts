@@ -12,12 +12,12 @@ const asVerdict = (value: ProbeResult): JsonRead => ({ kind: 'verdict', verdict:
 
 /** Returns the JSON body if the response has status 200 and matches the optional schema. Otherwise returns a test result that says what is wrong. */
 export function judgeJson(request: HttpRequest, response: ExchangeWithResponse<ProbeRequest>, schema?: Endpoint['schema']): JsonRead {
-  const { http, reading: interpretation } = response;
+  const { http, reading } = response;
   const evidence = [request.key];
   const view = responseView(http);
   const limited = rateLimitResult(request, view);
   if (limited !== undefined) return asVerdict(limited);
-  const refusal = http.status === 200 ? undefined : interpretation.refusal;
+  const refusal = http.status === 200 ? undefined : reading.refusal;
   if (refusal !== undefined)
     return asVerdict(
       fail('refused', `${request.method} ${request.path} was rejected: ${refusal}`, evidence, { refusal, status: http.status }),

@@ -20,8 +20,8 @@ export function selectedColumnsOf(sql: string): readonly string[] {
  * If the stored rows lack a required column, the outcome becomes `withheld` (not sent). Any other observation is returned unchanged.
  */
 export function withheldIfColumnsMissing(request: ProbeRequest, observation: Observation): Observation {
-  const { question: storedRequest, outcome } = observation;
-  if (request.kind !== 'sql' || storedRequest.kind !== 'sql' || storedRequest.sql === request.sql) return observation;
+  const { question, outcome } = observation;
+  if (request.kind !== 'sql' || question.kind !== 'sql' || question.sql === request.sql) return observation;
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return observation;
   const [row] = outcome.answer.rows;
   if (row === undefined) return observation;

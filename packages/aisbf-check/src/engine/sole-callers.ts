@@ -14,12 +14,12 @@ interface PlannedCases {
 }
 
 /** Returns the sole callers of a plan that was reduced to fit the budget, or undefined if every identity calls its routes. */
-export function soleCallersIn({ cells: testCases, completionsForAll }: PlannedCases): SoleCallers | undefined {
+export function soleCallersIn({ cells, completionsForAll }: PlannedCases): SoleCallers | undefined {
   if (completionsForAll === undefined) return undefined;
   const callers = new Map<string, string>();
   // The list is reversed so that the first test case for a node and route wins.
   // That test case belongs to the `route-matrix` check. Later checks may use other identities.
-  for (const { node, identity, route, entry } of testCases.toReversed()) {
+  for (const { node, identity, route, entry } of cells.toReversed()) {
     const bypassesBalancer = entry === 'direct';
     if (!bypassesBalancer || node === undefined || identity === undefined || route === undefined) continue;
     callers.set(soleCallerKey(node, route), identity);

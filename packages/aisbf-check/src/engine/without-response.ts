@@ -37,16 +37,16 @@ function storeOfSetting(setting: string | undefined): string | undefined {
 }
 
 function storeResult(outcome: Extract<Outcome, { kind: 'unanswered' }>, defaultName: string, evidence: readonly string[]): ProbeResult {
-  const { class: errorClass, message, setting } = outcome;
+  const { message, setting } = outcome;
   const store = storeOfSetting(setting) ?? defaultName;
-  const data = { class: errorClass, message, ...omitUndefined({ setting }) };
-  const accessProblem = ACCESS_PROBLEMS[errorClass];
+  const data = { class: outcome.class, message, ...omitUndefined({ setting }) };
+  const accessProblem = ACCESS_PROBLEMS[outcome.class];
   if (accessProblem !== undefined)
     return unknown('store-access', `${store} ${accessProblem}${setting === undefined ? '' : ` in ${setting}`}: ${message}`, evidence, data);
-  if (QUERY_FAILED.has(errorClass)) return unknown('query-failed', `${store} failed the query: ${message}`, evidence, data);
+  if (QUERY_FAILED.has(outcome.class)) return unknown('query-failed', `${store} failed the query: ${message}`, evidence, data);
   return unknown(
     'store-unreachable',
-    `${store} ${OUTAGE_DESCRIPTIONS[errorClass] ?? `did not respond (${errorClass})`}: ${message}`,
+    `${store} ${OUTAGE_DESCRIPTIONS[outcome.class] ?? `did not respond (${outcome.class})`}: ${message}`,
     evidence,
     data,
   );

@@ -93,9 +93,9 @@ export const selectsAnyCase = (checks: readonly Check[], ctx: CheckContext, sele
 function worstCaseCosts(cases: readonly PlannedCase[], ctx: CheckContext, reportProblem: ReportProblem): readonly Cost[] {
   const free: Cost = { requests: 0, completions: 0 };
   const reusedCheckIds = new Set(cases.map(({ check }) => check.asksAs));
-  const reusedCaseIds = new Set(cases.filter(({ check }) => reusedCheckIds.has(check.id)).map(({ cell: testCase }) => caseId(testCase)));
-  const isPaidByOtherCheck = ({ asksAs: reusedCheckId }: Check, testCase: TestCase): boolean =>
-    reusedCheckId !== undefined && reusedCaseIds.has(caseId({ ...testCase, check: reusedCheckId }));
+  const reusedCaseIds = new Set(cases.filter(({ check }) => reusedCheckIds.has(check.id)).map(({ cell }) => caseId(cell)));
+  const isPaidByOtherCheck = ({ asksAs }: Check, testCase: TestCase): boolean =>
+    asksAs !== undefined && reusedCaseIds.has(caseId({ ...testCase, check: asksAs }));
   const chargedGroups = new Set<string>();
   const isPaidByEarlierCase = (check: Check, testCase: TestCase): boolean => {
     const groupName = check.sharesCost?.(testCase);
@@ -106,9 +106,9 @@ function worstCaseCosts(cases: readonly PlannedCase[], ctx: CheckContext, report
     return false;
   };
   const sumUnchargedParts = costCounter();
-  const costOf = ({ check, cell: testCase }: PlannedCase): Cost => {
-    if (isPaidByOtherCheck(check, testCase) || isPaidByEarlierCase(check, testCase)) return free;
-    return sumUnchargedParts(check.worstCaseParts?.(testCase, ctx) ?? [check.worstCase(testCase, ctx)]);
+  const costOf = ({ check, cell }: PlannedCase): Cost => {
+    if (isPaidByOtherCheck(check, cell) || isPaidByEarlierCase(check, cell)) return free;
+    return sumUnchargedParts(check.worstCaseParts?.(cell, ctx) ?? [check.worstCase(cell, ctx)]);
   };
   return cases.map((planned) => guarded(planned.check, 'estimate the cost of', reportProblem, () => costOf(planned), free));
 }

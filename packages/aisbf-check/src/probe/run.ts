@@ -105,7 +105,8 @@ async function executeRun(
   signal: AbortSignal,
   emit: (event: RunEvent) => void,
 ): Promise<void> {
-  const { selection, vantage, replayOf, shard, isSettled, now: begin = new Date() } = options;
+  const { selection, vantage, replayOf, shard, isSettled } = options;
+  const begin = options.now ?? new Date();
   const toolVersion = packageInfo().version;
   const baseSeed = options.seed ?? randomBytes(8).toString('hex');
   // Runs on other machines get other seeds, so that their prompts and test rows differ from those of this run.
@@ -150,10 +151,10 @@ async function executeRun(
     const planningContext: CheckContext = { cluster, contract: decided.contract, seed, salt };
     session.context = planningContext;
     const plan = planRun(checks, planningContext, selection, (text) => session.problem(text), shard);
-    const { cells: plannedCases, notApplicable, worstCase, share } = plan;
+    const { cells, notApplicable, worstCase, share } = plan;
     const planned: Planned = {
       type: 'planned',
-      cells: plannedCases.map(({ cell: testCase }) => testCase),
+      cells: cells.map(({ cell }) => cell),
       notApplicable,
       worstCase,
       ...omitUndefined({ share }),
@@ -164,14 +165,14 @@ async function executeRun(
     const soleCallers = soleCallersIn(planned);
     const ctx: CheckContext = { ...planningContext, ...omitUndefined({ soleCallers }) };
     const results = new Map<CaseId, TestResult>();
-    const runTestCase = function* ({ check, cell: testCase }: PlannedCase, context: CheckContext) {
-      const generator = judgeCase(check, testCase, context);
+    const runTestCase = function* ({ check, cell }: PlannedCase, context: CheckContext) {
+      const generator = judgeCase(check, cell, context);
       const trackedGenerator = userChecks.has(check) ? session.listings.watchOwnCheck(generator) : generator;
       const result = yield* trackedGenerator;
-      results.set(caseId(testCase), result);
-      const redactor = testCase.check === SPECS_CHECK ? session.observationRedactor : session.redactor;
-      output.add((wasHeld) => options.onJudged?.(testCase, wasHeld ? redactResult(result, redactor) : result));
-      output.ended(testCase);
+      results.set(caseId(cell), result);
+      const redactor = cell.check === SPECS_CHECK ? session.observationRedactor : session.redactor;
+      output.add((wasHeld) => options.onJudged?.(cell, wasHeld ? redactResult(result, redactor) : result));
+      output.ended(cell);
     };
     const { chooseRepeats, interim } = options;
     const firstEvents = { started: runStarted, decided: contractDecided, planned };
@@ -182,7 +183,7 @@ async function executeRun(
       for (const { cell } of cases) results.delete(caseId(cell));
       return sendAll(session, cases, (one) => runTestCase(one, context), inspector);
     };
-    const [first, later] = partition(plannedCases, ({ cell }) => isSettled === undefined || isInQuickRun(cluster, cell));
+    const [first, later] = partition(cells, ({ cell }) => isSettled === undefined || isInQuickRun(cluster, cell));
     let needsAllStages = true;
     if (isSettled !== undefined && later.length > 0) {
       const firstPlan = { ...planned, cells: first.map(({ cell }) => cell), leftOut: later.map(({ cell }) => cell) };
@@ -197,11 +198,11 @@ async function executeRun(
     if (needsAllStages) {
       emit(planned);
       // A spec that has ended learns nothing from the later stages.
-      stopReason = await sendCases(plannedCases.filter(({ cell }) => cell.check !== SPECS_CHECK || !results.has(caseId(cell))));
+      stopReason = await sendCases(cells.filter(({ cell }) => cell.check !== SPECS_CHECK || !results.has(caseId(cell))));
     }
     if (needsAllStages && stopReason === undefined && chooseRepeats !== undefined) {
       const choose = (soFar: RunRecord, maxRequests: number) => chooseRepeats(soFar, results, maxRequests);
-      stopReason = await repeatCases(session, plannedCases, ctx, firstEvents, choose);
+      stopReason = await repeatCases(session, cells, ctx, firstEvents, choose);
     }
   } finally {
     localMachineHealth = session.loadMonitor.close();

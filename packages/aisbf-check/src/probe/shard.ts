@@ -61,10 +61,10 @@ interface PlanToSplit {
 function groupsIn(ctx: CheckContext, { cells, costs }: PlanToSplit): readonly Group[] {
   const groups = new Map<string, Group>();
   const routes = splittableRoutes(ctx);
-  for (const [index, { cell: testCase }] of cells.entries()) {
+  for (const [index, { cell }] of cells.entries()) {
     // `entry` says whether requests go directly to a node or through the balancer. A test case without it stays in the shared group.
-    const target = testCase.entry === undefined ? undefined : routes.get(testCase.route ?? '');
-    const spec = specOf(ctx.cluster, testCase);
+    const target = cell.entry === undefined ? undefined : routes.get(cell.route ?? '');
+    const spec = specOf(ctx.cluster, cell);
     const onlyReads = spec !== undefined && allStepsOf(spec).every(({ effect }) => effect === 'read');
     const name = onlyReads ? `spec ${spec.name}` : (target?.model ?? SHARED_GROUP);
     const group = groups.get(name) ?? { provider: target?.provider ?? NO_PROVIDER, caseIndexes: [], requests: 0 };
@@ -107,7 +107,7 @@ function splitEvenly(groups: readonly Group[], shardCount: number): readonly (re
  * Returns the sorted indexes of one shard's test cases. Every machine computes the same split from the same plan. Each provider is kept on
  * as few shards as possible, because one shard cannot see that the provider has failed on another.
  */
-export function caseIndexesOfShard(ctx: CheckContext, plan: PlanToSplit, { index, of: shardCount }: ShardOf): readonly number[] {
-  const groups = splitEvenly(groupsIn(ctx, plan), shardCount)[index - 1] ?? [];
+export function caseIndexesOfShard(ctx: CheckContext, plan: PlanToSplit, { index, of }: ShardOf): readonly number[] {
+  const groups = splitEvenly(groupsIn(ctx, plan), of)[index - 1] ?? [];
   return groups.flatMap(({ caseIndexes }) => caseIndexes).sort((a, b) => a - b);
 }

@@ -10,21 +10,21 @@ export interface UsualCost {
 }
 
 /** Estimates the cost of a plan on a healthy cluster. The estimate never exceeds the plan's worst case. */
-export function usualCostOfPlan({ cells: plannedCases, costs: maxCosts, worstCase }: Plan, ctx: CheckContext, isQuick = false): UsualCost {
+export function usualCostOfPlan({ cells, costs, worstCase }: Plan, ctx: CheckContext, isQuick = false): UsualCost {
   const countCost = costCounter();
-  const costs = plannedCases.map(({ cell: testCase }, index) => {
-    if (isQuick && !isInQuickRun(ctx.cluster, testCase)) return countCost([]);
-    const costParts = usualCostOf(testCase, ctx) ?? maxCosts.slice(index, index + 1);
+  const usualCosts = cells.map(({ cell }, index) => {
+    if (isQuick && !isInQuickRun(ctx.cluster, cell)) return countCost([]);
+    const costParts = usualCostOf(cell, ctx) ?? costs.slice(index, index + 1);
     return countCost(costParts);
   });
   // The worst case includes the requests that detect the AISBF release. They belong to no test case, and every run sends them.
-  const detectionRequests = worstCase.requests - sumOfCosts(maxCosts).requests;
-  const { requests, completions } = sumOfCosts(costs);
+  const detectionRequests = worstCase.requests - sumOfCosts(costs).requests;
+  const { requests, completions } = sumOfCosts(usualCosts);
   return {
     total: {
       requests: Math.min(worstCase.requests, detectionRequests + requests),
       completions: Math.min(worstCase.completions, completions),
     },
-    costs,
+    costs: usualCosts,
   };
 }

@@ -36,12 +36,12 @@ export function emptyDirectChats(ctx: CheckContext, node: string): readonly Http
   return caller === undefined ? [] : [emptyChatRequest(toNode(node), asIdentity(caller.id), ctx.contract.chatPath(caller.username))];
 }
 
-const isServed = ({ http, verdict: failure }: RootRequest): boolean => http !== undefined && failure === undefined;
+const isServed = ({ http, verdict }: RootRequest): boolean => http !== undefined && verdict === undefined;
 
 /** Returns the HTTP status, or else the network error. A reset connection counts as a closed connection. */
-function statusOrNetworkError({ http, lost: networkError }: RootRequest): number | string | undefined {
+function statusOrNetworkError({ http, lost }: RootRequest): number | string | undefined {
   if (http !== undefined) return http.status;
-  return networkError === 'reset' ? 'closed' : networkError;
+  return lost === 'reset' ? 'closed' : lost;
 }
 
 /** Whether a balancer may produce this status or connection error on purpose, to close a path. */

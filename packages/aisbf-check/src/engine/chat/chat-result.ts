@@ -117,7 +117,7 @@ const quoted = ({ text = '' }: ChatMeaning): string =>
 /** Compares a response with a route's `expect`. The code is `ok` if they match. */
 function compareWithExpectation(
   ctx: CheckContext,
-  { http, view: parsedResponse }: Response,
+  { http, view }: Response,
   meaning: ChatMeaning,
   expect: Expectation,
 ): { readonly code: ProbeCode; readonly reason: string; readonly data?: Data } {
@@ -128,13 +128,13 @@ function compareWithExpectation(
   }
   const schema = expect.schema === undefined ? undefined : ctx.contract.schemas[expect.schema];
   if (http.incomplete === true) return { code: 'garbage', reason: 'the response does not match the schema' };
-  if (schema !== undefined && parsedResponse.json !== undefined && !schema.safeParse(parsedResponse.json).success)
+  if (schema !== undefined && view.json !== undefined && !schema.safeParse(view.json).success)
     return {
       code: 'garbage',
       reason: 'the response does not match the schema',
       data: { unmet: 'schema', expected: expect.schema ?? '', received: 'a completion' },
     };
-  if (expect.streaming === true && !parsedResponse.contentType.startsWith('text/event-stream'))
+  if (expect.streaming === true && !view.contentType.startsWith('text/event-stream'))
     return { code: 'garbage', reason: 'a stream was requested, but the response is not a stream' };
   if (expect.content !== undefined && matchEach(expect.content, [meaning.text ?? ''])[0] === null)
     return {
@@ -179,8 +179,8 @@ export function* sendAndJudgeChat(
   const compared = orSlowPattern(() => compareWithExpectation(ctx, response.value, meaning, expect));
   if (compared instanceof SlowPatternError)
     return unknown('inconclusive', compared.message, evidence, { ...data, because: 'slow-pattern' });
-  const { code, reason, data: mismatchData } = compared;
-  return code === 'ok' ? pass(reason, evidence, data) : fail(code, reason, evidence, { ...data, ...mismatchData });
+  const { code, reason } = compared;
+  return code === 'ok' ? pass(reason, evidence, data) : fail(code, reason, evidence, { ...data, ...compared.data });
 }
 
 export interface Completion {

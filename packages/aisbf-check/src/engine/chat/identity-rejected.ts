@@ -17,7 +17,7 @@ export function* isIdentityRejected(ctx: CheckContext, to: Destination, identity
   const authProbe = isUser ? emptyChatRequest(to, bearer, ctx.contract.chatPath(identity.username)) : tokenProbe(ctx, to, bearer);
   const response = yield* attempt(answered(authProbe));
   if (response.kind === 'ended') return false;
-  const { http, reading: interpretation } = response.value;
-  const isTokenRefused = interpretation.refusal !== undefined;
+  const { http, reading } = response.value;
+  const isTokenRefused = reading.refusal !== undefined;
   return (isUser && http.status >= 500) || isTokenRefused;
 }

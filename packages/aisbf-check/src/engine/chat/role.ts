@@ -42,8 +42,7 @@ function* nodeWithRoute(ctx: CheckContext, nodes: readonly string[], { model }: 
   return nodes.find((_, index) => {
     const root = roots[index];
     if (root?.kind !== 'value') return false;
-    const { value: json } = root.value;
-    return rootListing(json).has(model);
+    return rootListing(root.value.value).has(model);
   });
 }
 

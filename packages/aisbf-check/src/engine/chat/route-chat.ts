@@ -65,12 +65,12 @@ export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: Ro
  * Sends the chat of a route. If a stream could put a provider into cooldown, the chat is sent without streaming.
  * The check `streaming` reports the skipped stream.
  */
-function* send(ctx: CheckContext, testCase: TestCase, { route, chat: declared }: RouteAndChat): Judging<HttpRequest> {
+function* send(ctx: CheckContext, testCase: TestCase, { route, chat }: RouteAndChat): Judging<HttpRequest> {
   const to = destinationOf(testCase);
-  const isUnsafeStream = declared.stream === true && (yield* whyNoStream(ctx, to, route, declared)) !== undefined;
-  const chat = isUnsafeStream ? omit(declared, ['stream']) : declared;
-  const first = to.kind === 'balancer' ? yield* sendThroughBalancer(ctx, chat) : yield* sendChat(ctx, to, chat);
-  return yield* chatWithinTimeout(ctx, route, chat, first);
+  const isUnsafeStream = chat.stream === true && (yield* whyNoStream(ctx, to, route, chat)) !== undefined;
+  const safeChat = isUnsafeStream ? omit(chat, ['stream']) : chat;
+  const first = to.kind === 'balancer' ? yield* sendThroughBalancer(ctx, safeChat) : yield* sendChat(ctx, to, safeChat);
+  return yield* chatWithinTimeout(ctx, route, safeChat, first);
 }
 
 /** Returns the nodes' result for the balancer's test case too, if every node skipped the chat because the cluster file lacks a key. */

@@ -21,9 +21,9 @@ function nodesInTurn(ctx: CheckContext, model: ModelRef): readonly string[] {
 }
 
 /** Whether the next node must act as the sentinel, because the failure may lie with this node and not with a provider. */
-function* needsNextSentinel({ question: request, meaning: parsedResponse }: ChatAttempt): Judging<boolean> {
-  if (parsedResponse === undefined) return (yield* observe(request)).outcome.kind === 'unanswered';
-  const { code, reachedProvider } = parsedResponse;
+function* needsNextSentinel({ question, meaning }: ChatAttempt): Judging<boolean> {
+  if (meaning === undefined) return (yield* observe(question)).outcome.kind === 'unanswered';
+  const { code, reachedProvider } = meaning;
   const isUnrecognizedResponse = code === 'garbage';
   return !reachedProvider || code === 'internal-error' || code === 'gateway-error' || isUnrecognizedResponse;
 }

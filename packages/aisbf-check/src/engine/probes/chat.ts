@@ -109,7 +109,7 @@ export const declaredRouteOf = (
  * Returns undefined if the AISBF release has no endpoint where that identity can request that model. The temperature keeps its default.
  */
 export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpRequest | undefined {
-  const { to, identity, model, nth, stream, lookTwice: repeatIfSlow, ...otherOptions } = options;
+  const { to, identity, model, nth, stream, lookTwice, ...otherOptions } = options;
   const target = options.way ?? ctx.contract.chatTarget(model, identity);
   if (target === undefined) return undefined;
   const bearer: Bearer = to.kind === 'neighbour' ? { kind: 'neighbour', name: to.name } : { kind: 'identity', id: identity.id };
@@ -123,7 +123,7 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
   const lateAfterMs = latencyLimitMs(ctx, options);
   // The runner sends the repetition only after a slow response. It is built without `lookTwice`, so the recursion stops there.
   const repetition =
-    repeatIfSlow && lateAfterMs !== undefined
+    lookTwice && lateAfterMs !== undefined
       ? chatRequest(ctx, { to, identity, model, nth: 'again', ...(stream ? { stream } : {}), ...otherOptions })
       : undefined;
   const providerFactor = model.kind === 'provider' || model.kind === 'user-provider' ? { provider: model.id } : {};

@@ -17,10 +17,10 @@ const timeoutsByModel = memoizePerObject((ctx: CheckContext) => {
 });
 
 /** Returns the time-outs of a request. The runner applies them, and reports quote them. */
-export function timeoutsOf(ctx: CheckContext, { chat, body, step: specStep }: HttpRequest): Timeouts {
+export function timeoutsOf(ctx: CheckContext, { chat, body, step }: HttpRequest): Timeouts {
   // The step of a spec belongs to no declared route.
-  if (specStep?.timeoutMs !== undefined) return specTimeouts(specStep.timeoutMs);
-  if (specStep !== undefined && chat !== undefined) return chatTimeouts(ctx.cluster.limits, []);
+  if (step?.timeoutMs !== undefined) return specTimeouts(step.timeoutMs);
+  if (step !== undefined && chat !== undefined) return chatTimeouts(ctx.cluster.limits, []);
   if (chat === undefined) return nonChatTimeouts(ctx.cluster.limits);
   const requestedModel = isPlainObject(body) ? String(body['model']) : '';
   return timeoutsByModel(ctx)(requestedModel);

@@ -29,7 +29,7 @@ export function sqlRequest({
   title,
   sql,
   params = [],
-  asks: originalStatement = { sql, params },
+  asks = { sql, params },
   account = 'read',
   effect = 'read',
   nth,
@@ -38,7 +38,7 @@ export function sqlRequest({
 }: SqlOptions): SqlRequest {
   return {
     kind: 'sql',
-    key: `SQL ${title} (${account}) #${digest([account, originalStatement.sql, originalStatement.params, nth ?? 0])}`,
+    key: `SQL ${title} (${account}) #${digest([account, asks.sql, asks.params, nth ?? 0])}`,
     effect,
     factors,
     account,

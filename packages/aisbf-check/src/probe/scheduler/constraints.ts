@@ -103,8 +103,8 @@ function isCheap(probe: ProbeRequest): boolean {
   if (phaseOf(probe) > PHASE.directChats) return false;
   if (probe.kind === 'bracket') return probe.stimuli.every(isCheap);
   if (probe.kind !== 'http') return true;
-  const { chat, to, bodyBytes: paddedBodyBytes } = probe;
-  if (chat === undefined) return paddedBodyBytes === undefined;
+  const { chat, to, bodyBytes } = probe;
+  if (chat === undefined) return bodyBytes === undefined;
   return chat.stream === undefined && to.kind !== 'balancer';
 }
 

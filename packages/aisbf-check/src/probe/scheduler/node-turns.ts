@@ -12,9 +12,9 @@ export function isExpensive({ chat, method, path }: HttpRequest): boolean {
 }
 
 /** The balancer may choose any node of this cluster. */
-export function mayShareNode({ to: first }: HttpRequest, { to: second }: HttpRequest): boolean {
-  if (first.kind === second.kind) return destinationName(first) === destinationName(second);
-  return first.kind !== 'neighbour' && second.kind !== 'neighbour';
+export function mayShareNode(first: HttpRequest, second: HttpRequest): boolean {
+  if (first.to.kind === second.to.kind) return destinationName(first.to) === destinationName(second.to);
+  return first.to.kind !== 'neighbour' && second.to.kind !== 'neighbour';
 }
 
 const mayShareProvider = (first: HttpRequest, second: HttpRequest): boolean =>

@@ -5,23 +5,16 @@ import type { BracketRequest, ConvergenceRequest, ProbeRequest } from '../../mod
 export const withheldOutcome = (because: WithheldBecause, detail: string): Outcome => ({ kind: 'withheld', because, detail });
 
 function stepsOfConvergence({ setup, changes, teardown, afterwards }: ConvergenceRequest): readonly ProbeRequest[] {
-  const changeSteps = changes.flatMap(({ make: write, watchers }) => {
-    const pollSteps = watchers.flatMap(({ first: preparation = [], ask: poll }) => [...preparation, poll]);
-    return [write, ...pollSteps];
+  const changeSteps = changes.flatMap(({ make, watchers }) => {
+    const pollSteps = watchers.flatMap(({ first = [], ask }) => [...first, ask]);
+    return [make, ...pollSteps];
   });
   return [...setup, ...changeSteps, ...teardown, ...afterwards];
 }
 
-function stepsOfBracket({
-  setup,
-  before,
-  meanwhile = [],
-  after,
-  stimuli: httpRequests,
-  teardown,
-}: BracketRequest): readonly ProbeRequest[] {
+function stepsOfBracket({ setup, before, meanwhile = [], after, stimuli, teardown }: BracketRequest): readonly ProbeRequest[] {
   const laterReads = [...meanwhile, ...after].map((step) => step.read);
-  return [...setup, ...before, ...laterReads, ...httpRequests, ...teardown];
+  return [...setup, ...before, ...laterReads, ...stimuli, ...teardown];
 }
 
 function stepsOf(request: ProbeRequest): readonly ProbeRequest[] {

@@ -31,11 +31,11 @@ function httpPhase(request: HttpRequest): Phase {
 }
 
 /** A bracket gets the latest phase that any of its steps needs. */
-function bracketPhase({ effect, setup, stimuli: httpRequests }: Extract<ProbeRequest, { kind: 'bracket' }>): Phase {
+function bracketPhase({ effect, setup, stimuli }: Extract<ProbeRequest, { kind: 'bracket' }>): Phase {
   const storePhase = effect === 'mutates' || setup.length > 0 ? PHASE.writes : PHASE.reads;
   const spendsTokens = effect === 'spends';
   const earliest = spendsTokens ? PHASE.directChats : storePhase;
-  return httpRequests.map(httpPhase).reduce<Phase>((latest, phase) => (phase > latest ? phase : latest), earliest);
+  return stimuli.map(httpPhase).reduce<Phase>((latest, phase) => (phase > latest ? phase : latest), earliest);
 }
 
 export function phaseOf(request: ProbeRequest): Phase {

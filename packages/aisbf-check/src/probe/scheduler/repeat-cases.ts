@@ -34,19 +34,19 @@ export async function repeatCases(
   for (let attempt = 2; remainingRequests > 0 && !session.signal.aborted; attempt += 1) {
     const recordSoFar = { ...events, repeated, observations: [...session.seen.all()] };
     const wantedIds = new Set(choose(recordSoFar, remainingRequests));
-    const cases = planned.filter(({ cell: testCase }) => wantedIds.has(caseId(testCase)));
+    const cases = planned.filter(({ cell }) => wantedIds.has(caseId(cell)));
     if (cases.length === 0) return undefined;
-    const caseIds = cases.map(({ cell: testCase }) => caseId(testCase));
+    const caseIds = cases.map(({ cell }) => caseId(cell));
     const event: Repeated = { type: 'repeated', nth: attempt, cells: caseIds };
     repeated.push(event);
     session.emit(event);
     // Each attempt has its own context, so that its probes differ from the earlier ones.
     const repeatContext = contextForRepetition(ctx, attempt);
-    for (const { check, cell: testCase } of cases) {
+    for (const { check, cell } of cases) {
       // Charging at least 1 request for each test case makes sure that the loop ends.
-      remainingRequests -= Math.max(1, check.worstCase(testCase, repeatContext).requests);
+      remainingRequests -= Math.max(1, check.worstCase(cell, repeatContext).requests);
     }
-    const rerunTestCase = ({ check, cell: testCase }: PlannedCase) => judgeAgain(check, testCase, repeatContext, attempt);
+    const rerunTestCase = ({ check, cell }: PlannedCase) => judgeAgain(check, cell, repeatContext, attempt);
     const stopReason = await sendAll(session, cases, rerunTestCase);
     if (stopReason !== undefined) return stopReason;
   }

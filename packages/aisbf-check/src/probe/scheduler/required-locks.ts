@@ -20,10 +20,10 @@ export const bearerKey = (request: HttpRequest): string => `a bearer ${JSON.stri
  */
 export function chatLocks(request: HttpRequest, cluster: Cluster, isTokenLocked: boolean): readonly LockRequest[] {
   if (!request.chat) return [];
-  const { sentinel: routeWithUnknownProviders, providers = [] } = request.chat;
+  const { sentinel, providers = [] } = request.chat;
   const locks: LockRequest[] = [];
   // A route with unknown providers gets one chat at a time in the whole cluster.
-  if (routeWithUnknownProviders !== undefined) locks.push({ key: `aa group ${routeWithUnknownProviders}` });
+  if (sentinel !== undefined) locks.push({ key: `aa group ${sentinel}` });
   if (!isTokenLocked) locks.push({ key: bearerKey(request), group: 'completion' });
   for (const target of possibleTargetsOf(request, cluster)) {
     for (const provider of providers) locks.push({ key: `b provider ${provider} on ${target}` });

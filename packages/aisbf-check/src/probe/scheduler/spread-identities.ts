@@ -48,15 +48,15 @@ export function spreadIdentities(planned: readonly PlannedCase[], { allow, budge
   const maxCompletions = budget?.completions;
   const maySpendTokens = allow.includes('spends');
   if (maxCompletions === undefined || !maySpendTokens) return undefined;
-  const chatCases = planned.filter(({ check }) => check.isChatOfEach === true).map(({ cell: testCase }) => testCase);
+  const chatCases = planned.filter(({ check }) => check.isChatOfEach === true).map(({ cell }) => cell);
   const chats = uniqBy(chatCases, chatKey);
   const directChats = chats.filter(({ node }) => node !== undefined);
   const completionsForAll = Math.ceil(chats.length / ROUTE_CHAT_SHARE);
   if (completionsForAll <= maxCompletions || isSmallCluster(directChats)) return undefined;
   const kept = new Set(oneIdentityEach(directChats).map(chatKey));
-  const isKept = ({ check, cell: testCase }: PlannedCase): boolean => {
-    const isDirectChat = check.isChatOfEach === true && testCase.node !== undefined;
-    return !isDirectChat || kept.has(chatKey(testCase));
+  const isKept = ({ check, cell }: PlannedCase): boolean => {
+    const isDirectChat = check.isChatOfEach === true && cell.node !== undefined;
+    return !isDirectChat || kept.has(chatKey(cell));
   };
   return { cells: planned.filter(isKept), completionsForAll };
 }

@@ -40,8 +40,8 @@ function targetOf(request: Request): string {
  */
 function providerLinksOf(request: Request, target = targetOf(request)): readonly string[] {
   if (request.kind !== 'http' || request.chat === undefined) return [];
-  const { sentinel: routeWithUnknownProviders, providers = [] } = request.chat;
-  if (routeWithUnknownProviders !== undefined) return [routeWithUnknownProviders];
+  const { sentinel, providers = [] } = request.chat;
+  if (sentinel !== undefined) return [sentinel];
   return providers.map((provider) => `${provider} on ${target}`);
 }
 

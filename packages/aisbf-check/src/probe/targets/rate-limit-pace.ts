@@ -49,7 +49,7 @@ export class RateLimitPace {
   }
 
   /** Slows down after a rejection. Returns true if the request should be sent again, and false if the rejection is its result. */
-  recordRejected({ isCertain: isSurelyRateLimit, retryAfterMs = 0 }: LimitResponse, sentMs: number, nowMs: number): boolean {
+  recordRejected({ isCertain, retryAfterMs = 0 }: LimitResponse, sentMs: number, nowMs: number): boolean {
     // Requests that were in flight together count as one rejection.
     if (sentMs > this.#slowedAtMs) {
       this.#slowedAtMs = nowMs;
@@ -57,11 +57,11 @@ export class RateLimitPace {
       const doubledGapMs = Math.min(MAX_GAP_MS, Math.max(FIRST_GAP_MS, 2 * this.#gapMs));
       this.#gapMs = this.#isTight ? TIGHT_LIMIT.gapMs : doubledGapMs;
     }
-    this.#maySpeedUp = isSurelyRateLimit && !this.#isTight;
+    this.#maySpeedUp = isCertain && !this.#isTight;
     this.#nextSlotMs = Math.max(this.#nextSlotMs, nowMs + Math.max(this.#gapMs, retryAfterMs));
     const isTooTight = this.#isTight && (this.#slowdowns > TIGHT_LIMIT.maxSlowdowns || retryAfterMs > TIGHT_LIMIT.maxRetryAfterMs);
     const isOutOfTime = this.#nextSlotMs > this.#untilMs;
-    const isNoRateLimit = !isSurelyRateLimit && this.#gapMs > CALM_GAP_MS;
+    const isNoRateLimit = !isCertain && this.#gapMs > CALM_GAP_MS;
     this.#hasGivenUp ||= isTooTight || isOutOfTime || isNoRateLimit;
     return !this.#hasGivenUp;
   }

@@ -37,13 +37,13 @@ export class ListingReducer {
    * the whole listing. {@link ListingReducer.takeDeferred} returns such observations at the end of the run.
    */
   forRecord(observation: Observation): Observation | undefined {
-    const { question: request } = observation;
-    if (request.kind !== 'http' || request.method !== 'GET') return observation;
-    const isStepOfUserSpec = request.step !== undefined;
+    const { question } = observation;
+    if (question.kind !== 'http' || question.method !== 'GET') return observation;
+    const isStepOfUserSpec = question.step !== undefined;
     if (isStepOfUserSpec) return observation;
-    const path = withoutQuery(request.path);
+    const path = withoutQuery(question.path);
     if (configListingAt(path) === undefined) return observation;
-    if (this.#isDeclared(request.path) || this.#isReadByOwnCheck(path)) return observation;
+    if (this.#isDeclared(question.path) || this.#isReadByOwnCheck(path)) return observation;
     if (!this.#hasOwnChecks) return reduced(observation, path);
     this.#deferred.push({ observation, path });
     return undefined;
@@ -70,8 +70,7 @@ export class ListingReducer {
     for (const request of requests) {
       if (request.kind === 'http') this.#pathsOfOwnChecks.add(withoutQuery(request.path));
       else if (request.kind === 'bracket') {
-        const { stimuli: httpRequests } = request;
-        for (const { path } of httpRequests) this.#pathsOfOwnChecks.add(withoutQuery(path));
+        for (const { path } of request.stimuli) this.#pathsOfOwnChecks.add(withoutQuery(path));
       } else if (request.kind === 'convergence') {
         // Its polls may read any listing.
         this.#mayOwnChecksReadAll = true;

@@ -8,8 +8,8 @@ export class LiveResponses implements Responses {
   #next: Promise<void> | undefined;
 
   add(observation: Observation): void {
-    const { question: probe } = observation;
-    this.#byKey.set(probe.key, observation);
+    const { question } = observation;
+    this.#byKey.set(question.key, observation);
     this.#resolveNext?.();
     this.#resolveNext = undefined;
     this.#next = undefined;

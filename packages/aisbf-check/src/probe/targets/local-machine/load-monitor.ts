@@ -110,10 +110,10 @@ export class LoadMonitor {
     const [load] = loadavg();
     const { user, system } = process.cpuUsage(this.#startCpuUsage);
     const { waitedMs, ticks } = this.#lastTimes;
-    const { waitedMs: firstWaited, ticks: firstTicks } = this.#startTimes;
+    const start = this.#startTimes;
     const hasLoad = load !== undefined && load !== 0;
-    const hasWaitTimes = waitedMs !== undefined && firstWaited !== undefined;
-    const hasTicks = ticks !== undefined && firstTicks !== undefined;
+    const hasWaitTimes = waitedMs !== undefined && start.waitedMs !== undefined;
+    const hasTicks = ticks !== undefined && start.ticks !== undefined;
     return {
       loopDelayMs: {
         p50: toDelayMs(this.#totalDelay.percentile(50)),
@@ -123,9 +123,9 @@ export class LoadMonitor {
       cores: availableParallelism(),
       cpuMs: Math.round((user + system) / 1000),
       ...(hasLoad ? { load: Math.round(load * 10) / 10 } : {}),
-      ...(hasWaitTimes ? { waitingShare: roundedShare(waitedMs - firstWaited, this.#lastMs - this.#startedMs) } : {}),
+      ...(hasWaitTimes ? { waitingShare: roundedShare(waitedMs - start.waitedMs, this.#lastMs - this.#startedMs) } : {}),
       // Stolen ticks are CPU time that the hypervisor gave to other virtual machines.
-      ...(hasTicks ? { stolenShare: roundedShare(ticks.stolen - firstTicks.stolen, ticks.all - firstTicks.all) } : {}),
+      ...(hasTicks ? { stolenShare: roundedShare(ticks.stolen - start.ticks.stolen, ticks.all - start.ticks.all) } : {}),
       ownFailures: this.#localFailures,
       lostConnections: this.#lostConnections,
       starved: starvedSpans(this.#slices),

@@ -47,8 +47,8 @@ function namesOf(node: ClusterNode): readonly string[] {
 
 /** Reads from the balancer's header which node responded. After a failover nginx lists every node that it tried, and the last one responded. */
 function servedBy(headers: Readonly<Record<string, string>>, cluster: Cluster): Pick<HttpResponse, 'servedBy'> {
-  const { entry: balancer } = cluster;
-  const headerName = balancer?.upstreamHeader?.toLowerCase() ?? '';
+  const { entry } = cluster;
+  const headerName = entry?.upstreamHeader?.toLowerCase() ?? '';
   const raw = headers[headerName]?.trim().slice(0, MAX_UPSTREAM_NAME_LENGTH);
   if (!raw) return {};
   const last = raw.split(',').at(-1)?.trim() ?? raw;
@@ -196,8 +196,8 @@ export class HttpProbe {
     if (status >= 500) this.#dispatchers.retire(target);
   }
 
-  #outcomeOf({ to }: HttpRequest, target: HttpTarget, { status, headers: raw, headersMs, body, ...times }: Received): Outcome {
-    const refused = proxyErrorIn(target, { status, headers: raw });
+  #outcomeOf({ to }: HttpRequest, target: HttpTarget, { status, headers, headersMs, body, ...times }: Received): Outcome {
+    const refused = proxyErrorIn(target, { status, headers });
     if (refused !== undefined) return unanswered(refused, true);
     if (body.kind === 'too-large') {
       const { maxBodyBytes } = this.cluster.limits;
@@ -205,13 +205,13 @@ export class HttpProbe {
       const message = `${size} (status ${status}, limits.maxBodyBytes ${maxBodyBytes})`;
       return { kind: 'unanswered', class: 'too-large', message };
     }
-    const headers = readHeaders(raw);
+    const keptHeaders = readHeaders(headers);
     const incomplete = body.kind === 'broken-off' ? { incomplete: true } : {};
-    const streamed = isEventStream({ headers }) ? omitUndefined(times) : {};
-    const served = to.kind === 'balancer' ? servedBy(headers, this.cluster) : {};
+    const streamed = isEventStream({ headers: keptHeaders }) ? omitUndefined(times) : {};
+    const served = to.kind === 'balancer' ? servedBy(keptHeaders, this.cluster) : {};
     const whole = body.kind === 'whole' && body.whole !== undefined ? { whole: body.whole } : {};
     const undecodable = body.kind === 'whole' && body.undecodable ? { undecodable: true } : {};
-    const response = { status, headers, body: body.text, truncated: false, ...whole, ...undecodable, headersMs };
+    const response = { status, headers: keptHeaders, body: body.text, truncated: false, ...whole, ...undecodable, headersMs };
     return { kind: 'answered', answer: { kind: 'http', ...response, ...incomplete, ...streamed, ...served } };
   }
 

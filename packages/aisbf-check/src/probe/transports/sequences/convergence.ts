@@ -27,7 +27,7 @@ export async function runConvergence(session: Session, request: ConvergenceReque
   try {
     if (setupFailure === undefined) await changeAll(session, request, teardown, changes);
   } finally {
-    if (changes.some(({ made: writeOutcome }) => mayHaveArrived(writeOutcome))) {
+    if (changes.some(({ made }) => mayHaveArrived(made))) {
       const send = (step: Step) =>
         step.kind === 'sql' ? safeOutcome(() => runStatement(session, step)) : sendCleanupRequest(session, step);
       problems.push(...(await teardown.run(send, whyStillStored(request, changes))));
@@ -42,7 +42,7 @@ type ChangeResult = ConvergenceResponse['changes'][number];
 /** Skips the probe before it writes anything, unless the budget covers at least one poll of each watcher. */
 function skipIfOverBudget(session: Session, { changes }: ConvergenceRequest): Outcome | undefined {
   const watchers = changes.flatMap((change) => change.watchers);
-  const steps = watchers.flatMap(({ first: preparation = [], ask: pollRequest }) => [...preparation, pollRequest]);
+  const steps = watchers.flatMap(({ first = [], ask }) => [...first, ask]);
   const httpRequests = steps.filter((step) => step.kind === 'http');
   const shortfall = session.budget.shortfallFor(httpRequests);
   return shortfall === undefined ? undefined : withheldOutcome('budget', shortfall);
@@ -81,10 +81,10 @@ async function changeAll(
 ): Promise<void> {
   const excludedNodes = new Set(session.cluster.nodes.map(({ id }) => id).filter((id) => session.health.isAlwaysSlow(id)));
   for (const change of changes) {
-    const { make: write } = change;
+    const { make } = change;
     // If a write were aborted, the node could still store it after the teardown.
-    session.uninterruptible.add(write.key);
-    const writeOutcome = await teardown.write(write, () => sendStep(session, write));
+    session.uninterruptible.add(make.key);
+    const writeOutcome = await teardown.write(make, () => sendStep(session, make));
     const watched = tookEffect(writeOutcome) ? await watchAll(session, change, excludedNodes) : [];
     results.push({ name: change.name, made: writeOutcome, watched });
     // A node that never showed this change is not polled for the later ones.
@@ -101,21 +101,21 @@ function watchAll(session: Session, { watchers, withinMs }: Change, excludedNode
 
 /** Polls one node, or the database if the watcher has no node, until the change is visible or the time is up. Records only the last poll. */
 async function watch(session: Session, watcher: Watcher, changedMs: number, withinMs: number): Promise<Watched> {
-  const { node, first: preparation = [], ask: request, until: newState, meanwhile: oldState } = watcher;
+  const { node, first = [], ask, until, meanwhile } = watcher;
   const last = await poll(session.signal, async (count) => {
-    for (const step of preparation) await sendStep(session, step);
-    const attempt = await sendPoll(session, request);
+    for (const step of first) await sendStep(session, step);
+    const attempt = await sendPoll(session, ask);
     const receivedMs = session.now() - changedMs;
     const sentMs = attempt.fromMs - changedMs;
-    const isShown = meetsResponseCondition(request, attempt.outcome, newState);
+    const isShown = meetsResponseCondition(ask, attempt.outcome, until);
     return {
       result: { attempt, count, sentMs, receivedMs, isShown },
       // Polling continues only while there is time and the response still shows the old state.
-      isFinal: isShown || sentMs >= withinMs || !meetsResponseCondition(request, attempt.outcome, oldState),
+      isFinal: isShown || sentMs >= withinMs || !meetsResponseCondition(ask, attempt.outcome, meanwhile),
       pauseMs: Math.min(pauseMsAfterPolls(count), Math.max(1, withinMs - receivedMs)),
     };
   });
-  session.observe(request, last.attempt.outcome, last.attempt.fromMs, last.attempt.sent);
+  session.observe(ask, last.attempt.outcome, last.attempt.fromMs, last.attempt.sent);
   const shown = last.isShown ? { askedMs: last.sentMs, cameMs: last.receivedMs } : undefined;
   return { ...omitUndefined({ node }), asked: last.count, lastMs: last.sentMs, ...omitUndefined({ shown }) };
 }
@@ -129,7 +129,7 @@ async function sendPoll(session: Session, step: Step): Promise<SentRequest> {
 /** Returns a message if a node confirmed the removal of a row, but the database still held the row when the time was up. */
 function whyStillStored({ changes, teardown }: ConvergenceRequest, results: readonly ChangeResult[]): string | undefined {
   // A change is the removal if its request is also a step of the teardown.
-  const removal = changes.find(({ make: write }) => teardown.some(({ key }) => key === write.key));
+  const removal = changes.find(({ make }) => teardown.some(({ key }) => key === make.key));
   if (removal === undefined) return undefined;
   const removalResult = results.find(({ name }) => name === removal.name);
   const databaseWatch = removalResult?.watched.find(({ node }) => node === undefined);

@@ -16,11 +16,11 @@ function columnOf(outcome: Outcome | undefined, column: string): number | undefi
 
 function exists(outcome: Outcome): boolean {
   if (outcome.kind !== 'answered') return false;
-  const { answer: response } = outcome;
-  if (response.kind === 'sql') return response.rows.length > 0;
-  if (response.kind !== 'redis') return false;
-  if (response.ttl !== undefined) return response.ttl !== TTL_OF_MISSING_KEY;
-  return (response.keys ?? []).length > 0;
+  const { answer } = outcome;
+  if (answer.kind === 'sql') return answer.rows.length > 0;
+  if (answer.kind !== 'redis') return false;
+  if (answer.ttl !== undefined) return answer.ttl !== TTL_OF_MISSING_KEY;
+  return (answer.keys ?? []).length > 0;
 }
 
 /**
