@@ -25,6 +25,16 @@ test('a gateway error of a request that was alone stands', async () => {
   expect(observations).toMatchObject([502, 200].map((status) => ({ outcome: { answer: { status } } })));
 });
 
+test('expensive requests in a row use one connection', async () => {
+  const ports = new Set<number | undefined>();
+  await using server = await httpServer(({ socket }, response) => {
+    ports.add(socket.remotePort);
+    response.end('{}');
+  });
+  await eventsOf(clusterOf([server.url]), [checkSending('listings', listings)]);
+  expect([server.requests.length, ports.size]).toEqual([2, 1]);
+});
+
 test('after a time-out, the next request waits until the node responds again', async () => {
   await using server = await httpServer(({ url }, response) => url === '/slow/models' || response.end('{}'));
   const slow = get(node('n1'), '/slow/models', { step: { timeoutMs: 2000 } });

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { chat, get, node } from '../../../testing/probe/requests.js';
+import { userAccessProbe } from '../../contracts/chat-target.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { SlowChats } from '../targets/slow-chats.js';
 import { NodeTurns } from './node-turns.js';
@@ -38,6 +39,11 @@ it.each([chatOn('n1'), listing, login, throughBalancer])('$key has its node to i
     true,
     ...Array(5).fill(false),
   ]);
+});
+
+it('the tests of a user token share a node', async () => {
+  const lookup = get(node('n1'), userAccessProbe('alice').path);
+  expect(await begun([lookup, lookup, read])).toEqual([true, true, true]);
 });
 
 it('a request that waits for all nodes does not hold up the free ones', async () => {

@@ -7,7 +7,8 @@ const MAX_CHEAP_TURN_MS = 2000;
 
 /** Inference, a model listing and a login can each occupy the only event loop of a released node for seconds. */
 export function isExpensive({ chat, method, path }: HttpRequest): boolean {
-  const costlyPath = method === 'POST' ? /\/login(\?|$)/ : /\/(models|providers\/health)(\?|$)/;
+  // `none/models` only tests a user's token, and lists nothing.
+  const costlyPath = method === 'POST' ? /\/login(\?|$)/ : /(?<!\/none)\/(models|providers\/health)(\?|$)/;
   return chat !== undefined || costlyPath.test(path);
 }
 

@@ -61,6 +61,24 @@ describe('a sick cluster', () => {
     expect(others.filter(skips)).toEqual([]);
   });
 
+  it('is not excused by a chat that was slow on that node only', () => {
+    const { send, skips } = simulatedRun();
+    send(chatOver('alpha'), 3000);
+    send(chat(node('n2'), 'direct', ['alpha']), 100);
+    for (let count = 0; count < 15; count++) send(read, 3000);
+    expect(skips(read)).toBe(true);
+  });
+
+  it.each([
+    [[], true],
+    [['working'], false],
+  ])('with two providers that time out after %j, gets no chat over a third: %s', (working, isSkipped) => {
+    const { send, skips } = simulatedRun();
+    for (const provider of working) send(chatOver(provider), 100);
+    for (const provider of ['alpha', 'beta']) send(chatOver(provider), 60_000, TIMEOUT);
+    expect(skips(chatOver('gamma'))).toBe(isSkipped);
+  });
+
   it('still gets the repeat of a single late chat', () => {
     const { send, skips } = simulatedRun();
     send(read, 50_000, TIMEOUT);

@@ -4,6 +4,7 @@ import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest, ReadRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import type { LoadMonitor } from '../targets/local-machine/load-monitor.js';
+import { ModelTimes } from '../targets/model-times.js';
 import type { TargetHealth } from '../targets/target-health.js';
 import { isExpensive } from './node-turns.js';
 import { withheldOutcome } from './permissions.js';
@@ -21,6 +22,9 @@ const OVERDUE_AFTER_MS = 30_000;
 const MAX_STALLED_WHEN_OVERDUE_MS = 12_000;
 /** A target counts as slow for all chats if at least this many of them stalled, and these are the majority. */
 const MIN_STALLED_CHATS = 6;
+
+/** A node gets its chats one by one, so each further provider would cost a whole time-out. */
+const MIN_LOST_CHATS = 2;
 
 /** On a healthy node, a read waits behind at most this many chats of other clients. */
 const MAX_QUEUED_CHATS = 4;
@@ -45,20 +49,19 @@ function providerLinksOf(request: Request, target = targetOf(request)): readonly
   return providers.map((provider) => `${provider} on ${target}`);
 }
 
-const isSuccessfulChat = (request: Request, outcome: Outcome): boolean =>
-  request.effect === 'spends' && outcome.kind === 'answered' && outcome.answer.kind === 'http' && outcome.answer.status === 200;
-
 interface TargetDelays {
   /** The time lost to requests other than chats. */
   stalledMs: number;
   chats: number;
   stalledChats: number;
+  lostChats: number;
 }
 
 /** True if a target stalled for long, or if most of its chats were late whatever their provider, as they are behind a slow database. */
-function hasCostMuchTime({ stalledMs, chats, stalledChats }: TargetDelays): boolean {
+function hasCostMuchTime({ stalledMs, chats, stalledChats, lostChats }: TargetDelays): boolean {
   const areMostChatsLate = stalledChats >= MIN_STALLED_CHATS && 2 * stalledChats > chats;
-  return areMostChatsLate || stalledMs >= MAX_STALLED_WHEN_OVERDUE_MS;
+  const areAllChatsLost = lostChats >= MIN_LOST_CHATS && stalledChats === chats;
+  return areMostChatsLate || areAllChatsLost || stalledMs >= MAX_STALLED_WHEN_OVERDUE_MS;
 }
 
 /** Only chats and reads may be skipped. Steps of user-written tests, writes and clean-up are always sent. */
@@ -89,7 +92,7 @@ export class WaitBudget {
   /** Concurrent stalls count once, so time before this moment is not counted again. */
   #countedUntilMs = 0;
   #lastResponseMs = 0;
-  #slowestHealthyChatMs = 0;
+  readonly #modelTimes = new ModelTimes();
   /** Set once the run is `#minRunMs` old. It saves reading the load of this machine for every skipped request. */
   #isOldEnough = false;
 
@@ -112,7 +115,7 @@ export class WaitBudget {
     if (links.length > 0) this.#countChat(targetOf(request), stallStartMs !== undefined);
     if (outcome.kind === 'answered') this.#lastResponseMs = nowMs;
     if (stallStartMs === undefined) {
-      if (isSuccessfulChat(request, outcome)) this.#slowestHealthyChatMs = Math.max(this.#slowestHealthyChatMs, nowMs - sentMs);
+      if (request.kind === 'http') this.#modelTimes.record(request, outcome, nowMs - sentMs);
       for (const link of links) this.#linksThatJustStalled.delete(link);
       return;
     }
@@ -138,6 +141,7 @@ export class WaitBudget {
   #recordStalledChat(request: Request, outcome: Outcome, sentMs: number): void {
     const links = providerLinksOf(request);
     const hasTimedOut = outcome.kind === 'unanswered';
+    if (hasTimedOut && request.kind === 'http' && request.chat?.kind === 'direct') this.#delaysOf(targetOf(request)).lostChats++;
     const tookWholeBudget = this.clock.unstarvedMsSince(sentMs) >= MAX_STALLED_MS;
     const isSecondInRow = links.every((link) => this.#linksThatJustStalled.has(link));
     for (const link of links) this.#linksThatJustStalled.add(link);
@@ -188,7 +192,7 @@ export class WaitBudget {
   }
 
   #delaysOf(target: string): TargetDelays {
-    const delays = this.#delaysByTarget.get(target) ?? { stalledMs: 0, chats: 0, stalledChats: 0 };
+    const delays = this.#delaysByTarget.get(target) ?? { stalledMs: 0, chats: 0, stalledChats: 0, lostChats: 0 };
     this.#delaysByTarget.set(target, delays);
     return delays;
   }
@@ -214,7 +218,7 @@ export class WaitBudget {
     if (!isSlow(headersMs, 'stalledResponse') || request.bodyBytes !== undefined) return undefined;
     if (status >= 500 || this.health.hasOnlySlowResponses(targetOf(request))) return sentMs;
     // A healthy node takes seconds for a listing, and serves nobody while it waits for the slow model of any client.
-    if (isExpensive(request) || headersMs <= MAX_QUEUED_CHATS * this.#slowestHealthyChatMs) return undefined;
+    if ((isExpensive(request) && status < 400) || headersMs <= MAX_QUEUED_CHATS * this.#modelTimes.slowestMs) return undefined;
     // In a burst, requests queue behind each other while responses keep arriving. Only the time without any response counts.
     const silentSinceMs = Math.max(sentMs, this.#lastResponseMs);
     return isSlow(this.clock.now() - silentSinceMs, 'stalledResponse') ? silentSinceMs : undefined;

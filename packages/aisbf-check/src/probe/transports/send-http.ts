@@ -1,8 +1,10 @@
+import { setImmediate } from 'node:timers/promises';
 import { confirmationRequest } from '../../engine/probes/confirmation-request.js';
 import { destinationName } from '../../model/key.js';
 import type { Observation, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { LockRequest, Release } from '../scheduler/locks.js';
+import { isExpensive } from '../scheduler/node-turns.js';
 import { skipIfEffectForbidden, withheldOutcome } from '../scheduler/permissions.js';
 import { chatLocks, orderLock, possibleTargetsOf } from '../scheduler/required-locks.js';
 import type { SentProbe, Session } from '../session.js';
@@ -82,6 +84,8 @@ async function sendInTurn(session: Session, request: HttpRequest, options: SendO
   if (forbidden) return { outcome: forbidden, fromMs: sinceMs, sent: { attempt: 1 } };
   const isAlone = options.isAlone === true || request.chat?.confirms !== undefined || request.step?.isTimed === true;
   const endTurn = await session.turns.acquire(request, isAlone);
+  // undici frees a connection one turn of the event loop after its response. An earlier request would open another one.
+  if (isAlone || isExpensive(request)) await setImmediate();
   await session.ownLoad.waitForAbandonedWork(request);
   session.queueTimes.locked(request, sinceMs);
   const unlockOrder = request.inTurn ? await acquireLocks(session, request, [orderLock(request)]) : undefined;
