@@ -182,13 +182,15 @@ export const nodeMisdeliversResponses = {
     where: ({ cell }) => cell.part === 'concurrent',
     // Such a node may also store a wrong response in the shared cache, or return a wrong response from the cache.
     explains: (match) => [...affectedCacheReads(match), ...match.cases.filter(isCacheRead).filter(isFailedCase)],
-    facts: ({ failures }) =>
-      failures.map((testCase) => {
+    facts: ({ view, failures }) => [
+      ...failures.map((testCase) => {
         const recipient = dataString(testCase, 'identity');
         const rightfulRecipient = dataString(testCase, 'whose');
         const otherTarget = dataString(testCase, 'asked');
         return factIfDefined`a request of ${recipient} to ${testCase.cell.node} got the response to a request that ${rightfulRecipient} sent to ${otherTarget} at the same time`;
       }),
+      factIfDefined`load: ${joinDistinct(failures, 'answers')} chats on a node, up to ${view.ctx.cluster.limits.perNode} at once`,
+    ],
   },
 } as const satisfies FindingDefinition;
 
