@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { answered } from '../../../testing/checks/outcomes.js';
+import { get } from '../../../testing/probe/requests.js';
 import type { Observation, Outcome } from '../../model/observation.js';
 import type { ObserverHealth } from '../../model/observer-health.js';
 import { seenOf } from '../judge.js';
@@ -215,4 +217,22 @@ test('marks an exceeded limit as not applicable if the load explains it, and as 
   const statusOn = (waitingShare: number) => withoutOwnDelays([testCase], seenOf([]), { ...busy, waitingShare })[0]?.verdict.status;
   expect(statusOn(0.5)).toBe('not-applicable');
   expect(statusOn(0.2)).toBe('unknown');
+});
+
+test('accuses no slow node once it calls this machine too busy to test latency', () => {
+  const statusesWith = (nodes: readonly string[]): readonly string[] => {
+    const observations = nodes.map((id, nth): Observation => {
+      const question = get({ kind: 'node', id }, `/${nth}`);
+      return { question, outcome: answered(200, {}), attempt: 1, round: 1, at: '', atMs: 7000 * nth, durationMs: 5000 };
+    });
+    const cases = nodes.map((node, nth): JudgedCase => {
+      const result = node === 'quick' ? ({ status: 'pass', code: 'ok' } as const) : ({ status: 'fail', code: 'too-slow' } as const);
+      const verdict = { ...result, reason: '', evidence: [observations[nth]?.question.key ?? ''], data: { ms: 5000, max: 4000 } };
+      return { id: String(nth), cell: { check: 'latency', node }, factors: { node }, verdict };
+    });
+    return withoutOwnDelays(cases, seenOf(observations), { ...busy, waitingShare: 0.5 }).map(({ verdict }) => verdict.status);
+  };
+  const nodes = ['quick', 'slow', 'slow', 'slow'];
+  expect(statusesWith(nodes)).toEqual(['pass', 'fail', 'fail', 'fail']);
+  expect(statusesWith([...nodes, 'late-once'])).toEqual(['pass', ...Array(4).fill('not-applicable')]);
 });
