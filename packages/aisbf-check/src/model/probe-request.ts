@@ -67,6 +67,8 @@ export interface ChatHarm {
   readonly isOtherInference?: true;
   /** True sends the chat at the same time as all other chats with this flag, while no other request is in flight. */
   readonly atOnce?: true;
+  /** True if a store is timed during the chat, to find out why all chats are slow. Late chats are then no reason to skip it. */
+  readonly timesStore?: true;
   /** A label for chats that differ only in their prompts. Each shard of a run has its own prompts, but all shards use the same labels. */
   readonly variant?: string;
 }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { diagnosedRerun, named } from '../../../testing/stored/diagnosed.js';
 import { type Edit, http, instead, taking } from '../../../testing/stored/edits.js';
+import type { Outcome } from '../../model/observation.js';
 
 const chatsTaking = (ms: number): Edit => taking(http({ chat: true }), ms);
 
@@ -32,4 +33,18 @@ it('accuses no provider that is only just late while all others are almost as sl
   const overAlpha = taking(({ factors }) => factors.candidates?.includes('alpha') === true, 5200);
   const { findings } = diagnosedRerun({ edits: [chatsTaking(2800), overAlpha] });
   expect(named(findings)).toEqual(['every-chat-fails: everything *']);
+});
+
+it.each([
+  [2, false, ['database-slow: store mysql']],
+  [1, false, []],
+  [2, true, []],
+])('the process list shows nothing, and a usage row is %i s old; it was there before the chat: %s', (seconds, wasThere, names) => {
+  const read = (hasRow: boolean): Outcome => ({ kind: 'answered', answer: { kind: 'sql', rows: hasRow ? [{ seconds }] : [] } });
+  const meanwhile = [false, true].map((satisfied) => ({ outcome: read(satisfied), satisfied, atMs: 0 }));
+  const usageRow = instead(({ key }) => key.includes('slow writes during a chat'), {
+    kind: 'answered',
+    answer: { kind: 'bracket', before: [read(wasThere)], stimuli: [], meanwhile, after: [], problems: [] },
+  });
+  expect(named(diagnosedRerun({ edits: [chatsTaking(2200), usageRow] }).findings)).toEqual(names);
 });

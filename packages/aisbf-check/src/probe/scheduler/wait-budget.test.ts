@@ -118,6 +118,13 @@ describe('an overdue run', () => {
     expect(skips(throughBalancer)).toBe(true);
   });
 
+  it('still sends the chat during which a store is timed', () => {
+    const { send, skips } = simulatedRun();
+    for (let count = 0; count < 10; count++) send(chatOver('alpha'), 8000, undefined, true);
+    const timing: HttpRequest = { ...chatOver('alpha'), chat: { kind: 'direct', providers: ['alpha'], timesStore: true } };
+    expect([chatOver('alpha'), timing].map(skips)).toEqual([true, false]);
+  });
+
   it('skips the balancer at once if all nodes are slow', () => {
     const { wait, send, skips } = simulatedRun();
     send(read, 13_000);

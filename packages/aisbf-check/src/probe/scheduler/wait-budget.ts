@@ -64,18 +64,18 @@ function hasCostMuchTime({ stalledMs, chats, stalledChats, lostChats }: TargetDe
   return areMostChatsLate || areAllChatsLost || stalledMs >= MAX_STALLED_WHEN_OVERDUE_MS;
 }
 
-/** Only chats and reads may be skipped. Steps of user-written tests, writes and clean-up are always sent. */
+/** Only chats and reads may be skipped. Steps of specs, writes and clean-up are always sent. */
 function isAlwaysSent(request: Request): boolean {
   if (request.step !== undefined) return true;
-  const isChat = request.kind === 'http' && request.chat !== undefined;
-  return !isChat && request.effect !== 'read';
+  const chat = request.kind === 'http' ? request.chat : undefined;
+  return chat === undefined ? request.effect !== 'read' : chat.timesStore === true;
 }
 
 /**
  * Limits the time that a run loses to unhealthy targets. A request stalls if it times out, if it is a chat that exceeds its declared latency
  * limit, or if it is another request that takes seconds for a reason other than the load of this run. Once stalls have used up the budget,
  * unhealthy targets and providers get no further probes. An overdue run has a smaller budget and makes fewer exceptions.
- * Healthy targets, user-written tests, writes and clean-up are not affected, and a request in flight keeps its time-out.
+ * Healthy targets, specs, writes and clean-up are not affected, and a request in flight keeps its time-out.
  */
 export class WaitBudget {
   /**

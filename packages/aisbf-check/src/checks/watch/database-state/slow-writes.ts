@@ -7,6 +7,8 @@ import { bracketRequest } from '../../../engine/probes/bracket.js';
 import { chatRequest } from '../../../engine/probes/chat.js';
 import { sqlRequest } from '../../../engine/probes/sql.js';
 import { fail } from '../../../engine/results.js';
+import type { Outcome, Row } from '../../../model/observation.js';
+import type { HttpRequest, SqlRequest } from '../../../model/probe-request.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { chatsIfAllAreSlow } from '../../../patterns/standstills.js';
 import type { DatabaseStateKind } from '../../verify/database-state/kind.js';
@@ -18,7 +20,37 @@ export const SLOW_WRITE_CHATS = 2;
 const SLOW_WRITES = `SELECT time AS seconds FROM information_schema.processlist
 WHERE db = DATABASE() AND time BETWEEN 1 AND ? AND info REGEXP '^[[:space:]]*(INSERT|UPDATE|REPLACE|COMMIT|SET)' LIMIT 1`;
 
-/** If every chat is slow, this watches MySQL's process list during further chats. Only that tells a slow write from slow models. */
+/**
+ * A row has the time at which its INSERT began, so its age when it first appears is the duration of the write. This shows what the
+ * process list hides: the sessions of other accounts, and the triggers that they defined. On a replica the age would be its lag.
+ */
+const NEW_ROW_AGE = `SELECT TIMESTAMPDIFF(SECOND, timestamp, NOW()) AS seconds FROM token_usage
+WHERE id > ? AND provider_id = ? AND @@read_only = 0 ORDER BY id LIMIT 1`;
+
+/** Both times are whole seconds, so a quick write can seem 1 s old. */
+const MIN_ROW_AGE_SECONDS = 2;
+
+const firstRowOf = (outcome: Outcome | undefined): Row | undefined =>
+  outcome?.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.rows[0] : undefined;
+
+/** Returns the read of the next usage row, or none if the account may not read that table. */
+function* nextRowReads(account: SqlRequest['account'], provider: string, nth: number): Judging<readonly SqlRequest[]> {
+  const lastRow = sqlRequest({ title: 'last usage row', sql: 'SELECT MAX(id) AS id FROM token_usage', account, nth });
+  const row = firstRowOf((yield* observe({ ...lastRow, isOptional: true })).outcome);
+  return row === undefined ? [] : [sqlRequest({ title: 'next usage row', sql: NEW_ROW_AGE, params: [row['id'] ?? 0, provider], account })];
+}
+
+function describeSlowWrite(outcome: Outcome): string | undefined {
+  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') return undefined;
+  const [processList, nextRow] = outcome.answer.meanwhile ?? [];
+  if (processList?.satisfied === true) return "MySQL's process list showed a write that had run for a second";
+  // A row that was there before the polling began may be old for any reason.
+  if (firstRowOf(outcome.answer.before[0]) !== undefined) return undefined;
+  const seconds = Number(firstRowOf(nextRow?.outcome)?.['seconds']);
+  return seconds >= MIN_ROW_AGE_SECONDS ? `MySQL took about ${seconds} s by its own clock to add a row to token_usage` : undefined;
+}
+
+/** If every chat is slow, this times MySQL's writes during further chats. Only that tells a slow write from slow models. */
 export function* judgeSlowWrites(ctx: CheckContext, responses: Responses): Judging<TestResult<DatabaseStateKind> | undefined> {
   const [quickest] = chatsIfAllAreSlow(httpExchanges(responses.all()));
   if (quickest === undefined) return undefined;
@@ -35,16 +67,18 @@ export function* judgeSlowWrites(ctx: CheckContext, responses: Responses): Judgi
     account: ctx.cluster.mysql?.nodesAccount === undefined ? 'read' : 'nodes',
   });
   const evidence: string[] = [];
+  let slowWrite: string | undefined;
   for (let count = 1; count <= SLOW_WRITE_CHATS; count++) {
     const chat = chatRequest(ctx, { to, identity, model, providers: factors.candidates, nth: `slow write ${count}` });
-    if (chat === undefined) return undefined;
-    const meanwhile = [{ read, until: { kind: 'key-exists' } }] as const;
-    const bracket = bracketRequest({ title: 'slow writes during a chat', effect: 'spends', stimuli: [chat], meanwhile });
-    const { outcome } = yield* observe({ ...bracket, isOptional: true });
-    if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket' || outcome.answer.meanwhile?.[0]?.satisfied !== true)
-      return undefined;
+    if (chat?.chat === undefined) return undefined;
+    const before = yield* nextRowReads(read.account, model.id, count);
+    const meanwhile = [read, ...before].map((polled) => ({ read: polled, until: { kind: 'key-exists' } }) as const);
+    const stimuli: readonly HttpRequest[] = [{ ...chat, chat: { ...chat.chat, timesStore: true } }];
+    const bracket = bracketRequest({ title: 'slow writes during a chat', effect: 'spends', before, stimuli, meanwhile });
+    slowWrite = describeSlowWrite((yield* observe({ ...bracket, isOptional: true })).outcome);
+    if (slowWrite === undefined) return undefined;
     evidence.push(bracket.key);
   }
-  const reason = `every chat took ${quickest.tookMs} ms or more; during ${SLOW_WRITE_CHATS} of ${SLOW_WRITE_CHATS} further chats, MySQL's process list showed a write that had run for a second`;
+  const reason = `every chat took ${quickest.tookMs} ms or more; during ${SLOW_WRITE_CHATS} of ${SLOW_WRITE_CHATS} further chats, ${slowWrite}`;
   return fail('slow-writes', reason, evidence);
 }
