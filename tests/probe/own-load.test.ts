@@ -1,7 +1,9 @@
 import type { ServerResponse } from 'node:http';
+import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
+import { observe, observeAll } from '../../packages/aisbf-check/src/engine/judging.js';
 import { checkSending, clusterOf, eventsOf, LIMITS, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
-import { get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
+import { chat, completion, get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { httpServer } from './support/servers.js';
 
 const listings = ['/api/models', '/v1/models'].map((path) => get(node('n1'), path));
@@ -23,6 +25,41 @@ test('a gateway error of a request that was alone stands', async () => {
   await using server = await httpServer((_, response) => response.writeHead(statuses.pop() ?? 200).end('{}'));
   const observations = observationsOf(await eventsOf(clusterOf([server.url]), [checkSending('listings', listings)]));
   expect(observations).toMatchObject([502, 200].map((status) => ({ outcome: { answer: { status } } })));
+});
+
+test.each([
+  ['is repeated alone with another prompt', 'proven', 200, 4, { outcome: { answer: { status: 200 } }, isRepeatAlone: true }],
+  ['fails if it fails alone too', 'proven', 504, 4, { outcome: { answer: { status: 504 } }, isRepeatAlone: true }],
+  ['accuses nobody if its provider is untested', 'untested', 200, 3, { outcome: { kind: 'withheld', because: 'would-trip-cooldown' } }],
+])('a chat that a gateway gave up behind another chat %s', async (_, provider, statusAlone, promptCount, expected) => {
+  const prompts = new Set<string>();
+  let sideProbes = 0;
+  const crowd = new Map<boolean, ServerResponse>();
+  const respond = (response: ServerResponse | undefined, status: number) =>
+    status === 200
+      ? response?.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(completion))
+      : response?.writeHead(status, { 'content-type': 'text/html' }).end('<html>504 Gateway Time-out</html>');
+  await using server = await httpServer(async (request, response) => {
+    if (request.method === 'GET') {
+      // The side probes show that both chats have become slow. A blocked node serves neither.
+      if (++sideProbes > 2) return void response.end('{}');
+      if (sideProbes === 2) for (const isAhead of [true, false]) respond(crowd.get(isAhead), isAhead ? 200 : 504);
+      return;
+    }
+    const body = await text(request);
+    prompts.add(body);
+    if (prompts.size === 1 || crowd.size === 2) return void respond(response, prompts.size === 1 ? 200 : statusAlone);
+    crowd.set(body.includes('ahead'), response);
+  });
+  const queued = chat(node('n1'), 'direct', [provider], 'queued');
+  const check = checkSending('chats', function* () {
+    yield* observe(chat(node('n1'), 'direct', ['proven']));
+    yield* observeAll([chat(node('n1'), 'direct', ['ahead']), queued]);
+  });
+  const cluster = clusterOf([server.url], { allow: ['spends'], limits: { ...LIMITS, perNode: 8 } });
+  const observations = observationsOf(await eventsOf(cluster, [check]));
+  expect(observations.find(({ question }) => question.key === queued.key)).toMatchObject(expected);
+  expect(prompts.size).toBe(promptCount);
 });
 
 test('expensive requests in a row use one connection', async () => {

@@ -142,6 +142,15 @@ export class ProviderGuard {
     return this.#firstTargets.has(name);
   }
 
+  /** A chat that was given up may yet fail at its provider. So it is repeated only if each of its providers is known to work. */
+  allowsRepeat({ chat }: HttpRequest): boolean {
+    const works = (provider: string): boolean => {
+      const states = [...this.#respondingTargets].flatMap((target) => this.#stateOf(provider, target) ?? []);
+      return states.length > 0 && states.every(({ isHealthy }) => isHealthy);
+    };
+    return this.harmAllowed || (chat?.stream !== true && chat?.providers?.every(works) === true);
+  }
+
   isTested(provider: string, target: string): boolean {
     return this.#stateOf(provider, target) !== undefined;
   }
@@ -197,7 +206,7 @@ export class ProviderGuard {
         if (state?.lateChat !== undefined) {
           const repeatsLateChat = state.lateChat.requestKey === chat.confirms;
           const isSecondChance = state.lateChat.isFirst && !needsDirectSuccess;
-          if (repeatsLateChat || isSecondChance) continue;
+          if (repeatsLateChat || isSecondChance || chat.timesStore) continue;
         }
         if (state && !state.isHealthy) return `${provider} failed on ${target} before: ${state.why}`;
         const mayReachTarget = !throughBalancer || this.#respondingTargets.has(target);

@@ -11,6 +11,7 @@ import type { SentProbe, Session } from '../session.js';
 import { type ChatResult, chatResultOf, isLateCompletion } from '../targets/chat-result.js';
 import { isLocalFailure } from './error-codes.js';
 import { pause } from './pause.js';
+import { repeatOf } from './repeat-alone.js';
 import { sendAndResendIfBlocked } from './resend-if-blocked.js';
 
 /** The pauses before each retry. A request is retried only if this machine failed to send it. */
@@ -43,7 +44,7 @@ export interface SentRequest {
   readonly fromMs: number;
   readonly sent: SentProbe;
   readonly late?: boolean;
-  readonly mustRepeatAlone?: true;
+  readonly repeat?: HttpRequest;
 }
 
 export async function sendHttp(session: Session, request: HttpRequest, options: SendOptions = {}): Promise<Observation> {
@@ -98,9 +99,9 @@ async function sendInTurn(session: Session, request: HttpRequest, options: SendO
     unlockOrder?.();
     endTurn();
   });
-  if (!first.mustRepeatAlone) return first;
-  const repeat = await sendInTurn(session, request, { ...options, isAlone: true });
-  return { ...repeat, sent: { ...repeat.sent, isRepeatAlone: true } };
+  if (first.repeat === undefined) return first;
+  const second = await sendInTurn(session, first.repeat, { ...options, isAlone: true });
+  return { ...second, sent: { ...second.sent, isRepeatAlone: true } };
 }
 
 /** Sends a request that needs no lock. Recording is deferred, so that the next request can follow as soon as the response has arrived. */
@@ -109,10 +110,6 @@ export async function sendLockFree(session: Session, request: HttpRequest): Prom
   const doneMs = session.now();
   session.deferredWork.add(() => session.observe(request, outcome, fromMs, { doneMs, ...sent }));
 }
-
-/** A second chat could start a cooldown or be served from the cache, and a request of a series would lose its place. */
-const isRepeatable = ({ effect, chat, inTurn }: HttpRequest): boolean =>
-  chat === undefined ? effect === 'read' && !inTurn : chat.isOtherInference === true && chat.providers?.length === 0;
 
 const skipIfUnhealthy = (session: Session, request: HttpRequest): Outcome | undefined =>
   session.health.skipIfSlow(request) ?? session.waitBudget.skipIfUsedUp(request);
@@ -149,7 +146,8 @@ async function send(session: Session, request: HttpRequest, options: SendOptions
     );
     session.budget.settle(request, outcome);
     const sent = { attempt, traceparent, admission, sideProbe, doneMs: toMs };
-    if (failedUnderLoad && !isAlone && isRepeatable(request)) return { outcome, fromMs, sent, mustRepeatAlone: true };
+    const doubted = failedUnderLoad && !isAlone ? doubtFailure(session, request, { outcome, fromMs, sent }, options) : undefined;
+    if (doubted !== undefined) return doubted;
     const retryPauseMs = RETRY_PAUSES_MS[attempt - 1];
     const isFinal = retryPauseMs === undefined || !isLocalFailure(thrown) || session.signal.aborted;
     if (isFinal) {
@@ -160,6 +158,20 @@ async function send(session: Session, request: HttpRequest, options: SendOptions
     }
     await pause(retryPauseMs, session.signal);
   }
+}
+
+/** Asks for a repeat of what failed under the load of this run, or else withdraws the failure of a chat. Returns undefined if it stands. */
+function doubtFailure(session: Session, request: HttpRequest, first: SentRequest, { maySkip }: SendOptions): SentRequest | undefined {
+  const { chat, step } = request;
+  if (chat?.atOnce || step?.mayFailProvider) return undefined;
+  const repeat = repeatOf(request, maySkip !== true);
+  if (repeat !== undefined && (chat === undefined || session.providerGuard.allowsRepeat(request))) return { ...first, repeat };
+  // A node that stayed responsive had no queue.
+  if (chat === undefined || session.slowChats.leavesNodeResponsive(request)) return undefined;
+  const result = chatResultOf(request, first.outcome);
+  if (result !== undefined) session.providerGuard.record(request, possibleTargetsOf(request, session.cluster), result);
+  const why = 'the chat failed while other requests of this run were on its node, and it cannot safely be repeated alone';
+  return { ...first, outcome: withheldOutcome('would-trip-cooldown', why) };
 }
 
 function chargeBudget(session: Session, request: HttpRequest): Outcome | undefined {
