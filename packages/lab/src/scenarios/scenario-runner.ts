@@ -1,6 +1,6 @@
 import { type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check';
 import { clearResponseCaches } from '../faults/delete-redis-keys.js';
-import { findFault } from '../faults/find-fault.js';
+import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault } from '../faults/find-fault.js';
 import { withFaults } from '../faults/with-faults.js';
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
@@ -121,6 +121,8 @@ export class ScenarioRunner implements AsyncDisposable {
 
     for (const name of scenario.fault) {
       const { fault, target } = findFault(name, lab.spec);
+      assertFaultSupportsNodeKind(fault, lab.nodeKind);
+      assertFaultSupportsEngine(fault, lab.engine);
       const compare = () => runAssertions(name).then(() => differencesWithFault(scenario, runChecksOnLab));
       const differences = await withFaults([fault.on(lab, target)], compare, { provesAbsence: false });
       assertNoDifferences(scenario, `with ${name}`, differences);
