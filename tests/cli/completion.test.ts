@@ -57,14 +57,14 @@ test('bash completes commands, options, check ids and names of the cluster file,
   expect(others.slice(0, -1)).toEqual(Object.values(EXPECTED));
 }, 120_000);
 
-test.each(['zsh', 'fish'])('prints a completion script that %s can parse', async (shell) => {
+test.for(['zsh', 'fish'])('prints a completion script that %s can parse', async (shell, { skip }) => {
   await using place = await aWorkspace();
   const { stdout, exitCode } = await place.run('completion', shell);
   expect(exitCode).toBe(0);
   expect(stdout).toContain('aisbf-check complete -- ');
   const { failed, stderr, code } = await execa(shell, ['-n'], { input: stdout, reject: false });
-  // The syntax can only be checked if the shell is installed.
-  if (code !== 'ENOENT') expect({ failed, stderr }).toEqual({ failed: false, stderr: '' });
+  skip(code === 'ENOENT', `${shell} is not installed`);
+  expect({ failed, stderr }).toEqual({ failed: false, stderr: '' });
 });
 
 test('rejects an unsupported shell', async () => {

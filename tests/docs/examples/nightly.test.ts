@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -38,12 +37,13 @@ test.each(SCRIPTS)('the command in %s completes a nightly run', async (_name, sc
   expect(readFileSync(join(project, 'reports', 'report.html'), 'utf8')).toContain('Last 30 days: 1 run');
 });
 
-test('systemd accepts the units, if it is installed', async () => {
+test('systemd accepts the units', async ({ skip }) => {
   await using place = await aWorkspace();
   const units = ['aisbf-check.service', 'aisbf-check.timer'].map((name) => join(folder, name));
-  const { error, status, stderr } = spawnSync('systemd-analyze', ['--user', 'verify', ...units], {
-    encoding: 'utf8',
-    env: { ...process.env, XDG_RUNTIME_DIR: place.folder },
+  const { code, exitCode, stderr } = await execa('systemd-analyze', ['--user', 'verify', ...units], {
+    env: { XDG_RUNTIME_DIR: place.folder },
+    reject: false,
   });
-  if (error === undefined) expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+  skip(code === 'ENOENT', 'systemd-analyze is not installed');
+  expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
 });
