@@ -9,7 +9,8 @@ const everyOtherRequestFails: LabAssertions = async (lab, fault) => {
   const statuses: number[] = [];
   for (let turn = 0; turn < 6; turn += 1) statuses.push((await chat(client, '/api/v1', 'alpha/chat-model', `turn ${turn}`)).status);
   const halves = [0, 1].map((half) => [...new Set(statuses.filter((_, turn) => turn % 2 === half))]);
-  expect(halves.toSorted()).toEqual(fault === undefined ? [[200], [200]] : [[200], [500]]);
+  const errorStatus = lab.nodeKind === 'real' ? 503 : 500;
+  expect(halves.toSorted()).toEqual([[200], [fault === undefined ? 200 : errorStatus]]);
 };
 
 const changeNotVisible: LabAssertions = async (lab, fault) => {
