@@ -1,8 +1,3 @@
-/**
- * Compares the states of a cluster in 2 runs and describes each change in a sentence, such as `node-1 runs 0.99.92 (was 0.99.87)`.
- * A state consists of facts. A fact holds the values of one topic (such as the release) on one component (such as a node).
- */
-
 import { groupBy, isEqual, orderBy, uniq, uniqBy } from 'es-toolkit';
 import type { ClusterChange, Suspect } from '../model/finding.js';
 import { joinFirstNames } from './listed.js';
@@ -10,15 +5,13 @@ import type { ClusterState, Fact } from './state.js';
 import { type Difference, routeComponent } from './topic.js';
 import { allTopics } from './topics/registry.js';
 
-/** Sentences use these names for the components with these keys. */
 const PROPER_NAMES: Readonly<Record<string, string>> = { 'store mysql': 'MySQL', 'store redis': 'Redis', 'entry balancer': 'the balancer' };
 
-/** Returns a key for a component (the type `Suspect`), such as `node node-1`. */
 const keyOf = ({ factor: kind, level: id }: Suspect): string => `${kind} ${id}`;
 
 const isNode = ({ factor: kind }: Suspect): boolean => kind === 'node';
 
-/** Names the components as the subject of a sentence. The subject is always singular, so that the same verb fits any number of nodes. */
+/** The subject is always singular, so that the same verb fits any number of nodes. */
 function subjectOf(components: readonly Suspect[], { nodes }: ClusterState): string {
   const names = components.map((component) => (isNode(component) ? component.level : (PROPER_NAMES[keyOf(component)] ?? keyOf(component))));
   if (names.length === 1) return joinFirstNames(names);
@@ -40,7 +33,6 @@ interface DatedDifference extends Difference, Pick<ClusterChange, 'topic' | 'sin
 function datedDifferences(was: Fact, between: readonly Fact[], now: Fact): readonly DatedDifference[] {
   const differences = differencesOf(was, now);
   if (differences.length === 0) return [];
-  // `says` is the text of a difference, such as `now has rotation`, and `item` is its optional ending, such as `support`.
   const idOf = ({ component, says, item }: Difference): string => JSON.stringify([component, says, item]);
   const runs = between.map((fact) => {
     const changesSoFar = new Set(differencesOf(was, fact).map(idOf));
@@ -58,7 +50,6 @@ function datedDifferences(was: Fact, between: readonly Fact[], now: Fact): reado
   });
 }
 
-/** Merges the differences that agree in topic, period, text and the extra key that `keyIn` returns. */
 function mergeDifferences<T>(
   all: readonly DatedDifference[],
   keyIn: (difference: DatedDifference) => readonly string[],
@@ -68,14 +59,13 @@ function mergeDifferences<T>(
   return Object.values(groups).flatMap((group) => (group[0] === undefined ? [] : [merge(group[0], group)]));
 }
 
-/** Returns the other components that the differences affect (`touches`), without duplicates. */
 const affectedComponents = (group: readonly DatedDifference[]): readonly Suspect[] =>
   uniqBy(
     group.flatMap(({ touches = [] }) => touches),
     keyOf,
   );
 
-/** Replaces a route with the routes of the cluster file that call it. Topics use the ids of AISBF, but findings use those of the cluster file. */
+/** Topics use the ids of AISBF, but findings use those of the cluster file. */
 function toDeclaredRoutes(component: Suspect, { routes }: ClusterState): readonly Suspect[] {
   const { factor: kind, level: aisbfId } = component;
   if (kind !== 'route') return [component];
@@ -122,7 +112,7 @@ export function changesBetween(before: ClusterState, after: ClusterState, betwee
   );
 }
 
-/** Returns true if a change concerns one of these suspects (components that a finding names as its cause). */
+/** Returns true if a change concerns one of these suspects. */
 export const touchesAny = ({ components, touches }: ClusterChange, suspects: readonly Suspect[]): boolean =>
   suspects.some((suspect) => {
     const isWholeCluster = suspect.factor === 'everything';

@@ -1,5 +1,3 @@
-/** Extracts responses from the record of a run. The code in `topics/` uses them to detect changes between runs. */
-
 import type { EndpointId } from '../contracts/contract.js';
 import { httpExchanges } from '../contracts/exchange.js';
 import { responseView } from '../contracts/http-response.js';
@@ -10,7 +8,6 @@ import { memoizePerObject } from '../model/once.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import { BALANCER, MYSQL, nodeComponent, REDIS } from './topic.js';
 
-/** Returns the component (`Suspect`) that a request is sent to. Returns undefined for multi-step requests and for nodes of other environments. */
 export function targetOf(request: ProbeRequest): Suspect | undefined {
   if (request.kind === 'sql') return MYSQL;
   if (request.kind === 'redis') return REDIS;
@@ -24,7 +21,6 @@ export const isRedisMonitor = ({ question: request }: Observation): boolean =>
 
 export const exchangesOf = memoizePerObject((view: RunView) => httpExchanges(view.record.observations));
 
-/** Groups the probes (requests with their outcomes) by component. Skipped probes are left out. */
 export function groupProbesByComponent(view: RunView, componentOf: (request: ProbeRequest) => Suspect | undefined) {
   const groups = new Map<string, { readonly component: Suspect; readonly probes: Observation[] }>();
   for (const probe of view.record.observations) {
@@ -40,7 +36,7 @@ export function groupProbesByComponent(view: RunView, componentOf: (request: Pro
   return [...groups.values()];
 }
 
-/** Returns the nodes' valid responses from an endpoint. Error pages and truncated listings are dropped, so that they do not count as empty. */
+/** Error pages and truncated listings are dropped, so that they do not count as empty. */
 export function listingsOf(view: RunView, id: EndpointId): readonly { readonly component: Suspect; readonly json: unknown }[] {
   const { path, schema } = view.ctx.contract.endpoints[id];
   return exchangesOf(view).flatMap(({ request, http }) => {

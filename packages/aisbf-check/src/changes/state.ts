@@ -28,13 +28,11 @@ export function withoutSecretDigests({ component, name, values }: Sighting): Sig
   return { component, ...(name === undefined ? {} : { name: withoutDigests(name) }), values: mapValues(renamed, withoutDigests) };
 }
 
-/** Extracts the state of a cluster from the responses of one run. */
 export function stateOf(view: RunView): ClusterState {
   const { cluster, contract } = view.ctx;
   const { at } = view.record.started;
   // A record that was exported for sharing has no addresses. Its names and values are placeholders, which would all look like changes.
   const topics = addressesOf(cluster).length === 0 ? [] : allTopics;
-  // A run that probed from several machines (`vantages`) has one view for each machine.
   const views = view.vantages ?? [view];
   const allFacts = views.flatMap((machineView) =>
     topics.flatMap((topic) =>

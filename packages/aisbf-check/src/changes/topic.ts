@@ -1,5 +1,3 @@
-/** Types and helpers for detecting what changed in a cluster between 2 runs. */
-
 import type { RunView } from '../judge/run-view.js';
 import type { Suspect } from '../model/finding.js';
 
@@ -8,14 +6,12 @@ export type Values = Readonly<Record<string, string>>;
 
 /** The values that a run saw on one component. There is no sighting for anything that the run did not read. */
 export interface Sighting {
-  /** A part of the cluster, such as a node. The type is called `Suspect`, because findings use it to name a cause. */
   readonly component: Suspect;
   /** Distinguishes several sightings of one topic and component, such as by the name of a provider or variable. */
   readonly name?: string;
   readonly values: Values;
 }
 
-/** A difference between two sightings. */
 export interface Difference {
   /** A sentence without its subject, which is the component: `runs 0.99.92 (was 0.99.87)`. */
   readonly says: string;
@@ -47,16 +43,12 @@ export const routeComponent = componentOfKind('route');
 export const settingComponent = componentOfKind('setting');
 export const MYSQL: Suspect = { factor: 'store', level: 'mysql' };
 export const REDIS: Suspect = { factor: 'store', level: 'redis' };
-/** The balancer is the entry point of the cluster. */
 export const BALANCER: Suspect = { factor: 'entry', level: 'balancer' };
-/** Stands for the cluster as a whole. */
 export const WHOLE_CLUSTER: Suspect = { factor: 'everything', level: '*' };
 
-/** Returns a sighting of one value, or an empty list if the value is undefined. */
 export const singleSighting = (component: Suspect, value: string | undefined, name = ''): readonly Sighting[] =>
   value === undefined ? [] : [{ component, name, values: { value } }];
 
-/** Builds the `compare` function for sightings from {@link singleSighting}. */
 export const compareSingleValue =
   (describe: (now: string, was: string, name: string) => Difference | undefined): Topic['compare'] =>
   ({ value: was = '' }, { value: now = '' }, name) => {
@@ -64,7 +56,6 @@ export const compareSingleValue =
     return difference === undefined ? [] : [difference];
   };
 
-/** Represents a set of names as keys with empty values. */
 export const namesAsValues = (names: readonly string[]): Values => Object.fromEntries(names.map((name) => [name, '']));
 
 /** An entry of a complete listing that was added (`was` is undefined), was removed (`now` is undefined), or changed its value. */
@@ -96,7 +87,6 @@ export const compareSets =
       touches: affectedBy(entry.key, name),
     }));
 
-/** Compares each field that both runs read. Its sentences read `has read_only ON (was OFF)`. */
 export const compareFields = (was: Values, now: Values): readonly Difference[] =>
   differingEntries(was, now)
     .filter((entry) => entry.was !== undefined && entry.now !== undefined)

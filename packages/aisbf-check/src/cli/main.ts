@@ -24,7 +24,6 @@ import { groupCommands, OTHER_COMMANDS } from './registry/command-groups.js';
 import { addedCommands, loadCommandPackage } from './registry/command-packages.js';
 import { replayCommand } from './replay/command.js';
 
-/** Wraps a stream so that printed `aisbf-check ...` commands get the prefix `npx` if the user needs it to run them. */
 const withRunnableCommands = (stream: NodeJS.WriteStream): ProgressStream => ({
   get isTTY() {
     return stream.isTTY;
@@ -35,7 +34,7 @@ const withRunnableCommands = (stream: NodeJS.WriteStream): ProgressStream => ({
   write: (text) => stream.write(runnable(text)),
 });
 
-/** Returns the commands of optional packages. A package is loaded only if one of its commands is run; otherwise stubs fill the help. */
+/** A package is loaded only if one of its commands is run; otherwise stubs fill the help. */
 async function commandsOfPackages(argv: readonly string[], io: Io): Promise<readonly Command[]> {
   const commandName = argv.find((word) => !word.startsWith('-')) ?? '';
   const commandPackage = await loadCommandPackage(commandName, io.cwd);
@@ -43,7 +42,6 @@ async function commandsOfPackages(argv: readonly string[], io: Io): Promise<read
   return packageCommands ?? addedCommands.map(([name, description]) => new Command(name).description(description));
 }
 
-/** Rewords an error of commander in the style of this tool's other errors. */
 const writeUsageError = (text: string, write: (text: string) => void): void =>
   write(text.replace(/^error: /, 'Failed to read the command line: ').replace(/\n*$/, '\nPlease see aisbf-check --help.\n'));
 
@@ -98,7 +96,6 @@ async function buildProgram(argv: readonly string[], io: Io): Promise<Command> {
  * @returns the exit code
  */
 export async function main(argv: readonly string[]): Promise<number> {
-  // A command reports its exit code by calling `io.end`.
   const ended: { code: number | undefined } = { code: undefined };
   const io: Io = {
     stdout: withRunnableCommands(process.stdout),

@@ -2,10 +2,7 @@ import { z } from 'zod';
 import { COMPARED_TOPICS } from '../model/configuration-snapshot.js';
 import { nonEmptyString } from './value-schemas.js';
 
-// The schema of the key `acceptedDifferences` in a cluster file. It lists the intended differences between the configuration of this
-// cluster and that of a reference cluster, with which `aisbf-check gate --against` compares it.
-
-/** An optional text. A number is accepted too, because YAML reads a value such as `3` as a number unless it is in quotes. */
+/** A number is accepted too, because YAML reads a value such as `3` as a number unless it is in quotes. */
 const optionalText = z.exactOptional(z.union([z.string(), z.number()]).transform(String));
 
 const acceptedDifference = z.strictObject({
@@ -17,7 +14,7 @@ const acceptedDifference = z.strictObject({
   reason: nonEmptyString.describe('Why this difference is intended.'),
 });
 
-/** A list of accepted differences. Null counts as an empty list, because YAML reads a key without any entry as null. */
+/** Null counts as an empty list, because YAML reads a key without any entry as null. */
 export const acceptedDifferencesSchema = z
   .array(acceptedDifference)
   .nullable()

@@ -9,7 +9,7 @@ const IPV6_WITHOUT_BRACKETS = /^[\da-f]*:[\da-f]*:[\da-f:]+$/i;
 /** Captures the text after the colon of `HOST:PORT`, or after a semicolon that was typed in its place. */
 const PORT_TEXT = /[:;]([^\]]*)$/;
 /**
- * Explains why a text is not a valid URL for one of these protocols. The message never quotes the text, which may contain a password.
+ * The message never quotes the text, which may contain a password.
  * @param protocols the allowed protocols with their colon, such as `https:`
  * @param form the part after the protocol in the suggested URL, such as `HOST:PORT`
  */

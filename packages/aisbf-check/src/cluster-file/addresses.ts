@@ -1,7 +1,5 @@
 import type { ClusterNode } from './cluster.js';
 
-// Compares the addresses in cluster files, to tell whether two files describe the same cluster.
-
 /** Normalises a URL to `host:port/path` for comparison. It ignores the case of the host, the protocol and a trailing slash. */
 export function normalizedAddress(url: string): string {
   try {

@@ -22,8 +22,6 @@ import {
 } from './value-schemas.js';
 import type { ValueSources } from './value-sources.js';
 
-// The Zod schema of the cluster file, the YAML file in which a user describes a cluster. The `describe` texts are the help that editors show.
-
 /** The Redis key prefixes that AISBF uses by default (docs/internals/aisbf 5.1). */
 const DEFAULT_CACHE_PREFIX = 'aisbf:';
 const DEFAULT_RESPONSE_PREFIX = 'aisbf:response:';
@@ -33,14 +31,12 @@ const MAX_REQUEST_BODY_BYTES = 64 * 1024 * 1024;
 
 const optional = z.exactOptional;
 
-/** The keys of a temporary exemption, which is either a node that is out of service (`drain`) or a tolerated finding (`waivers`). */
 const exemptionKeys = {
   reason: nonEmptyString.describe('Why this is tolerated.'),
   link: optional(z.url('not a valid URL')).describe('The address of a ticket.'),
   expires: isoDateSchema.describe('The last day on which it applies, as YYYY-MM-DD.'),
 };
 
-/** A positive integer with a default. The name of the key states the unit. */
 const limit = (value: number) => positiveInteger.default(value);
 
 const limits = z.strictObject({
@@ -99,7 +95,6 @@ const convergence = z.strictObject({
     .describe('true: checks may make changes although the name of the environment means production (prod, prd, live).'),
 });
 
-/** A route is a model name that the user's applications call. An identity is a caller with an API token. */
 const route = z.strictObject({
   id: idSchema.describe('The name of the route in tests and findings.'),
   model: modelNameSchema.describe('With a colon or a slash: autoselect:ID or autoselect/ID, PROVIDER/MODEL, user-provider:ID ...'),
@@ -116,13 +111,9 @@ const route = z.strictObject({
   ),
 });
 
-/**
- * A spec is a test that the user defines. An inline spec is written directly in the cluster file. Any map is accepted here, because the
- * spec loader validates it later. That loader also supplies `#/definitions/spec` for the JSON Schema.
- */
+/** Any map is accepted here, because the spec loader validates it later. That loader also supplies `#/definitions/spec` for the JSON Schema. */
 const inlineSpec = z.looseObject({}).meta({ allOf: [{ $ref: '#/definitions/spec' }] });
 
-/** A request that is sent to every node, so that the responses can be compared. */
 const consistencyItem = z.strictObject({
   id: idSchema.describe('The name of the item in tests and findings.'),
   request: getRequestSchema.describe('GET /path; {username} is filled in from the identity.'),

@@ -4,9 +4,6 @@ import type { Reprieve } from '../model/reprieve.js';
 import type { Secret } from '../model/secret.js';
 import type { OutageKind, ShortForm, Spec } from '../model/spec.js';
 
-// The types of a loaded cluster file, the YAML file in which a user describes a cluster. `Cluster`, at the end, is the whole file.
-// A `Reprieve` is a temporary exemption with a reason and an expiry date.
-
 /** TLS settings of one node or of the balancer; paths are resolved against the cluster file's folder. */
 export interface Tls {
   readonly ca?: string;
@@ -238,7 +235,7 @@ export interface Budget {
   readonly costPerMillionTokens?: number;
 }
 
-/** Tolerates one finding (a problem that the diagnosis reports) until a date. */
+/** Tolerates one finding until a date. */
 export interface Waiver extends Reprieve {
   readonly finding: string;
   /** The components that the finding blames, such as node ids. All of them must match. */
@@ -294,7 +291,7 @@ export interface Cluster {
   readonly rateLimit?: RateLimit;
   readonly routes: readonly Route[];
   readonly consistency: readonly ConsistencyItem[];
-  /** The user-defined tests (specs) from all files that the key `specs` names. It is absent if the cluster file lacks that key. */
+  /** The specs from all files that the key `specs` names. It is absent if the cluster file lacks that key. */
   readonly specs?: readonly Spec[];
   /**
    * The position of each route and consistency item in the file. Reports treat these entries as short forms of specs, and list them among

@@ -37,7 +37,6 @@ export function sharedLeaves(sources: ValueSources): SharedLeaves {
 export function parseConfiguration<T>(text: string, { path, name, page, schema, ...sources }: ConfigurationFile<T>): T {
   const source = readYaml(text);
   const fileSchema = schema(sharedLeaves({ ...sources, folder: dirname(path) }));
-  // `notify.webhook: URL` is short for `notify.webhook: { url: URL }`.
   const value = withLongWebhook(source.value ?? {});
   // The schema is used once, so compiling it (Zod's JIT) would take longer than it saves.
   const parsed = source.broken ? undefined : fileSchema.safeParse(value, { jitless: true });

@@ -12,7 +12,6 @@ const listOf = <T extends z.ZodType>(item: T) => z.array(item.catch(() => item.p
 
 const nodeSchema = z.looseObject({ id: textOrEmpty, name: textOrEmpty });
 const mysqlOrRedis = z.looseObject({ responseCache: anything }).optional().catch(undefined);
-/** An identity is a caller with a token or a password. `harness: true` marks the dedicated test user. */
 const identitySchema = z.looseObject({
   id: textOrEmpty,
   kind: textOrEmpty,
@@ -22,7 +21,6 @@ const identitySchema = z.looseObject({
   password: anything,
 });
 
-/** The fields of a cluster file that the cross-checks read. */
 const outlineSchema = z.looseObject({
   authentication: anything,
   mysql: mysqlOrRedis,
@@ -51,7 +49,6 @@ const outlineSchema = z.looseObject({
 type Outline = z.infer<typeof outlineSchema>;
 type IdentityOutline = Outline['identities'][number];
 
-/** Validates the rules of a cluster file that span several keys: duplicate ids, references to unknown ids, and keys that depend on each other. */
 export function crossCheck(value: unknown): readonly ValidationError[] {
   const parsed = outlineSchema.safeParse(value, { jitless: true });
   if (!parsed.success) return [];
@@ -98,7 +95,7 @@ export function crossCheck(value: unknown): readonly ValidationError[] {
   ];
 }
 
-/** Maps each id to its first index. A Map keeps the last entry for a key, hence `reverse`. `indexOf` would take quadratic time. */
+/** A Map keeps the last entry for a key, hence `reverse`. `indexOf` would take quadratic time. */
 const firstIndexes = (ids: readonly string[]): ReadonlyMap<string, number> =>
   new Map(ids.map((id, index) => [id, index] as const).reverse());
 
@@ -118,7 +115,6 @@ function checkUsername({ kind, username }: IdentityOutline, path: readonly (stri
   return [missingValueError([...path, 'username'], 'which user owns this token?')];
 }
 
-/** A dashboard account needs a username and a password. Any other identity needs a token, unless authentication is disabled. */
 function checkCredentials(
   identity: IdentityOutline,
   path: readonly (string | number)[],
@@ -163,10 +159,6 @@ function checkSingleTestUser({ identities }: Outline): readonly ValidationError[
   }));
 }
 
-/**
- * Checks the identity ids in routes and in the key `as` of consistency items. Each id must belong to an identity with a token.
- * A route must not list an id twice.
- */
 function checkIdentityReferences({ identities, routes, consistency }: Outline): readonly ValidationError[] {
   const tokenIdentityIds = identities.filter(({ id, kind }) => id !== '' && kind !== 'dashboard').map(({ id }) => id);
   const checkIdExists = (id: string, path: readonly (string | number)[]): readonly ValidationError[] =>
@@ -189,7 +181,6 @@ function checkIdentityReferences({ identities, routes, consistency }: Outline): 
   ];
 }
 
-/** A consistency item is a request that is sent to every node, so that the responses can be compared. */
 function checkConsistencyItems({ consistency: items, identities }: Outline): readonly ValidationError[] {
   return items.flatMap((item, index): readonly ValidationError[] => {
     const pathOf = (key: string) => ['consistency', index, key];

@@ -1,6 +1,5 @@
 import { distance } from 'fastest-levenshtein';
 
-/** A suggestion may differ by 1 typo for every 3 letters. Shorter words may have 1 typo too. */
 const LETTERS_PER_TYPO = 3;
 
 const sortedLetters = (word: string): string => [...word].sort().join('');
@@ -11,7 +10,6 @@ function countTypos(word: string, other: string): number {
   return edits === 2 && sortedLetters(word) === sortedLetters(other) ? 1 : edits;
 }
 
-/** Returns ` (did you mean X?)` for the closest known word, or an empty text if none is close enough. */
 export function didYouMean(written: string, known: Iterable<string>): string {
   const maxTypos = (word: string): number => Math.max(1, Math.floor(Math.max(word.length, written.length) / LETTERS_PER_TYPO));
   const scored = [...known]

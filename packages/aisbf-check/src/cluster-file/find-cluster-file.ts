@@ -2,13 +2,10 @@ import { access } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { ClusterFileError } from './problem.js';
 
-/** The file that is used in the current folder if no other is named. */
 export const DEFAULT_CLUSTER_FILE = 'aisbf-check.yaml';
-/** The environment variable that names the cluster file if `--cluster` is not given. */
 export const CLUSTER_VARIABLE = 'AISBF_CHECK_CLUSTER';
 
 export interface ClusterFileLookup {
-  /** Value of `--cluster`. */
   readonly option?: string | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;

@@ -5,8 +5,6 @@ import { unquoted } from './typing-mistakes.js';
 import type { Path } from './yaml-source.js';
 import type { ValidationError } from './zod-problems.js';
 
-// Finds values in a cluster file that pass the schema but are probably mistakes.
-
 type ClusterFile = z.output<ClusterSchema>;
 
 const problemAt = (path: Path, message: string): ValidationError => ({ path, at: 'value', message });
@@ -14,7 +12,6 @@ const problemAt = (path: Path, message: string): ValidationError => ({ path, at:
 /** Endpoint paths that users copy from a client's settings or a browser. Any other path may be a real prefix of the balancer. */
 const ENDPOINT = /\/((api\/)?v1(\/(models|chat\/completions))?|api\/u\/.+|dashboard(\/login)?|health)$/;
 
-/** Finds base URLs that end in the path of an endpoint. The key `entry` is the load balancer. */
 function findEndpointPaths({ entry, nodes }: ClusterFile): readonly ValidationError[] {
   const targets = [
     ...(entry === undefined ? [] : [{ url: entry.url, path: ['entry'] }]),
@@ -30,7 +27,6 @@ const DEFAULT_PORT = '17765';
 /** The default port with 2 digits swapped or 1 digit missing. A port such as 17766 is not listed, because a second node may really use it. */
 const MISTYPED_PORTS = ['17756', '17675', '1776', '1775', '1765', '7765'];
 
-/** Reports a node's port if it looks like a typo of the default port, and all other nodes use the default port. */
 function findMistypedPorts({ nodes }: ClusterFile): readonly ValidationError[] {
   const ports = nodes.map(({ url }) => new URL(url).port);
   const [deviatingPort, ...otherDeviatingPorts] = ports.filter((port) => port !== DEFAULT_PORT);
@@ -41,7 +37,6 @@ function findMistypedPorts({ nodes }: ClusterFile): readonly ValidationError[] {
   ];
 }
 
-/** Returns each MySQL and Redis URL of the file, with its key and its TLS settings. */
 function storeUrls({ mysql, redis }: ClusterFile) {
   const candidates = [
     ...(['url', 'writeUrl', 'nodesAccount'] as const).map((key) => ({ store: 'mysql', key, secret: mysql?.[key], tls: mysql?.tls })),
@@ -55,7 +50,7 @@ const TLS_PARAMETER = /[?&]((ssl|tls|useSSL|ssl[-_]?mode)=(true|1|on|yes|require
 /** Matches only the TLS parameters that make the MySQL driver fail, such as `?ssl=true`. */
 const FATAL_MYSQL_TLS_PARAMETER = /[?&](ssl=([Tt]rue|1|on|yes|required?))(&|$)/;
 
-/** Finds MySQL and Redis URLs that try to enable TLS with a parameter that matches `pattern`. No parameter enables TLS in aisbf-check. */
+/** No parameter enables TLS in aisbf-check. */
 function findTlsParameters(file: ClusterFile, pattern: RegExp): readonly ValidationError[] {
   return storeUrls(file).flatMap(({ store, key, url, tls }) => {
     const usesTls = tls !== undefined || url.protocol === 'rediss:';
@@ -65,7 +60,6 @@ function findTlsParameters(file: ClusterFile, pattern: RegExp): readonly Validat
   });
 }
 
-/** Finds URL parameters with which the MySQL driver cannot connect at all. */
 export const unusableParameters = (file: ClusterFile): readonly ValidationError[] =>
   findTlsParameters(file, FATAL_MYSQL_TLS_PARAMETER).filter(({ path }) => path[0] === 'mysql');
 

@@ -17,12 +17,9 @@ import { valueLimitProblem } from './yaml-limits.js';
 import { readYaml, type YamlSource } from './yaml-source.js';
 import { toValidationErrors, type ValidationError } from './zod-problems.js';
 
-// Loads a cluster file, the YAML file in which a user describes a cluster. The file may also name specs, which are user-defined tests.
-
 /** Reads only the key `require`, which lists the checks that must have a result. It also works on a file with other mistakes. */
 const requireKeySchema = z.looseObject({ require: z.array(z.unknown()).catch([]) });
 
-/** Finds the ids under `require` that no check has. It finds none if `checks` is not given. */
 function findUnknownChecks(value: unknown, checks: readonly string[] | undefined): readonly ValidationError[] {
   const parsed = requireKeySchema.safeParse(value);
   if (checks === undefined || !parsed.success) return [];
@@ -34,7 +31,7 @@ function findUnknownChecks(value: unknown, checks: readonly string[] | undefined
   });
 }
 
-/** Finds nodes with the same address. A run would compare one server with itself, and wrongly conclude that 2 nodes agree. */
+/** A run would compare one server with itself, and wrongly conclude that 2 nodes agree. */
 function findDuplicateAddresses(
   nodes: readonly { readonly id: string; readonly url: string; readonly host?: string }[],
 ): readonly ValidationError[] {
@@ -52,12 +49,10 @@ function findDuplicateAddresses(
 
 export { ClusterFileError, type Problem } from './problem.js';
 
-/** The context in which the text of a cluster file is parsed. */
 export interface ParseOptions {
   /** The file's path: it is named in messages, and relative paths start from its folder. */
   readonly file: string;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Reads a token file. */
   readonly readFile: (path: string) => string;
   /** The check ids that `require` may name. Without it, any id is accepted. */
   readonly checks?: readonly string[] | undefined;
@@ -91,7 +86,6 @@ export async function loadCluster(
   if (!hasSpecs) return cluster;
   const { loadSpecs } = await import('../specs/file/load-specs.js');
   const { readShortForms } = await import('../specs/file/read-short-forms.js');
-  // `shortForms` holds the positions of the routes and consistency items, which reports list among the specs.
   return { ...cluster, specs: await loadSpecs(path, source, cluster, warn), shortForms: readShortForms(path, source, cluster) };
 }
 
@@ -103,7 +97,6 @@ export function parseCluster(text: string, options: ParseOptions): Cluster {
   return readCluster(readYaml(text), options).cluster;
 }
 
-/** Validates parsed YAML and builds the cluster. Errors are thrown together. Warnings go to `options.warn` if there is no error. */
 function readCluster(source: YamlSource, options: ParseOptions): { readonly cluster: Cluster; readonly hasSpecs: boolean } {
   if (source.broken) throw new ClusterFileError(options.file, source.problems);
   const sources: ValueSources = { env: options.env, folder: dirname(options.file), readFile: options.readFile };
@@ -124,7 +117,6 @@ function readCluster(source: YamlSource, options: ParseOptions): { readonly clus
   if (parsed.success && problems.length === 0) {
     const warnings = [...unknownChecks, ...findDuplicateAddresses(parsed.data.nodes), ...likelyMistakes(parsed.data)];
     for (const warning of locateProblems(source, warnings)) options.warn?.(warning);
-    // `withWrittenKeys` records which values the user set explicitly, as opposed to defaults.
     return { cluster: withWrittenKeys(toCluster(parsed.data, sources), source.value), hasSpecs: parsed.data.specs !== undefined };
   }
   throw new ClusterFileError(options.file, problems);
@@ -133,7 +125,6 @@ function readCluster(source: YamlSource, options: ParseOptions): { readonly clus
 /** The token for a global identity that has none. That is valid only if authentication is off, and the nodes then ignore the token. */
 const PLACEHOLDER_TOKEN = new Secret('ANY_TOKEN', 'aisbf-check-any-token');
 
-/** Builds the cluster from the parsed file. The file has one list of identities, which becomes separate lists of tokens and dashboard accounts. */
 function toCluster({ identities: listedIdentities, specs: _specs, ...otherKeys }: z.output<ClusterSchema>, sources: ValueSources): Cluster {
   const identities = listedIdentities.flatMap(({ kind, token = PLACEHOLDER_TOKEN, password: _, ...fields }): readonly Identity[] =>
     kind === 'dashboard' ? [] : [{ ...fields, kind, token }],
@@ -141,7 +132,6 @@ function toCluster({ identities: listedIdentities, specs: _specs, ...otherKeys }
   const dashboards = listedIdentities.flatMap(({ kind, id, username, password }): readonly DashboardAccount[] =>
     kind !== 'dashboard' || username === undefined || password === undefined ? [] : [{ id, username, password }],
   );
-  // A URL is composed if only a part of it comes from an environment variable, as in `redis://:${PASSWORD}@host`.
   const redisOverride =
     otherKeys.redis !== undefined && isComposed(otherKeys.redis.url, sources) ? { redis: { ...otherKeys.redis, isUrlComposed: true } } : {};
   return { ...otherKeys, ...redisOverride, identities, ...(dashboards.length === 0 ? {} : { dashboards }) };

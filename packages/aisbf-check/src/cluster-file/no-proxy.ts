@@ -1,8 +1,5 @@
 import { BlockList, isIP } from 'node:net';
 
-// Decides which hosts are reached without the HTTP proxy: this machine, and those in a NO_PROXY list.
-
-/** Normalises a host name: it removes the brackets of `[::1]` and the final dot of `localhost.`, and uses lower case. */
 const normaliseHost = (host: string): string =>
   host
     .replace(/^\[(.*)\]$/, '$1')
@@ -11,7 +8,6 @@ const normaliseHost = (host: string): string =>
 
 const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 6 ? 'ipv6' : 'ipv4');
 
-/** Whether an address is within a CIDR range such as `10.0.0.0/8`. An invalid range matches nothing. */
 function isWithin(address: string, range: string): boolean {
   const [, network, bits] = /^([^/]+)\/(\d{1,3})$/.exec(range) ?? [];
   if (network === undefined || isIP(address) === 0 || isIP(network) === 0) return false;
@@ -29,14 +25,12 @@ export function isLoopback(hostname: string): boolean {
   return isIP(host) !== 0 && (host === '::1' || isWithin(host, '127.0.0.0/8'));
 }
 
-/** Splits a NO_PROXY entry such as `example.com:8443`, `[fd00::1]:80` or `fd00::1` into host and port. */
 function parseEntry(text: string): { readonly host: string; readonly port?: string } {
   if (isIP(text) === 6) return { host: text };
   const [, host, port] = /^(.*):(\d+)$/.exec(text) ?? [];
   return host === undefined || port === undefined ? { host: normaliseHost(text) } : { host: normaliseHost(host), port };
 }
 
-/** Whether a URL matches one entry of a NO_PROXY list. */
 function matches({ hostname, port, protocol }: URL, text: string): boolean {
   if (text === '*') return true;
   const host = normaliseHost(hostname);

@@ -3,10 +3,7 @@ import { type ExternalValueSchemas, nonEmptyString, positiveInteger } from './va
 
 const optional = z.exactOptional;
 
-/**
- * Returns the schema of the `notify` key, which says where notifications go.
- * `token` is the schema of any secret value. Webhook addresses use it too, because whoever knows one can post to it.
- */
+/** `token` is the schema of any secret value. Webhook addresses use it too, because whoever knows one can post to it. */
 export const notifySchema = ({ token, httpUrl }: Pick<ExternalValueSchemas, 'token' | 'httpUrl'>) =>
   z
     .strictObject({

@@ -2,7 +2,7 @@ import { runnable } from '../model/runnable.js';
 
 /** One mistake in a cluster file, with its position. Lines and columns count from 1. */
 export interface Problem {
-  /** Set if the problem is in a test file (spec) that the cluster file names, and not in the cluster file itself. */
+  /** Set if the problem is in a spec file that the cluster file names, and not in the cluster file itself. */
   readonly file?: string;
   readonly line: number;
   readonly column: number;
@@ -23,7 +23,6 @@ export class ClusterFileError extends Error {
     readonly problems: readonly Problem[],
     options: ErrorOptions & { readonly summary?: string } = {},
   ) {
-    // `runnable` puts `npx` before the suggested commands if aisbf-check is not installed globally.
     super(
       runnable(options.summary ?? describeProblems({ file, name: 'cluster file', page: 'cluster-file' }, problems)),
       options.cause === undefined ? undefined : { cause: options.cause },
@@ -31,7 +30,6 @@ export class ClusterFileError extends Error {
   }
 }
 
-/** Formats a problem as one line: `cluster.yaml:2:11 require[0]: no check has the id ...`. */
 export function formatProblem(problem: Problem, clusterFile: string): string {
   const { file = clusterFile, line, column, path, message, isMissing } = problem;
   if (path === '') return `${file}:${line}:${column} ${message}`;
@@ -40,13 +38,9 @@ export function formatProblem(problem: Problem, clusterFile: string): string {
   return `${file}:${line}:${column} ${path}${separator} ${message}`;
 }
 
-/** A message lists at most this many problems. A file that is no cluster file at all may have thousands. */
+/** A file that is no cluster file at all may have thousands. */
 const MAX_LISTED = 100;
 
-/**
- * Returns the error message for a file: the number of problems, and one line for each.
- * `file` is the path, `name` is the kind of file (such as `cluster file`), and `page` is the help page that describes its keys.
- */
 export function describeProblems(
   { file, name, page }: { readonly file: string; readonly name: string; readonly page: string },
   problems: readonly Problem[],

@@ -23,7 +23,6 @@ function distinct(problems: readonly Problem[]): Problem[] {
   return [...unique.values()];
 }
 
-/** Gives each validation error its line and column, and returns them together with the YAML errors, in the order of the file. */
 export function locateProblems(source: YamlSource, errors: readonly ValidationError[]): readonly Problem[] {
   const located = errors.map(({ at, path, ...description }): Problem => {
     const position = at === 'key' ? source.keyAt(path) : source.valueAt(path);

@@ -1,7 +1,6 @@
 import type { Cluster, ProxyServer } from './cluster.js';
 import { proxyFor } from './proxy-for.js';
 
-// These functions return the proxy arguments for the shell commands that reports suggest.
 // The arguments need no shell quoting, and contain no real credentials.
 
 const LOGIN_PLACEHOLDER = 'USER:PASSWORD';
@@ -26,7 +25,7 @@ export function opensslProxy(address: string, { proxy }: Cluster): readonly stri
   return ['-proxy', `${hostname}:${port === '' ? '80' : port}`];
 }
 
-/** Returns the `--proxy` option for repeating an aisbf-check command. A proxy from the cluster file needs none. */
+/** A proxy from the cluster file needs none. */
 export function proxyOption({ proxy }: Cluster): readonly string[] {
   const isSetInClusterFile = proxy?.by === 'file';
   if (proxy === undefined || isSetInClusterFile) return [];

@@ -23,14 +23,12 @@ export interface ProxyUse {
   readonly proxy: string | undefined;
 }
 
-/** Lists the proxy of each target in the cluster. Drained nodes are skipped, because they are not probed. */
 export function proxyUses({ nodes, entry: balancer, neighbours, proxy }: Cluster): readonly ProxyUse[] {
   const proxyUse = (targetName: string, url: string): ProxyUse => ({ place: targetName, proxy: proxyFor(url, proxy)?.url });
   const probedNodes = nodes.filter(({ drain }) => drain === undefined);
   return [
     ...probedNodes.map(({ id, url }) => proxyUse(id, url)),
     ...(balancer === undefined ? [] : [proxyUse('balancer', balancer.url)]),
-    // Neighbours are other environments on the same MySQL or Redis. Only those with a `probe` address get requests.
     ...neighbours.flatMap(({ name, probe }) => (probe === undefined ? [] : [proxyUse(`neighbour:${name}`, probe.url)])),
   ];
 }

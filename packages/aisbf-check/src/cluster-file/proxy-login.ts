@@ -1,7 +1,6 @@
 import { Secret } from '../model/secret.js';
 import type { ProxySetting } from './cluster.js';
 
-/** Returns the secrets of the proxies that must be redacted from all output: `user:password`, and the password alone. */
 export function loginSecrets(setting: ProxySetting | undefined): readonly Secret[] {
   const logins = [setting?.http?.login, setting?.https?.login].filter((login) => login !== undefined);
   return logins.flatMap((login) => {

@@ -3,12 +3,9 @@ import { Secret } from '../model/secret.js';
 import type { ProxyServer, ProxySetting } from './cluster.js';
 import { ADDRESS_TOO_LONG, expandVariables, MAX_ADDRESS_LENGTH, type Resolved, type ValueSources } from './value-sources.js';
 
-// Resolves the HTTP proxy that the key `proxy` of a cluster file, or the option `--proxy`, selects.
-
-/** The value of `proxy` that selects the proxy variables of the environment. */
 export const FROM_ENVIRONMENT = 'env';
 
-/** The proxy variables for each protocol. The first one that is set wins. */
+/** The first one that is set wins. */
 const VARIABLES = {
   http: ['http_proxy', 'HTTP_PROXY', 'all_proxy', 'ALL_PROXY'],
   // As in undici and other clients, the proxy for http also serves https if there is no other.
@@ -16,10 +13,8 @@ const VARIABLES = {
 } as const;
 const NO_PROXY_VARIABLES = ['no_proxy', 'NO_PROXY'] as const;
 
-/** Every variable that `proxy: env` reads. */
 export const PROXY_VARIABLES: readonly string[] = [...new Set([...VARIABLES.http, ...VARIABLES.https, ...NO_PROXY_VARIABLES])];
 
-/** The long form of the key `proxy`: an address, and the hosts that are reached without it. */
 export interface WrittenProxy {
   readonly url: string;
   readonly noProxy?: readonly string[];
@@ -34,13 +29,12 @@ function percentDecode(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    // Not percent-encoded after all.
     return text;
   }
 }
 
 /**
- * Parses the URL of a proxy. Error messages never quote it, because it may contain a password.
+ * Error messages never quote the URL, because it may contain a password.
  * @param secretName the text that all output shows in place of the credentials
  */
 function parseProxyUrl(address: string, secretName: string): Resolved<ProxyServer> {
@@ -55,10 +49,8 @@ function parseProxyUrl(address: string, secretName: string): Resolved<ProxyServe
   return { ok: true, value: { url: origin, login: new Secret(secretName, `${percentDecode(username)}:${percentDecode(password)}`) } };
 }
 
-/** Splits a value of NO_PROXY such as `10.0.0.0/8, .example.com`. */
 const splitNoProxy = (text: string): readonly string[] => text.split(/[\s,]+/).filter((entry) => entry !== '');
 
-/** Builds the proxy setting from variables such as HTTP_PROXY and NO_PROXY. */
 function fromEnvironment(givenIn: ProxySetting['by'], { env }: ValueSources): Resolved<ProxySetting> {
   const firstSetVariable = (names: readonly string[]): string | undefined => names.find((name) => (env[name] ?? '') !== '');
   const problems: string[] = [];

@@ -44,10 +44,10 @@ function readAtMost(path: string, maxBytes: number): Buffer {
   }
 }
 
-/** Reads a token, password or key file. @throws if it is unreadable or too large */
+/** @throws if it is unreadable or too large */
 export const readSecretBytes = (path: string): Buffer => readAtMost(path, MAX_SECRET_FILE_BYTES);
 
-/** Reads a JSON Schema or an upload that a user-defined test names. @throws if it is unreadable or too large */
+/** @throws if it is unreadable or too large */
 export const readAttachmentBytes = (path: string): Buffer => readAtMost(path, MAX_CONFIGURATION_BYTES);
 
 /** Reads a token file. Tokens are ASCII, so a file in an unknown encoding is read as Latin-1. @throws if it is unreadable or too large */
@@ -63,7 +63,6 @@ const REASONS: Readonly<Record<string, string>> = {
   EISDIR: 'it is a folder',
 };
 
-/** Explains to the user why a file could not be read. */
 export function whyUnreadable(cause: unknown): string {
   if (cause instanceof FileTooLarge) return cause.message;
   const code = cause instanceof Error && 'code' in cause ? String(cause.code) : 'unknown error';

@@ -1,7 +1,5 @@
 import { unquoted, withoutInvisible } from './typing-mistakes.js';
 
-// Cleans up and validates the tokens and passwords that users paste into environment variables and files.
-
 /** Removes the quotes, spaces and invisible characters that shells, editors and `docker run --env-file` leave around a token or a URL. */
 export const bareValue = (text: string): string => unquoted(withoutInvisible(text).trim()).trim();
 

@@ -1,17 +1,12 @@
 import { omitUndefined } from '../model/omit-undefined.js';
 
-// A cluster file allows short forms, such as a plain URL in place of a node's `{ id, url }`. This file expands them to the long forms.
-// An identity is an account that sends requests. A route is a model name together with the identities that call it.
-
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const asList = (value: unknown): readonly unknown[] | undefined => (Array.isArray(value) ? value : undefined);
 
-/** The name of a cluster whose file sets none. */
 export const DEFAULT_NAME = 'aisbf';
 
-/** Returns the wanted id, with a number appended if it is taken. */
 function uniqueId(wanted: string, taken: ReadonlySet<string>): string {
   for (let nth = 1; ; nth += 1) {
     const id = nth === 1 ? wanted : `${wanted}-${nth}`;
@@ -22,7 +17,6 @@ function uniqueId(wanted: string, taken: ReadonlySet<string>): string {
 const idsOf = (list: readonly unknown[]): Set<string> =>
   new Set(list.flatMap((item) => (isObject(item) && typeof item['id'] === 'string' ? [item['id']] : [])));
 
-/** Expands a plain URL to a node, named `node-1`, `node-2` and so on by its position. */
 function expandNodes(list: readonly unknown[]): readonly unknown[] {
   const taken = idsOf(list);
   return list.map((node, index) => {
@@ -33,7 +27,6 @@ function expandNodes(list: readonly unknown[]): readonly unknown[] {
   });
 }
 
-/** An identity with a username defaults to the kind `user`, and to that name as its id. */
 function expandIdentities(list: readonly unknown[]): readonly unknown[] {
   return list.map((identity) => {
     if (!isObject(identity)) return identity;
@@ -44,10 +37,7 @@ function expandIdentities(list: readonly unknown[]): readonly unknown[] {
   });
 }
 
-/**
- * Adds an identity `anonymous` unless an identity other than a dashboard account is listed. A cluster without authentication needs no
- * token, but its routes still need an identity.
- */
+/** A cluster without authentication needs no token, but its routes still need an identity. */
 function withAnonymousIdentity(identities: readonly unknown[]): readonly unknown[] {
   const hasApiIdentity = identities.some((identity) => !isObject(identity) || identity['kind'] !== 'dashboard');
   return hasApiIdentity ? identities : [...identities, { id: uniqueId('anonymous', idsOf(identities)), kind: 'global' }];
@@ -57,13 +47,11 @@ function withAnonymousIdentity(identities: readonly unknown[]): readonly unknown
 const routeIdOf = (model: string): string =>
   model.replace(/^(rotations?|autoselect(ions)?|user-(provider|rotation|autoselect))[:/]/, '').replace(/[:/]/g, '-');
 
-/** An identity that calls the routes which list no `identities`. */
 interface Caller {
   readonly id: string;
   readonly isGlobal: boolean;
 }
 
-/** Expands a plain model name to a route. A route that lists no `identities` gets every identity that can call its model. */
 function expandRoutes(list: readonly unknown[], callers: readonly Caller[]): readonly unknown[] {
   const taken = idsOf(list);
   const everyone = callers.map(({ id }) => id);
@@ -87,7 +75,6 @@ function expandRoutes(list: readonly unknown[], callers: readonly Caller[]): rea
   });
 }
 
-/** Returns the identities that call routes by default: all but dashboard accounts and the dedicated test user (`harness: true`). */
 const callersAmong = (identities: readonly unknown[]): readonly Caller[] =>
   identities.flatMap((identity) => {
     if (!isObject(identity) || typeof identity['id'] !== 'string') return [];
@@ -95,7 +82,6 @@ const callersAmong = (identities: readonly unknown[]): readonly Caller[] =>
     return [{ id: identity['id'], isGlobal: identity['kind'] === 'global' }];
   });
 
-/** Expands `notify.webhook: ADDRESS` to `notify.webhook: { url: ADDRESS }`. The address may also be given as `{ file: PATH }`. */
 export function withLongWebhook(file: unknown): unknown {
   if (!isObject(file) || !isObject(file['notify'])) return file;
   const { webhook } = file['notify'];
@@ -125,7 +111,6 @@ export function expandShortForms(written: unknown): unknown {
   };
 }
 
-/** The keywords of a JSON Schema that `withShortForms` changes. */
 interface JsonSchema {
   readonly properties?: Readonly<Record<string, unknown>>;
   readonly required?: readonly string[];

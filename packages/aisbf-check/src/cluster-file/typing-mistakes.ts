@@ -31,7 +31,6 @@ export const withoutInvisible = (text: string): string => text.replace(INVISIBLE
 const FENCED = /^(\s*)(?:```|~~~).*(\r?\n[\s\S]*\n) *(?:```|~~~)\s*$/;
 const EMPTY_LAST_DOCUMENT = /\n---\s*$/;
 
-/** Removes invisible characters, special spaces, a Markdown fence and an empty last document. Line numbers stay the same. */
 export const asPlainYaml = (text: string): string =>
   withoutInvisible(text)
     .replace(/\r(?!\n)/g, '\n')
@@ -48,10 +47,9 @@ const IN_TYPOGRAPHIC_QUOTES = new RegExp(`${OPENED_AND_CLOSED}|${ONLY_OPENED}|${
 /** Has one group for each kind of quotes: double, single and typographic. The 2 groups that do not match stay empty. */
 const IN_ANY_QUOTES = new RegExp(`^(?:"(.*)"|'(.*)'|[${TYPOGRAPHIC_QUOTES}](.*)[${TYPOGRAPHIC_QUOTES}])$`, 's');
 
-/** Removes one pair of straight or typographic quotes around a text. */
 export const unquoted = (text: string): string => text.replace(IN_ANY_QUOTES, '$1$2$3');
 
-/** Whether a text has typographic quotes at its start or end, and none within. YAML would treat the quotes as part of the value. */
+/** YAML would treat the quotes as part of the value. */
 export const isInTypographicQuotes = (text: string): boolean => IN_TYPOGRAPHIC_QUOTES.test(text);
 
 export const TYPOGRAPHIC_QUOTES_MESSAGE = 'typographic quotes (“ ”) become part of the value: use straight ones (")';
@@ -67,7 +65,6 @@ interface TypingMistake {
   readonly message: string;
 }
 
-/** Matches a typographic quote at the start of a value. */
 const TYPOGRAPHIC_VALUE_START = new RegExp(`(?:[:,{[-]\\s+|[{[])[${TYPOGRAPHIC_QUOTES}]`);
 /** Matches `key:value` without a space. It does not match a list item, where `rotation:chat` is a valid text. */
 const MISSING_SPACE = /^\s*[A-Za-z]\w*:(?=[^\s/])/;
@@ -78,7 +75,6 @@ const TYPOGRAPHIC_LIST_MARKER = /^\s*[\u2010-\u2015\u2022\u2212]\s/;
 /** Matches a key that is followed by `=` or by a full-width colon. */
 const WRONG_SEPARATOR = /^\s*\w+\s*[=\uff1a]/;
 
-/** Finds a common typing mistake that makes a line invalid YAML. */
 export function findTypingMistake(line: string): TypingMistake | undefined {
   if (FENCE.test(line)) return { column: 1, message: 'a Markdown fence is not YAML: remove this line' };
   if (/^ *\t/.test(line)) return { column: 1, message: TAB_INDENT_MESSAGE };

@@ -16,8 +16,6 @@ import {
   type ValueSources,
 } from './value-sources.js';
 
-// These schemas validate the single values of a cluster file, and of other files that use the same kinds of value.
-
 export const idSchema = z.string().regex(/^\S(.*\S)?$/, 'must not be empty, or begin or end with a space');
 export const nonEmptyString = z.string().min(1, 'must not be empty');
 
@@ -37,15 +35,14 @@ export const regularExpression = z.string().refine(
   'invalid regular expression',
 );
 
-/** A JMESPath expression that selects a part of a JSON body. */
 export const jmesPathSchema = z.string().refine(
   canCompile((value) => compile(value)),
   'invalid JMESPath expression',
 );
 
 /**
- * One SQL SELECT statement. Zod's `regex` is avoided, because its pattern would be copied into the JSON Schema without the `i` flag.
- * Editors would then reject an upper-case `SELECT`.
+ * Zod's `regex` is avoided, because its pattern would be copied into the JSON Schema without the `i` flag. Editors would then reject an
+ * upper-case `SELECT`.
  */
 export const sqlSelectSchema = z
   .string()
@@ -69,7 +66,6 @@ function canCompile(build: (value: string) => unknown): (value: string) => boole
   };
 }
 
-/** Returns the schemas of values that refer to something outside the file: environment variables, token files and relative paths. */
 export function externalValueSchemas(sources: ValueSources) {
   const valueOrIssues = <T>(resolved: Resolved<T>, context: z.RefinementCtx): T => {
     if (resolved.ok) return resolved.value;
@@ -96,7 +92,6 @@ export function externalValueSchemas(sources: ValueSources) {
       const unset = unsetReferences(value, sources);
       return unset.length > 0 ? unset.join('') : valueOrIssues(resolveHttpUrl(value, sources), context);
     }),
-    /** The URL of MySQL or Redis. `key` is its path in the cluster file, such as `redis.url`. */
     storeUrl: (protocols: readonly string[], key: string) =>
       z.string().transform((value, context): Secret => valueOrIssues(resolveStoreUrl(value, protocols, key, sources), context)),
     proxy: z

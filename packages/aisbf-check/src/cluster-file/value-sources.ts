@@ -4,7 +4,6 @@ import { addressProblem } from './address-problem.js';
 import { whyUnreadable } from './read-text.js';
 import { barePassword, bareValue, secretProblem } from './secret-text.js';
 
-/** The sources of values that a cluster file refers to: environment variables and other files. */
 export interface ValueSources {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The folder of the cluster file, which relative paths start from. */
@@ -13,7 +12,6 @@ export interface ValueSources {
   readonly readFile: (path: string) => string;
 }
 
-/** A value, or the messages that explain why it could not be resolved. */
 export type Resolved<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly problems: readonly string[] };
 
 const REFERENCE = /\$\{([A-Za-z_][A-Za-z0-9_]*)\}/g;
@@ -27,8 +25,8 @@ export const MAX_ADDRESS_LENGTH = 4_000;
 export const ADDRESS_TOO_LONG = { ok: false, problems: [`exceeds the limit of ${MAX_ADDRESS_LENGTH} characters for an address`] } as const;
 
 /**
- * Replaces each `${NAME}` with that environment variable. Error messages name variables, but never their values.
- * Values in the credentials of a URL are percent-encoded, so that a password may contain any character.
+ * Error messages name variables, but never their values. Values in the credentials of a URL are percent-encoded, so that a password may
+ * contain any character.
  */
 export function expandVariables(text: string, sources: ValueSources): Resolved<string> {
   if (text.length > MAX_ADDRESS_LENGTH) return ADDRESS_TOO_LONG;
@@ -38,7 +36,6 @@ export function expandVariables(text: string, sources: ValueSources): Resolved<s
     const variableValue = sources.env[name];
     if (variableValue === undefined || variableValue === '') problems.push(describeMissingVariable(name, variableValue));
     const isInCredentials = offset < credentialsEnd;
-    // `barePassword` and `bareValue` remove stray characters around a pasted value, such as a final line break.
     return isInCredentials ? encodeURIComponent(barePassword(variableValue ?? '')) : bareValue(variableValue ?? '');
   });
   const hasMalformedReference = text.replaceAll(REFERENCE, '').includes('${');
@@ -49,10 +46,7 @@ export function expandVariables(text: string, sources: ValueSources): Resolved<s
 const describeMissingVariable = (name: string, variableValue: string | undefined): string =>
   `the environment variable ${name} is ${variableValue === undefined ? 'not set' : 'empty'}`;
 
-/**
- * Reads a token or password from a variable (`${NAME}`) or from the first line of a file. Output shows the name of a secret in place of
- * its value. That name is the name of the variable, or the absolute path of the file.
- */
+/** Output shows the name of a secret in place of its value. That name is the name of the variable, or the absolute path of the file. */
 export function resolveToken(
   written: string | { readonly file: string },
   sources: ValueSources,
@@ -84,7 +78,6 @@ export function resolveToken(
   return toSecret(value, `the environment variable ${name}`, name, kind);
 }
 
-/** Returns an empty secret if the variable is not set or the file cannot be read, and otherwise undefined. */
 export function emptySecretIfUnset(written: string | { readonly file: string }, sources: ValueSources): Secret | undefined {
   if (typeof written === 'string') {
     const name = SINGLE_REFERENCE.exec(written)?.[1];
@@ -100,11 +93,10 @@ export function emptySecretIfUnset(written: string | { readonly file: string }, 
   }
 }
 
-/** Returns the `${NAME}` references in a text whose variables are not set. */
 export const unsetReferences = (text: string, { env }: ValueSources): readonly string[] =>
   [...text.matchAll(REFERENCE)].flatMap(([reference, name = '']) => (env[name] ? [] : [reference]));
 
-/** Cleans up and validates a secret. `origin` begins the error message, as in `the environment variable TOKEN`. */
+/** `origin` begins the error message, as in `the environment variable TOKEN`. */
 function toSecret(text: string, origin: string, name: string, kind: 'token' | 'password'): Resolved<Secret> {
   const value = kind === 'token' ? bareValue(text).replace(/^Bearer +/i, '') : barePassword(text);
   const problem = secretProblem(value, kind);
@@ -112,7 +104,7 @@ function toSecret(text: string, origin: string, name: string, kind: 'token' | 'p
 }
 
 /**
- * Resolves the URL of a store (MySQL or Redis). A password must come from a `${NAME}` variable, which holds the password or the whole URL.
+ * A password must come from a `${NAME}` variable, which holds the password or the whole URL.
  * @param key the key in the cluster file, such as `redis.url`. It becomes the name of the secret if the URL uses no variable.
  */
 export function resolveStoreUrl(written: string, protocols: readonly string[], key: string, sources: ValueSources): Resolved<Secret> {
@@ -137,7 +129,6 @@ export function isComposed(url: Secret, { env }: ValueSources): boolean {
   return value !== undefined && bareValue(value) !== url.reveal();
 }
 
-/** Resolves and validates an HTTP base URL, and removes its trailing slash. */
 export function resolveHttpUrl(written: string, sources: ValueSources): Resolved<string> {
   const expanded = expandVariables(written, sources);
   if (!expanded.ok) return expanded;
@@ -153,6 +144,5 @@ export function resolveHttpUrl(written: string, sources: ValueSources): Resolved
   return { ok: true, value: url.href.replace(/\/+$/, '') };
 }
 
-/** Resolves a path against the folder of the cluster file. */
 export const resolveFromClusterFolder = (path: string, sources: ValueSources): string =>
   isAbsolute(path) ? path : resolve(sources.folder, path);

@@ -1,7 +1,6 @@
 import type { Cluster, ProxySetting } from './cluster.js';
 import { resolveProxy } from './proxy-setting.js';
 
-/** The value of `--proxy` is invalid. */
 export class ProxyOptionError extends Error {
   override readonly name = 'ProxyOptionError';
   /** The exit code for wrong usage. */

@@ -4,9 +4,6 @@ import { ClusterFileError, parseCluster } from './load.js';
 import { readConfigurationText, whyUnreadable } from './read-text.js';
 import { readYaml } from './yaml-source.js';
 
-// Loads a cluster file where its secrets are not available, by giving every `${NAME}` variable and token file a placeholder value.
-// Specs are the user-defined tests that the file names under the key `specs`.
-
 const STORE_SCHEMES: Readonly<Record<string, string>> = { mysql: 'mysql', redis: 'redis' };
 const ADDRESS_KEYS = new Set(['nodes', 'url', 'writeUrl', 'nodesAccount', 'proxy']);
 const PLACEHOLDER = 'placeholder';
@@ -28,7 +25,6 @@ function placeholderAt(keys: readonly string[], before: string, after: string): 
   return before.endsWith(':') ? PLACEHOLDER_PORT : PLACEHOLDER;
 }
 
-/** Returns the name and the placeholder of each variable in a YAML value, at any depth. */
 function placeholdersIn(value: unknown, keys: readonly string[] = []): readonly (readonly [name: string, value: string])[] {
   if (Array.isArray(value)) return value.flatMap((item) => placeholdersIn(item, keys));
   if (typeof value === 'object' && value !== null)

@@ -17,13 +17,12 @@ const MAX_VALUES = 200_000;
 /** These types do not count as tokens. `scalar` and `doc-mode` are markers that the lexer inserts, and are not part of the text. */
 const UNCOUNTED: readonly (CST.TokenType | null)[] = ['space', 'newline', 'scalar', 'doc-mode'];
 
-/** Counts the tokens in one piece of the lexer's output. Each line break or backslash adds 1, because the library splits the text there. */
+/** Each line break or backslash adds 1, because the library splits the text there. */
 function tokensIn(lexeme: string): number {
   const breaks = lexeme.split(/[\n\\]/, MAX_TOKENS + 1).length - 1;
   return UNCOUNTED.includes(CST.tokenType(lexeme)) ? breaks : breaks + 1;
 }
 
-/** Returns the message for the first limit that the text parsed so far exceeds, or undefined. */
 function limitExceeded({ stack }: Parser, tokens: number, aliases: number): string | undefined {
   if (tokens > MAX_TOKENS) return `the file exceeds the limit of ${MAX_TOKENS} YAML tokens (keys, values, punctuation, line breaks)`;
   if (aliases > MAX_ALIASES) return `the file exceeds the limit of ${MAX_ALIASES} aliases`;
@@ -37,7 +36,6 @@ function limitExceeded({ stack }: Parser, tokens: number, aliases: number): stri
   return entries > MAX_LIST_ITEMS ? `this list exceeds the limit of ${MAX_LIST_ITEMS} items` : undefined;
 }
 
-/** Checks that parsing a text will not take too much memory or time. It stops at the first limit that is exceeded, and returns its position. */
 export function yamlLimitProblem(text: string): Problem | undefined {
   const lines = new LineCounter();
   lines.addNewLine(0);
@@ -57,15 +55,14 @@ export function yamlLimitProblem(text: string): Problem | undefined {
   return undefined;
 }
 
-/** Returns a problem if a file has too many values. `size` is their number after each alias is replaced with what it refers to. */
 export function expandedSizeProblem(size: number): Problem | undefined {
   if (size <= MAX_VALUES) return undefined;
   return { line: 1, column: 1, path: '', message: `the file exceeds the limit of ${MAX_VALUES} values, with aliases written out` };
 }
 
 /**
- * Returns a problem if a parsed cluster file has too many values. A short text can expand to many values in 2 ways: each alias repeats
- * the value of its anchor, and each route without the key `identities` gets a list of all identities.
+ * A short text can expand to many values in 2 ways: each alias repeats the value of its anchor, and each route without the key `identities`
+ * gets a list of all identities.
  */
 export function valueLimitProblem(parsed: unknown): Problem | undefined {
   const values = [parsed];

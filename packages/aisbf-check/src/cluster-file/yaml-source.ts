@@ -15,14 +15,11 @@ import { type Path, YamlTree } from './yaml-tree.js';
 
 export type { Path };
 
-// Parses YAML that a user wrote, and explains its mistakes with line and column.
-
 export interface SourcePosition {
   readonly line: number;
   readonly column: number;
 }
 
-/** A parsed YAML text that knows the position of each key and value. */
 export interface YamlSource {
   readonly value: unknown;
   /** True if the text could not be parsed, so that it cannot be validated further. */
@@ -31,7 +28,6 @@ export interface YamlSource {
   /** Returns the position of the value at `path`, or that of its closest existing parent. */
   valueAt(path: Path): SourcePosition;
   keyAt(path: Path): SourcePosition;
-  /** The text of a line, without its line break. */
   lineText(line: number): string;
 }
 
@@ -60,7 +56,6 @@ function specificMessage({ code, message }: YAMLParseError): string | undefined 
   return closing === undefined ? undefined : `a closing ${closing} is missing before this line, or the line needs more indentation`;
 }
 
-/** Finds common typing mistakes on the lines for which the library reported an error. */
 function typingMistakesIn(text: string, errorLines: readonly number[]): readonly Problem[] {
   const lines = text.split('\n');
   return errorLines.flatMap((line) => {
@@ -75,7 +70,6 @@ const OTHER_ENCODING_MESSAGE =
   'this character is not UTF-8: the file was saved in another encoding, such as Windows-1252 or Latin-1. Save it as UTF-8';
 const ZERO_BYTES_MESSAGE = 'zero bytes: the file is binary, UTF-32, or partly UTF-16 (as after >> in PowerShell). Save it as UTF-8';
 
-/** Finds values that are valid YAML, but not what the author meant. */
 function misreadValuesIn(document: Document.Parsed, text: string, positionAt: (offset: number) => SourcePosition): readonly Problem[] {
   const problems: Problem[] = [];
   const report = (offset: number, message: string): void => void problems.push({ ...positionAt(offset), path: '', message });
@@ -99,7 +93,6 @@ function misreadValuesIn(document: Document.Parsed, text: string, positionAt: (o
   return problems;
 }
 
-/** Returns the result for a text that exceeds a size limit. Every position in it is that of the problem. */
 const unparsedSource = (problem: Problem): YamlSource => ({
   value: undefined,
   broken: true,
@@ -109,7 +102,6 @@ const unparsedSource = (problem: Problem): YamlSource => ({
   lineText: () => '',
 });
 
-/** Converts the library's errors to problems. It keeps only the first error of each line. */
 function libraryProblemsIn(document: Document.Parsed, text: string, positionAt: (offset: number) => SourcePosition): readonly Problem[] {
   const errorLines = new Set<number>();
   const problems: Problem[] = [];
@@ -127,7 +119,7 @@ function libraryProblemsIn(document: Document.Parsed, text: string, positionAt: 
   return problems;
 }
 
-/** Parses YAML that a user wrote. Mistakes are returned as problems with line and column, and are not thrown. */
+/** Mistakes are returned as problems with line and column, and are not thrown. */
 export function readYaml(written: string): YamlSource {
   const text = asPlainYaml(written);
   const tooLarge = yamlLimitProblem(text);

@@ -13,7 +13,6 @@ import {
   visit,
 } from 'yaml';
 
-/** The keys and list indexes that lead to a value, such as `['nodes', 1, 'url']`. */
 export type Path = readonly (string | number)[];
 
 /**
@@ -38,7 +37,7 @@ export class YamlTree {
     return [...this.targetByAlias].filter(([, target]) => target === undefined).map(([alias]) => alias);
   }
 
-  /** Counts the values of a node with all aliases expanded. The count is infinite for a node that contains itself. */
+  /** The count is infinite for a node that contains itself. */
   expandedSize(nodeOrAlias: unknown = this.document.contents): number {
     const node = this.resolve(nodeOrAlias);
     if (isPair(node)) return (isScalar(node.key) ? 0 : this.expandedSize(node.key)) + this.expandedSize(node.value);
@@ -52,7 +51,7 @@ export class YamlTree {
     return size;
   }
 
-  /** Returns the text offsets of the key and the value at a path. If the path does not exist, returns those of its closest existing parent. */
+  /** If the path does not exist, returns those of its closest existing parent. */
   offsetsAt(path: Path): { readonly key: number; readonly value: number } {
     let node: unknown = this.document.contents;
     let offsets = { key: 0, value: startOf(node) ?? 0 };
@@ -71,7 +70,6 @@ export class YamlTree {
     return isAlias(node) ? this.targetByAlias.get(node) : node;
   }
 
-  /** Finds the entry with this key in a map, or else in the maps that the merge key `<<` includes. */
   private pairIn(map: unknown, key: string): Pair | undefined {
     if (!isMap(map)) return undefined;
     const direct = map.items.findLast((pair) => isScalar(pair.key) && String(pair.key.value) === key);

@@ -5,14 +5,11 @@ import type { Path } from './yaml-source.js';
 /** A validation error that is located by its path in the file, and has no line and column yet. */
 export interface ValidationError {
   readonly path: Path;
-  /** Whether the error points at the key or at its value. */
   readonly at: 'key' | 'value';
   readonly message: string;
-  /** Set if the key has no value. */
   readonly isMissing?: true;
 }
 
-/** Returns the error for a key that has no value. `advice` tells the user what to write. */
 export const missingValueError = (path: Path, advice?: string): ValidationError => ({
   path,
   at: 'value',
@@ -21,7 +18,7 @@ export const missingValueError = (path: Path, advice?: string): ValidationError 
 });
 
 /**
- * Translates Zod's issues into messages for the author of a YAML file. The messages never quote a value, because it may be a secret.
+ * The messages never quote a value, because it may be a secret.
  * @param isWholeFile whether `value` is the whole file, so that a message about the top level may begin with "the file"
  */
 export function toValidationErrors(
@@ -81,7 +78,7 @@ function translateIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkno
   }
 }
 
-/** Returns a hint for a value of the wrong type. In YAML, quotes often decide the type. */
+/** In YAML, quotes often decide the type. */
 function quotingHint(expected: string, found: unknown): string {
   if (expected === 'string' && (typeof found === 'number' || typeof found === 'boolean')) return ': put it in quotes';
   if (typeof found !== 'string') return '';
@@ -110,7 +107,6 @@ function valueAt(value: unknown, path: Path): unknown {
   return current;
 }
 
-/** Returns the schema that validates the value at `path`. It looks through optionals, defaults, transforms and unions. */
 function schemaAt(schema: z.core.$ZodType, path: Path): z.core.$ZodType | undefined {
   const [step, ...remainingPath] = path;
   const unwrapped = unwrap(schema);

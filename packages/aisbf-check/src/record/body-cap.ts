@@ -1,7 +1,6 @@
 /** The maximum size of a truncated response body in a run record, in bytes. */
 export const BODY_CAP = 256 * 1024;
 
-/** Truncates a text to `cap` bytes of UTF-8, without splitting a character. */
 export function capBody(text: string, cap: number = BODY_CAP): { readonly text: string; readonly truncated: boolean } {
   // A UTF-16 unit takes at most 3 bytes, so a short text fits without being encoded.
   if (text.length * 3 <= cap) return { text, truncated: false };

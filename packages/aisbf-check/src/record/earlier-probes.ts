@@ -3,9 +3,9 @@ import type { Row, SqlResponse } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 
 /**
- * A migration for a probe (a request that a check sends) that has changed since an earlier version of this tool. Checks look up a
- * recorded result by the probe's key, `TITLE #HASH`. The key changes with the probe's title, SQL statement or path, so without a
- * migration checks would not find the result in an old record.
+ * A migration for a probe that has changed since an earlier version of this tool. Checks look up a recorded result by the probe's key,
+ * `TITLE #HASH`. The key changes with the probe's title, SQL statement or path, so without a migration checks would not find the result in
+ * an old record.
  */
 export interface EarlierProbe {
   /** Returns the key of the equivalent current probe, or undefined if this migration does not apply. */

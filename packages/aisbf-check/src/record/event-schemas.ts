@@ -11,13 +11,10 @@ import { type ContractDecided, type Judged, type Planned, RECORD_VERSION, type R
 const cost = z.looseObject({ requests: z.number(), completions: z.number() });
 const objectWithKey = z.looseObject({ key: z.string() });
 const requests = z.array(objectWithKey);
-/** `key` identifies a probe, `effect` is its side effect, and `factors` lists the node, identity and route that it involves. */
 const commonProbeFields = { key: z.string(), effect: z.enum(['read', 'mutates', 'spends']), factors: z.looseObject({}) };
-/** `make` is the request that makes a change, and each watcher polls for the change with its `ask` request. */
 const change = z.looseObject({ make: objectWithKey, watchers: z.array(z.looseObject({ ask: objectWithKey })) });
 const request = z.discriminatedUnion('kind', [
   z.looseObject({ kind: z.enum(['http', 'sql', 'redis', 'tls']), ...commonProbeFields }),
-  // A bracket reads a store before and after some HTTP requests, the `stimuli`.
   z.looseObject({
     kind: z.literal('bracket'),
     ...commonProbeFields,
@@ -27,11 +24,9 @@ const request = z.discriminatedUnion('kind', [
     after: z.array(z.looseObject({ read: objectWithKey })),
     teardown: requests,
   }),
-  // A convergence probe makes changes, and polls the nodes until they show them.
   z.looseObject({ kind: z.literal('convergence'), ...commonProbeFields, setup: requests, changes: z.array(change), teardown: requests }),
 ]);
 
-/** When the first poll that showed a change was sent (`askedMs`), and when its response arrived (`cameMs`). */
 const firstSighting = z.looseObject({ askedMs: z.number(), cameMs: z.number() });
 
 const response = z.discriminatedUnion('kind', [
@@ -50,7 +45,6 @@ const response = z.discriminatedUnion('kind', [
     protocol: z.string(),
     serverName: z.string(),
     chain: z.array(z.looseObject({ subject: z.string(), validTo: z.string(), fingerprint: z.string() })),
-    // `untrusted` and `wrongName` hold the error if the certificate is not trusted, or is not valid for `serverName`.
     untrusted: z.string().exactOptional(),
     wrongName: z.string().exactOptional(),
   }),
@@ -66,7 +60,6 @@ const response = z.discriminatedUnion('kind', [
     changes: z.array(
       z.looseObject({
         name: z.string(),
-        // `made` is the outcome of making the change. `watched` has the polls of each node, and `asked` is their number.
         made: z.looseObject({ kind: z.string() }),
         watched: z.array(
           z.looseObject({ node: z.string().exactOptional(), asked: z.number(), lastMs: z.number(), shown: firstSighting.exactOptional() }),
@@ -77,7 +70,6 @@ const response = z.discriminatedUnion('kind', [
   }),
 ]);
 
-/** A probe got a response (`answered`), got none (`unanswered`), or was not sent (`withheld`). */
 const outcome = z.discriminatedUnion('kind', [
   z.looseObject({ kind: z.literal('answered'), answer: response }),
   z.looseObject({ kind: z.literal('unanswered'), class: z.string(), message: z.string() }),
@@ -86,7 +78,6 @@ const outcome = z.discriminatedUnion('kind', [
 
 const recordedOutcome = z.looseObject({ kind: z.enum(['met', 'mismatch', 'undecided']) });
 
-/** An observation is a request (`question`) with its outcome and timing. */
 const observationShape = z.looseObject({
   question: request,
   outcome,
@@ -101,20 +92,16 @@ const observationShape = z.looseObject({
 const testCase = z.looseObject({ check: z.string() });
 const plannedShape = z.looseObject({
   type: z.literal('planned'),
-  // In all events, a "cell" is a test case.
   cells: z.array(testCase),
   leftOut: z.array(testCase).exactOptional(),
   notApplicable: z.array(z.looseObject({ check: z.string(), why: z.string(), missingSetting: z.string().nullable().exactOptional() })),
   worstCase: cost,
-  // For a shard: the indexes (`places`) of its test cases in the plan of the whole run, and the size of that plan (`of`).
   share: z.looseObject({ places: z.array(z.int().min(0)), of: z.int() }).exactOptional(),
   completionsForAll: z.number().exactOptional(),
 });
 
-/** Lists test cases that were repeated. `nth` is the number of the attempt. */
 const repeatedShape = z.looseObject({ type: z.literal('repeated'), nth: z.number(), cells: z.array(z.string()) });
 
-/** The stored result (`verdict`) of one test case. */
 const judgedShape = z.looseObject({
   type: z.literal('judged'),
   cell: z.string(),
@@ -127,7 +114,6 @@ const judgedShape = z.looseObject({
   }),
 });
 
-/** The contract that the run uses. A contract describes the API of an AISBF release, and `quirks` are known deviations from it. */
 const contractDecidedShape = z.looseObject({
   type: z.literal('contract-decided'),
   contract: z.string(),
@@ -136,7 +122,6 @@ const contractDecidedShape = z.looseObject({
   why: z.string(),
 });
 
-/** The machine that sent the probes. `starved` lists the periods in which this tool got no processor time, each as `[start, end]`. */
 const observer = z.looseObject({ starved: z.array(z.tuple([z.number(), z.number()])) });
 const endedShape = z.looseObject({
   type: z.literal('run-ended'),
@@ -144,14 +129,11 @@ const endedShape = z.looseObject({
   durationMs: z.number(),
   spent: cost,
   observer: observer.exactOptional(),
-  // The findings that were certain when the run stopped early.
   certain: z.array(z.string()).exactOptional(),
 });
 
-/** Validates the first line of a record. The cluster in it is validated by `reviveCluster`. */
 export const startedShape = z.looseObject({
   type: z.literal('run-started'),
-  // The version of the record format.
   record: z.literal(RECORD_VERSION),
   tool: z.string(),
   at: z.string(),
@@ -160,9 +142,7 @@ export const startedShape = z.looseObject({
   cluster: z.looseObject({}),
   checks: z.array(z.looseObject({ id: z.string(), version: z.number() })),
   selection: z.record(z.string(), z.array(z.string())).exactOptional(),
-  // Shard number `index` out of `of` shards. `run` is the seed of the whole run.
   shard: z.looseObject({ index: z.int().min(1), of: z.int().min(1), run: z.string() }).exactOptional(),
-  // The location from which the probes were sent.
   vantage: z.string().exactOptional(),
   quick: z.boolean().exactOptional(),
   replayOf: z.string().exactOptional(),
@@ -172,7 +152,6 @@ export const startedShape = z.looseObject({
 
 const observation = z.custom<Observation>((value) => observationShape.safeParse(value).success, 'not an observation');
 
-/** Validates every line after the first. */
 export const laterEvent = z.union(
   [
     z.object({ type: z.literal('observed'), observation }),

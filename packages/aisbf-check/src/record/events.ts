@@ -11,7 +11,6 @@ import type { TestResult } from '../model/test-result.js';
  * test case is called a `cell`.
  */
 
-/** The version of the record format. */
 export const RECORD_VERSION = 1;
 
 /** The first event of a run record. */
@@ -52,7 +51,7 @@ export interface Shard {
   readonly run: string;
 }
 
-/** The contract that the run uses, and why it was chosen. A contract describes the API of an AISBF release. */
+/** The contract that the run uses, and why it was chosen. */
 export interface ContractDecided {
   readonly type: 'contract-decided';
   readonly contract: string;

@@ -1,12 +1,8 @@
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { RunRecord, RunStarted } from './events.js';
 
-// A run may be split into shards, whose records are merged afterwards. This file finds out what a record does not cover.
-
-/** Whether a run has only some of the test cases, because it was filtered or is a shard. */
 export const isFilteredOrShard = ({ selection, shard }: RunStarted): boolean => selection !== undefined || shard !== undefined;
 
-/** Whether a quick run left out test cases of this check. */
 export const isLeftOut = ({ planned }: RunRecord, check: string): boolean => planned?.leftOut?.some((one) => one.check === check) === true;
 
 /** Shards that a merged record lacks. */
@@ -21,10 +17,8 @@ export interface Gap {
   readonly testCases: number;
 }
 
-/** Returns the shards that a merged record lacks. The list is empty if the record is complete or was not merged. */
 export function missingShardsIn({ merged, started: { vantage } }: RunRecord): readonly Gap[] {
   if (merged === undefined) return [];
-  // Runs from several locations (vantage points) may each be merged from shards.
   if (merged.by === 'vantage') return merged.parts.flatMap(missingShardsIn);
   // A shard that ended before it planned its test cases counts as missing.
   const plannedShards = merged.parts.filter((part) => part.planned !== undefined);
@@ -32,7 +26,6 @@ export function missingShardsIn({ merged, started: { vantage } }: RunRecord): re
   const present = new Set(plannedShards.map(({ started }) => started.shard?.index));
   const missing = Array.from({ length: shardCount }, (_, index) => index + 1).filter((index) => !present.has(index));
   if (missing.length === 0) return [];
-  // Each shard's plan stores the number of test cases of the whole run (`share.of`), and lists its own test cases (`cells`).
   const totalTestCases = plannedShards[0]?.planned?.share?.of ?? 0;
   const presentTestCases = plannedShards.reduce((sum, shard) => sum + (shard.planned?.cells.length ?? 0), 0);
   const testCases = totalTestCases - presentTestCases;

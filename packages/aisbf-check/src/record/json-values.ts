@@ -1,13 +1,12 @@
 import { checkHeap, checkValueLength } from './record-limits.js';
 
-// Parses the lines of a run record as JSON. Users may have indented the record, or pasted it with comments and Markdown fences.
+// Users may have indented the record, or pasted it with comments and Markdown fences.
 
-/** Starts a comment line. An exported record begins with such lines. */
+/** An exported record begins with such lines. */
 export const COMMENT_PREFIX = '#';
 
 const SKIPPED_LINE_PREFIXES = [COMMENT_PREFIX, '//', '```'];
 
-/** A parsed value or a syntax error, with the line on which the value begins. */
 export type JsonValue = { readonly line: number } & ({ readonly value: unknown } | { readonly error: unknown });
 
 interface Punctuation {
@@ -16,7 +15,6 @@ interface Punctuation {
   readonly commas: number;
 }
 
-/** Counts the brackets and commas outside of strings. */
 function countPunctuation(text: string): Punctuation {
   const counts = { opened: 0, closed: 0, commas: 0 };
   let isInString = false;
@@ -58,7 +56,6 @@ function parseValue(text: string, line: number): JsonValue {
  * @throws {RecordTooLarge}
  */
 export async function* jsonValues(batches: AsyncIterable<readonly string[]>): AsyncIterable<JsonValue> {
-  // These are the lines of a value that is not complete yet.
   let pendingLines: string[] = [];
   let pendingLength = 0;
   let lineNumber = 0;

@@ -2,8 +2,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /**
- * Creates a folder and its parents, one at a time. Node's `recursive` option loops forever below a folder such as `/proc`, which exists
- * but allows no new folders.
+ * Node's `recursive` option loops forever below a folder such as `/proc`, which exists but allows no new folders.
  * @throws the system's error
  */
 export function makeFolder(path: string): void {

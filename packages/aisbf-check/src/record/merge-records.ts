@@ -5,15 +5,8 @@ import { assertSameCluster, assertShardsOfOneRun, assertVantagesNamed } from './
 import { mergedEnd } from './merged-end.js';
 import { mergedPlan } from './merged-plan.js';
 
-/*
- * Merges run records. A "part" of a merged record is either a shard, which ran some of the test cases, or a run from one location (a
- * "vantage" point).
- */
-
-/** Returns the single runs of a merged record, or else the record itself. */
 export const runsIn = (record: RunRecord): readonly RunRecord[] => record.merged?.parts.flatMap(runsIn) ?? [record];
 
-/** Combines the events of the parts into one record. The record's first event is `started`, with the start time of the earliest part. */
 function merge(by: 'shard' | 'vantage', parts: readonly RunRecord[], started: RunStarted): RunRecord {
   const earliest = [...parts].sort((a, b) => Date.parse(a.started.at) - Date.parse(b.started.at))[0];
   const contractDecision = parts.find((part) => part.decided !== undefined)?.decided;
@@ -31,7 +24,6 @@ function merge(by: 'shard' | 'vantage', parts: readonly RunRecord[], started: Ru
   };
 }
 
-/** Merges the shards of one run in the order of their numbers. A single run that is not sharded is returned unchanged. */
 function mergeShards(shards: readonly RunRecord[]): RunRecord {
   const [first] = shards;
   if (first === undefined) throw new Error('Failed to merge: there is no shard. Please report this.');

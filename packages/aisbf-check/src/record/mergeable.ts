@@ -2,14 +2,8 @@ import { omit } from 'es-toolkit';
 import type { RunRecord } from './events.js';
 import { RecordError } from './record-error.js';
 
-/*
- * Checks that run records can be merged. They must be the shards of one run, or runs against the same cluster from different locations
- * ("vantage points").
- */
-
 const cannotMerge = (why: string, advice: string): RecordError => new RecordError(`Failed to merge the records: ${why}. Please ${advice}.`);
 
-/** Names a record in messages: by its path, else by its shard and vantage point, else by its start time. */
 export function describeRecord({ path, started: { shard, vantage, at } }: RunRecord): string {
   if (path !== undefined) return path;
   const labels: string[] = [];
@@ -18,15 +12,13 @@ export function describeRecord({ path, started: { shard, vantage, at } }: RunRec
   return labels.length === 0 ? `the run of ${at}` : labels.join(' from ');
 }
 
-/** Describes a difference that shows that two records are not shards of the same run. Returns undefined if there is none. */
 function differenceOf({ started: a, planned: plannedA }: RunRecord, { started: b, planned: plannedB }: RunRecord): string | undefined {
   if (a.tool !== b.tool) return `aisbf-check ${a.tool} made one and ${b.tool} the other`;
-  // `shard.run` is the seed of the whole run, and `shard.of` is the number of its shards.
   if (a.shard?.run !== b.shard?.run) return 'their seeds differ, so they come from different runs';
   if (a.shard?.of !== b.shard?.of) return `one run has ${a.shard?.of} shards and the other ${b.shard?.of}`;
   if (JSON.stringify(a.checks) !== JSON.stringify(b.checks)) return 'their checks differ';
   if (JSON.stringify(a.selection) !== JSON.stringify(b.selection)) return 'they select different test cases';
-  // `share.of` is the number of test cases of the whole run. It depends on the contract, which describes the API of an AISBF release.
+  // The number of test cases depends on the contract.
   const [totalA, totalB] = [plannedA?.share?.of, plannedB?.share?.of];
   if (totalA !== undefined && totalB !== undefined && totalA !== totalB)
     return `one run has ${totalA} test cases and the other ${totalB}, perhaps because they detected different contracts`;

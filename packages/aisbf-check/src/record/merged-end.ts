@@ -1,22 +1,18 @@
 import type { RunEnded, RunRecord, Spent } from './events.js';
 import { describeRecord } from './mergeable.js';
 
-// Builds the last event of a record that was merged from several runs, its "parts".
-
 /** If a part started more than this time after another part ended, the cluster may have changed in between. */
 const MAX_GAP_MS = 10 * 60_000;
 
 type Amount = keyof Spent;
 const AMOUNTS = ['requests', 'completions', 'tokens', 'cost'] as const satisfies readonly Amount[];
 
-/** Adds up what several runs consumed. An optional amount is present if any run has it. */
 export function sumSpent(runs: readonly Spent[]): Spent {
   const presentAmounts = AMOUNTS.filter((name) => runs.some((spent) => spent[name] !== undefined));
   const sums = presentAmounts.map((name) => [name, runs.reduce((sum, spent) => sum + (spent[name] ?? 0), 0)] as const);
   return { requests: 0, completions: 0, ...Object.fromEntries(sums) };
 }
 
-/** Returns a warning if the last part started more than `MAX_GAP_MS` after the first part ended. */
 function timeProblems(parts: readonly RunRecord[]): readonly string[] {
   const lastStartedPart = parts.reduce((latestSoFar, part) =>
     Date.parse(part.started.at) > Date.parse(latestSoFar.started.at) ? part : latestSoFar,
@@ -30,7 +26,6 @@ function timeProblems(parts: readonly RunRecord[]): readonly string[] {
       ];
 }
 
-/** Returns a warning if the parts used different contracts. A contract describes the API of an AISBF release. */
 function contractProblems(parts: readonly RunRecord[]): readonly string[] {
   const decisions = parts.map(({ decided }) => decided).filter((decision) => decision !== undefined);
   const contracts = new Set(decisions.map(({ contract, release }) => `${contract} ${release}`));

@@ -1,10 +1,6 @@
 import { pick } from 'es-toolkit';
 import type { Planned, RunRecord } from './events.js';
 
-/**
- * Merges the plans of the runs (`parts`) that a record is merged from. A plan lists test cases, in its field `cells`. Returns undefined if
- * no part got as far as planning.
- */
 export function mergedPlan(parts: readonly RunRecord[]): Planned | undefined {
   const plans = parts.map(({ planned }) => planned).filter((plan) => plan !== undefined);
   const [first] = plans;

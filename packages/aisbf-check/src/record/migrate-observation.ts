@@ -3,14 +3,8 @@ import type { BracketRequest, ConvergenceRequest, ProbeRequest } from '../model/
 import { bracketKey, convergenceKey } from '../model/series-key.js';
 import { EARLIER_PROBES, type EarlierProbe } from './earlier-probes.js';
 
-/*
- * An observation is a recorded probe (its `question`) with its outcome. Checks look up an observation by the probe's key, `TITLE #HASH`.
- * If a probe has changed since the record was written, its old key must be replaced with its current key.
- */
-
 type Migrations = readonly EarlierProbe[];
 
-/** Returns the readable part of a probe's key, without the hash at its end. */
 export const titleOf = (key: string): string => key.replace(/ #[0-9a-f]+$/, '');
 
 function migrateKey<Q extends ProbeRequest>(recorded: Q, migrations: Migrations): Q {
@@ -21,7 +15,6 @@ function migrateKey<Q extends ProbeRequest>(recorded: Q, migrations: Migrations)
   return recorded;
 }
 
-/** A bracket is a probe that reads MySQL or Redis before and after some HTTP requests, the `stimuli`. */
 function migrateBracket(recorded: BracketRequest, migrations: Migrations): BracketRequest {
   const steps = {
     setup: recorded.setup.map((step) => migrateKey(step, migrations)),
@@ -36,7 +29,6 @@ function migrateBracket(recorded: BracketRequest, migrations: Migrations): Brack
   return isKeyFromSteps ? { ...recorded, ...steps, key: bracketKey(title, steps) } : recorded;
 }
 
-/** A convergence is a probe that makes changes (`make`), and polls the nodes (`ask`) until they show them. */
 function migrateConvergence(recorded: ConvergenceRequest, migrations: Migrations): ConvergenceRequest {
   const steps = {
     setup: recorded.setup.map((step) => migrateKey(step, migrations)),
@@ -52,7 +44,6 @@ function migrateConvergence(recorded: ConvergenceRequest, migrations: Migrations
   return isKeyFromSteps ? { ...recorded, ...steps, key: convergenceKey(title, steps) } : recorded;
 }
 
-/** Migrates the key of a probe. For a probe with several steps, the keys of the steps are migrated too. */
 function migrateProbe(recorded: ProbeRequest, migrations: Migrations): ProbeRequest {
   const probe = migrateKey(recorded, migrations);
   if (probe.kind === 'bracket') return migrateBracket(probe, migrations);

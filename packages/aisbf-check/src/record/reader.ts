@@ -22,9 +22,6 @@ import { Redactor } from './redact.js';
 import { redactStoredEvent } from './redact-stored.js';
 import { reviveCluster } from './revive-cluster.js';
 
-// Reads a run record: a file of JSON events that holds the requests of a run and their responses.
-
-/** The events of one run, collected while a file is read. */
 interface CollectedRun {
   readonly started: RunStarted;
   decided?: ContractDecided;
@@ -32,13 +29,11 @@ interface CollectedRun {
   ended?: RunEnded;
   readonly observations: Observation[];
   repeated?: Repeated[];
-  /** Test case results that an exported record stores. */
   judged?: Judged[];
 }
 
 /** A record lacks the values of the cluster's secrets. So the redactor can recognise a secret only by its form, such as a URL's password. */
 const NO_KNOWN_SECRETS = [] as const;
-/** Returns the redactor of a run. It is created once for each run. */
 const redactorOf = memoizePerObject((started: RunStarted) => new Redactor(NO_KNOWN_SECRETS, started));
 
 /**
@@ -107,7 +102,7 @@ function addJsonValue(runs: CollectedRun[], json: JsonValue, path: string): void
 
 const isStart = (json: unknown): boolean => typeof json === 'object' && json !== null && 'type' in json && json.type === 'run-started';
 
-/** Adds an event to the current run, or starts the next run. A merged record holds one run after the other. */
+/** A merged record holds one run after the other. */
 function addEvent(runs: CollectedRun[], json: unknown): void {
   const run = runs.at(-1);
   if (run === undefined || isStart(json)) runs.push({ started: parseRunStarted(json), observations: [] });
@@ -115,7 +110,6 @@ function addEvent(runs: CollectedRun[], json: unknown): void {
 }
 
 function parseRunStarted(json: unknown): RunStarted {
-  // The field `record` holds the version of the record format.
   const version = z.looseObject({ record: z.number() }).safeParse(json);
   if (version.success && version.data.record !== RECORD_VERSION) {
     throw new Error(`it is of version ${version.data.record}, and this program reads version ${RECORD_VERSION}`);

@@ -15,7 +15,6 @@ const MAX_VALUE_LENGTH = 500 * MB;
 /** The extra heap that evaluating a run takes for each recorded request (measured with `npm run bench -- scale`). */
 const EVALUATION_BYTES_PER_OBSERVATION = 5_500;
 
-/** A record is too large to be read. The message says why, and what to do. */
 export class RecordTooLarge extends Error {
   override readonly name = 'RecordTooLarge';
 }
@@ -33,13 +32,12 @@ export function checkLines(lines: number): void {
   if (lines > MAX_LINES) throw overLimit(`it has more lines than the limit of ${MAX_LINES / 1e6} million`);
 }
 
-/** Checks a line or JSON value that is still being collected. Joining its pieces takes up to two bytes for each character. */
+/** Joining the pieces of a value takes up to two bytes for each character. */
 export function checkValueLength(length: number): void {
   if (length > MAX_VALUE_LENGTH) throw overLimit(`a line or JSON value is longer than the limit of ${MAX_VALUE_LENGTH / MB} MB`);
   checkHeap(2 * length);
 }
 
-/** Checks that enough heap is left to evaluate the runs that were just read. */
 export function assertEnoughHeapToEvaluate(runs: readonly { readonly observations: readonly unknown[] }[]): void {
   checkHeap(runs.reduce((sum, { observations }) => sum + observations.length, 0) * EVALUATION_BYTES_PER_OBSERVATION);
 }

@@ -5,8 +5,6 @@ import { encodingOf } from '../cluster-file/decode-text.js';
 import { messageOf, RecordError } from './record-error.js';
 import { checkBytes, checkLines, checkValueLength, RecordTooLarge } from './record-limits.js';
 
-// Reads a run record as lines of text: it unpacks, decodes and splits the file, and enforces the size limits.
-
 const GZIP_SIGNATURE = '1f8b';
 /** The first bytes of archive formats that must be unpacked by hand. GitHub delivers artifacts as ZIP. */
 const ARCHIVE_SIGNATURES = { ZIP: '504b0304', Zstandard: '28b52ffd', xz: 'fd377a58', bzip2: '425a68', '7z': '377abcaf' };
@@ -101,7 +99,6 @@ async function* textOf(path: string): AsyncIterable<string> {
 /** Reads the lines of a run record in batches, whatever its compression, encoding and line breaks. @throws {RecordError | RecordTooLarge} */
 export const linesOf = (path: string): AsyncIterable<readonly string[]> => splitLines(textOf(path));
 
-/** Splits chunks of text into batches of complete lines. A line may end with LF, CRLF or CR. */
 export async function* splitLines(chunks: AsyncIterable<string>): AsyncIterable<readonly string[]> {
   // The pieces of the unfinished line are joined only once, because a line may span many chunks.
   let pendingPieces: string[] = [];

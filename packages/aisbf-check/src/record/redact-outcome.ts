@@ -4,8 +4,6 @@ import type { HttpResponse, Outcome, Response, SqlResponse, StoreWatch } from '.
 import { BODY_CAP, capBody } from './body-cap.js';
 import type { Redactor } from './redact.js';
 
-// Removes secrets from the outcome of a probe: its response (`answered`), its error (`unanswered`), or why it was not sent (`withheld`).
-
 const MAX_ERROR_MESSAGE_LENGTH = 1000;
 
 /**
@@ -36,7 +34,6 @@ function redactSqlResponse(response: SqlResponse, redactor: Redactor): SqlRespon
   return { ...response, rows };
 }
 
-/** Redacts the measurements of the Redis monitor. Their `words` are the error messages of rejected writes and lost connections. */
 function redactWatch(watch: StoreWatch, redactor: Redactor): StoreWatch {
   const redactAll = (messages: readonly string[]): readonly string[] => messages.map((message) => redactor.text(message));
   const { writes, lost } = watch;
@@ -63,7 +60,6 @@ export function redactResponse(response: Response, redactor: Redactor): Response
       // A certificate is public.
       return response;
     case 'bracket':
-      // A bracket reads a store before, during (`meanwhile`) and after some HTTP requests. Each read has an outcome of its own.
       return {
         ...response,
         before: response.before.map((outcome) => redactOutcome(outcome, redactor)),
@@ -74,7 +70,6 @@ export function redactResponse(response: Response, redactor: Redactor): Response
         problems: response.problems.map((problem) => redactor.text(problem)),
       };
     case 'convergence':
-      // A convergence probe makes changes and waits for the nodes to show them. `made` is the outcome of making a change.
       return {
         ...response,
         changes: response.changes.map((change) => ({ ...change, made: redactOutcome(change.made, redactor) })),

@@ -9,9 +9,9 @@ import { titleOf } from './migrate-observation.js';
 import type { Redactor } from './redact.js';
 import { redactOutcome } from './redact-outcome.js';
 
-/*
- * Redacts the events of old run records. Two kinds of key occur here: a Redis key (`request.op.key`), and a probe key (`request.key`),
- * which identifies a request in the record and has the form `TITLE #HASH`.
+/**
+ * Two kinds of key occur here: a Redis key (`request.op.key`), and a probe key (`request.key`), which identifies a request in the record
+ * and has the form `TITLE #HASH`.
  */
 
 const DEFAULT_VARIANT = 0;
@@ -31,7 +31,6 @@ function redactRedisRequest(request: RedisRequest, redactor: Redactor): RedisReq
   return { ...request, op, key: `Redis ${op.name} ${op.key} #${digest([op, variant])}` };
 }
 
-/** A bracket is a probe that reads a store before, during (`meanwhile`) and after some HTTP requests. Its probe key depends on the reads. */
 function redactBracket(request: BracketRequest, redactor: Redactor): BracketRequest {
   const redactRead = (read: ReadRequest): ReadRequest => (read.kind === 'redis' ? redactRedisRequest(read, redactor) : read);
   const redacted = {
@@ -66,7 +65,6 @@ export function redactStoredEvent(event: RunEvent, redactor: Redactor): RunEvent
       return { ...event, observation: { ...event.observation, ...redacted } };
     }
     case 'judged':
-      // This event stores the result (`verdict`) of a test case.
       return { ...event, verdict: redactResult(event.verdict, redactor) };
     case 'run-ended':
       return event.problems === undefined ? event : { ...event, problems: event.problems.map((problem) => redactor.text(problem)) };

@@ -25,7 +25,6 @@ const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/
  * password in a provider's URL, are recognised by their form and replaced with a marker, `[redacted:HASH]`.
  */
 export class Redactor {
-  /** These 2 maps give the replacement for each encoded form of a known secret. One map holds the long forms, the other the short forms. */
   readonly #longReplacements = new Map<string, string>();
   readonly #shortReplacements = new Map<string, string>();
   #longSecretsPattern: RegExp | undefined;
@@ -100,7 +99,6 @@ export class Redactor {
   }
 }
 
-/** Builds a pattern that matches any key of the map, longest first. `wrap` receives `a|b|c`, and adds the context in which they match. */
 function alternation(replacements: ReadonlyMap<string, string>, wrap: (forms: string) => string): RegExp | undefined {
   if (replacements.size === 0) return undefined;
   const longestFirst = [...replacements.keys()].sort((a, b) => b.length - a.length);

@@ -26,7 +26,6 @@ const storedClusterSchema = z.looseObject({
       noProxy: z.array(z.string()),
     })
     .exactOptional(),
-  // Neighbours are other environments, such as staging.
   neighbours: z.array(z.looseObject({ name: z.string(), probe: z.looseObject({ identity }).exactOptional() })),
   rateLimit: z.looseObject({ identity }).exactOptional(),
   routes: z.array(objectWithId),

@@ -1,6 +1,5 @@
 import type { RunEvent, RunRecord } from './events.js';
 
-/** Turns a run record back into the events that a run writes. A record that was merged from several runs yields them one after the other. */
 export function* runEvents(record: RunRecord): Iterable<RunEvent> {
   const { started, decided: contractDecision, planned, observations, repeated = [], judged: storedResults = [], ended, merged } = record;
   if (merged !== undefined) {

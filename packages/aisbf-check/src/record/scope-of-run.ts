@@ -2,17 +2,8 @@ import { digest } from '../model/key.js';
 import { shellQuote } from '../model/shell-quote.js';
 import type { RunStarted } from './events.js';
 
-/**
- * The fields that show that a run covered only a part of the cluster: its filters, its shard, the location that it probed from
- * (`vantage`), and the record whose failures it repeats (`replayOf`).
- */
 export type Narrowed = Pick<RunStarted, 'selection' | 'quick' | 'shard' | 'vantage' | 'replayOf'>;
 
-/**
- * Describes the selected checks as a `--check` option, or the other checks as a `--skip` option if their list is shorter.
- *
- * @param all the ids of all checks of the cluster
- */
 function checkOptions(selected: readonly string[], all: readonly string[]): readonly string[] {
   const skipped = all.filter((id) => !selected.includes(id));
   if (skipped.length > 0 && skipped.length < selected.length) return [`--skip ${skipped.toSorted().join()}`];
@@ -22,7 +13,7 @@ function checkOptions(selected: readonly string[], all: readonly string[]): read
 const MAX_NAMED_SPECS = 3;
 const DIGEST_LENGTH = 8;
 
-/** Describes the selected specs (tests that users wrote). The text becomes a metric label, so a long list is replaced with its hash. */
+/** The text becomes a metric label, so a long list is replaced with its hash. */
 function specOptions(names: readonly string[]): readonly string[] {
   const sorted = names.toSorted();
   return sorted.length > MAX_NAMED_SPECS

@@ -50,7 +50,6 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    // The text is not percent-encoded, so it would appear as it is.
     return text;
   }
 }

@@ -6,14 +6,12 @@ import type { RunRecord, Spent } from './events.js';
 import { sumSpent } from './merged-end.js';
 import { costOf, tokensOf } from './tokens-of.js';
 
-// Counts what a run consumed: requests, chat completions, tokens and money.
-
 interface SentRequest {
   readonly request: HttpRequest;
   readonly outcome: Observation['outcome'];
 }
 
-/** Returns the HTTP requests that were sent, which excludes `withheld` ones. Commands to MySQL and Redis cost nothing and are not counted. */
+/** Commands to MySQL and Redis cost nothing and are not counted. */
 function sentRequests({ observations }: Pick<RunRecord, 'observations'>): readonly SentRequest[] {
   const sent: SentRequest[] = [];
   for (const { question: request, outcome } of observations) {
@@ -29,10 +27,7 @@ const shardIndependentKey = ({ to, bearer, method, path, body, form, chat }: Htt
     .replace(MARKER_IN_JSON, '')
     .replaceAll(/[0-9a-f]{10,}/g, '');
 
-/**
- * Returns the requests that an earlier shard had already sent, such as the same model listing. If one shard sends a request twice and a
- * later shard sends it 3 times, 2 of those 3 are duplicates.
- */
+/** If one shard sends a request twice and a later shard sends it 3 times, 2 of those 3 are duplicates. */
 function duplicateRequests(shards: readonly RunRecord[]): readonly SentRequest[] {
   const maxCountInAnyShard = new Map<string, number>();
   return shards.flatMap((shard) => {
@@ -53,15 +48,15 @@ const countRequests = (sent: readonly SentRequest[]): Spent => ({
   completions: sent.filter(({ request }) => request.chat !== undefined).length,
 });
 
-/** Returns what a run consumed. A killed run wrote no total, so the requests in its record are counted. */
+/** A killed run wrote no total, so the requests in its record are counted. */
 export const spentBy = (record: RunRecord): Spent => record.ended?.spent ?? countRequests(sentRequests(record));
 
-/** Returns what a run consumed, without the duplicates between shards. The result does not depend on the number of shards. */
+/** The result does not depend on the number of shards. */
 export function spentWithoutDuplicates(record: RunRecord): Spent {
   const { merged, started } = record;
   const spent = spentBy(record);
   if (merged === undefined) return spent;
-  // `merged.parts` are the records that were merged. Records from different locations (vantage points) do not duplicate each other.
+  // Records from different vantage points do not duplicate each other.
   if (merged.by === 'vantage') return sumSpent(merged.parts.map(spentWithoutDuplicates));
   const duplicates = duplicateRequests(merged.parts);
   const { requests, completions } = countRequests(duplicates);

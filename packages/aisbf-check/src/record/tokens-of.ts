@@ -4,15 +4,13 @@ import { parseJson } from '../model/json-text.js';
 import type { Outcome } from '../model/observation.js';
 import type { HttpRequest } from '../model/probe-request.js';
 
-// Counts the language-model tokens that chat requests use, for the budget of a run.
-
 /** An upper bound for the tokens of a chat that a built-in check sends, prompt and completion together. */
 export const RESERVED_TOKENS_PER_CHAT = 256;
 
 const requestBodySchema = z.looseObject({ max_tokens: z.int().nonnegative() });
 const responseBodySchema = z.looseObject({ usage: z.looseObject({ total_tokens: z.int().nonnegative() }) });
 
-/** With these errors no connection was made, so no tokens were used. `observer` is a failure of the machine that runs this tool. */
+/** With these errors no connection was made, so no tokens were used. */
 const NEVER_SENT: ReadonlySet<string> = new Set(['refused', 'connect-timeout', 'dns', 'tls', 'unreachable', 'proxy', 'observer']);
 
 /** Returns the most tokens that a chat can use: one for each byte of the request, plus its `max_tokens`. */
@@ -31,15 +29,12 @@ function usageIn(text: string): number | undefined {
   }
 }
 
-/** Returns the tokens that a chat used, if that is known: either the response reports them, or the chat was never sent. */
 export function tokensTaken(outcome: Outcome): number | undefined {
-  // A `withheld` request was not sent, and an `unanswered` one got no response.
   if (outcome.kind === 'withheld') return 0;
   if (outcome.kind === 'unanswered') return NEVER_SENT.has(outcome.class) ? 0 : undefined;
   return outcome.answer.kind === 'http' ? usageIn(outcome.answer.body) : undefined;
 }
 
-/** Returns the tokens that a request is charged in the budget: those that it used, or the reserved ones if its usage is unknown. */
 export const tokensOf = (request: HttpRequest, outcome: Outcome): number =>
   request.chat === undefined ? 0 : (tokensTaken(outcome) ?? tokensReserved(request));
 

@@ -4,9 +4,6 @@ import { isFilteredOrShard } from '../record/gaps.js';
 import type { Addition } from './additions.js';
 import { plural } from './words.js';
 
-// Renders advice on "additions": settings of the cluster file, or command-line options, that would let a run test more.
-
-/** Joins as many names as fit in `maxLength` characters, and replaces the others with an ellipsis. */
 function joinToFit(names: readonly string[], maxLength: number): string {
   for (let shownCount = names.length; shownCount > 0; shownCount--) {
     const shownNames = names.slice(0, shownCount).join(', ');
@@ -25,7 +22,6 @@ export function additionLines(additions: readonly Addition[], maxLines: number, 
   const hidden = additions.slice(shown.length);
   const hiddenCheckCount = new Set(hidden.flatMap(({ checks }) => checks)).size;
   const hiddenNoun = shown.length === 0 ? 'settings' : 'more';
-  // The summary reads like `2 more (--all)  add 3 checks, with mysql, redis`.
   const summaryRow = {
     label: `${hidden.length} ${hiddenNoun} (--all)`,
     adds: `add ${plural(hiddenCheckCount, 'check')}, with`,
@@ -42,17 +38,14 @@ export function additionLines(additions: readonly Addition[], maxLines: number, 
   });
 }
 
-/** The values of `--allow`, in the order in which they are suggested. */
 const PERMISSIONS = [
   { effect: 'spends', description: 'sends short completions' },
   { effect: 'mutates', description: 'writes test rows and removes them' },
 ] as const;
 
-/** Suggests the most useful next step after a run that passed, in one line. */
 export function stepAfterPass(view: RunView, additions: readonly Addition[]): string {
   const { ctx, record } = view;
   const permission = PERMISSIONS.find(({ effect }) => additions.some((addition) => addition.permission === effect));
-  // `rerunDiagnoseCommand` returns the command line that repeats a run. Its second argument holds filters such as a node.
   const noFilters = {};
   if (permission !== undefined) {
     const cluster = { ...ctx.cluster, allow: [...ctx.cluster.allow, permission.effect] };

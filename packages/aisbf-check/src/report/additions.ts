@@ -9,11 +9,6 @@ import { decodePermissionSets } from '../model/permission-sets.js';
 import { Secret } from '../model/secret.js';
 import { declarationLabel, settingMissingForCase, settingMissingForCheck } from './remedies.js';
 
-/*
- * Finds the settings of the cluster file and the permissions (`--allow`) that would let skipped checks run. `DECLARATIONS` lists the
- * settings. A `JudgedCase` is a test case (`cell`) with its result (`verdict`).
- */
-
 /** A setting of the cluster file, or a command-line option, that would let the run test more. */
 export interface Addition {
   /** Its name in reports, such as `mysql:`, `a global token` or `--allow spends`. */
@@ -28,19 +23,17 @@ export interface Addition {
 
 const lacksPermission = ({ verdict }: JudgedCase): boolean => verdict.data['because'] === 'effect-not-allowed';
 
-/** Whether a test case was skipped only for lack of a setting or a permission. */
 export const lacksSettingOrPermission = (testCase: JudgedCase): boolean =>
   testCase.verdict.status === 'not-evaluated' && (isSkippedForMissingSetting(testCase.verdict) || lacksPermission(testCase));
 
 const UNSET = new Secret('UNSET', '');
-/** Dummy values that `wouldEnableCheck` adds to the cluster. `entry` is the load balancer. */
 const PLACEHOLDERS: Readonly<Partial<Record<DeclarationName, Partial<Cluster>>>> = {
   mysql: { mysql: { url: UNSET, writeUrl: UNSET } },
   testUser: { identities: [{ id: 'probe', kind: 'user', username: 'probe', harness: true, token: UNSET }] },
   entry: { entry: { url: 'http://balancer.invalid' } },
 };
 
-/** Whether this setting alone would make the check applicable. A check reports only its first missing setting, and may lack a second one. */
+/** A check reports only its first missing setting, and may lack a second one. */
 function wouldEnableCheck(name: DeclarationName, check: string, { ctx, checks }: RunView): boolean {
   const placeholder = PLACEHOLDERS[name];
   if (placeholder === undefined) return true;
@@ -49,13 +42,12 @@ function wouldEnableCheck(name: DeclarationName, check: string, { ctx, checks }:
   return reasonNotApplicable === undefined;
 }
 
-/** An addition that one check needs. */
 type Need = Omit<Addition, 'checks'> & { readonly check: string };
 
 /** A cluster without authentication has no users, so these settings are impossible there. `company` stands for the direct routes of two identities. */
 const SETTINGS_THAT_NEED_A_USER: readonly (DeclarationName | undefined)[] = ['user', 'testUser', 'directRoute', 'company'];
 
-/** Returns the addition for a setting that a check lacks. Returns an empty list if adding the setting would not help. */
+/** Returns an empty list if adding the setting would not help. */
 function settingNeeded(check: string, requested: DeclarationName | undefined, view: RunView): readonly Need[] {
   if (isAuthenticationOff(view.ctx.cluster) && SETTINGS_THAT_NEED_A_USER.includes(requested)) return [];
   // `writeUrl` is a key inside `mysql`, so a missing `mysql` section is suggested first.
@@ -64,13 +56,11 @@ function settingNeeded(check: string, requested: DeclarationName | undefined, vi
   return [{ check, label: declarationLabel(name), example: DECLARATIONS[name].example }];
 }
 
-/** Returns the permissions that a skipped test case needs and that the run lacks. */
 function permissionNeeded(skipped: JudgedCase, { ctx, seen: observationsByKey, checks }: RunView): readonly Need[] {
   const { check } = skipped.cell;
   // The result may list alternatives in `data.allow`. The first alternative is suggested.
   const allow = dataString(skipped, 'allow');
   const [firstAlternative] = allow === undefined ? [] : decodePermissionSets(allow);
-  // Otherwise the side effects are those of the test case's requests (`question`), and those that the check declares.
   const effectsOfRequests = () => skipped.verdict.evidence.map((key) => observationsByKey.get(key)?.question.effect);
   const effectsOfCheck = () => checks?.find(({ id }) => id === check)?.needs(ctx)[0] ?? [];
   const effects = firstAlternative ?? [...effectsOfRequests(), ...effectsOfCheck()];
@@ -79,8 +69,8 @@ function permissionNeeded(skipped: JudgedCase, { ctx, seen: observationsByKey, c
 }
 
 /**
- * Lists what the user could add so that skipped checks run. Permissions come first, because they need no change to the cluster file. Within each
- * kind, the addition that enables the most checks comes first.
+ * Permissions come first, because they need no change to the cluster file. Within each kind, the addition that enables the most checks
+ * comes first.
  */
 export function suggestedAdditionsOf(view: RunView): readonly Addition[] {
   const skippedByReason = groupedBy(view.cells.filter(lacksSettingOrPermission), ({ cell, verdict }) => `${cell.check} ${verdict.reason}`);

@@ -22,7 +22,6 @@ import { summarizeSpecs } from './specs/spec-summary.js';
 import { timingOf } from './timing-of.js';
 
 export interface DocumentOptions {
-  /** The checks that were used to evaluate the record. */
   readonly checks: readonly Check[];
   /** The path of the file in which the run was recorded, or null if none was written. */
   readonly record: string | null;
@@ -34,14 +33,12 @@ export interface DocumentOptions {
 
 const VERDICT_BY_EXIT_CODE = { 0: 'pass', 1: 'fail', 2: 'unknown' } as const;
 
-/** A run that exits with 0 is a `warn` if it has findings that are not waived. */
 function overallVerdict(exitCode: 0 | 1 | 2, { findings }: Diagnosis): Document['verdict'] {
   return exitCode === 0 && findings.some(({ waived }) => waived === null) ? 'warn' : VERDICT_BY_EXIT_CODE[exitCode];
 }
 
 const SIDE_EFFECTS: Readonly<Record<string, string>> = { spends: 'sends completions', mutates: 'writes test data' };
 
-/** If a check was skipped for lack of a permission, replaces its reason with the `--allow` option that it needs. */
 function withPermissionHint(summary: CheckSummary, view: RunView, checks: readonly Check[]): CheckSummary {
   const check = checks.find(({ id }) => id === summary.id);
   if (summary.verdict !== 'not-evaluated' || check === undefined) return summary;
@@ -57,7 +54,6 @@ function withPermissionHint(summary: CheckSummary, view: RunView, checks: readon
   return { ...summary, reason: `${sideEffects}: add ${allowOptions(alternatives)}`, hasRemedy: true };
 }
 
-/** Builds the document that `--json` prints from an evaluated run and its diagnosis. It has no side effects. */
 export function buildDocument(view: RunView, diagnosis: Diagnosis, options: DocumentOptions): Document {
   const { findings, explained } = diagnosis;
   const { checks, record: recordPath, failOn = 'error', comparison } = options;
@@ -71,12 +67,11 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
   const specs = summarizeSpecs(view);
   const proxy = proxyDocument(started.cluster);
   const missingShards = missingShardsIn(view.record);
-  // Remarks mention failures that no finding explains. A single shard has no diagnosis, so it gets no remarks.
+  // A single shard has no diagnosis, so it gets no remarks.
   const remarks = started.shard === undefined ? remarksOf(view, diagnosis) : [];
   return {
     version: 1,
     cluster: started.cluster.name,
-    // The contract describes the API of the AISBF release that the nodes run.
     contract: contractDecision?.contract ?? view.ctx.contract.id,
     verdict: overallVerdict(exitCode, diagnosis),
     exitCode,
@@ -89,7 +84,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
     inconclusive: exitCode === 2 ? [...notCompared, ...inconclusiveChecksOf(view, checks, explained)] : [],
     ...(remarks.length === 0 ? {} : { remarks }),
     spent: spentWithoutDuplicates(view.record),
-    // `observer` is the load on the machine that sent the probes. The document omits `timing.path`, which lists individual probes.
+    // The document omits `timing.path`, which lists individual probes.
     ...(ended?.observer === undefined ? {} : { observer: ended.observer, timing: omit(timingOf(view.record), ['path']) }),
     ...omitUndefined({ proxy }),
     ...(started.shard === undefined ? {} : { shard: pick(started.shard, ['index', 'of']) }),

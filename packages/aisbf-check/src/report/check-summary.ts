@@ -6,17 +6,13 @@ import { isLeftOut } from '../record/gaps.js';
 import type { CheckSummary } from './document.js';
 import { hasRemedy } from './remedies.js';
 
-// Combines the results (`verdict`) of a check's test cases into one summary. The status `not-evaluated` means skipped.
-
-/** A check gets the first status in this list that any of its test cases has. */
 const STATUSES_WORST_FIRST = ['fail', 'unknown', 'not-evaluated', 'pass'] as const satisfies readonly ResultStatus[];
 
-/** Returns the worst status. Returns undefined if the list is empty or has only `not-applicable`. */
 export function mergeStatuses(statuses: readonly ResultStatus[]): ResultStatus | undefined {
   return STATUSES_WORST_FIRST.find((status) => statuses.includes(status));
 }
 
-/** Returns the most frequent reason among the test cases with this status. The earliest reason wins a tie. */
+/** The earliest reason wins a tie. */
 function commonestReason(cases: readonly JudgedCase[], status: ResultStatus): string | null {
   const counts = new Map<string, number>();
   for (const { verdict } of cases) {
@@ -31,7 +27,6 @@ function commonestReason(cases: readonly JudgedCase[], status: ResultStatus): st
 function summaryOf(view: RunView, id: string, checks: readonly Check[]): CheckSummary {
   const cases = casesOfCheck(view, id);
   const count = (status: ResultStatus) => cases.filter(({ verdict }) => verdict.status === status).length;
-  // The summary stores these counts in its field `cells`.
   const counts = { pass: count('pass'), fail: count('fail'), unknown: count('unknown'), notEvaluated: count('not-evaluated') };
   const worstStatus = mergeStatuses(cases.map(({ verdict }) => verdict.status));
   // A failed check has no reason here, because the findings state the cause.
@@ -51,7 +46,7 @@ function summaryOf(view: RunView, id: string, checks: readonly Check[]): CheckSu
   return { id, verdict: 'not-evaluated', cells: counts, reason: skipReason, hasRemedy: false };
 }
 
-/** Returns one summary for each check, in the order of the run. A shard lists only the checks that it has test cases for. */
+/** A shard lists only the checks that it has test cases for. */
 export function summarizeChecks(view: RunView, loadedChecks: readonly Check[]): readonly CheckSummary[] {
   const { checks, shard } = view.record.started;
   return checks

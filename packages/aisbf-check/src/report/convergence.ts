@@ -14,7 +14,6 @@ export interface Convergence {
   readonly changes: readonly { readonly change: string; readonly nodes: Readonly<Record<string, number | null>> }[];
 }
 
-/** The time that one change took to become visible on one node. */
 interface Measurement {
   readonly node: string;
   readonly change: string;
@@ -27,16 +26,13 @@ const parseMeasurement = (node: string, entry: Json): readonly Measurement[] => 
   return [{ node, change: entry['change'], ms: typeof ms === 'number' ? ms : null }];
 };
 
-/** Returns the measurements in the result (`verdict`) of one test case (`cell`). */
 function measurementsOf({ cell: { node }, verdict: { data } }: JudgedCase): readonly Measurement[] {
   const changes = data['changes'];
   if (node === undefined || !isJsonList(changes)) return [];
   return changes.flatMap((entry) => parseMeasurement(node, entry));
 }
 
-/** Collects the convergence times of every check that made changes, from the data of its results. */
 export function convergenceOf(view: RunView): readonly Convergence[] {
-  // A run from several locations (vantages) has a separate view for each location.
   if (view.vantages !== undefined)
     return view.vantages.flatMap((vantageView) =>
       convergenceOf(vantageView).map((convergence) => ({ ...convergence, vantage: vantageView.vantage })),
@@ -62,7 +58,7 @@ export interface ConvergenceTable {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** Formats the times as a table with a row for each change and a column for each node. A dash means that the node never showed the change. */
+/** A dash means that the node never showed the change. */
 export function convergenceTable({ check, vantage, withinMs, changes }: Convergence): ConvergenceTable {
   const columns = [...new Set(changes.flatMap(({ nodes }) => Object.keys(nodes)))];
   const timeText = (ms: number | null | undefined): string => (typeof ms === 'number' ? `${ms} ms` : '–');

@@ -9,7 +9,7 @@ export interface NotCovered {
   readonly remedy?: string | null;
 }
 
-/** This `area` is reported if the budget was too small to test each route with every identity (API token) on every node. */
+/** This `area` is reported if the budget was too small to test each route with every identity on every node. */
 export const EVERY_IDENTITY = 'every identity on every node';
 
 /** How much of the cluster a run tested. */

@@ -12,12 +12,6 @@ import { needsSetting } from './remedies.js';
 import { untestedForms } from './request-forms.js';
 import { plural } from './words.js';
 
-/*
- * Lists the areas of a cluster that a run did not test, each with the reason or the remedy. A `JudgedCase` is a test case (`cell`) with its
- * result (`verdict`).
- */
-
-/** The area was not tested because the run lacked a permission: `spends` for paid chat completions, or `mutates` for writing test data. */
 const needsPermission = (area: string, allow: Allowance): NotCovered => ({
   area,
   declare: `--allow ${allow}`,
@@ -25,7 +19,6 @@ const needsPermission = (area: string, allow: Allowance): NotCovered => ({
   remedy: `--allow ${allow}`,
 });
 
-/** The area could not be tested, and no setting would help. The user is pointed to the explanation of the check. */
 const untestable = (area: string, why: string, check: string): NotCovered => ({
   area,
   declare: why,
@@ -35,10 +28,9 @@ const untestable = (area: string, why: string, check: string): NotCovered => ({
 
 const hasResult = ({ verdict }: JudgedCase): boolean => verdict.status === 'pass' || verdict.status === 'fail';
 
-/** If none of the test cases has a result, reports the cluster file setting that they need. */
 function missingSettingOf(area: string, cases: readonly JudgedCase[]): readonly NotCovered[] {
   if (cases.some(hasResult)) return [];
-  // The result of a test case that lacks a setting has the setting's key in `data.declare`. Several settings may share that key.
+  // Several settings may share the key in `data.declare`.
   const { declare: key, missingSetting } = cases.find(({ verdict }) => typeof verdict.data['declare'] === 'string')?.verdict.data ?? {};
   const name = isDeclarationName(missingSetting) ? missingSetting : declarationWithKey(String(key));
   return name === undefined ? [] : [needsSetting(area, name)];
@@ -68,7 +60,6 @@ function routeCoverage({ routes, specs = [], allow }: Cluster, cases: readonly J
   return missingSettingOf('routes', cases);
 }
 
-/** Reports the identities (API tokens) as a gap if the budget was too small to test each of them on every node. */
 function identityCoverage({ record: { planned, started } }: RunView): readonly NotCovered[] {
   // The plan has this number only if the budget was too small.
   const completionsNeeded = planned?.completionsForAll;
@@ -83,7 +74,6 @@ function identityCoverage({ record: { planned, started } }: RunView): readonly N
   ];
 }
 
-/** Reports the stages that a quick run skipped. */
 export function stageCoverage({ record }: RunView): readonly NotCovered[] {
   const leftOut = record.planned?.leftOut ?? [];
   if (leftOut.length === 0) return [];
@@ -91,12 +81,10 @@ export function stageCoverage({ record }: RunView): readonly NotCovered[] {
   return [{ area, declare: `--quick skipped ${plural(leftOut.length, 'test case')}`, example: 'aisbf-check gate', remedy: null }];
 }
 
-/** Returns how much of the cluster the run tested, and what the user could add to test the remaining areas. */
 export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): Coverage {
   const { cells: testCases } = view;
   const { cluster } = view.ctx;
   const casesOfCheck = (check: string): readonly JudgedCase[] => testCases.filter(({ cell }) => cell.check === check);
-  // A result has a code in `data.because` if its test case could not test something. The texts below explain each code.
   const hasReason = (why: string): boolean => testCases.some(({ verdict }) => verdict.data['because'] === why);
   const nodeViaBalancerCases = casesOfCheck('balancer-parity').filter(({ cell }) => cell.node !== undefined);
   const hasBalancer = cluster.entry !== undefined;

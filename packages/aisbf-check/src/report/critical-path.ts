@@ -1,6 +1,5 @@
 import type { Observation } from '../model/observation.js';
 
-/** A probe that the end of the run had to wait for. */
 export interface CriticalPathStep {
   readonly observation: Observation;
   /** The time from the end of the previous step to the start of this one. */
@@ -9,7 +8,6 @@ export interface CriticalPathStep {
 
 const endOf = ({ atMs, durationMs }: Observation): number => atMs + durationMs;
 
-/** Whether an observation (a recorded probe) is a single request that was sent. */
 function isSentRequest({ question: request, outcome }: Observation): boolean {
   // These two kinds only group other probes, which are recorded separately.
   const isGroup = request.kind === 'bracket' || request.kind === 'convergence';

@@ -7,7 +7,6 @@ import type { Document } from './document.js';
 
 const count = z.int().min(0);
 
-/** A waiver tolerates a known finding until it expires. */
 const waiver = z.looseObject({
   reason: z.string(),
   link: z.string().exactOptional(),
@@ -15,7 +14,6 @@ const waiver = z.looseObject({
   daysLeft: count.exactOptional().describe('Full days left after the day of the run; 0: today is the last day.'),
 });
 
-/** A component that may be at fault: `factor` is its kind and `level` its name, as in `{ factor: 'node', level: 'n3' }`. */
 const suspect = z.looseObject({
   factor: z.enum(['node', 'identity', 'route', 'provider', 'entry', 'vantage', 'environment', 'store', 'setting', 'spec', 'everything']),
   level: z
@@ -25,7 +23,6 @@ const suspect = z.looseObject({
     ),
 });
 
-/** `failed` out of `of` test cases failed. */
 const failureCount = z.looseObject({ failed: count, of: count });
 
 const change = z.looseObject({
@@ -37,7 +34,6 @@ const change = z.looseObject({
   seen: z.string().describe('Start of the first run that saw the new state.'),
 });
 
-/** A diagnosed problem. */
 const finding = z.looseObject({
   id: z.string(),
   title: z.string().describe('What the run saw, in one sentence. It states a cause only if the run proved it.'),
@@ -47,7 +43,6 @@ const finding = z.looseObject({
     .nullable(),
   layer: z.enum(['balancer', 'node', 'database', 'cache', 'auth', 'provider', 'route', 'network']).nullable(),
   fix: z.enum(['infrastructure', 'route-policy', 'credentials', 'harness']).nullable(),
-  // The suspects that the finding blames.
   culprits: z.array(suspect),
   about: z
     .string()
@@ -55,7 +50,6 @@ const finding = z.looseObject({
     .describe('The subject of a finding without suspects, such as a waiver. It distinguishes findings with the same id.'),
   failedChecks: z.array(z.string()).exactOptional().describe('Only for unattributed: the checks whose failures the title counts.'),
   pattern: z.enum(PATTERN_NAMES).exactOptional().describe('Which requests of the suspects fail or are slow.'),
-  // `inside` counts the test cases that involve the suspects, and `outside` counts the others.
   evidence: z.looseObject({
     inside: failureCount,
     outside: failureCount,
@@ -66,7 +60,6 @@ const finding = z.looseObject({
     .array(z.looseObject({ cause: z.string(), check: z.string().describe('The command or log line that confirms this cause.') }))
     .exactOptional()
     .describe('Up to three causes that the run could not distinguish, the most likely first.'),
-  // What an operator should inspect first.
   firstCheck: z.string(),
   next: z.string().describe('The command to run next.'),
   checks: z.array(z.string()).describe('Checks with test cases that it explains.'),
@@ -75,9 +68,7 @@ const finding = z.looseObject({
     .array(z.looseObject({ spec: z.string(), expectation: z.string(), status: z.number().exactOptional() }))
     .exactOptional()
     .describe('The expectations that those specs did not meet, named as in waivers.'),
-  // How clearly the failures point to the suspects. `aliased` means that the run cannot tell them from other components.
   attribution: z.enum(['attributed', 'aliased', 'ambiguous', 'everything', 'unattributed']),
-  // Other sets of suspects that would explain the same failures.
   rivals: z.array(z.array(suspect)),
   waived: waiver.nullable(),
   changes: z.array(change).exactOptional().describe('Changes in the cluster since the last passing run that affect its suspects.'),
@@ -88,7 +79,6 @@ const status = z.enum(['pass', 'fail', 'unknown', 'not-evaluated', 'not-applicab
 const checkSummary = z.looseObject({
   id: z.string(),
   verdict: status,
-  // The number of test cases with each result.
   cells: z.looseObject({ pass: count, fail: count, unknown: count, notEvaluated: count }),
   reason: z.string().nullable(),
   hasRemedy: z
@@ -97,7 +87,6 @@ const checkSummary = z.looseObject({
     .describe('For an inconclusive or skipped check: whether the reason names a setting or an option to add.'),
 });
 
-/** One execution of a spec, which is a test that a user wrote. */
 const specTest = z.looseObject({
   id: z.string().describe('The test case id.'),
   node: z.string().exactOptional().describe('Absent through the balancer, and for a spec that only reads the stores.'),
@@ -139,7 +128,6 @@ const spec = z.looseObject({
     .describe('The lines that may not test what they mean to.'),
 });
 
-/** An optional non-negative number. */
 const optionalMeasurement = z.number().min(0).exactOptional();
 
 const timing = z.looseObject({
@@ -150,7 +138,6 @@ const timing = z.looseObject({
   betweenMs: count.describe('Time spent on this machine between the probes of the critical path.'),
 });
 
-/** The load on the machine that sent the probes. */
 const observer = z.looseObject({
   loopDelayMs: z.looseObject({ p50: count, p99: count, max: count }).describe('Event loop delay of aisbf-check.'),
   cores: count,
@@ -186,7 +173,6 @@ export const documentSchema = z
   .looseObject({
     version: z.literal(1),
     cluster: z.string(),
-    // The id of the API description that the nodes were tested against.
     contract: z.string(),
     verdict: z.enum(['pass', 'warn', 'fail', 'unknown']),
     exitCode: z.union([z.literal(0), z.literal(1), z.literal(2)]),

@@ -29,7 +29,7 @@ export interface Document {
   readonly version: 1;
   /** The name of the cluster. */
   readonly cluster: string;
-  /** The id of the contract that the nodes were tested against. A contract describes the API of a range of AISBF releases. */
+  /** The id of the contract that the nodes were tested against. */
   readonly contract: string;
   /** The overall result. `warn` means that there are findings, but none that fails the run. `unknown` means inconclusive. */
   readonly verdict: 'pass' | 'warn' | 'fail' | 'unknown';
@@ -38,7 +38,7 @@ export interface Document {
   /** The diagnosed problems, most severe first. */
   readonly findings: readonly Finding[];
   readonly checks: readonly CheckSummary[];
-  /** The results of the user's own tests (specs), in the order of their files. It is absent if the run selected none. */
+  /** The results of the specs, in the order of their files. It is absent if the run selected none. */
   readonly specs?: readonly SpecSummary[];
   /** How the cluster differs from the one that `gate --against` names. It is absent without that option. */
   readonly comparison?: Comparison;

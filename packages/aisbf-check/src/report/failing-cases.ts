@@ -6,25 +6,20 @@ import type { Style } from './style.js';
 import { MARKS, plural } from './words.js';
 import { wrap } from './wrap.js';
 
-// Renders failed and inconclusive test cases for a terminal. A `JudgedCase` is a test case (`cell`) with its result (`verdict`).
-
 export interface CasesOptions {
   readonly style: Style;
   readonly width: number;
 }
 
-/** Test cases that failed in the same way. Reports show `first` and only count the others. */
 export interface CaseGroup {
   readonly first: JudgedCase;
   /** All test cases of the group, including `first`. */
   readonly cells: readonly JudgedCase[];
 }
 
-/** Groups the test cases of one check and one target that have the same result code. With `all`, each test case is a group of its own. */
 export function groupSimilarCases(cases: readonly JudgedCase[], all: boolean): readonly CaseGroup[] {
   const groups = groupedBy(cases, ({ id, cell, verdict }) => {
     if (all) return id;
-    // The target is the node, the way to it (`entry`: direct or through the balancer), and the location that probed it (`vantage`).
     return JSON.stringify([cell.check, cell.node, cell.entry, cell.vantage, verdict.status, verdict.code]);
   });
   return [...groups.values()].flatMap((members) => (members[0] === undefined ? [] : [{ first: members[0], cells: members }]));
@@ -49,7 +44,6 @@ function commandLines(testCase: JudgedCase, view: RunView, style: Style): readon
   ];
 }
 
-/** Returns the failed and the inconclusive test cases, and a text that counts them. Specs (the user's own tests) have their own section. */
 function unsuccessfulCasesOf(view: RunView): { readonly cases: readonly JudgedCase[]; readonly counts: string } {
   const testCases = view.cells.filter((testCase) => !isSpecCase(testCase));
   const failed = testCases.filter(({ verdict }) => verdict.status === 'fail');
@@ -61,7 +55,6 @@ function unsuccessfulCasesOf(view: RunView): { readonly cases: readonly JudgedCa
   return { cases: [...failed, ...unknown], counts: counts.join(', ') };
 }
 
-/** Renders every failed or inconclusive test with the command that repeats it. Returns an empty string if there is none. */
 export function renderFailingCases(view: RunView, options: CasesOptions): string {
   const { cases, counts } = unsuccessfulCasesOf(view);
   const lines = groupSimilarCases(cases, /* all */ true).flatMap((group) => [
@@ -71,7 +64,6 @@ export function renderFailingCases(view: RunView, options: CasesOptions): string
   return lines.length === 0 ? '' : [options.style.bold(counts), ...lines].join('\n');
 }
 
-/** Renders the number of failed tests, and the reasons of up to `maxGroups` groups. Returns an empty string if all tests succeeded. */
 export function renderFailureSummary(view: RunView, maxGroups: number, options: CasesOptions): string {
   const { cases, counts } = unsuccessfulCasesOf(view);
   if (cases.length === 0) return '';

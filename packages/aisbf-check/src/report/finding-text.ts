@@ -7,20 +7,16 @@ import type { Style } from './style.js';
 import { FIX_WORDS, formatFailureCounts, formatOtherSuspects, plural, SYMPTOM_WORDS } from './words.js';
 import { wrap } from './wrap.js';
 
-// Renders a finding, which is a diagnosed problem, as text. A "waived" finding is one that the user tolerates.
-
 const LABEL_WIDTH = 13;
 /** The most facts that a report shows for one finding. The JSON document has all of them. */
 export const MAX_FACTS = 6;
 const MAX_SPECS = 6;
-/** The most lines of evidence, and of specs, in the brief form of a finding. */
 const MAX_BRIEF_LINES = 2;
 
 function renderField(label: string, text: string, style: Style, width: number): string {
   return `  ${style.dim(label.padEnd(LABEL_WIDTH))}${wrap(text, width, LABEL_WIDTH + 2)}`;
 }
 
-/** Renders the first line of a finding: its severity and its title. */
 export function findingHeadline(finding: Finding, style: Style, width: number): string {
   const severity = finding.waived !== null ? 'waived' : finding.severity;
   const severityColour = finding.severity === 'warning' ? style.yellow : style.red;
@@ -28,7 +24,6 @@ export function findingHeadline(finding: Finding, style: Style, width: number): 
   return `${paint(style.bold(severity.toUpperCase()))}  ${style.bold(wrap(finding.title, width, severity.length + 2))}`;
 }
 
-/** Returns the lines of a finding's evidence: the quoted error, how many test cases failed, and the other facts. */
 export function evidenceLines(finding: Finding): readonly string[] {
   const { inside: casesOfSuspects, facts, quote } = finding.evidence;
   const { of: testCaseCount } = casesOfSuspects;
@@ -39,13 +34,11 @@ export function evidenceLines(finding: Finding): readonly string[] {
   return quote === undefined ? lines : [quote, ...lines.filter((line) => line !== quote)];
 }
 
-/** Returns the names of the specs (the user's own tests) whose failure a finding explains, one per line and at most `limit` lines. */
 export function explainedSpecLines({ specs = [] }: Finding, limit = MAX_SPECS): readonly string[] {
   const shown = specs.length > limit ? specs.slice(0, limit - 1) : specs;
   return [...shown.map((name) => oneLine(name)), ...(shown.length === specs.length ? [] : [`and ${specs.length - shown.length} more`])];
 }
 
-/** Returns one numbered line for each likely cause, such as `1. The path of its endpoint is wrong: compare it with ...`. */
 export const likelyCauseLines = ({ likely = [] }: Pick<Finding, 'likely'>): readonly string[] =>
   likely.map(({ cause, check }, index) => `${index + 1}. ${cause}: ${check}`);
 
@@ -54,7 +47,6 @@ function expiryText({ expires, daysLeft }: Waived): string {
   return daysLeft === 0 ? `until ${expires}, expires today` : `until ${expires}, ${plural(daysLeft, 'day')} left`;
 }
 
-/** Describes why a finding is tolerated. Either the user wrote a waiver for it, or an earlier run (the baseline) had the same finding. */
 export const waivedText = (waived: Waived): string =>
   waived.baseline === undefined ? waiverText(waived) : `${waived.reason}: ${waived.baseline} has it too`;
 
@@ -73,7 +65,6 @@ export function reproduceCommand({ id }: Finding, recordPath: string | null | un
 
 export interface FindingTextOptions {
   readonly style: Style;
-  /** The line width in columns. */
   readonly width: number;
   /** The path of the run record. Without it, the `reproduce` command is omitted. */
   readonly record?: string | null | undefined;
@@ -81,7 +72,6 @@ export interface FindingTextOptions {
   readonly brief?: boolean;
 }
 
-/** Renders one finding for a terminal: its title, evidence and likely causes, what to inspect first, and the commands to run next. */
 export function renderFinding(finding: Finding, { style, width, record, brief = false }: FindingTextOptions): string {
   const lines = [findingHeadline(finding, style, width)];
   const add = (label: string, ...texts: readonly string[]): void => {

@@ -4,14 +4,8 @@ import { lacksSettingOrPermission } from './additions.js';
 import { columnOf, type Grid, markOf, SHARED_COLUMNS } from './grid-data.js';
 import { plural } from './words.js';
 
-/*
- * Builds a table of results that is "folded": uninteresting rows and columns are merged into one. A `JudgedCase` is a test case (`cell`)
- * with its result (`verdict`).
- */
-
 const isFailedOrInconclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || testCase.verdict.status === 'unknown';
 
-/** Returns up to `max` names of nodes or checks that have failed or inconclusive test cases. Names with more failures come first. */
 function worstNames(
   testCases: readonly JudgedCase[],
   nameOf: (testCase: JudgedCase) => string | undefined,
@@ -24,7 +18,6 @@ function worstNames(
     .map(({ name }) => name);
 }
 
-/** Maps each row or column name to its label. Names in `kept` keep their own label, and the others share one such as `5 other nodes`. */
 function foldLabels(names: readonly string[], kept: readonly string[], noun: string): ReadonlyMap<string, string> {
   const foldedNames = names.filter((name) => !kept.includes(name));
   const sharedLabel = plural(foldedNames.length, kept.length === 0 ? noun : `other ${noun}`);
@@ -43,7 +36,6 @@ export function foldedGrid(view: RunView, maxRows: number, maxNodes: number): Gr
   const testCases = view.cells.filter((testCase) => testCase.verdict.status !== 'not-applicable' && !lacksSettingOrPermission(testCase));
   const usedColumns = new Set(testCases.map(columnOf));
   const nodes = view.ctx.cluster.nodes.map(({ id }) => id).filter((id) => usedColumns.has(id));
-  // A test case that goes through the load balancer counts for no node.
   const nodeOf = ({ cell }: JudgedCase) => (cell.entry === 'balancer' ? undefined : cell.node);
   const checkOf = ({ cell }: JudgedCase) => cell.check;
 

@@ -12,8 +12,6 @@ import type { ReportContext, Reporter } from './reporter.js';
 import { failureDetails, failureText, specFailures } from './specs/spec-failures.js';
 import { terminalText } from './terminal-text.js';
 
-// Reports findings (diagnosed problems) and failed specs (the user's own tests) as annotations in GitHub Actions.
-
 /** The limit is high so that commands, which users copy, are not truncated. */
 const MAX_LINE_LENGTH = 2_000;
 /** GitHub keeps at most 50 annotations per job. */
@@ -23,7 +21,7 @@ const MAX_SPEC_ANNOTATIONS = 50;
 const escapeMessage = (text: string): string => text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
 const escapeProperty = (text: string): string => escapeMessage(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
-/** Formats an annotation. The message repeats the title, because the log of a workflow step shows only the message. */
+/** The message repeats the title, because the log of a workflow step shows only the message. */
 function annotation(level: 'error' | 'warning', title: string, details: readonly string[], position = ''): string {
   const message = [title, ...details].map((line) => oneLine(line, MAX_LINE_LENGTH)).join('\n');
   return `::${level} ${position}title=${escapeProperty(oneLine(title))}::${escapeMessage(message)}\n`;
@@ -75,13 +73,12 @@ function specAnnotations({ view, document, causes }: Assessment, folder: string)
     .join('');
 }
 
-/** Explains exit code 2. Without this annotation, an inconclusive job would fail with no visible reason. */
+/** Without this annotation, an inconclusive job would fail with no visible reason. */
 function inconclusiveAnnotation(document: Document): string {
   const headline = document.verdict === 'unknown' ? headlineOf(document) : undefined;
   return headline === undefined ? '' : annotation('error', `aisbf-check of ${document.cluster} is inconclusive`, [headline.text]);
 }
 
-/** Writes GitHub Actions annotations: one for each finding that is not waived, most severe first, and then those for failed specs. */
 export const githubReporter = {
   id: 'github',
   title: 'GitHub annotations',

@@ -4,16 +4,12 @@ import type { ResultStatus } from '../model/test-result.js';
 import { mergeStatuses } from './check-summary.js';
 import { MARKS } from './words.js';
 
-// Builds the table of results that reports show. A `JudgedCase` is a test case (`cell`) with its result (`verdict`).
-
-/** The combined result of one check in one column. */
 export interface GridMark {
   readonly status: ResultStatus;
   /** The text to show, such as `✓`, `✗ 2 of 6` or `✓ 4, 2 skipped`. */
   readonly text: string;
 }
 
-/** A table of results with a row for each check and a column for each node. */
 export interface Grid {
   /** The node ids, followed by `balancer` and `cluster` if those have test cases. */
   readonly columns: readonly string[];
@@ -25,16 +21,14 @@ export interface Grid {
 const BALANCER_COLUMN = '/balancer';
 const CLUSTER_COLUMN = '/cluster';
 
-/** The columns that follow the node columns. */
 export const SHARED_COLUMNS: readonly string[] = [BALANCER_COLUMN, CLUSTER_COLUMN];
 
-/** Returns the column of a test case. A test through the balancer belongs to the balancer, even if it names a node. */
+/** A test through the balancer belongs to the balancer, even if it names a node. */
 export function columnOf({ cell }: JudgedCase): string {
   if (cell.entry === 'balancer') return BALANCER_COLUMN;
   return cell.node ?? CLUSTER_COLUMN;
 }
 
-/** Combines the results of test cases into one mark. Returns undefined if none of them is applicable. */
 export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
   const status = mergeStatuses(cases.map(({ verdict }) => verdict.status));
   if (status === undefined) return undefined;
@@ -47,7 +41,6 @@ export function markOf(cases: readonly JudgedCase[]): GridMark | undefined {
   return { status, text: `${MARKS[status]}${countText}` };
 }
 
-/** Builds the table of results by check and node, which the terminal, Markdown and HTML reports render. */
 export function gridOf(view: RunView): Grid {
   const checks = view.record.started.checks.map(({ id }) => id).filter((id) => casesOfCheck(view, id).length > 0);
   const usedColumns = new Set(view.cells.map(columnOf));

@@ -4,8 +4,6 @@ import { type Grid, gridOf } from './grid-data.js';
 import { plainTable } from './plain-table.js';
 import { colourForStatus, type Style } from './style.js';
 
-// Renders the "grid" for a terminal: a table with a row for each check and a column for each node. A "mark" is one result, such as `✓`.
-
 const COLUMN_GAP = 2;
 
 function renderTable({ columns, rows }: Grid, style: Style): string {
@@ -22,7 +20,6 @@ function renderTable({ columns, rows }: Grid, style: Style): string {
 
 const maxLength = (words: readonly string[]): number => Math.max(0, ...words.map((word) => word.length));
 
-/** Returns how many leading columns fit in `width` next to the check names, and at least 1. */
 function fittingColumns({ columns, rows }: Grid, width: number): number {
   let usedWidth = maxLength(rows.map(({ check }) => check)) + COLUMN_GAP;
   for (const [index, column] of columns.entries()) {
@@ -32,7 +29,6 @@ function fittingColumns({ columns, rows }: Grid, width: number): number {
   return columns.length;
 }
 
-/** Returns a range of columns, without the rows that are empty in that range. */
 const sliceColumns = ({ columns, rows }: Grid, start: number, end?: number): Grid => ({
   columns: columns.slice(start, end),
   rows: rows.map((row) => ({ ...row, marks: row.marks.slice(start, end) })).filter(({ marks }) => marks.some((mark) => mark !== undefined)),
@@ -53,7 +49,6 @@ const MAX_NODE_COLUMNS = 8;
 /** The narrowest table has one column for the worst node and one for all other nodes. */
 const MIN_NODE_COLUMNS = 2;
 
-/** Renders one table of at most `maxRows` rows, merging node columns until it fits in `width`. Returns an empty string if nothing was tested. */
 export function renderFoldedGrid(view: RunView, style: Style, width: number, maxRows: number): string {
   for (let nodeColumns = Math.min(MAX_NODE_COLUMNS, view.ctx.cluster.nodes.length); ; nodeColumns -= 1) {
     const grid = foldedGrid(view, maxRows, nodeColumns);

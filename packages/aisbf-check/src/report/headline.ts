@@ -6,14 +6,12 @@ import { declarationLabel } from './remedies.js';
 import { lackingPermissionText } from './specs/spec-rows.js';
 import { plural } from './words.js';
 
-/** The first line of a report: a status word, and a summary of the run. */
 export interface Headline {
   /** `PART` is one shard of a run. `INCOMPLETE` is a merged run that lacks shards. */
   readonly word: 'PASS' | 'WARN' | 'INCONCLUSIVE' | 'PART' | 'INCOMPLETE';
   readonly text: string;
 }
 
-/** Returns what to add, such as `mysql:` or `--allow spends`, or null if no setting would help. */
 function remedyOf({ remedy, declare, example }: NotCovered): string | null {
   if (remedy !== undefined) return remedy;
   // The document was written by an older version.
@@ -22,7 +20,6 @@ function remedyOf({ remedy, declare, example }: NotCovered): string | null {
   return setting === undefined ? null : declarationLabel(setting);
 }
 
-/** Lists the areas that were not tested, each with its remedy or reason. `brief` omits the remedies. */
 function notTestedText({ coverage }: Document, brief: boolean): string {
   const areas = coverage.notCovered.map((gap) => {
     const remedy = remedyOf(gap);
@@ -33,7 +30,6 @@ function notTestedText({ coverage }: Document, brief: boolean): string {
   return areas.length === 0 ? '' : ` Not tested: ${areas.join(', ')}.`;
 }
 
-/** Returns a text such as `140 tests passed in 7 of 24 checks. Not tested: cache (add redis:).` */
 function coveredText(document: Document, brief = false): string {
   const { coverage, checks } = document;
   const passed = checks.reduce((sum, { cells: counts }) => sum + counts.pass, 0);
@@ -43,7 +39,6 @@ function coveredText(document: Document, brief = false): string {
   return `${counts}${skippedSpecsText === '' ? '' : ` ${skippedSpecsText}`}${notTestedText(document, brief)}`;
 }
 
-/** Lists the checks that have test cases without a result. Checks that only lack a setting or a permission are omitted. */
 function incompleteChecksText({ checks }: Document): string {
   const lacksSettingOrPermission = ({ reason, hasRemedy }: CheckSummary): boolean =>
     hasRemedy ?? (reason !== null && readLegacyReason(reason).hasRemedy);
@@ -54,7 +49,6 @@ function incompleteChecksText({ checks }: Document): string {
   return incomplete.length === 0 ? '' : ` Incomplete: ${incomplete.join(', ')}.`;
 }
 
-/** Returns a text such as `Shards 7, 9 of 20 are missing: 512 test cases have no result.` */
 function missingShardsText({ missing, of: shardCount, vantage: location, testCases }: Gap): string {
   const shardsAndVerb =
     missing.length === 1 ? `Shard ${missing[0]} of ${shardCount} is` : `Shards ${missing.join(', ')} of ${shardCount} are`;
@@ -63,7 +57,7 @@ function missingShardsText({ missing, of: shardCount, vantage: location, testCas
   return `${shardsAndVerb} missing${fromLocation}: ${plural(testCases, 'test case')} ${verb} no result.`;
 }
 
-/** Returns the headline of a single shard, or of a merged run with missing shards. A failed run gets it too, so that nobody takes the run for complete. */
+/** A failed run gets this headline too, so that nobody takes the run for complete. */
 function partialRunHeadline(document: Document): Headline | undefined {
   const { shard, missingShards, verdict } = document;
   if (shard !== undefined) {

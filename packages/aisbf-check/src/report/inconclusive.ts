@@ -9,11 +9,6 @@ import type { CaseId } from '../model/case-id.js';
 import { decodePermissionSets, type PermissionSets } from '../model/permission-sets.js';
 import { allowOptions, isBuiltIn, permissionSetsOf } from './remedies.js';
 
-/*
- * Explains why a run is inconclusive: a check that the cluster file lists under `require` has no result. A `JudgedCase` is a test case
- * (`cell`) with its result (`verdict`).
- */
-
 /** A required check that neither passed nor failed. */
 export interface Inconclusive {
   readonly check: string;
@@ -27,7 +22,7 @@ export interface Inconclusive {
 
 const RETRY_HINT = 'Run it again: another run may have a result.';
 
-/** The hints for test cases without a result, by the reason code in `data.because`. A retry is suggested only if the cause is temporary. */
+/** A retry is suggested only if the cause is temporary. */
 const HINTS: Readonly<Record<string, string>> = {
   budget: 'Raise the budget in the cluster file, or narrow the run with --route.',
   'body-too-large': 'Raise limits.maxBodyBytes in the cluster file.',
@@ -52,7 +47,6 @@ const HINTS: Readonly<Record<string, string>> = {
 
 const addSettingOrDropCheckHint = (check: string): string => `Add that line to the cluster file, or remove ${check} from require.`;
 
-/** Returns the permissions that a skipped test case lacked. If the result names none, the check's side effects determine them. */
 function missingPermissionsOf({ cell, verdict: { data } }: JudgedCase, view: RunView, checks: readonly Check[]): PermissionSets {
   if (typeof data['allow'] === 'string') return decodePermissionSets(data['allow']);
   const check = checks.find(({ id }) => id === cell.check);
@@ -76,7 +70,6 @@ function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]):
   return `aisbf-check explain ${cell.check} says what the check needs; --skip ${cell.check} skips it.`;
 }
 
-/** Whether the reason why a check has no test cases quotes a line to add to the cluster file. */
 function asksForSetting(check: string, why: string, view: RunView, checks: readonly Check[]): boolean {
   const planEntry = view.record.planned?.notApplicable.find((entry) => entry.check === check);
   if (planEntry === undefined && isBuiltIn(check, checks)) return false;
@@ -84,7 +77,6 @@ function asksForSetting(check: string, why: string, view: RunView, checks: reado
   return missingSetting === undefined ? readLegacyReason(why).asksForLine : missingSetting !== null;
 }
 
-/** Describes a required check that has no test cases, because its id is unknown or because it does not apply to this cluster. */
 function describeCheckWithoutCases({ check, why }: UnmetCheck, view: RunView, checks: readonly Check[]): Inconclusive {
   // Only a check with an unknown id has no reason.
   if (why === undefined) {

@@ -4,8 +4,8 @@ const isBuilder = (value: unknown): value is Builder =>
   typeof value === 'object' && value !== null && 'newBuilder' in value && typeof value.newBuilder === 'function';
 
 /**
- * Creates a JUnit builder. The library's types declare a `default` export that its CommonJS file lacks when Node imports it as ESM, so both
- * shapes are tested at run time.
+ * The library's types declare a `default` export that its CommonJS file lacks when Node imports it as ESM, so both shapes are tested at run
+ * time.
  */
 export function newJUnit(): Builder {
   const candidates: readonly unknown[] = [junit, junit.default];

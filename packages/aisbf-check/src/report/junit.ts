@@ -19,11 +19,6 @@ import { specTestName } from './specs/test-name.js';
 import { styleOf } from './style.js';
 import { terminalText } from './terminal-text.js';
 
-/*
- * Renders a run as JUnit XML. `TestCase` is an element of that XML. `JudgedCase` is one of our test cases (`cell`) with its result
- * (`verdict`). A "spec" is a test that a user wrote, and a "finding" is a diagnosed problem.
- */
-
 /**
  * Matches characters that XML 1.0 forbids or discourages (https://www.w3.org/TR/xml/#charsets). They cannot be escaped, and a parser may reject a file
  * that contains one.
@@ -64,7 +59,7 @@ function skipWithReason(testCase: TestCase, reason: string): void {
   });
 }
 
-/** Adds the failure, error or skip element. The element always gets a text, because GitLab otherwise prints the raw attributes (see its lib/gitlab/ci/parsers/test/junit.rb). */
+/** The element always gets a text, because GitLab otherwise prints the raw attributes (see its lib/gitlab/ci/parsers/test/junit.rb). */
 function fillResult(testCase: TestCase, { status, reason, code, flaky }: TestResult, text: string): void {
   if (flaky === true) testCase.property('flaky', 'true');
   if (status === 'fail') testCase.failure(reason, code).stacktrace(cdataText(text));
@@ -86,14 +81,12 @@ function fillCheckTest(testCase: TestCase, judged: JudgedCase, view: RunView): v
   testCase.className(judged.cell.check).name(judged.id);
   testCase.time((decisive?.durationMs ?? 0) / 1000);
   fillResult(testCase, verdict, verdict.reason);
-  // A test case may come from an item under `routes` or `consistency` in the cluster file. The report then points at the line of that item.
   const sourceItem = specOrShortFormOf(judged, view);
   if (sourceItem !== undefined) setPosition(testCase, sourceItem.file, caseFailure(judged, view)?.at ?? sourceItem.at);
   const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
   if (command !== undefined) testCase.standardOutput(cdataText(`Repeat it with:\n${command}`));
 }
 
-/** Fills in the test case of a spec. The test case points at the line that failed, or else at the start of the spec. */
 function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: RunView): void {
   const { id, cell, verdict } = judged;
   const failure = caseFailure(judged, view);
@@ -106,7 +99,6 @@ function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: 
   fillResult(testCase, verdict, failure === undefined ? verdict.reason : failureText(failure));
 }
 
-/** Reports a finding as a failed test case with the same text as in the terminal, or as a skipped one if it is waived. */
 function fillFinding(testCase: TestCase, finding: Finding, recordPath: string | null): void {
   const { id, title, waived } = finding;
   testCase.className(id).name(title);
@@ -119,7 +111,6 @@ function fillFinding(testCase: TestCase, finding: Finding, recordPath: string | 
   testCase.failure(title, id).stacktrace(cdataText(text));
 }
 
-/** Reports the comparison of two clusters (`gate --against`): one test case for each difference, and for each equal or uncompared topic. */
 function fillComparison(suite: TestSuite, comparison: Comparison): void {
   const add = (topic: string, name: string): TestCase => suite.testCase().className(`comparison.${topic}`).name(oneLine(name));
   for (const difference of comparison.differences) {
@@ -170,7 +161,6 @@ export function renderJUnit(view: RunView, document: Document): string {
   return replaceInvalidCharacters(report.build());
 }
 
-/** Writes JUnit XML for the test view of a CI system. */
 export const junitReporter = {
   id: 'junit',
   title: 'JUnit report',

@@ -19,16 +19,13 @@ import { renderSpecsMarkdown } from './specs/spec-markdown.js';
 import { truncationWarningOf } from './truncation.js';
 import { FIX_WORDS, formatOtherSuspects, LEGEND, MARKS, plural, SYMPTOM_WORDS } from './words.js';
 
-/** The most groups of failed tests that are listed. Further ones are only counted. */
 const MAX_GROUPS = 12;
 
-/** Wraps blocks in a collapsed `<details>` element. Returns an empty string if all blocks are empty. */
 function collapsible(summary: string, blocks: readonly string[]): string {
   const shown = blocks.filter((block) => block !== '');
   return shown.length === 0 ? '' : [`<details><summary>${summary}</summary>`, ...shown, '</details>'].join('\n\n');
 }
 
-/** Renders a diagnosed problem as a heading, a table of its non-empty fields, and the command to run next. */
 function renderFinding(finding: Finding, recordPath: string | null): string {
   const { severity, title, symptom, layer, fix, waived, firstCheck, next, id } = finding;
   const reproduce = reproduceCommand(finding, recordPath);
@@ -82,7 +79,6 @@ function renderGrid(view: RunView): string {
   ].join('\n');
 }
 
-/** Renders tables of how long each change took to become visible on each node. */
 function renderConvergence(view: RunView): string {
   const tables = convergenceOf(view).map(convergenceTable);
   return tables
@@ -98,14 +94,14 @@ function renderConvergence(view: RunView): string {
     .join('\n\n');
 }
 
-/** Lists the checks that neither passed nor failed. Only these checks have a `reason`. */
+/** Only checks that neither passed nor failed have a `reason`. */
 function renderUntestedChecks({ checks }: Document): string {
   return checks.flatMap(({ id, verdict, reason }) => (reason === null ? [] : [`- ${id}, ${verdict}: ${markdownText(reason)}`])).join('\n');
 }
 
 function renderFailedCases(view: RunView): string {
   const { cells: testCases } = view;
-  // Specs, which are the user's own tests, have a section of their own.
+  // Specs have a section of their own.
   const cases = testCases.filter((testCase) => !isSpecCase(testCase));
   const failed = cases.filter(({ verdict }) => verdict.status === 'fail');
   const unknown = cases.filter(({ verdict }) => verdict.status === 'unknown');
@@ -140,7 +136,6 @@ function footer(view: RunView, { contract, exitCode, record }: Document): string
   return markdownText(parts.join(' · '));
 }
 
-/** Renders the report as Markdown for a CI job summary or a ticket, with the findings first. The text ends with a newline. */
 export function renderMarkdown(view: RunView, document: Document): string {
   const unwaived = document.findings.filter(({ waived }) => waived === null);
   const waived = document.findings.filter((finding) => finding.waived !== null);

@@ -7,18 +7,9 @@ import { spentBy } from '../record/spent.js';
 import type { Assessment } from './assessment.js';
 import type { Reporter } from './reporter.js';
 
-/*
- * Renders a run as Prometheus gauges. A `JudgedCase` has a test case's definition (`cell`), its result (`verdict`), and the components
- * that its requests involved (`factors`).
- */
-
-/**
- * The labels that identify a test case. `entry` is `direct` or `balancer`, and `part` distinguishes several test cases of one check on the
- * same target. An identity appears by its id in the cluster file, never by its user name or token.
- */
+/** An identity appears by its id in the cluster file, never by its user name or token. */
 const CASE_LABELS = ['cluster', 'check', 'node', 'identity', 'route', 'provider', 'entry', 'part'] as const;
 
-/** The values of the `result` label, which match the words of the text report. */
 const RESULTS: Readonly<Record<Exclude<ResultStatus, 'not-applicable'>, string>> = {
   pass: 'passed',
   fail: 'failed',
@@ -37,7 +28,6 @@ const caseLabels = (cluster: string, { cell, factors }: JudgedCase): Record<(typ
   part: cell.part ?? '',
 });
 
-/** The `registers` option of prom-client: the registries to which a new metric is added. */
 type Registers = [Registry<OpenMetricsContentType>];
 
 function registerRunMetrics({ document, view }: Assessment, registers: Registers): void {
@@ -62,7 +52,6 @@ function registerFindings({ document }: Assessment, registers: Registers): void 
     registers,
   });
   for (const { id, title, severity, layer, fix, culprits, firstCheck, waived } of document.findings) {
-    // The components that the finding blames are written as `node:n3,route:chat`.
     const suspects = culprits.map(({ factor: kind, level: name }) => `${kind}:${name}`).join(',');
     const { cluster } = document;
     const labels = { cluster, finding: id, title, severity, layer: layer ?? '', fix: fix ?? '', suspects, first_check: firstCheck };
@@ -70,7 +59,7 @@ function registerFindings({ document }: Assessment, registers: Registers): void 
   }
 }
 
-/** Counts test cases by check, node and result. Routes and identities are not labels here, which keeps the number of time series small. */
+/** Routes and identities are not labels here, which keeps the number of time series small. */
 function registerTestCaseCounts({ document: { cluster }, view }: Assessment, registers: Registers): void {
   const count = new Gauge({
     name: 'aisbf_check_test_cases',
@@ -125,7 +114,6 @@ const createRenderer =
 
 const SUMMARY_METRICS = [registerRunMetrics, registerFindings, registerTestCaseCounts] as const;
 
-/** Writes the run as Prometheus metrics, for a textfile collector or a Pushgateway. */
 export const openmetricsReporter = {
   id: 'openmetrics',
   title: 'OpenMetrics text',

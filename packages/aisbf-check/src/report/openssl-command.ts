@@ -4,12 +4,10 @@ import { targetAddressOf } from '../cluster-file/target-address.js';
 import type { TlsRequest } from '../model/probe-request.js';
 import { shellQuote } from '../model/shell-quote.js';
 
-/** Returns the openssl command that prints the certificate of the request's target. Returns undefined if the cluster has no such target. */
 export function opensslCommandOf({ to }: TlsRequest, cluster: Cluster): string | undefined {
   const target = targetAddressOf(to, cluster);
   if (target === undefined) return undefined;
   const { hostname, port } = new URL(target.url);
-  // The name for SNI is the configured one, or else the target's Host header without its port, or else the host of its URL.
   const requestedHostname = (): string => (target.host === undefined ? hostname : new URL(`https://${target.host}`).hostname);
   const serverName = target.tls?.serverName ?? requestedHostname();
   const { ca, cert, key } = target.tls ?? {};

@@ -7,17 +7,13 @@ import type { ProxyDocument } from './proxy-text.js';
 export interface PlanDocument {
   readonly version: 1;
   readonly cluster: string;
-  /** The id of the contract, which is our description of the API of an AISBF release. */
   readonly contract: string;
   /** True if the contract or the release is only detected when the run starts, so that the real plan may differ. */
   readonly assumed: boolean;
-  /** The side effects that the run is permitted to have. */
   readonly allow: readonly Allowance[];
-  /** The planned test cases, each with the most requests and chat completions that it can need. */
   readonly cells: readonly {
     readonly id: CaseId;
     readonly check: string;
-    /** The name of the spec (a test that the user wrote in YAML) that the test case belongs to. */
     readonly spec?: string;
     readonly requests: number;
     readonly completions: number;
@@ -31,7 +27,7 @@ export interface PlanDocument {
   /** If a failure has several explanations, the run repeats requests to find the cause. This is the upper bound of those requests. */
   readonly repeats: { readonly requests: number };
   readonly budget: Budget | null;
-  /** The number of completions needed to test every identity (API token) on every node. It is present only if the budget is smaller. */
+  /** The number of completions needed to test every identity on every node. It is present only if the budget is smaller. */
   readonly completionsForAll?: number;
   /** The HTTP proxy that would be used for each target. It is absent if no proxy is declared. */
   readonly proxy?: ProxyDocument;
@@ -44,6 +40,5 @@ export interface PlanDocument {
     /** Whether the run can detect that a provider failed, even if the route fell back to another provider and returned 200. */
     readonly failoverShows: boolean;
   };
-  /** One message for each check that could not be planned. */
   readonly problems: readonly string[];
 }

@@ -8,8 +8,6 @@ import { terminalText } from './terminal-text.js';
 import { plural } from './words.js';
 import { wrap } from './wrap.js';
 
-// Renders a dry run as text.
-
 const MIN_WIDTH = 60;
 const DEFAULT_WIDTH = 100;
 const MAX_WIDTH = 120;
@@ -17,7 +15,6 @@ const CASE_COUNT_WIDTH = 14;
 /** Aligns the wrapped lines of a problem with the text after `  ! `. */
 const PROBLEM_INDENT = 4;
 
-/** Formats an amount with at most 6 decimals and no trailing zeros. */
 const formatMoney = (amount: number): string => String(Number(amount.toFixed(6)));
 
 const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
@@ -47,7 +44,7 @@ function checkLines({ cells: testCases }: PlanDocument): readonly string[] {
   return byCheck.map(([id, cases]) => `  ${id.padEnd(width)}  ${costText(cases)}`);
 }
 
-/** Lists the cost of each spec (a test that the user wrote in YAML). The name comes last in each line, because it may be long. */
+/** The name comes last in each line, because it may be long. */
 function specLines({ cells: testCases }: PlanDocument, showAll: boolean): readonly string[] {
   const specCases = testCases.filter(({ spec }) => spec !== undefined);
   const specs = [...groupedBy(specCases, ({ spec = '' }) => spec)].map(([name, cases]) => ({ name, cost: costText(cases) }));
@@ -68,7 +65,6 @@ const caseLines = ({ cells: testCases }: PlanDocument): readonly string[] =>
     return `  ${id}  ${requests}${completionsText}`;
   });
 
-/** Explains how the run protects unknown providers from a cooldown, in which AISBF disables a provider after repeated failures. */
 function unknownProvidersLine({ sentinelFirst: unknownProviders }: PlanDocument): readonly string[] {
   const { routes, failoverShows: canDetectFailover } = unknownProviders;
   if (routes.length === 0) return [];
@@ -102,7 +98,6 @@ const identityBudgetLine = ({ completionsForAll }: PlanDocument): readonly strin
     ? []
     : [`On each node only one identity calls each route: for all identities, set budget: { completions: ${completionsForAll} } or more.`];
 
-/** Renders the dry run (`--plan`) for a terminal: what a run would send, by check and in total. The text ends with a newline. */
 export function renderPlan(document: PlanDocument, options: TerminalOptions): string {
   const style = styleOf(options.color);
   const width = Math.min(MAX_WIDTH, Math.max(MIN_WIDTH, options.width ?? DEFAULT_WIDTH));
@@ -111,7 +106,6 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
   const usual = `about ${plural(document.usual.requests, 'request')}, ${plural(document.usual.completions, 'completion')}`;
   const bound = `at most ${plural(worstCase.requests, 'request')}, ${plural(worstCase.completions, 'completion')}, ${plural(worstCase.tokens, 'token')}${cost}`;
   const total = `${plural(testCases.length, 'test case')}\n  healthy run  ${usual}\n  upper bound  ${bound}`;
-  // A contract is our description of the API of an AISBF release.
   const contractLine = document.assumed
     ? `The AISBF release is detected when the run starts; planned as ${document.contract}.`
     : `contract ${document.contract}`;

@@ -6,23 +6,19 @@ import { oneLine } from './one-line.js';
 import { terminalText } from './terminal-text.js';
 import { plural } from './words.js';
 
-/** The stream that progress is written to, which is usually stderr. */
 export interface ProgressStream {
   readonly isTTY?: boolean | undefined;
   readonly columns?: number | undefined;
   write(text: string): unknown;
 }
 
-/** Shows the progress of a run to the user. */
 export interface Progress {
   event(event: RunEvent): void;
   /** Announces a finding that is already certain, before the run ends. */
   finding(finding: Finding): void;
-  /** Announces that a request to these components has had no response for `seconds`. */
   waiting(components: readonly string[], seconds: number): void;
   /** Shows what the run is waiting for. This goes to the status line: the last line of the terminal, which is overwritten in place. */
   pending(descriptions: readonly string[]): void;
-  /** Writes a permanent line. */
   note(text: string): void;
   /** Reports the announced findings that are not among the final ones. This happens if the cluster changed during the run. */
   revise(final: readonly Finding[]): void;
@@ -43,7 +39,6 @@ function listNames(names: readonly string[]): string {
 }
 
 function earlyFindingText({ title, severity, evidence }: Finding): string {
-  // `evidence.inside` counts the tests that involve the suspected component.
   const { failed, of: total } = evidence.inside;
   const counts = failed === 0 ? '' : `, ${failed} of ${plural(total, 'test')} failed`;
   return `so far: ${severity === 'warning' ? 'warning: ' : ''}${title}${counts}`;
@@ -63,7 +58,6 @@ export interface StatusLine {
   clear(): void;
 }
 
-/** Creates a status line that is overwritten in place. It writes nothing unless `out` is a terminal. */
 export function createStatusLine(out: ProgressStream): StatusLine {
   const write = (text: string): void => {
     if (out.isTTY !== true) return;
@@ -73,7 +67,6 @@ export function createStatusLine(out: ProgressStream): StatusLine {
   return { show: write, clear: () => write('') };
 }
 
-/** Creates the progress display of a run. It prints the release, the plan's upper bound and early findings, and keeps a status line on a terminal. */
 export function createProgress(out: ProgressStream): Progress {
   let sent = 0;
   let completions = 0;
@@ -109,11 +102,9 @@ export function createProgress(out: ProgressStream): Progress {
       announce(`seen: ${store} refused a connection`);
     }
     const { question: request, outcome } = observation;
-    // A withheld probe was never sent.
     if (outcome.kind === 'withheld' || out.isTTY !== true) return;
     sent += 1;
     if (request.kind === 'http' && request.chat !== undefined) completions += 1;
-    // `entry` says whether a request goes directly to a node or through the balancer.
     const { node, entry } = request.factors;
     lastTarget = node ?? entry ?? request.kind;
     showStatus();
@@ -146,7 +137,6 @@ export function createProgress(out: ProgressStream): Progress {
           `${plural(testCases.length, 'test case')}, at most ${plural(requests, 'request')} and ${plural(maxCompletions, 'completion')}`,
         );
       } else if (event.type === 'contract-decided') {
-        // The message says which AISBF release the run expects, and why.
         note(event.why);
       } else if (event.type === 'observed') onObservation(event.observation);
     },

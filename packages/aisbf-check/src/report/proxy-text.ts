@@ -10,7 +10,6 @@ export interface ProxyDocument {
   readonly places: { readonly [place: string]: string | null };
 }
 
-/** Builds the `proxy` field of the JSON report. Returns undefined if no proxy is declared. */
 export function proxyDocument(cluster: Cluster): ProxyDocument | undefined {
   if (cluster.proxy === undefined) return undefined;
   const { by, source } = cluster.proxy;
@@ -28,13 +27,11 @@ function listTargets(targets: readonly string[]): string {
   return `${targets.slice(0, MAX_LISTED_TARGETS).join(', ')} and ${targets.length - MAX_LISTED_TARGETS} more`;
 }
 
-/** Describes which proxy is used for which targets, such as `http://proxy:3128 (cluster file) for n1, n2; directly: n3`. It has no credentials. */
 export function proxyText({ declaredBy, source, places: proxyByTarget }: ProxyDocument): string {
   const entries = Object.entries(proxyByTarget);
   const targetsOf = (proxyUrl: string | null): string[] => entries.filter(([, url]) => url === proxyUrl).map(([target]) => target);
   const urls = [...new Set(Object.values(proxyByTarget).filter((url) => url !== null))];
   const direct = targetsOf(null);
-  // With proxy variables, the origin reads `--proxy env` or `cluster file, env`.
   const envSuffix = declaredBy === '--proxy' ? ' env' : ', env';
   const origin = `${declaredBy}${source === 'env' ? envSuffix : ''}`;
   if (urls.length === 0) return `the declared proxy (${origin}) applies to no target; directly: ${listTargets(direct)}`;

@@ -1,6 +1,6 @@
 import type { Reporter } from './reporter.js';
 
-/** The loader of each report format, by its id. A run imports only the formats that it writes. */
+/** A run imports only the formats that it writes. */
 const REPORTERS = {
   text: async () => (await import('./terminal.js')).textReporter,
   short: async () => (await import('./short.js')).shortReporter,
@@ -15,13 +15,10 @@ const REPORTERS = {
   otlp: async () => (await import('./otlp/otlp.js')).otlpReporter,
 } satisfies Readonly<Record<string, () => Promise<Reporter>>>;
 
-/** The id of a report format. */
 export type ReportFormat = keyof typeof REPORTERS;
 
 const isReportFormat = (word: string): word is ReportFormat => Object.hasOwn(REPORTERS, word);
 
-/** The ids of all formats, in the order in which help texts list them. */
 export const reportFormats: readonly ReportFormat[] = Object.keys(REPORTERS).filter(isReportFormat);
 
-/** Loads the reporter of a format. */
 export const loadReporter = (format: ReportFormat): Promise<Reporter> => REPORTERS[format]();

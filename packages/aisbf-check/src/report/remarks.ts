@@ -9,10 +9,8 @@ import { destinationName } from '../model/key.js';
 import type { Observation } from '../model/observation.js';
 import { plural } from './words.js';
 
-/** A remark lists at most this many kinds of failure. */
 const MAX_KINDS = 2;
 
-/** Describes the kind of a probe's failure, such as `HTTP 502 for GET /health on aisbf-1`. */
 function describeFailure({ question: request, outcome }: Observation): string {
   const { author, status, words } = interpretResponse(request, outcome);
   const result = outcome.kind === 'unanswered' ? outcome.class : `HTTP ${status}`;
@@ -34,7 +32,6 @@ function remarkOnFailures(failures: readonly Observation[]): readonly string[] {
   return [`${plural(failures.length, 'probe')} failed outside any finding: ${listed.join(', ')}`];
 }
 
-/** Mentions each provider whose slow chats block a node, unless a finding already suspects that provider. */
 function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): readonly string[] {
   const suspects = findings.flatMap(({ culprits }) => culprits);
   const suspectedProviders = suspects.filter(({ factor: kind }) => kind === 'provider').map(({ level: name }) => name);
@@ -46,7 +43,7 @@ function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): re
     });
 }
 
-/** Returns the remarks of a run. A remark is a sentence about failed probes or a slow provider. Unlike a finding, it changes no result. */
+/** A remark is a sentence about failed probes or a slow provider. Unlike a finding, it changes no result. */
 export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[] => [
   ...remarkOnFailures(unreportedFailures(view, diagnosis)),
   ...remarksOnSlowProviders(view, diagnosis.findings),

@@ -6,11 +6,6 @@ import type { PermissionSets } from '../model/permission-sets.js';
 import type { InapplicableCheck } from '../record/events.js';
 import type { NotCovered } from './coverage-summary.js';
 
-/*
- * Finds the remedy for a skipped check or test case: a setting of the cluster file (listed in `DECLARATIONS`), or a permission (`--allow`).
- * A `JudgedCase` is a test case (`cell`) with its result (`verdict`).
- */
-
 /** Reports name a setting by its key in the cluster file. These settings get a label instead, because their key is long or not unique. */
 const LABELS: Readonly<Partial<Record<DeclarationName, string>>> = {
   global: 'a global token',
@@ -25,10 +20,8 @@ const LABELS: Readonly<Partial<Record<DeclarationName, string>>> = {
   prompt: 'prompt:',
 };
 
-/** Returns the name of a setting in reports. */
 export const declarationLabel = (name: DeclarationName): string => LABELS[name] ?? `${DECLARATIONS[name].key}:`;
 
-/** Describes an area of the cluster that was not tested because the cluster file lacks a setting. */
 export const needsSetting = (area: string, name: DeclarationName): NotCovered => ({
   area,
   declare: DECLARATIONS[name].key,
@@ -36,31 +29,26 @@ export const needsSetting = (area: string, name: DeclarationName): NotCovered =>
   remedy: declarationLabel(name),
 });
 
-/** Formats permissions as options, such as `--allow spends,mutates` or `--allow mutates or --allow spends`. */
 export const allowOptions = (sets: PermissionSets): string => sets.map((set) => `--allow ${set.join(',')}`).join(' or ');
 
-/** Returns the alternative sets of permissions that a check needs. Reading needs no permission. */
 export const permissionSetsOf = (check: Check, ctx: CheckContext): PermissionSets =>
   check.needs(ctx).map((effects) => effects.filter((effect) => effect !== 'read'));
 
-/** Whether a check is built in. The results of a user's custom check may name their remedy only in the reason. */
+/** The results of a user's custom check may name their remedy only in the reason. */
 export const isBuiltIn = (id: string, checks: readonly Check[] = []): boolean =>
   checks.some((check) => check.id === id && check.missingSetting !== undefined);
 
-/** Returns the setting for lack of which a check does not apply. */
 export function settingMissingForCheck({ missingSetting, why }: InapplicableCheck): DeclarationName | undefined {
   if (missingSetting === undefined) return readLegacyReason(why).setting;
   return isDeclarationName(missingSetting) ? missingSetting : undefined;
 }
 
-/** Returns the setting for lack of which a test case was skipped. */
 export function settingMissingForCase({ cell, verdict }: JudgedCase, checks: readonly Check[] | undefined): DeclarationName | undefined {
   const { missingSetting } = verdict.data;
   if (isDeclarationName(missingSetting)) return missingSetting;
   return isBuiltIn(cell.check, checks) ? undefined : readLegacyReason(verdict.reason).setting;
 }
 
-/** Whether the reason of a test case's result tells the user which setting or option to add. */
 export function hasRemedy({ cell, verdict: { data, reason } }: JudgedCase, checks: readonly Check[] | undefined): boolean {
   if (data.missingSetting !== undefined) return true;
   if (!isBuiltIn(cell.check, checks)) return readLegacyReason(reason).hasRemedy;

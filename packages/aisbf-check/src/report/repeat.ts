@@ -6,9 +6,7 @@ import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-reque
 import { opensslCommandOf } from './openssl-command.js';
 import { isSpecCase } from './specs/spec-cases.js';
 
-// Builds the shell command with which a user can repeat a test case. A `JudgedCase` is a test case (`cell`) together with its result (`verdict`).
-
-/** Returns the cluster with the addresses that the test case used. In a run merged from several machines, each machine (`vantage`) has its own addresses. */
+/** In a run merged from several machines, each machine (`vantage`) has its own addresses. */
 function clusterOf({ cell: testCase }: JudgedCase, view: RunView): Cluster {
   const viewOfVantage = view.vantages?.find(({ vantage }) => vantage === testCase.vantage);
   return (viewOfVantage ?? view).ctx.cluster;
@@ -25,12 +23,10 @@ function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): st
       return redisCommandOf(request, cluster);
     case 'tls':
       return opensslCommandOf(request, cluster);
-    // A `bracket` probe reads a store, sends some requests (`stimuli`), and reads the store again. The command repeats one of the requests.
     case 'bracket': {
       const innerRequest = request.stimuli.find((candidate) => goesToTargetOf(candidate, judged)) ?? request.stimuli[0];
       return innerRequest === undefined ? undefined : curlCommandFor(innerRequest, cluster);
     }
-    // A convergence probe makes changes, and its watchers poll until each change is visible. The command repeats one of the polls.
     case 'convergence': {
       const watchers = request.changes.flatMap((change) => change.watchers);
       const httpPolls = watchers.map(({ ask: poll }) => poll).filter((poll) => poll.kind === 'http');
@@ -40,7 +36,6 @@ function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): st
   }
 }
 
-/** Whether a request goes to the node or balancer that the test case is about. */
 function goesToTargetOf({ to }: HttpRequest | TlsRequest, { cell: testCase }: JudgedCase): boolean {
   if (testCase.entry === 'balancer') return to.kind === 'balancer';
   return to.kind === 'node' && to.id === testCase.node;
@@ -54,16 +49,13 @@ const rank = (request: ProbeRequest, judged: JudgedCase): number => {
   return request.kind === 'bracket' || request.kind === 'convergence' ? RANKS.compositeProbe : RANKS.storeQuery;
 };
 
-/**
- * Returns the command (curl, openssl, SQL or redis-cli) with which a user can repeat the most relevant request of a test case. Returns undefined if
- * the test case sent nothing.
- */
+/** Returns undefined if the test case sent nothing. */
 export function repeatCommand(judged: JudgedCase, view: RunView): string | undefined {
   const { seen: observationsByKey } = view;
   const observations = judged.verdict.evidence.map((key) => observationsByKey.get(key)).filter((observation) => observation !== undefined);
   const requests = observations.map(({ question: request }) => request);
-  // The evidence begins with the request that decided the result. The sort is stable, so that request stays first among those of equal rank.
-  // The requests of a spec (a test that the user wrote in YAML) are not sorted. Its failed step may have gone to any node, and must stay first.
+  // The evidence begins with the request that decided the result. The sort is stable, so that request stays first among those of equal
+  // rank. The requests of a spec are not sorted. Its failed step may have gone to any node, and must stay first.
   const ordered = isSpecCase(judged) ? requests : requests.toSorted((a, b) => rank(a, judged) - rank(b, judged));
   for (const request of ordered) {
     const command = commandOf(request, judged, view);

@@ -1,9 +1,8 @@
 import type { Assessment } from './assessment.js';
 
-/** Where a report is written. `service` means that the reporter's `send` delivers it. A file is relative to the working directory. */
+/** `service` means that the reporter's `send` delivers it. A file is relative to the working directory. */
 export type Destination = 'stdout' | 'stderr' | 'service' | { readonly file: string } | { readonly url: string };
 
-/** The options that affect how a report is rendered. */
 export interface ReportContext {
   readonly color: boolean;
   /** The width of the terminal in columns. It is undefined if the report does not go to a terminal. */
@@ -16,7 +15,6 @@ export interface ReportContext {
   readonly sections?: readonly string[];
 }
 
-/** A report format. Each format has its own file, and is listed in `registry.ts`. */
 export interface Reporter {
   /** The value of `--report` that selects it. */
   readonly id: string;

@@ -10,9 +10,6 @@ import type { NotCovered } from './coverage-summary.js';
 import { needsSetting } from './remedies.js';
 import { specOf } from './specs/spec-cases.js';
 
-// Finds the kinds of request that a run never sent, so that the report can list them as not covered.
-
-/** The requests that a run sent through one entry: either directly to the nodes, or through the balancer. */
 interface Traffic {
   readonly view: RunView;
   readonly entry: 'direct' | 'balancer';
@@ -21,12 +18,10 @@ interface Traffic {
 
 /** A kind of request that applications send and that a proxy may treat differently, such as a stream or a large body. */
 interface RequestForm {
-  /** The name of this kind of request in the report. */
   readonly name: string;
   readonly isTested: (traffic: Traffic) => boolean;
   /** Returns false if this kind is irrelevant to the run. For example, streams need no mention if the run sent no chat at all. */
   readonly applies?: (traffic: Traffic) => boolean;
-  /** Returns the name of the setting that the cluster file lacks to test this kind, or false if no setting is missing. */
   readonly missingSetting?: (view: RunView) => DeclarationName | false;
 }
 
@@ -40,24 +35,21 @@ const usesNewConnection = ({ fresh }: HttpRequest): boolean => fresh === true;
 const routesWithPrompt = ({ ctx }: RunView): readonly string[] =>
   ctx.cluster.routes.filter(({ expect }) => expect.prompt !== undefined).map(({ id }) => id);
 
-/** Whether a route with a user-defined prompt was evaluated through this entry. */
 function testedCustomPrompt({ view, entry }: Traffic): boolean {
   const routes = new Set<string | undefined>(routesWithPrompt(view));
   const casesWithResult = casesOfCheck(view, 'route-matrix').filter((testCase) => isConclusive(testCase));
   return casesWithResult.some(({ cell: testCase }) => testCase.entry === entry && routes.has(testCase.route));
 }
 
-/** Whether the chat of a spec, which always has the user's own prompt, was evaluated through this entry. */
 const testedSpecPrompt = ({ view, entry }: Traffic): boolean =>
   view.cells.some(
     (test) => test.cell.entry === entry && isConclusive(test) && specOf(test, view)?.steps.some(({ action }) => action.kind === 'chat'),
   );
 
-/** Whether the run sent chats through this entry, and counted the usage rows that they added to MySQL. */
 const countsUsage = ({ view, entry }: Traffic): boolean =>
   view.record.observations.some(({ question: request, outcome }) => {
     if (outcome.kind !== 'answered') return false;
-    // A `bracket` probe runs the queries in `before`, sends the chats in `stimuli`, and queries again. A lone query counts the rows of direct chats.
+    // A lone query counts the rows of direct chats.
     const isThroughBalancer = request.kind === 'bracket' && request.stimuli.some(({ to }) => to.kind === 'balancer');
     const reads = request.kind === 'bracket' ? request.before : [request];
     const isCount = reads.some((read) => read.kind === 'sql' && isUsageCount(read));
@@ -102,14 +94,13 @@ const REQUEST_FORMS: readonly RequestForm[] = [
 const ENTRY_LABELS = { direct: 'on the nodes', balancer: 'through the balancer' } as const;
 
 function trafficOf(view: RunView, entry: Traffic['entry']): Traffic {
-  // A withheld probe was never sent.
   const requests = view.record.observations.filter(({ outcome }) => outcome.kind !== 'withheld').map(({ question: request }) => request);
   const httpRequests = requests.filter((request) => request.kind === 'http');
   const sent = httpRequests.filter(({ factors: labels }) => labels.entry === entry);
   return { view, entry, sent };
 }
 
-/** Lists the kinds of request that the run did not send, directly or through the balancer. Returns none for a shard or a deliberately narrowed run. */
+/** Returns none for a shard or a deliberately narrowed run. */
 export function untestedForms(view: RunView): readonly NotCovered[] {
   if (isFilteredOrShard(view.record.started) || view.record.planned?.leftOut !== undefined) return [];
   const usedEntries = [trafficOf(view, 'direct'), trafficOf(view, 'balancer')].filter(({ sent }) => sent.length > 0);

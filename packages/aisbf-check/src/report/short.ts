@@ -29,7 +29,6 @@ function findingLines(finding: Document['findings'][number]): readonly string[] 
   ];
 }
 
-/** Returns the last line, with the versions and the exit code. The contract is our description of the API of the detected AISBF release. */
 function versionsLine({ record: { started, decided: detected } }: RunView, document: Document): string {
   const parts = [
     `aisbf-check ${started.tool}`,
@@ -43,8 +42,8 @@ function versionsLine({ record: { started, decided: detected } }: RunView, docum
 }
 
 /**
- * Renders a report of at most 12 lines for pasting into a ticket: the first finding in detail, the titles of the other findings, and the versions.
- * It contains no secrets, because `document` (the JSON report) has none.
+ * Renders a report of at most 12 lines for pasting into a ticket: the first finding in detail, the titles of the other findings, and the
+ * versions.
  */
 export function renderShort(view: RunView, document: Document): string {
   const [firstFinding, ...otherFindings] = document.findings.filter(({ waived }) => waived === null);
@@ -66,7 +65,6 @@ export function renderShort(view: RunView, document: Document): string {
     ...(hiddenCount === 0 ? [] : [`and ${plural(hiddenCount, 'more finding')}`]),
     ...footer,
   ];
-  // If the run tested only one node, the first line gets a label that says so.
   const singleNode = singleNodeWarningOf(view);
   if (singleNode !== undefined) lines[0] = `${lines[0]} [${singleNode.label}]`;
   return terminalText(`${lines.map((line) => oneLine(line, MAX_LINE_LENGTH)).join('\n')}\n`);

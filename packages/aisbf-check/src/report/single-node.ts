@@ -2,7 +2,6 @@ import { httpResponseOf } from '../contracts/http-response.js';
 import { probedNodes } from '../engine/nodes.js';
 import type { RunView } from '../judge/run-view.js';
 
-/** Matches the names of headers in which a balancer may name the server behind it, such as `x-upstream-addr`. */
 const UPSTREAM_HEADER_NAME = /(upstream|backend|served-by|node|pod)(-(addr|address|host|id|name|server))?$/;
 
 /** On average, each value of an upstream header must occur this often. A value that never repeats could be a request id. */
@@ -25,9 +24,7 @@ function findUpstreamHeader({ record }: RunView): string | undefined {
     });
 }
 
-/** A warning that the run tested only one address. */
 export interface SingleNode {
-  /** A few words for the first line of the report. */
   readonly label: string;
   readonly advice: string;
 }
@@ -40,7 +37,6 @@ export function singleNodeWarningOf(view: RunView): SingleNode | undefined {
   if (cluster.nodes.length > 1) return { label: 'one node only', advice: 'The other nodes are drained, so no nodes were compared.' };
   const header = findUpstreamHeader(view);
   const headerEvidence = header && `its header ${header} names several upstreams`;
-  // `entry` is the key of the cluster file that declares the balancer.
   const balancerEvidence = node.url === cluster.entry?.url ? 'it has the address of entry' : headerEvidence;
   const fix = "list each node's own address under nodes:";
   return balancerEvidence === undefined
@@ -48,7 +44,6 @@ export function singleNodeWarningOf(view: RunView): SingleNode | undefined {
     : { label: 'balancer only', advice: `${node.id} is a balancer: ${balancerEvidence}. To find a faulty node, ${fix}` };
 }
 
-/** Returns the warning as one paragraph, or an empty string if several nodes were probed. */
 export function singleNodeText(view: RunView): string {
   const single = singleNodeWarningOf(view);
   return single === undefined ? '' : `[${single.label}] ${single.advice}`;

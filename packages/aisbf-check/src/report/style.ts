@@ -24,7 +24,6 @@ export function styleOf(color: boolean): Style {
   };
 }
 
-/** Returns the colour function for a result status. */
 export const colourForStatus = (style: Style, status: ResultStatus): Formatter => {
   if (status === 'pass') return style.green;
   if (status === 'fail') return style.red;

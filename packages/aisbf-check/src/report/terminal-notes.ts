@@ -14,8 +14,6 @@ import type { Style } from './style.js';
 import { plural } from './words.js';
 import { wrap } from './wrap.js';
 
-// Renders the short notes and the footer of the text report. `Document` is the JSON report.
-
 const LABEL_WIDTH = 14;
 /** The text of a note begins after 2 spaces, the label and 1 more space. */
 const NOTE_INDENT = LABEL_WIDTH + 3;
@@ -24,12 +22,13 @@ function renderNote(label: string, text: string, style: Style, width: number): s
   return `  ${style.dim(label.padEnd(LABEL_WIDTH))} ${wrap(text, width, NOTE_INDENT)}`;
 }
 
-/** Explains why tests were skipped. The note is omitted for a failed run, because the failure causes most of its skips. */
+/** The note is omitted for a failed run, because the failure causes most of its skips. */
 export function renderSkipped(view: RunView, { verdict, inconclusive }: Document, style: Style, width: number): string {
   if (verdict === 'fail') return '';
   const { cells: testCases } = view;
   const skipped = testCases.filter(({ verdict: result }) => result.status === 'not-evaluated');
-  // Other sections already list 3 kinds of skip: those for a missing setting or permission, the user's own YAML tests (specs), and inconclusive checks.
+  // Other sections already list 3 kinds of skip: those for a missing setting or permission, specs, and inconclusive
+  // checks.
   const unreported = skipped
     .filter((testCase) => !lacksSettingOrPermission(testCase) && !isSpecCase(testCase))
     .filter(({ cell: testCase }) => !inconclusive.some(({ check }) => check === testCase.check));
@@ -39,7 +38,6 @@ export function renderSkipped(view: RunView, { verdict, inconclusive }: Document
   return renderNote('skipped', `${firstCheck}: ${unreported[0]?.verdict.reason}${more}`, style, width);
 }
 
-/** Lists the checks that neither passed nor failed, with their reasons. */
 export function renderChecksWithoutResult({ checks }: Document, style: Style, width: number): string {
   const withoutResult = checks.filter(({ reason }) => reason !== null);
   return withoutResult.map(({ id, verdict, reason }) => renderNote(verdict, `${id}: ${reason}`, style, width)).join('\n');
@@ -49,7 +47,6 @@ export function renderChecksWithoutResult({ checks }: Document, style: Style, wi
 export const renderProxy = ({ proxy }: Document, style: Style, width: number): string =>
   proxy === undefined ? '' : `${style.dim('proxy')}  ${wrap(proxyText(proxy), width, 'proxy  '.length)}`;
 
-/** Renders tables of how long each change took to become visible on the nodes. */
 export function renderConvergence(view: RunView, style: Style): string {
   const tables = convergenceOf(view).map(convergenceTable);
   return tables.map(({ title, columns, rows }) => `  ${style.bold(title)}\n${plainTable(columns, rows)}`).join('\n\n');
@@ -66,11 +63,9 @@ export function renderFlaky(view: RunView, style: Style, width: number): string 
   return renderNote('flaky', `${name}: ${first.verdict.reason}${more}`, style, width);
 }
 
-/** Lists the remarks. A remark mentions something that the run noticed, but it changes no result. */
 export const renderRemarks = ({ remarks = [] }: Document, style: Style, width: number): string =>
   remarks.map((remark) => renderNote('remark', remark, style, width)).join('\n');
 
-/** Lists the nodes that were not probed, because the cluster file marks them as drained. */
 export function renderDrained(view: RunView): string {
   const drained = view.ctx.cluster.nodes.flatMap(({ id, drain }) =>
     drain === undefined ? [] : [`${id} until ${drain.expires} (${drain.reason})`],
@@ -78,7 +73,7 @@ export function renderDrained(view: RunView): string {
   return drained.length === 0 ? '' : `  drained, not probed: ${drained.join(', ')}`;
 }
 
-/** Notes that the budget was too small to test every identity on every node. For a run that did not fail, the headline already says so. */
+/** For a run that did not fail, the headline already says so. */
 export function renderIdentityGap({ verdict, coverage }: Document, style: Style, width: number): string {
   const gap = coverage.notCovered.find(({ area }) => area === EVERY_IDENTITY);
   if (verdict !== 'fail' || gap === undefined) return '';
@@ -105,7 +100,6 @@ export function renderFooter(view: RunView, document: Document): string {
   return `${document.cluster} · ${nodes} · contract ${document.contract} · ${spent}${interruption} · exit code ${document.exitCode}${record}`;
 }
 
-/** Lists the errors of aisbf-check itself. They are shown whatever the result is. */
 export function renderProblems(view: RunView, style: Style, width: number): string {
   const problems = view.record.ended?.problems ?? [];
   // Only the first line of a problem is wrapped. The other lines are statements for the user to paste, which a line break would change.

@@ -31,8 +31,6 @@ import { truncationWarningOf } from './truncation.js';
 import { LEGEND } from './words.js';
 import { wrap } from './wrap.js';
 
-// Assembles the default text report from its sections. By default it drops detail until the report fits on one screen.
-
 const MIN_WIDTH = 60;
 const DEFAULT_WIDTH = 100;
 const MAX_WIDTH = 120;
@@ -45,30 +43,22 @@ export interface TerminalOptions {
   readonly all?: boolean | undefined;
 }
 
-/** Everything that the sections are rendered from. */
 interface Report {
   readonly view: RunView;
-  /** The JSON report. */
   readonly document: Document;
-  /** The settings and permissions that the user could add, so that the run tests more. */
   readonly additions: readonly Addition[];
   readonly style: Style;
   readonly width: number;
 }
 
-/** How much of each section is shown. */
 interface Detail {
   /** The first findings, up to this number, are shown in full. */
   readonly fullFindings: number;
   /** The first findings, up to this number, are shown at least in brief. Later findings show only their title. */
   readonly briefFindings: number;
-  /** The number of rows in the grid, which is the table of checks by node. */
   readonly gridRows: number;
-  /** The number of failed tests that are shown as examples. */
   readonly examples: number;
-  /** The number of lines that suggest settings or permissions to add. */
   readonly additions: number;
-  /** The number of rows in the list of specs. */
   readonly specRows: number;
 }
 
@@ -99,9 +89,7 @@ const HEADLINE_COLORS = {
   TRUNCATED: 'yellow',
 } as const;
 
-/** Joins the non-empty parts with line breaks. */
 const joinLines = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n');
-/** Joins the non-empty parts with blank lines. */
 const joinBlocks = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n\n');
 
 function renderHeadline(word: keyof typeof HEADLINE_COLORS, text: string, { style, width }: Report): string {
@@ -109,13 +97,12 @@ function renderHeadline(word: keyof typeof HEADLINE_COLORS, text: string, { styl
   return `${paint(style.bold(word))}  ${wrap(text, width, `${word}  `.length)}`;
 }
 
-/** Renders the headline and the findings. If the record is truncated, the headline says that instead of the result. */
 function renderResult(report: Report, { fullFindings, briefFindings }: Detail): string {
   const { view, document, style, width } = report;
   const truncation = truncationWarningOf(view);
   const omitsAdvice = true;
   const headline = truncation === undefined ? headlineOf(document, omitsAdvice) : ({ word: 'TRUNCATED', text: truncation } as const);
-  // If the run tested only one node, the first line gets a label that says so. A failed run has no headline, so it begins with a finding.
+  // A failed run has no headline, so it begins with a finding.
   const singleNode = singleNodeWarningOf(view);
   const label = singleNode === undefined || truncation !== undefined ? '' : `[${singleNode.label}] `;
   const waivedLast = document.findings.toSorted((a, b) => Number(a.waived !== null) - Number(b.waived !== null));
@@ -161,7 +148,6 @@ function renderEnd({ view, document, additions, style, width }: Report): string 
 const renderFindingTitles = ({ document, style, width }: Report): string =>
   joinLines(...document.findings.filter(({ waived }) => waived === null).map((finding) => findingHeadline(finding, style, width)));
 
-/** Renders the results of the specs, which are the tests that the user wrote in YAML. */
 const renderSpecs = (report: Report, specRows: number): string =>
   joinBlocks(renderSpecFailures(report.view, report, specRows === UNLIMITED), renderSpecList(report.document, report, specRows));
 
@@ -170,7 +156,6 @@ const hasFailedSpec = ({ cells }: RunView): boolean => cells.some((test) => isSp
 /** Whoever selects specs, or has a failed one, is not looking for more checks. */
 const isAboutSpecs = (view: RunView): boolean => view.record.started.selection?.spec !== undefined || hasFailedSpec(view);
 
-/** Renders the short report at one level of detail. `extraSections` is inserted below the findings. */
 function renderScreen(report: Report, detail: Detail, extraSections = '', repeatsTitles = false): string {
   const { view, document, additions, style, width } = report;
   const results = joinLines(renderFoldedGrid(view, style, width, detail.gridRows), renderFailureSummary(view, detail.examples, report));
@@ -193,7 +178,6 @@ const countScreenRows = (text: string, width: number): number =>
     .split('\n')
     .reduce((rows, line) => rows + Math.max(1, Math.ceil(line.length / width)), 0);
 
-/** Renders the report with less and less detail until it fits on a screen. */
 function renderFitting(report: Report, detail = MAX_DETAIL, [reduction, ...laterReductions] = REDUCTIONS): string {
   const text = renderScreen(report, detail);
   if (reduction !== undefined && countScreenRows(text, report.width) > MAX_ROWS)
@@ -201,7 +185,7 @@ function renderFitting(report: Report, detail = MAX_DETAIL, [reduction, ...later
   return report.document.specs === undefined && renderComparison(report) === '' ? text : renderWithSpecs(report, detail);
 }
 
-/** Adds the specs and the comparison with a reference cluster. The list of specs shrinks if that lets a failure fit on the screen. */
+/** The list of specs shrinks if that lets a failure fit on the screen. */
 function renderWithSpecs(report: Report, detail: Detail): string {
   const { view, document, width } = report;
   const sectionsWith = (specRows: number): string =>

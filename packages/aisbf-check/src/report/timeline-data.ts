@@ -3,7 +3,7 @@ import { destinationName } from '../model/key.js';
 import type { Observation } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 
-/** One request on the timeline of a run. Times are milliseconds since the run began. */
+/** Times are milliseconds since the run began. */
 export interface Span {
   readonly key: string;
   readonly fromMs: number;
@@ -13,12 +13,10 @@ export interface Span {
 }
 
 export interface TimelineRow {
-  /** The name of a node, the balancer, a store or a provider. */
   readonly place: string;
   readonly spans: readonly Span[];
 }
 
-/** Returns the rows in which a request appears. A chat appears in the row of its target, and in that of its provider. */
 function rowNamesOf(request: ProbeRequest): readonly string[] {
   switch (request.kind) {
     case 'http': {
@@ -45,11 +43,9 @@ function stateOf({ outcome }: Observation): Span['state'] {
   return response?.kind === 'http' && response.status >= 500 ? 'unknown' : 'pass';
 }
 
-/** Groups the requests of a run into a row for each node, store and provider. Nodes come first, in the order of the cluster file. */
 export function timelineOf({ record, ctx }: RunView): readonly TimelineRow[] {
   const rows = new Map<string, Span[]>(ctx.cluster.nodes.map(({ id }) => [id, []]));
   for (const observation of record.observations) {
-    // A withheld probe was never sent.
     if (observation.outcome.kind === 'withheld') continue;
     const { question: request, atMs, durationMs } = observation;
     const span = { key: request.key, fromMs: atMs, toMs: atMs + durationMs, state: stateOf(observation) };

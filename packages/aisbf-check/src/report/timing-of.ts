@@ -15,13 +15,11 @@ export interface Timing {
   readonly betweenMs: number;
 }
 
-/** Returns how much of the gap before a probe was a deliberate pause. */
 function pauseOf({ observation: { question: request }, gapMs }: CriticalPathStep): number {
   const requiredPauseMs = request.kind === 'http' ? request.pauseMs : undefined;
   return Math.min(gapMs, requiredPauseMs ?? 0);
 }
 
-/** Computes the timing of a run, and the critical path that it is based on. */
 export function timingOf({ observations, ended }: RunRecord): Timing & { readonly path: readonly CriticalPathStep[] } {
   const path = criticalPath(observations);
   const last = path.at(-1)?.observation;

@@ -7,9 +7,6 @@ import type { Reporter } from './reporter.js';
 import { terminalText } from './terminal-text.js';
 import { type Timing, timingOf } from './timing-of.js';
 
-// The timing report explains a run's duration by its critical path: the longest chain of probes that had to wait for each other.
-
-/** The report lists only this many of the slowest probes. */
 const MAX_LISTED_PROBES = 12;
 const TIME_COLUMN_WIDTH = 8;
 
@@ -17,17 +14,14 @@ const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`.padStart(T
 
 const isUnanswered = ({ outcome }: Observation): boolean => outcome.kind === 'unanswered';
 
-/** Returns the key of a probe without the hash at its end, such as ` #1f3a`. */
 const nameOf = ({ question: request }: Observation): string => request.key.replace(/ #[0-9a-f]+\b.*$/, '');
 
-/** Pairs each kind of wait that a probe records with its description. */
 const WAIT_REASONS = [
   ['phaseMs', 'for earlier phases'],
   ['lockMs', 'for conflicting probes'],
   ['limitMs', 'for a concurrency limit'],
 ] as const satisfies readonly (readonly [keyof Waited, string])[];
 
-/** Describes the longest of a probe's waits before it was sent. */
 function longestWaitText({ waited }: Observation): string {
   if (waited === undefined) return '';
   const longest = maxBy(WAIT_REASONS, ([field]) => waited[field]);
@@ -49,7 +43,6 @@ function probeLine(observation: Observation): string {
   return `${seconds(observation.durationMs)}  at ${(observation.atMs / 1000).toFixed(1)} s  ${nameOf(observation)}${note}`;
 }
 
-/** Renders where the time of a run went: the totals, followed by the slowest probes of its critical path. */
 export function renderTiming({ record }: RunView, document: Document): string {
   const { path: criticalPath, ...timing } = timingOf(record);
   const title = document.findings[0]?.title ?? headlineOf(document)?.text ?? '';
@@ -57,7 +50,6 @@ export function renderTiming({ record }: RunView, document: Document): string {
     criticalPath.toSorted((a, b) => b.observation.durationMs - a.observation.durationMs).slice(0, MAX_LISTED_PROBES),
   );
   const nonZeroTimes = breakdownOf(timing).filter(({ ms }) => ms !== 0);
-  // The observer is the aisbf-check process itself.
   const cpuMs = record.ended?.observer?.cpuMs;
   return [
     `${seconds(timing.durationMs)}  ${document.cluster}: ${title}`,

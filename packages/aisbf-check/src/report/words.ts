@@ -3,8 +3,6 @@ import { countsSentence, leadsWithCounts } from '../diagnose/describe/counts-sen
 import type { Finding, Fix, Symptom } from '../model/finding.js';
 import type { ResultStatus } from '../model/test-result.js';
 
-// The wording and the symbols that all report formats share.
-
 /** The text that reports show for each symptom. It is quoted from AISBF's troubleshooting playbook. */
 export const SYMPTOM_WORDS: Readonly<Record<Symptom, string>> = {
   'every-other-request-fails': 'every other request fails',
@@ -13,7 +11,6 @@ export const SYMPTOM_WORDS: Readonly<Record<Symptom, string>> = {
   'token-works-here-not-there': 'token works on one endpoint but not another',
 };
 
-/** The advice that reports show for each kind of fix. */
 export const FIX_WORDS: Readonly<Record<Fix, string>> = {
   infrastructure: 'fix the infrastructure, leave route policy alone',
   'route-policy': 'change route policy',
@@ -21,7 +18,6 @@ export const FIX_WORDS: Readonly<Record<Fix, string>> = {
   harness: 'leave the cluster alone, change the cluster file or this machine',
 };
 
-/** The symbol that reports show for each result. */
 export const MARKS: Readonly<Record<ResultStatus, string>> = {
   pass: '✓',
   fail: '✗',
@@ -35,19 +31,17 @@ export const LEGEND = `${MARKS.pass} passed, ${MARKS.fail} failed, ${MARKS.unkno
 /** Formats a count with its noun: `1 test case` or `2 test cases`. */
 export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-/** Formats the components that a finding suspects, such as `node aisbf-3 and provider alpha`. The kind `everything` means the whole cluster. */
 export function suspectWords(suspects: Finding['culprits']): string {
   const words = suspects.map(({ factor: kind, level: name }) => (kind === 'everything' ? 'everything' : `${kind} ${name}`));
   return words.length === 0 ? 'none' : words.join(' and ');
 }
 
-/** Lists the other suspects that could explain the failures, or returns ''. The whole cluster is omitted, because it could explain any failure. */
+/** The whole cluster is omitted, because it could explain any failure. */
 export function formatOtherSuspects({ rivals: alternatives }: Finding): string {
   const specific = alternatives.filter((suspects) => suspects.some(({ factor: kind }) => kind !== 'everything'));
   return describeAlternatives(specific, suspectWords);
 }
 
-/** Returns the sentence that says how many tests failed at a finding's suspects, and how many failed elsewhere. */
 export function formatFailureCounts({ culprits: suspects, evidence }: Finding): string {
   const [firstFact] = evidence.facts;
   // The diagnosis may already have written this sentence as the first fact.

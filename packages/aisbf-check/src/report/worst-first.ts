@@ -2,11 +2,9 @@ import type { ResultStatus } from '../model/test-result.js';
 
 export const WORST_FIRST: readonly ResultStatus[] = ['fail', 'unknown', 'not-evaluated', 'pass', 'not-applicable'];
 
-/** Sorts rows by the worst of their results. Rows that tie keep their order. */
 export function worstFirst<Row>(rows: readonly Row[], statusesOf: (row: Row) => readonly ResultStatus[]): readonly Row[] {
   const rankOf = (statuses: readonly ResultStatus[]): number => {
     const rank = WORST_FIRST.findIndex((status) => statuses.includes(status));
-    // A row without results ranks like `not-applicable`, which is last.
     return rank === -1 ? WORST_FIRST.indexOf('not-applicable') : rank;
   };
   return rows

@@ -8,7 +8,6 @@ const MIN_LINE_WIDTH = 20;
  */
 export function wrap(text: string, width: number, indent = 0): string {
   const lineWidth = Math.max(MIN_LINE_WIDTH, width - indent);
-  // `runnable` rewrites `aisbf-check` commands in the text to match how the user started the program, for example with `npx`.
   const words = runnable(text).split(/\s+/);
   const lines: string[] = [];
   let line = '';

@@ -35,7 +35,6 @@ export interface AssessOptions {
   readonly rules?: readonly Rule[] | undefined;
 }
 
-/** Maps each test case to the findings that explain it. A cause pairs a finding with the ids of those test cases. */
 function findingsByCase(causes: readonly Cause[]): ReadonlyMap<CaseId, readonly Finding[]> {
   const map = new Map<CaseId, readonly Finding[]>();
   for (const { finding, cells: caseIds } of causes) {
@@ -57,10 +56,7 @@ function keepCertainFindings(diagnosis: FullDiagnosis, certainFingerprints: read
   return { ...diagnosis, findings, causes: diagnosis.causes.filter(({ finding }) => findings.includes(finding)) };
 }
 
-/**
- * Adds the differences from a reference cluster (`gate --against`) as findings. Waivers and the baseline do not apply to these findings. The user
- * accepts a difference with the setting `acceptedDifferences` instead.
- */
+/** Waivers and the baseline do not apply to these findings. The user accepts a difference with the setting `acceptedDifferences` instead. */
 function withComparisonFindings(findings: readonly Finding[], comparison: Comparison | undefined, started: RunStarted): readonly Finding[] {
   if (comparison === undefined) return findings;
   return [...findings, ...comparisonFindings(comparison, started)].toSorted((a, b) => severityRank(b.severity) - severityRank(a.severity));
@@ -74,14 +70,12 @@ export function assess(record: RunRecord, checks: readonly (Check | EarlierCheck
   return assessWith(record, checks.map(toCurrentCheck), options, new Map());
 }
 
-/** Works like `assess`, but reuses `knownResults` instead of evaluating those test cases again. */
 export function assessWith(
   record: RunRecord,
   checks: readonly Check[],
   options: AssessOptions,
   knownResults: ReadonlyMap<CaseId, TestResult>,
 ): Assessment {
-  // The view holds the record together with the result of each test case.
   const view = { ...judgeRecord(record, checks, contractOf, knownResults), checks };
   const baseDiagnosis = keepCertainFindings(diagnoseFully(view, options.now, options.rules), record.ended?.certain);
   const withSpecs = withExplainedSpecs(baseDiagnosis, view);

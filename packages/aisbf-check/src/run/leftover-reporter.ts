@@ -11,7 +11,6 @@ export class LeftoverReporter implements Disposable {
 
   readonly track = (event: TestDataEvent): void => this.#leftovers.track(event);
 
-  /** Prints each leftover once. */
   readonly report = (): void => {
     for (const message of this.#leftovers.messages) this.write(`${terminalText(message)}\n`);
     this.#leftovers.clear();

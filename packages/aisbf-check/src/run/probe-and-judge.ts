@@ -5,7 +5,7 @@ import { judgeRecord } from '../judge/judge.js';
 import type { Allowance } from '../model/effect.js';
 import type { ChooseRepeats } from '../probe/scheduler/repeat-cases.js';
 
-/** This module bundles the code that sends probes and evaluates them. `runChecks` loads it lazily, when a run begins. */
+/** `runChecks` loads this module lazily, when a run begins. */
 
 export { run } from '../probe/run.js';
 export { assessWith } from './assess.js';

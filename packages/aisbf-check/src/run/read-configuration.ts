@@ -16,14 +16,8 @@ import type { ConfigurationSnapshot } from '../model/configuration-snapshot.js';
 import type { SqlRequest } from '../model/probe-request.js';
 import { type RunChecksOptions, runChecks } from './run-checks.js';
 
-/*
- * Reads a cluster's configuration by running a special check. The check's functions are generators (`Judging`): `yield* observe(request)` sends a
- * probe and records the response. The snapshot is then built from the recorded responses.
- */
-
 /** `readStores` sends 2 requests to Redis. `watch` starts a background monitor, and `watched` reads what the monitor found. */
 const REDIS_REQUESTS = 2;
-/** `readNode` sends 1 request without a token. */
 const ANONYMOUS_REQUESTS = 1;
 
 /** The endpoints that list a node's configuration. Those below `/api/u/USER` are left out: they make the node cache that user's configuration. */
@@ -36,10 +30,8 @@ function* readNode(ctx: CheckContext, node: string): Judging<void> {
   yield* together(LISTINGS.map((listing) => attempt(nodeEndpoint(ctx, node, listing))));
 }
 
-/** Returns the SQL queries for the server's settings, its connections, the schema, and the owner of each user token. */
 const statementsOf = (ctx: CheckContext): readonly SqlRequest[] => [
   settingsRequest,
-  // `first` selects the reading at the start of the run.
   connectionsRequest('first'),
   ...inventoryRequests(ctx),
   ...userIdentities(ctx.cluster).map((user) => tokenOwnerRequest(ctx, user)),
@@ -60,9 +52,7 @@ const configurationCheck = defineCheck({
   severity: 'error',
   version: 1,
   notApplicable: () => undefined,
-  // The check has no side effects, so it needs no permission.
   needs: () => [[]],
-  // There is one test case (cell) for each node, and one without a node for the stores.
   cells: ({ cluster }) => [...probedNodes(cluster).map(({ id }) => ({ check: 'configuration', node: id })), { check: 'configuration' }],
   worstCase({ node }, ctx) {
     if (node === undefined) return { requests: statementsOf(ctx).length + REDIS_REQUESTS, completions: 0 };
@@ -81,7 +71,6 @@ export async function readConfiguration(
   options: Pick<RunChecksOptions, 'signal' | 'timeoutMs' | 'now'>,
 ): Promise<ConfigurationSnapshot> {
   const readOnly = { ...cluster, allow: [] };
-  // `disambiguate: false` keeps the run from repeating failed test cases.
   const { view } = await runChecks({ ...options, cluster: readOnly, checks: [configurationCheck, migrationLevel], disambiguate: false });
   return configurationSnapshotOf(view);
 }

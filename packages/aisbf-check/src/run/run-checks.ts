@@ -69,7 +69,7 @@ export interface RunChecksOptions {
   readonly routes?: readonly string[] | undefined;
   /** Narrows the run to test cases of these identities. */
   readonly identities?: readonly string[] | undefined;
-  /** Narrows the run to the specs (tests written in YAML) with these names. */
+  /** Narrows the run to the specs with these names. */
   readonly specs?: readonly string[] | undefined;
   /** Narrows the run to the specs with one of these tags. Together with `specs`, a spec must match both. */
   readonly tags?: readonly string[] | undefined;
@@ -150,7 +150,6 @@ export async function subjectOf(options: RunChecksOptions): Promise<Subject> {
   return { cluster: applyOptions(withFilePath), checks: checks ?? availableChecks ?? allChecks };
 }
 
-/** Returns the cluster with additional permissions. */
 export const withPermissions = (cluster: Cluster, allow: readonly Allowance[] = []): Cluster => ({
   ...cluster,
   allow: [...new Set([...cluster.allow, ...allow])],
@@ -168,14 +167,12 @@ export function selectionOf(options: RunChecksOptions): Selection | undefined {
   return Object.keys(filters).length === 0 ? undefined : filters;
 }
 
-/** Assembles a run record from the events of the run. */
 function recordOf(events: readonly RunEvent[], path: string | undefined): RunRecord {
   const eventsOfType = <T extends RunEvent['type']>(type: T) =>
     events.filter((event): event is Extract<RunEvent, { type: T }> => event.type === type);
   const [started] = eventsOfType('run-started');
   if (started === undefined)
     throw new Error('Failed to run the checks: the run did not start. Please report this with the output of --debug.');
-  // This event says which AISBF release the run expects.
   const [decided] = eventsOfType('contract-decided');
   const planned = eventsOfType('planned').at(-1);
   const repeated = eventsOfType('repeated');
@@ -205,15 +202,12 @@ function withUnknownChecks(event: RunEvent, { skipped }: RunChecksOptions): RunE
   return unknownChecks.length === 0 ? event : { ...event, unknownChecks };
 }
 
-/** Adds to the start event the configurations that `gate --against` compares. */
 const withCompared = (event: RunEvent, { compared }: RunChecksOptions): RunEvent =>
   event.type === 'run-started' && compared !== undefined ? { ...event, compared } : event;
 
-/** Adds to the end event the fingerprints of the findings at which the run stopped early. */
 const withCertainFindings = (event: RunEvent, certain: readonly string[] | undefined): RunEvent =>
   event.type === 'run-ended' && certain !== undefined ? { ...event, certain } : event;
 
-/** Runs the checks, and writes each event to the record as it happens. */
 async function recordRun(
   { cluster, checks }: Subject,
   options: RunChecksOptions,
@@ -242,7 +236,6 @@ async function recordRun(
     onPending: options.onPending,
     onTestData: options.onTestData,
     failedProviders: options.failedProviders,
-    // The run passes snapshots of its progress to this reader.
     interim: earlyFindings,
     ...(shouldRepeat(options) ? { chooseRepeats: createRepeatChooser(checks, permissionsForRepeats) } : {}),
     signal: options.signal === undefined ? limit.signal : AbortSignal.any([options.signal, limit.signal]),

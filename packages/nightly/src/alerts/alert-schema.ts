@@ -1,9 +1,6 @@
 import { z } from 'zod';
 
-/**
- * The JSON document that is posted to the webhook configured under `notify:`. It reports a finding (a diagnosed problem) of one cluster, or
- * of a fleet (a group of clusters that are checked together).
- */
+/** The JSON document that is posted to the webhook configured under `notify:`. It reports a finding of one cluster, or of a fleet. */
 export const alertSchema = z.object({
   version: z.literal(1),
   kind: z
@@ -16,14 +13,11 @@ export const alertSchema = z.object({
   severity: z.enum(['critical', 'error', 'warning']),
   since: z.iso.datetime().describe('Start of the first run with the finding.'),
   runs: z.int().positive().describe('Runs with the finding.'),
-  // A green run is a run that passed. The suspects are the components that the finding blames, such as a node.
   changed: z.array(z.string()).exactOptional().describe('Changes since the last green run that touch its suspects, a line each.'),
   firstCheck: z.string().optional().describe('What to check first. Absent if it is resolved.'),
   next: z.string().optional().describe('The next command. Absent if it is resolved.'),
 });
 
-/** One notification about a finding. */
 export type Alert = Readonly<Omit<z.infer<typeof alertSchema>, 'version'>>;
 
-/** The reason why an alert is sent. */
 export type AlertKind = Alert['kind'];

@@ -10,19 +10,15 @@ const TITLE_PREFIXES: Readonly<Record<AlertKind, string>> = {
   untested: 'No longer tested',
 };
 
-/** Formats an ISO 8601 time as `2026-12-22 02:00`. */
 const toMinute = (isoTime: string): string => isoTime.slice(0, 16).replace('T', ' ');
 
-/** Returns an alert's title, such as `New in shop: n3 does not use the shared database`. */
 export const alertTitle = ({ kind, cluster, title }: Alert): string => `${TITLE_PREFIXES[kind]} in ${cluster}: ${title}`;
 
-/** Returns the lines below an alert's title. */
 export function alertDetailLines({ severity, since, runs, clusters = [], changed = [], firstCheck, next }: Alert): readonly string[] {
   return [
     `${severity}, since ${toMinute(since)} UTC, in ${plural(runs, 'run')}`,
     ...(clusters.length === 0 ? [] : [`Clusters: ${clusters.join(', ')}`]),
     ...(changed.length === 0 ? [] : [`Changed ${changed.join('; ')}`]),
-    // `runnable` puts `npx` before aisbf-check commands if the user needs it.
     ...(firstCheck === undefined ? [] : [runnable(`First check: ${firstCheck}`)]),
     ...(next === undefined ? [] : [runnable(`Next: ${next}`)]),
   ];

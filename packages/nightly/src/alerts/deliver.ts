@@ -3,10 +3,8 @@ import { causeAndAdvice, type Redactor, type SendContext, ServiceError, type Tim
 import type { Channel } from './channels/channel.js';
 import type { Outbox } from './outbox.js';
 
-/** The result of sending a run's alerts through one channel. */
 export interface Delivery {
   readonly sent: number;
-  /** One message for each distinct cause of failure, followed by the channel's warnings. */
   readonly failures: readonly string[];
 }
 
@@ -18,7 +16,6 @@ function isOutage(error: unknown): error is ServiceError {
   return isUnreachableOrLoginRejected || isRateLimited;
 }
 
-/** Sends the alerts of an outbox through a channel, one at a time and with retries, until the time limit. */
 export async function deliver(
   outbox: Outbox,
   channel: Channel,
@@ -32,7 +29,6 @@ export async function deliver(
   let sent = 0;
   for (const alert of outbox.due) {
     try {
-      // After an outage, the remaining alerts fail with the same error, without being sent.
       if (outage !== undefined) throw outage;
       await withRetries(() => channel.send(alert, context, outbox.previous(alert)), limit);
     } catch (error) {

@@ -5,7 +5,6 @@ import type { FindingEpisode } from '../history/episodes.js';
 import type { Alert, AlertKind } from './alert-schema.js';
 import type { SentAlert } from './sent-alert.js';
 
-/** The period during which a finding lasts, in one cluster or across a fleet of clusters. Alerts report its start, changes and end. */
 export interface AlertEpisode extends FindingEpisode {
   /** For a fleet: the time at which each cluster was first affected, in ISO 8601. */
   readonly starts?: readonly string[];
@@ -23,7 +22,6 @@ function isSpreading(starts: readonly string[], lastAlertAt: string): boolean {
   return newlyAffected > 0 && newlyAffected >= previouslyAffected;
 }
 
-/** Returns the kind of alert that an episode needs now, given the last alert about it, or undefined if it needs none. */
 function dueAlertKind(
   { until, untestedSince, severity, isWaived, starts = [] }: AlertEpisode,
   lastAlert: SentAlert | undefined,
@@ -43,11 +41,11 @@ function dueAlertKind(
 }
 
 /**
- * Returns the alerts to send now: one for each finding that is new, worse, spreading, resolved, no longer tested or due for a reminder. Waived findings send none.
- *
+ * Returns the alerts to send now: one for each finding that is new, worse, spreading, resolved, no longer tested or due for a reminder.
+ * Waived findings send none.
  * @param episodes sorted so that the latest episode of each finding comes first
  * @param sent the alerts that the notification channel has accepted. An alert that failed is not among them, so it becomes due again.
- * @param findings the findings of the latest run, by fingerprint (the key that identifies a finding across runs)
+ * @param findings the findings of the latest run, by fingerprint
  */
 export function dueAlerts(
   cluster: string,

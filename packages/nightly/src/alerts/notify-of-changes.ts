@@ -7,24 +7,17 @@ import { ALL_TIME, type HistoryStore } from '../history/store.js';
 import { dueAlerts } from './due-alerts.js';
 import { type FindDueAlerts, sendAlertsToAllChannels } from './send-through-all.js';
 
-/** The latest run of a cluster. */
 export interface LatestRun {
   readonly cluster: Cluster;
-  /** The cluster's name and addresses and the run's filter, by which the history finds comparable runs. */
   readonly subject: ClusterAndFilter;
-  /** The findings (diagnosed problems) of the run. */
   readonly found: readonly Finding[];
-  /** The lowest severity that fails the run. Findings of a lower severity cause no alert. */
+  /** Findings of a lower severity cause no alert. */
   readonly failOn: 'error' | 'warning';
 }
 
-/**
- * A waiver accepts a finding until a date. After that date, runs also report a finding with the fingerprint (stable key)
- * `waiver-expired: FINDING_ID`. Returns that FINDING_ID, or undefined for any other fingerprint.
- */
+/** Returns the FINDING_ID of a fingerprint `waiver-expired: FINDING_ID`. */
 const findingIdOfExpiredWaiver = (fingerprint: string): string | undefined => /^waiver-expired: (\S+)/.exec(fingerprint)?.[1];
 
-/** Sends alerts about new, changed and resolved findings through each channel under `notify:`. */
 export async function notifyOfChanges(run: LatestRun, store: HistoryStore, io: Io, limit?: TimeLimit): Promise<void> {
   const { cluster, subject: clusterAndFilter, found: currentFindings, failOn } = run;
   const { notify } = cluster;
@@ -38,7 +31,6 @@ export async function notifyOfChanges(run: LatestRun, store: HistoryStore, io: I
     const formerlyWaivedId = findingIdOfExpiredWaiver(fingerprint);
     return formerlyWaivedId !== undefined && unwaivedIds.has(formerlyWaivedId);
   };
-  // An episode is one continuous occurrence of a finding.
   const episodes = trackFindingEpisodes(store.runs(seriesId, ALL_TIME))
     .filter(({ severity }) => severity !== 'warning' || failOn === 'warning')
     .filter(({ fingerprint }) => !duplicatesAnotherAlert(fingerprint));

@@ -10,7 +10,6 @@ import { dueAlerts } from './due-alerts.js';
 import { withUsableChannels } from './require-notify-values.js';
 import { sendAlertsToAllChannels } from './send-through-all.js';
 
-/** Why a run could not test. */
 export interface Obstacle {
   readonly title: string;
   readonly firstCheck: string;

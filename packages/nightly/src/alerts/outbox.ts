@@ -4,26 +4,18 @@ import type { HistoryStore } from '../history/store.js';
 import type { Alert } from './alert-schema.js';
 import type { SentAlert } from './sent-alert.js';
 
-// An alert tells people about a finding, which is a problem in a cluster and is identified by its `fingerprint`.
-
-/** Returns the alerts that are due now, given those that were already sent. */
 export type FindDueAlerts = (sent: readonly SentAlert[]) => readonly Alert[];
 
-/** The alerts that are waiting to be sent through one channel. */
 export interface Outbox {
   /** Sorted with the most urgent first, because time may run out. */
   readonly due: readonly Alert[];
   /** Returns the last alert about the same finding. An alert that could not be delivered takes precedence. */
   previous(alert: Alert): SentAlert | undefined;
-  /** Records that the channel accepted the alert. */
   accepted(alert: Alert): void;
-  /** Records that the alert could not be sent. */
   failed(alert: Alert): void;
 }
 
-/** A resolution is the alert that reports that a finding is gone, or no longer tested. */
 const isResolution = ({ kind }: Pick<Alert, 'kind'>): boolean => kind === 'resolved' || kind === 'untested';
-/** Resolutions and reminders are sent after the other alerts. */
 const urgencyRank = ({ kind }: Alert): number => (kind === 'resolved' || kind === 'reminder' ? 1 : 0);
 
 /** In the list of undelivered alerts, the kind `resolved` has another meaning: a later alert about the finding was delivered. */

@@ -8,7 +8,6 @@ import { type FindDueAlerts, openOutbox } from './outbox.js';
 
 export type { FindDueAlerts };
 
-/** The notification settings of a cluster, or of a fleet of clusters. */
 export interface NotifyTarget {
   /** The name under which the history stores the sent alerts. */
   readonly name: string;
@@ -16,7 +15,6 @@ export interface NotifyTarget {
   readonly redactor: Redactor;
 }
 
-/** Sends the due alerts through all channels under `notify:` concurrently, within one time limit. Failures are logged to stderr. */
 export async function sendAlertsToAllChannels(
   { name, notify, redactor }: NotifyTarget,
   findDueAlerts: FindDueAlerts,

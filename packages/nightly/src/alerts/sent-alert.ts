@@ -1,9 +1,7 @@
 import type { Finding } from 'aisbf-check';
 import type { AlertKind } from './alert-schema.js';
 
-/** The last alert that was sent about a finding. */
 export interface SentAlert {
-  /** Identifies the finding across runs. */
   readonly fingerprint: string;
   readonly kind: AlertKind;
   readonly severity: Finding['severity'];

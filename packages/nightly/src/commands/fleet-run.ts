@@ -20,13 +20,9 @@ import { uploadRecords } from '../storage/upload-records.js';
 import { bestEffort } from './best-effort.js';
 import type { FleetOptions } from './fleet-options.js';
 
-// Implements the `fleet` command. A fleet file lists many clusters, and a run record is the file that stores one run of one cluster.
-
 const DEFAULT_COLUMNS = 100;
-/** The default folder of run records and of the history database. */
 const REPORTS_FOLDER = 'reports';
 
-/** Adds the runs to the history, sends alerts for what changed, and uploads the records if requested. */
 async function saveAndNotify(fleetRun: FleetRun, { failOn, upload }: FleetOptions, bucket: S3Bucket | undefined, io: Io): Promise<void> {
   const folder = resolve(io.cwd, REPORTS_FOLDER);
   using store = new HistoryStore(join(folder, 'history.sqlite'));
@@ -46,7 +42,6 @@ async function saveAndNotify(fleetRun: FleetRun, { failOn, upload }: FleetOption
 /** Records from a bucket are downloaded to this folder, so that other commands can read them later. */
 const DOWNLOADS_FOLDER = join(REPORTS_FOLDER, 'from-s3');
 
-/** Returns the local folder for `--from`. For an S3 location, it first downloads the latest records. */
 async function localRecordsFolder(from: string, io: Io): Promise<string> {
   const location = parseS3Location(from);
   if (location === undefined) return from;
@@ -62,7 +57,6 @@ async function localRecordsFolder(from: string, io: Io): Promise<string> {
   return folder;
 }
 
-/** Returns the result of each cluster, from stored records (`--from`) or else from a new run. */
 async function outcomesOf(fleet: Fleet | undefined, options: FleetOptions, io: Io): Promise<readonly ClusterOutcome[]> {
   if (options.from !== undefined)
     return evaluateLatestRecords(await localRecordsFolder(options.from, io), fleet?.members, options.failOn, io);
@@ -75,7 +69,6 @@ async function outcomesOf(fleet: Fleet | undefined, options: FleetOptions, io: I
   return await runFleet(fleet.members, options, interrupt, io);
 }
 
-/** Runs every cluster of a fleet file, or evaluates their latest records, and prints one table. Exits with the code of the worst cluster. */
 export async function fleet(file: string | undefined, options: FleetOptions, io: Io): Promise<void> {
   const reports = (options.report ?? []).map(({ format, file: path }) => ({ format, path: resolve(io.cwd, path) }));
   for (const { format, path } of reports) checkWritable('report', `--report ${format}=FILE`, path);
@@ -87,12 +80,10 @@ export async function fleet(file: string | undefined, options: FleetOptions, io:
   if (options.from === undefined) requireNotifyValues(loadedFleet?.notify, file);
   const outcomes = await outcomesOf(loadedFleet, options, io);
   const document = fleetDocument(loadedFleet?.name ?? 'fleet', outcomes);
-  // `bestEffort` logs an error instead of throwing it, and then returns its last argument.
   if (loadedFleet !== undefined && options.from === undefined)
     await bestEffort(io, () => saveAndNotify({ fleet: loadedFleet, outcomes, document }, options, bucket, io), undefined);
   const json = `${JSON.stringify(document, null, 2)}\n`;
   for (const { format, path } of reports) {
-    // `runnable` puts `npx` before aisbf-check commands if the user needs it.
     await writeFile(path, runnable(format === 'json' ? json : await fleetPage(document)));
     io.stderr.write(`${format} report ${shortPath(path, io.cwd)}\n`);
   }

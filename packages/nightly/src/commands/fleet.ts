@@ -6,14 +6,13 @@ import { uploadOption } from './upload-option.js';
 /** The default number of clusters that run at once. Runs mostly wait for responses, but evaluating them is CPU-bound. */
 const DEFAULT_JOBS = 4;
 
-/** Defines `fleet FILE`, which diagnoses many clusters and prints one table. */
 export function fleetCommand({ Command, InvalidArgumentError, Option, io }: CommandKit): Command {
   const parseJobs = (text: string): number => {
     const jobs = Number(text);
     if (!Number.isInteger(jobs) || jobs < 1) throw new InvalidArgumentError('enter a number of clusters, such as 4.');
     return jobs;
   };
-  // Parses a value such as `html,json=out.json`. The option may be repeated, so the result includes the earlier reports.
+  // The option may be repeated, so the result includes the earlier reports.
   const parseReports = (text: string, earlierReports: readonly FleetReport[] = []): readonly FleetReport[] => [
     ...earlierReports,
     ...list(text).map((item): FleetReport => {

@@ -8,7 +8,6 @@ import { chooseDefaultSeries } from '../history/main-series.js';
 import { newRecordsIn } from '../history/new-records.js';
 import { HistoryStore } from '../history/store.js';
 
-/** Options of the `history` command, which shows how findings developed over many runs. */
 export interface HistoryOptions {
   readonly clusterName?: string;
   /** Only the runs of this many days are shown. */
@@ -18,19 +17,16 @@ export interface HistoryOptions {
   readonly json?: true;
 }
 
-/** Adds the folder's new run records (saved runs) to the history, and returns their number. */
 async function addNewRecords(store: HistoryStore, folder: string, io: Io): Promise<number> {
   if ((await newRecordsIn(folder, store)).length === 0) return 0;
   // These modules are slow to load, so they are imported only if there are new records.
   const [{ addRecords }, { checksHere }] = await Promise.all([import('../history/add-records.js'), import('aisbf-check/runs')]);
-  // Without a `--cluster` option, `checksHere` loads the built-in checks and those beside the default cluster file.
   const clusterOption = undefined;
   const { added, unreadable } = await addRecords(store, folder, await checksHere(clusterOption, io));
   for (const { why } of unreadable) io.stderr.write(`${why}\n`);
   return added;
 }
 
-/** Prints the history in a folder or history file. For a folder, it first adds the new run records. */
 export async function history(path: string, { clusterName, since, keep, json }: HistoryOptions, io: Io): Promise<void> {
   const absolutePath = resolve(io.cwd, path);
   if (!existsSync(absolutePath))
@@ -41,7 +37,6 @@ export async function history(path: string, { clusterName, since, keep, json }: 
   const forgotten = keep === undefined ? 0 : store.forget(daysBefore(io.now(), keep));
   io.stderr.write(`${plural(added, 'run')} added${forgotten === 0 ? '' : `, ${forgotten} forgotten`}\n`);
   const cutoff = daysBefore(io.now(), since);
-  // The history groups runs into series. A series has the runs of one cluster with the same filter, such as `--node aisbf-3`.
   const allSeries = store.series(cutoff);
   const seriesId = clusterName ?? (await chooseDefaultSeries(store, allSeries, io))?.id;
   const seriesHistory = seriesId === undefined ? undefined : historyOf(store, seriesId, cutoff);

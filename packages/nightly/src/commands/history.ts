@@ -2,7 +2,6 @@ import type { CommandKit } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import type { HistoryOptions } from './history-run.js';
 
-/** Defines `history [PLACE]`, which shows how each finding developed over many runs. */
 export function historyCommand({ Command, InvalidArgumentError, io }: CommandKit): Command {
   const toDays = (text: string): number => {
     const days = Number(text.replace(/d$/, ''));

@@ -5,7 +5,6 @@ import { historyCommand } from './history.js';
 import { nightlyCommand } from './nightly.js';
 import { watchCommand } from './watch.js';
 
-/** The commands that this package adds to `aisbf-check`. */
 export const commands = (kit: CommandKit): readonly Command[] => [
   fleetCommand(kit),
   historyCommand(kit),
@@ -13,5 +12,4 @@ export const commands = (kit: CommandKit): readonly Command[] => [
   watchCommand(kit),
 ];
 
-/** Returns the problems of this machine that would stop the commands. Every command package must export this hook; this one has no requirements. */
 export const examine = async (): Promise<readonly Complaint[]> => [];

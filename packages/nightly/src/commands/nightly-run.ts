@@ -28,17 +28,11 @@ import { uploadRecords } from '../storage/upload-records.js';
 import { bestEffort } from './best-effort.js';
 import type { NightlyOptions } from './nightly-options.js';
 
-// Implements the `nightly` command. Each run is saved in a file, its "record".
-
-/** The history database lies in the same folder as the records. */
 const historyFile = (recordFile: string): string => join(dirname(recordFile), 'history.sqlite');
 
-/** The entry for an HTML report in the options of `diagnose`. */
 const HTML_REPORT = { format: 'html', option: '--report html=FILE' } as const;
-/** As the target of a report, this means stdout. */
 const STDOUT_TARGET = '-';
 
-/** Ensures that the options of `diagnose` request an HTML report. An HTML report without a `target` path gets the default path. */
 function withHtmlReport({ report: requestedReports = [], ...options }: RunCommandOptions, defaultPath: string): RunCommandOptions {
   const isRequested = requestedReports.some(({ format }) => format === HTML_REPORT.format);
   const reports = isRequested ? requestedReports : [...requestedReports, HTML_REPORT];
@@ -48,7 +42,6 @@ function withHtmlReport({ report: requestedReports = [], ...options }: RunComman
   };
 }
 
-/** The report shows the history of this many days. */
 const HISTORY_DAYS = 30;
 
 interface FinishedRun {
@@ -57,13 +50,10 @@ interface FinishedRun {
   readonly result: RunChecksResult;
 }
 
-/** Adds a run to the history. @returns the history as a section of the HTML report */
 async function addToHistory({ recordFile, checks, result }: FinishedRun, options: RunCommandOptions, io: Io): Promise<readonly string[]> {
   using store = new HistoryStore(historyFile(recordFile));
-  // `checksHere` loads the built-in checks and the custom ones beside the cluster file.
   await addRecords(store, dirname(recordFile), await checksHere(options.cluster, io));
   const since = daysBefore(io.now(), HISTORY_DAYS);
-  // A series has the runs of one cluster with the same filter.
   const { id: seriesId } = store.seriesOf(clusterAndFilterOf(result.view.record, checks));
   const flaky = store.failedCases(seriesId, since).filter(isFlaky);
   return [await historySection(store.runs(seriesId, since), flaky, HISTORY_DAYS)];
@@ -72,24 +62,20 @@ async function addToHistory({ recordFile, checks, result }: FinishedRun, options
 async function runAndNotify({ upload, ...options }: NightlyOptions, io: Io): Promise<void> {
   // The bucket is opened first, so that a missing AWS SDK is reported before the run starts.
   using bucket = upload === undefined ? undefined : await openBucket(upload, 'nightly --upload', io.env);
-  // `subjectOf` loads the cluster file and its checks.
   const { cluster, checks } = await subjectOf({ cluster: options.cluster, env: io.env });
   requireNotifyValues(cluster.notify, cluster.file);
   const selection = select(checks, cluster, options);
-  // `scope` is the run's filter as text, such as `--node aisbf-3`. It includes `--vantage`, the location from which requests are sent.
   const scope = scopeOf(narrowedBy(selection, options.vantage), checks);
   const clusterAndFilter = { name: cluster.name, addresses: addressesOf(cluster), scope };
   // `--plan` only lists the probes, so there is no record.
   const recordFile = options.plan ? undefined : recordPath(options.record, cluster, io);
   const defaultReportPath = CLUSTER_PAGE;
-  // `bestEffort` logs an error instead of throwing it, and then returns its last argument.
   const htmlReportPath =
     recordFile === undefined
       ? defaultReportPath
       : await bestEffort(io, () => htmlReportPathFor(clusterAndFilter, historyFile(recordFile)), defaultReportPath);
   const runOptions = withHtmlReport(options, htmlReportPath);
   let document: Document | undefined;
-  // The callback receives the finished run, and returns extra sections for the HTML report.
   await diagnose({ ...runOptions, ...(recordFile === undefined ? {} : { record: recordFile }) }, io, async (result) => {
     document = result.document;
     return recordFile === undefined ? [] : bestEffort(io, () => addToHistory({ recordFile, checks, result }, options, io), []);
@@ -127,7 +113,6 @@ async function notifyOfMistake(error: unknown, options: NightlyOptions, io: Io):
   await notifyOfGap({ settings, options, obstacle: obstacleOfError(error) }, store, io);
 }
 
-/** Diagnoses a cluster, adds the run to the history, sends alerts and uploads the record. Exits with the code of `diagnose`. */
 export async function nightly(options: NightlyOptions, io: Io): Promise<void> {
   try {
     await runAndNotify(options, io);

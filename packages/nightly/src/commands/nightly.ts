@@ -3,7 +3,6 @@ import type { Command } from 'commander';
 import type { NightlyOptions } from './nightly-options.js';
 import { uploadOption } from './upload-option.js';
 
-/** Defines `nightly`, a single command for cron that diagnoses, reports, updates the history and notifies. */
 export function nightlyCommand({ Command, InvalidArgumentError, Option, io }: CommandKit): Command {
   return withRunOptions(new Command('nightly'))
     .description('diagnose, write an HTML report, add the run to the history, notify of what is new, worse or resolved')

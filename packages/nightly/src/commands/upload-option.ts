@@ -2,12 +2,10 @@ import type { CommandKit } from 'aisbf-check/commands';
 import type { Option } from 'commander';
 import { parseS3Location, type S3Location } from '../storage/s3-location.js';
 
-/** The S3 location to which run records are uploaded. */
 export interface UploadOptions {
   readonly upload?: S3Location;
 }
 
-/** Defines the `--upload` option of the commands that write run records. */
 export const uploadOption = ({ Option, InvalidArgumentError }: Pick<CommandKit, 'Option' | 'InvalidArgumentError'>): Option =>
   new Option('--upload <place>', 'also send run records to S3 or storage like it: s3://BUCKET/PREFIX, with the AWS variables').argParser(
     (text): S3Location => {

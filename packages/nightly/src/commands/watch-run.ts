@@ -9,10 +9,8 @@ import { clockTime, WatchLog } from '../watch/watch-log.js';
 import type { WatchOptions } from './watch-options.js';
 
 const DEFAULT_COLUMNS = 80;
-/** The exit code if no run finished. */
 const INCONCLUSIVE = 2;
 
-/** Renders the result grid and the headline of a run. */
 function renderStatus({ view, document }: RunChecksResult, { stderr, env }: Io): string {
   const style = styleOf(takesColor(stderr, env));
   const unwaived = document.findings.filter(({ waived }) => waived === null);
@@ -20,7 +18,6 @@ function renderStatus({ view, document }: RunChecksResult, { stderr, env }: Io):
   return `\n${renderGrid(view, style, stderr.columns ?? DEFAULT_COLUMNS)}\n\n${headline}`;
 }
 
-/** Sleeps until the given time, or until the signal aborts. */
 async function sleepUntil(time: number, signal: AbortSignal): Promise<void> {
   const ms = time - Date.now();
   if (ms > 0) await sleep(ms, undefined, { signal }).catch(() => undefined);
@@ -28,13 +25,10 @@ async function sleepUntil(time: number, signal: AbortSignal): Promise<void> {
 
 interface FinishedRun {
   readonly result: RunChecksResult;
-  /** True if the run added lines to the log of changes. */
   readonly hasChanges: boolean;
-  /** The state of the cluster, merged from all runs so far. */
   readonly clusterState: ClusterState;
 }
 
-/** Deletes the file in which a run was saved (its "record"). */
 const removeRecord = async ({ recordPath: path }: RunChecksResult): Promise<void> => {
   if (path !== undefined) await rm(path, { force: true });
 };
@@ -44,7 +38,6 @@ const removeRecord = async ({ recordPath: path }: RunChecksResult): Promise<void
  * Exits with the code of the last run that was not interrupted.
  */
 export async function watch(options: WatchOptions, io: Io): Promise<void> {
-  // `subjectOf` loads the cluster file and its checks.
   const { cluster, checks } = await subjectOf({ cluster: options.cluster, allow: options.allow, proxy: options.proxy, env: io.env });
   const selected = select(checks, cluster, options);
   let nextRunAt = Date.now();
@@ -61,7 +54,6 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
     await sleepUntil(nextRunAt, signal);
     const budget = budgetLeft(cluster.budget ?? {}, spent);
     if (signal.aborted || isUsedUp(budget)) break;
-    // `watch` has no `--record` option, so each run is saved at the default path.
     const recordOption = undefined;
     const path = recordPath(recordOption, cluster, io);
     const record = path === undefined ? undefined : shortPath(path, io.cwd);
@@ -71,9 +63,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
       ...selected,
       record,
       signal,
-      // Checks report the test data that they create, so that leftovers can be listed after an interruption.
       onTestData: interrupt.onTestData,
-      // With `--first`, the run stops at the first finding that fails it.
       first: options.first,
       onFinding: (finding) => log.found(finding),
       now: io.now(),

@@ -4,7 +4,6 @@ import type { WatchOptions } from './watch-options.js';
 
 const MINUTE_MS = 60_000;
 
-/** Defines `watch`, which probes a cluster repeatedly during an incident. */
 export function watchCommand({ Command, io }: CommandKit): Command {
   return withSelectionOptions(new Command('watch'))
     .description('probe again and again during an incident, and show what changes')

@@ -5,9 +5,6 @@ import type { FindingEpisode } from '../history/episodes.js';
 import { causeKey, nodesInFingerprint } from './cause-key.js';
 import { sharedTitle } from './shared-title.js';
 
-// A fleet is a group of clusters. A "cause" is a finding that is the same in several of them, apart from the names of nodes.
-
-/** The episodes of one cluster, latest first. An episode is one continuous occurrence of a finding. */
 export interface ClusterEpisodes {
   readonly cluster: string;
   readonly episodes: readonly FindingEpisode[];
@@ -26,12 +23,12 @@ interface ClusterEpisode extends FindingEpisode {
 const earliest = (isoTimes: readonly string[]): string | undefined => isoTimes.toSorted()[0];
 const latest = (isoTimes: readonly string[]): string | undefined => isoTimes.toSorted().at(-1);
 
-/** Merges the episodes that one cause has in different clusters. The list must not be empty. */
+/** The list must not be empty. */
 function mergeEpisodes(key: string, clusterEpisodes: readonly ClusterEpisode[]): CauseEpisode {
   const open = clusterEpisodes.filter(({ until }) => until === null);
   const tested = open.filter(({ untestedSince }) => untestedSince === undefined);
   const unwaived = tested.filter(({ isWaived }) => !isWaived);
-  // The result describes the open episodes that the user has not waived (accepted). Without any, it describes the open episodes, or else all.
+  // The result describes the open episodes that the user has not waived. Without any, it describes the open episodes, or else all.
   const relevant = [unwaived, open].find((episodes) => episodes.length > 0) ?? clusterEpisodes;
   const endTimes = clusterEpisodes.map(({ until }) => until).filter((until) => until !== null);
   const clusters = relevant.map(({ cluster }) => cluster);
@@ -41,7 +38,6 @@ function mergeEpisodes(key: string, clusterEpisodes: readonly ClusterEpisode[]):
     title: `${title} (${clusters.length === 1 ? clusters[0] : `${clusters.length} clusters`})`,
     severity: maxBy(relevant, ({ severity }) => severityRank(severity))?.severity ?? 'error',
     from: earliest(relevant.map(({ from }) => from)) ?? '',
-    // `seen` is the time of the last run with the finding.
     seen: latest(relevant.map(({ seen }) => seen)) ?? '',
     until: open.length > 0 ? null : (latest(endTimes) ?? null),
     untestedSince: tested.length > 0 ? undefined : latest(open.flatMap(({ untestedSince }) => untestedSince ?? [])),
@@ -54,10 +50,7 @@ function mergeEpisodes(key: string, clusterEpisodes: readonly ClusterEpisode[]):
   };
 }
 
-/**
- * Merges the clusters' episodes by cause. A cause is resolved only when it is resolved in every cluster.
- * A cluster that could not be run keeps its open episodes.
- */
+/** A cause is resolved only when it is resolved in every cluster. A cluster that could not be run keeps its open episodes. */
 export function mergeEpisodesByCause(fleet: readonly ClusterEpisodes[]): readonly CauseEpisode[] {
   const latestEpisodes = fleet.flatMap(({ cluster, episodes }) =>
     uniqBy(episodes, ({ fingerprint }) => fingerprint).map((episode): ClusterEpisode => ({ ...episode, cluster })),

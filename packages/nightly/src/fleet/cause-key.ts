@@ -1,19 +1,16 @@
 import type { RunFinding } from '../history/run-summary.js';
 
-// A fingerprint identifies a finding across runs. It has the form `ID: SUSPECT,SUSPECT`, where a suspect is a component that the finding
-// blames, such as `node n3` or `provider alpha`. A cause key has the same form, but identifies a finding across clusters.
+// A cause key has the form of a fingerprint, `ID: SUSPECT,SUSPECT`, but identifies a finding across clusters.
 
 const NODE_PREFIX = 'node ';
 /** Matches a comma between two suspects, which is followed by a suspect's kind. Any other comma is part of a name. */
 const SUSPECT_SEPARATOR = /,(?=(?:node|identity|route|provider|entry|environment|store|setting|everything) )/;
 
-/** Returns the finding id at the start of a fingerprint or cause key. */
 export const findingIn = (fingerprint: string): string => fingerprint.slice(0, fingerprint.indexOf(':'));
 
 const suspectsIn = (fingerprint: string): readonly string[] =>
   fingerprint.slice(`${findingIn(fingerprint)}: `.length).split(SUSPECT_SEPARATOR);
 
-/** Returns the names of the nodes among the suspects of a fingerprint. */
 export const nodesInFingerprint = (fingerprint: string): readonly string[] =>
   suspectsIn(fingerprint)
     .filter((suspect) => suspect.startsWith(NODE_PREFIX))

@@ -6,14 +6,11 @@ import { correlationsOf } from './correlation.js';
 import type { FleetCause } from './fleet-document-schema.js';
 import { sharedTitle } from './shared-title.js';
 
-// A "cause" groups the findings that are the same in several clusters of a fleet. A finding is "waived" if the user has accepted it.
-
 interface ClusterFinding {
   readonly cluster: string;
   readonly finding: Finding;
 }
 
-/** Returns the nodes that a finding blames. Each culprit has a kind (`factor`) and a name (`level`). */
 const suspectedNodes = ({ culprits }: Finding): string[] => culprits.filter(({ factor }) => factor === 'node').map(({ level }) => level);
 
 const isUnwaived = ({ finding }: ClusterFinding): boolean => finding.waived === null;
@@ -25,9 +22,7 @@ function couldHaveDetected({ checks }: Document, checkIds: ReadonlySet<string>):
   return checks.some(({ id, cells: testCaseCounts }) => checkIds.has(id) && testCaseCounts.pass + testCaseCounts.fail > 0);
 }
 
-/** Summarises the findings of one cause. */
 function causeOf(key: string, clusterFindings: readonly ClusterFinding[], outcomes: readonly ClusterOutcome[]): FleetCause {
-  // The cause is described by its most severe finding that is not waived.
   const sorted = orderBy(clusterFindings, [isUnwaived, ({ finding }) => severityRank(finding.severity)], ['desc', 'desc']);
   const [first] = sorted;
   if (first === undefined) throw new Error('Failed to group findings: there is none. Please report this.');
@@ -57,10 +52,8 @@ function causeOf(key: string, clusterFindings: readonly ClusterFinding[], outcom
   };
 }
 
-/** Whether a cause is waived in every cluster that has it. */
 export const isWaived = ({ clusters }: FleetCause): boolean => clusters.every((one) => one.isWaived);
 
-/** Groups the findings of all clusters by cause. Causes are sorted by severity, then by the number of clusters, with waived ones last. */
 export function groupFindingsByCause(outcomes: readonly ClusterOutcome[]): readonly FleetCause[] {
   const clusterFindings = outcomes.flatMap(({ cluster, run }) =>
     (run?.document.findings ?? []).map((finding): ClusterFinding => ({ cluster, finding })),

@@ -2,7 +2,6 @@ import type { Allowance } from 'aisbf-check';
 import type { TestDataEvent } from 'aisbf-check/commands';
 import type { ClusterRun } from './cluster-outcome.js';
 
-/** The message that makes a child process run the checks of one cluster of a fleet. */
 export interface ClusterJob {
   readonly file: string;
   readonly name: string;
@@ -10,13 +9,9 @@ export interface ClusterJob {
   readonly only?: readonly Allowance[] | undefined;
   /** The side effects that checks may have in addition to those that the cluster file allows. */
   readonly allow?: readonly Allowance[];
-  /** The ids of the only checks to run. */
   readonly check?: readonly string[];
-  /** The ids of checks to leave out. */
   readonly skip?: readonly string[];
-  /** The value of `--proxy`. */
   readonly proxy?: string;
-  /** The path of the file in which the run is saved. */
   readonly record?: string | undefined;
   readonly failOn: 'error' | 'warning';
   readonly timeoutMs?: number | undefined;
@@ -24,7 +19,6 @@ export interface ClusterJob {
   readonly now: string;
 }
 
-/** The child process's final message. */
 export type ClusterJobResult = { readonly run: ClusterRun } | { readonly failure: string };
 
 /** Any message of the child process. It reports the test data that it creates, so that the main process can list leftovers in the cluster. */

@@ -4,8 +4,8 @@ import { plannedTimeout, select } from 'aisbf-check/runs';
 import { summariseRun } from '../history/run-summary.js';
 import { type ClusterJob, type ClusterJobResult, type ClusterMessage, END_MESSAGE } from './cluster-job.js';
 
-// This child process runs the checks of one cluster in a fleet (a group of clusters). Each cluster has its own process, so that a crash
-// affects only that cluster, and the CPU work for other clusters does not distort the measured response times.
+// Each cluster has its own process, so that a crash affects only that cluster, and the CPU work for other clusters does not distort the
+// measured response times.
 
 const interruption = new AbortController();
 const interruptRun = (): void => interruption.abort('interrupted');
@@ -18,9 +18,7 @@ function disconnect(): void {
 }
 
 async function runJob(job: ClusterJob): Promise<ClusterJobResult> {
-  // `subjectOf` loads the cluster file and its checks.
   const { cluster: declared, checks } = await subjectOf({ cluster: job.file, allow: job.allow, proxy: job.proxy });
-  // `allow` lists the side effects that checks may have. `job.only` replaces the list from the cluster file.
   const cluster = { ...declared, name: job.name, allow: job.only ?? declared.allow };
   const selected = select(checks, cluster, job);
   const assessment = await runChecks({
@@ -34,7 +32,6 @@ async function runJob(job: ClusterJob): Promise<ClusterJobResult> {
     timeoutMs: job.timeoutMs ?? (await plannedTimeout(cluster, selected)),
   });
   const { document, view } = assessment;
-  // The run detects which AISBF release the nodes have, and stores it under `decided`.
   const release = view.record.decided?.release;
   return { run: { document, summary: summariseRun(assessment, checks), release } };
 }

@@ -1,7 +1,6 @@
 import { locate } from 'aisbf-check/runs';
 import type { Correlation } from './fleet-document-schema.js';
 
-/** A cluster that was checked for a cause (a problem that several clusters may share). `isAffected` is true if it has the cause. */
 export interface EvaluatedCluster {
   readonly labels: Readonly<Record<string, string>>;
   readonly isAffected: boolean;
@@ -12,12 +11,10 @@ const countsOf = (clusters: readonly EvaluatedCluster[]): Correlation['inside'] 
   of: clusters.length,
 });
 
-/** Labels in the form that `locate` uses: `factor` is a label's name, such as `region`, and `level` is its value, such as `eu`. */
 type Labels = readonly { readonly factor: string; readonly level: string }[];
 
 const formatLabels = (labels: Labels): readonly string[] => labels.map(({ factor, level }) => `${factor} ${level}`);
 
-/** Finds the labels that a cause correlates with. It uses `locate`, the statistical search for the properties that explain failures. */
 export function correlationsOf(clusters: readonly EvaluatedCluster[]): readonly Correlation[] {
   const factors = [...new Set(clusters.flatMap(({ labels }) => Object.keys(labels)))];
   // `locate` takes observations of the form "with the labels in `met`, `failed` out of `of` trials failed". Each cluster is 1 trial.
@@ -27,7 +24,6 @@ export function correlationsOf(clusters: readonly EvaluatedCluster[]): readonly 
     of: 1,
   }));
   return locate(observations, { factors }).flatMap(({ kind, cause: suspectedLabels, rivals }): readonly Correlation[] => {
-    // `rivals` are other sets of labels that also explain the failures.
     const isCertain = kind === 'attributed';
     const rivalsMarkSameClusters = kind === 'aliased';
     const isOnlyCandidate = kind === 'ambiguous' && rivals.length === 0;

@@ -1,9 +1,8 @@
 import { z } from 'zod';
 
-// The JSON result of a fleet (a group of clusters). A "cause" groups the findings that are the same in several clusters.
+// A "cause" groups the findings that are the same in several clusters.
 
 const count = z.int().min(0);
-/** Reads as "`affected` out of `of` clusters have the cause". */
 const affectedShare = z.looseObject({ affected: count, of: count });
 const severity = z.enum(['critical', 'error', 'warning']);
 
@@ -31,7 +30,6 @@ const cause = z.looseObject({
   finding: z.string().describe('Id of the finding: aisbf-check explain ID.'),
   title: z.string(),
   severity,
-  // `layer` is the part of the system that is at fault, such as `cache`. `fix` is the kind of repair, such as `infrastructure`.
   layer: z.string().nullable(),
   fix: z.string().nullable(),
   clusters: z.array(z.looseObject({ cluster: z.string(), nodes: z.array(z.string()), isWaived: z.boolean() })),
@@ -41,7 +39,7 @@ const cause = z.looseObject({
   next: z.string().describe('The next command, for the first of the clusters.'),
 });
 
-/** The document that `fleet --json` prints. The schema is loose, because later versions may add fields, but never change one. */
+/** The schema is loose, because later versions may add fields, but never change one. */
 export const fleetDocumentSchema = z
   .looseObject({
     version: z.literal(1),
@@ -61,7 +59,6 @@ type DeepReadonly<T> = T extends readonly (infer U)[]
     ? { readonly [K in keyof T]: DeepReadonly<T[K]> }
     : T;
 
-/** The outcome of a run over many clusters. */
 export type FleetDocument = DeepReadonly<z.infer<typeof fleetDocumentSchema>>;
 export type ClusterRow = FleetDocument['clusters'][number];
 export type FleetCause = FleetDocument['causes'][number];

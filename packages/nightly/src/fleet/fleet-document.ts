@@ -22,7 +22,6 @@ function overallVerdict(rows: readonly ClusterRow[]): Pick<FleetDocument, 'verdi
   return { verdict: results.has('warn') ? 'warn' : 'pass', exitCode: 0 };
 }
 
-/** Combines the results of a fleet's clusters into one document. Findings that several clusters share are listed once, as "causes". */
 export function fleetDocument(fleet: string, outcomes: readonly ClusterOutcome[]): FleetDocument {
   // The numeric comparison sorts eu-2 before eu-10.
   const sorted = outcomes.toSorted((a, b) => a.cluster.localeCompare(b.cluster, 'en', { numeric: true }));

@@ -4,20 +4,15 @@ import { z } from 'zod';
 const text = z.string().min(1, 'must not be empty');
 const optional = z.exactOptional;
 
-/** Returns the files that match a path or glob pattern. */
 export type FindFiles = (pattern: string) => readonly string[];
 
 const labels = z
   .record(text, z.union([z.string(), z.number(), z.boolean()]).transform(String))
   .describe('Any names, such as region, stage or customer. The report shows which labels a cause correlates with.');
 
-/** The side effects that checks may be permitted: spending money, changing data, and harming the cluster. */
 const allowance = z.enum(['spends', 'mutates', 'harm']);
 
-/**
- * Returns the schema of a fleet file, which lists clusters to check together. The schema of `notify` is shared with cluster files.
- * Glob patterns are expanded during parsing, so that a pattern without matches is reported with its line number.
- */
+/** Glob patterns are expanded during parsing, so that a pattern without matches is reported with its line number. */
 export function fleetFileSchema({ notify }: SharedLeaves, findFiles: FindFiles) {
   const files = text
     .describe('A cluster file, or a pattern such as clusters/eu/*.yaml, relative to the folder of this file.')
@@ -40,7 +35,6 @@ export function fleetFileSchema({ notify }: SharedLeaves, findFiles: FindFiles) 
       message: 'the pattern names several files, which cannot all have this name',
     })
     .refine(({ name, file }) => name !== undefined || file !== undefined, 'add file, or name if its records come from elsewhere');
-  // A plain path or pattern is short for an entry without labels.
   const shortEntry = files.transform((file): z.output<typeof entry> => ({ file, labels: {} }));
   return z.strictObject({
     name: text.default('fleet').describe('The name of the fleet in messages.'),
@@ -49,5 +43,4 @@ export function fleetFileSchema({ notify }: SharedLeaves, findFiles: FindFiles) 
   });
 }
 
-/** A parsed fleet file. */
 export type FleetFile = z.output<ReturnType<typeof fleetFileSchema>>;

@@ -14,7 +14,6 @@ import {
 
 type Markup = ReturnType<typeof html>;
 
-/** The CSS class for each overall result of a cluster. */
 const VERDICT_CLASSES: Readonly<Record<ClusterRow['verdict'], string>> = {
   pass: 'pass',
   warn: 'warning',
@@ -23,7 +22,6 @@ const VERDICT_CLASSES: Readonly<Record<ClusterRow['verdict'], string>> = {
   'not-run': 'unknown',
 };
 
-/** Renders a cause: a finding that is listed once for all clusters that have it. */
 function causeSection(cause: FleetCause, index: number): Markup {
   const kind = isWaived(cause) ? 'waived' : cause.severity;
   const field = (name: string, value: string | Markup): Markup => html`<dt>${name}</dt><dd>${value}</dd>`;
@@ -38,7 +36,6 @@ function causeSection(cause: FleetCause, index: number): Markup {
 }
 
 function clusterTable(clusters: readonly ClusterRow[]): Markup {
-  // Each label whose value differs between the clusters gets a column.
   const { columns } = splitLabels(clusters);
   const rows = clusters.map((row) => {
     const { cluster, verdict, causes, reason, record } = row;
@@ -50,7 +47,6 @@ function clusterTable(clusters: readonly ClusterRow[]): Markup {
   return html`<div class="scroll" tabindex="0" role="region" aria-label="Clusters"><table class="grid"><thead><tr>${head}</tr></thead><tbody>${rows}</tbody></table></div>`;
 }
 
-/** Renders the result of a fleet as a self-contained HTML page, with the causes before the table of clusters. */
 export async function fleetPage(document: FleetDocument): Promise<string> {
   const { fleet, clusters, causes } = document;
   const page = await html`<!doctype html>

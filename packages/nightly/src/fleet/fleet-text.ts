@@ -3,9 +3,6 @@ import { plainTable, wrap } from 'aisbf-check/runs';
 import { isWaived } from './causes.js';
 import type { ClusterRow, Correlation, FleetCause, FleetDocument } from './fleet-document-schema.js';
 
-// Formats the result of a fleet (a group of clusters) for the terminal. A "cause" is a finding that is listed once for all clusters with it.
-
-/** The word that tables show for each overall result of a cluster. */
 export const RESULT_WORDS: Readonly<Record<ClusterRow['verdict'], string>> = {
   pass: 'PASS',
   warn: 'WARN',
@@ -13,12 +10,10 @@ export const RESULT_WORDS: Readonly<Record<ClusterRow['verdict'], string>> = {
   unknown: 'INCONCLUSIVE',
   'not-run': 'NOT RUN',
 };
-/** The width of a field's name, such as `first check`, in the description of a cause. */
 const FIELD_NAME_WIDTH = 13;
-/** The text names at most this many clusters for a cause. The JSON document has all. */
 const MAX_CLUSTERS = 12;
 
-/** Reduces a reason to one line. A multi-line reason starts with a count of problems, so its second line is used. */
+/** A multi-line reason starts with a count of problems, so its second line is used. */
 export const formatReason = (reason: string | null): string => (reason?.split('\n')[1] ?? reason ?? '').trim();
 
 const causeNumber = (index: number): string => `#${index + 1}`;
@@ -27,7 +22,6 @@ const ISO_DATE_LENGTH = 'YYYY-MM-DD'.length;
 /** The name of an extra label with the date of the run, which matters because stored runs may be old. */
 const DATE_LABEL = 'run of';
 
-/** Returns a cluster's labels (names with values, such as `region: eu`), plus the date of its run. */
 export const shownLabels = ({ labels, at }: ClusterRow): ClusterRow['labels'] =>
   at === null ? labels : { ...labels, [DATE_LABEL]: at.slice(0, ISO_DATE_LENGTH) };
 
@@ -58,13 +52,11 @@ function tableOf({ clusters }: FleetDocument): string {
 
 const joinWithAnd = (labels: readonly string[]): string => labels.join(' and ');
 
-/** Formats a correlation, such as `region eu: 12 of 12 clusters; 0 of 38 others`. */
 export function formatCorrelation({ labels, alternatives, inside, outside }: Correlation): string {
   const alternativesText = alternatives.map((one) => ` (or ${joinWithAnd(one)}: the same clusters)`).join('');
   return `${joinWithAnd(labels)}${alternativesText}: ${inside.affected} of ${plural(inside.of, 'cluster')}; ${outside.affected} of ${outside.of} others`;
 }
 
-/** Lists the clusters that have a cause, such as `12 of 50: eu-1 (n3), eu-2 (west)`. */
 export function formatAffectedClusters({ clusters, evaluated }: FleetCause, maxNames = MAX_CLUSTERS): string {
   // If the affected nodes have the same names everywhere, the title already names them.
   const nodesDiffer = new Set(clusters.map(({ nodes }) => nodes.join())).size > 1;
@@ -99,7 +91,6 @@ function causeText(cause: FleetCause, index: number, style: Style, width: number
   ].join('\n');
 }
 
-/** Returns the summary line, such as `FAIL  50 clusters: 12 fail, 1 not run, 37 passed; 2 causes`. */
 export function fleetHeadline({ verdict, clusters, causes }: FleetDocument): string {
   const count = (wanted: ClusterRow['verdict']): number => clusters.filter((one) => one.verdict === wanted).length;
   const parts = [

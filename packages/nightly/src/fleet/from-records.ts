@@ -7,10 +7,8 @@ import type { ClusterOutcome } from './cluster-outcome.js';
 import { latestRun, type StoredRun, storedRunsIn } from './latest-records.js';
 import type { FleetMember } from './load-fleet.js';
 
-/** A cluster to evaluate. Without a fleet file, only its name is known. */
 type ClusterToEvaluate = Pick<FleetMember, 'name' | 'labels'> & Partial<Pick<FleetMember, 'file' | 'addresses'>>;
 
-/** Evaluates the latest of a cluster's runs. Any error becomes the cluster's `failure`. */
 async function outcomeOf(
   { name: cluster, labels, file, addresses = [] }: ClusterToEvaluate,
   runs: readonly StoredRun[],
@@ -21,10 +19,8 @@ async function outcomeOf(
     const latest = await latestRun(runs, addresses);
     if (latest === undefined) return { cluster, labels, failure: 'the folder has no run record of it' };
     const runRecord = await readNamedRecord(latest.path, io.cwd);
-    // `checksHere` loads the built-in checks and the custom ones beside the cluster file.
     const checks = await checksHere(file, io);
     const assessment = assess(runRecord, checks, { now: io.now(), failOn, recordPath: shortPath(latest.path, io.cwd) });
-    // `decided` holds what the run detected about the cluster.
     const release = runRecord.decided?.release;
     const { environment } = runRecord.started.cluster;
     return {
@@ -37,12 +33,7 @@ async function outcomeOf(
   }
 }
 
-/**
- * Evaluates the latest run record (saved run) of each cluster in a folder, without sending any request.
- *
- * @param members the clusters of the fleet file; the default is every cluster that has a record
- * @throws {UsageError} if the folder is unreadable or there is no cluster
- */
+/** @throws {UsageError} if the folder is unreadable or there is no cluster */
 export async function evaluateLatestRecords(
   folder: string,
   members: readonly ClusterToEvaluate[] | undefined,

@@ -5,17 +5,13 @@ import { addressesOf, readStart } from 'aisbf-check/runs';
 import { groupBy, orderBy } from 'es-toolkit';
 import { areAllAddressesLocal } from '../history/is-local.js';
 
-/** The facts from the first line of a run record, the file in which a run is saved. */
 export interface StoredRun {
   readonly path: string;
-  /** The name of the run's cluster. */
   readonly name: string;
   readonly addresses: readonly string[];
   /** The start of the run, in ISO 8601. */
   readonly at: string;
-  /** True if the run was filtered, for example to some checks or nodes. */
   readonly isNarrowed: boolean;
-  /** True if the run repeats the failures of another run. */
   readonly isReplay: boolean;
   /** True if the run was split into parts (shards), and the record holds either one shard or all of them merged. */
   readonly isOfShards: boolean;

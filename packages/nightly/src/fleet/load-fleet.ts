@@ -6,7 +6,6 @@ import { groupBy } from 'es-toolkit';
 import { globSync } from 'tinyglobby';
 import { type FleetFile, fleetFileSchema } from './fleet-file-schema.js';
 
-/** One cluster of a fleet (a group of clusters that are checked together). */
 export interface FleetMember {
   readonly name: string;
   /** The path of its cluster file, as the user would type it. Absent if the cluster is known only from its run records. */
@@ -20,7 +19,6 @@ export interface FleetMember {
   readonly failure?: string;
 }
 
-/** A fleet file with the clusters that it names. */
 export interface Fleet {
   readonly name: string;
   readonly members: readonly FleetMember[];
@@ -28,10 +26,8 @@ export interface Fleet {
 }
 
 type Env = Readonly<Record<string, string | undefined>>;
-/** An item of `clusters` in the fleet file, after its pattern has been expanded to single files. */
 type Entry = Omit<FleetFile['clusters'][number], 'file'> & { readonly file?: string };
 
-/** What error messages call the file, and the page of the documentation that they point to. */
 const FLEET_FILE = { name: 'fleet file', page: 'fleet' };
 
 async function readFleetText(path: string): Promise<string> {
@@ -43,7 +39,7 @@ async function readFleetText(path: string): Promise<string> {
   }
 }
 
-/** Merges the entries that name the same file into one cluster. Later entries add to earlier ones and override them. */
+/** Later entries add to earlier ones and override them. */
 function mergeEntriesByFile({ clusters }: FleetFile): readonly Entry[] {
   const byFile = new Map<string, Entry>();
   for (const { file: files, ...entry } of clusters) {
@@ -57,7 +53,7 @@ function mergeEntriesByFile({ clusters }: FleetFile): readonly Entry[] {
   return [...byFile.values()];
 }
 
-/** Loads one cluster. An invalid cluster file fails only that cluster, and the others still run. */
+/** An invalid cluster file fails only that cluster, and the others still run. */
 async function loadMember({ file, name, labels, allow }: Entry, env: Env): Promise<FleetMember> {
   if (file === undefined) return { name: name ?? '', labels };
   const base = { file, allow };
@@ -86,10 +82,6 @@ function requireUniqueNames(path: string, members: readonly FleetMember[]): void
   throw new ClusterFileError(path, [], { summary });
 }
 
-/**
- * Reads a fleet file and the names of its clusters.
- * @throws {ClusterFileError} with every problem, by line and column
- */
 export async function loadFleet(path: string, { cwd, env }: Pick<Io, 'cwd' | 'env'>): Promise<Fleet> {
   const folder = resolve(cwd, dirname(path));
   const findFiles = (pattern: string) =>

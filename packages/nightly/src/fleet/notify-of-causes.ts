@@ -9,14 +9,12 @@ import type { ClusterOutcome } from './cluster-outcome.js';
 import type { FleetDocument } from './fleet-document-schema.js';
 import type { Fleet } from './load-fleet.js';
 
-/** A finished run of a fleet (a group of clusters that are checked together). */
 export interface FleetRun {
   readonly fleet: Fleet;
   readonly outcomes: readonly ClusterOutcome[];
   readonly document: FleetDocument;
 }
 
-/** Sends one message for each cause that is new, more severe, spreading or resolved. A cause is a finding that clusters may share. */
 export async function notifyOfCauses(
   { fleet, outcomes, document: { causes } }: FleetRun,
   failOn: 'error' | 'warning',
@@ -25,7 +23,6 @@ export async function notifyOfCauses(
 ): Promise<void> {
   const { members, notify } = fleet;
   if (notify === undefined) return;
-  // The history stores each run under its cluster and filter. `scope` is the filter as text, such as `--check ID`, or is empty.
   const historyKeysByCluster = new Map(outcomes.map(({ cluster, run }) => [cluster, run?.summary.subject]));
   // All clusters ran with the same filter, so any run can supply it.
   const scope = [...historyKeysByCluster.values()].find((historyKey) => historyKey !== undefined)?.scope ?? '';
@@ -33,7 +30,6 @@ export async function notifyOfCauses(
   const clusters = members.map(({ name: cluster, addresses = [] }) => {
     const historyKey = historyKeysByCluster.get(cluster) ?? { name: cluster, addresses, scope };
     const { id } = store.seriesOf(historyKey);
-    // An episode is one continuous occurrence of a finding.
     return { cluster, episodes: trackFindingEpisodes(store.runs(id, ALL_TIME)) };
   });
   const episodes = mergeEpisodesByCause(clusters).filter(({ severity }) => severity !== 'warning' || failOn === 'warning');

@@ -6,12 +6,11 @@ import { text } from 'node:stream/consumers';
 import { type Interrupt, messageOf } from 'aisbf-check/commands';
 import { type ClusterJob, type ClusterJobResult, type ClusterMessage, END_MESSAGE } from './cluster-job.js';
 
-/** Why a cluster has no result after Ctrl-C. */
 export const INTERRUPTED = 'interrupted before it began';
 
 const packageFolder = (): string => dirname(createRequire(import.meta.url).resolve('aisbf-check-nightly/package.json'));
 
-/** Runs the checks of one cluster in a child process. If that process crashes, the result is a failure, not an exception. */
+/** If the child process crashes, the result is a failure, not an exception. */
 export async function runCluster(
   job: ClusterJob,
   env: Readonly<Record<string, string | undefined>>,
@@ -28,7 +27,6 @@ export async function runCluster(
   signal.addEventListener('abort', requestEnd);
   let result: ClusterJobResult | undefined;
   child.on('message', (message: ClusterMessage) => {
-    // The child reports the test data that it creates, so that leftovers can be listed. Its only other message is the result.
     if ('testData' in message) onTestData(message.testData);
     else result = message;
   });

@@ -9,9 +9,8 @@ import { INTERRUPTED, runCluster } from './run-cluster.js';
 
 type RunOptions = Pick<FleetOptions, 'jobs' | 'allow' | 'check' | 'skip' | 'proxy' | 'failOn' | 'timeout'>;
 
-/** Builds the job for the child process that checks one cluster. The child reads the cluster file itself, so the job contains no secrets. */
+/** The child reads the cluster file itself, so the job contains no secrets. */
 function jobOf(file: string, { name, allow }: FleetMember, options: RunOptions, io: Io): ClusterJob {
-  // A fleet has no `--record` option, so each run is saved at the default path.
   const recordOption = undefined;
   const record = recordPath(recordOption, { name }, io);
   return {
@@ -19,7 +18,6 @@ function jobOf(file: string, { name, allow }: FleetMember, options: RunOptions, 
     name,
     failOn: options.failOn,
     now: io.now().toISOString(),
-    // `only` holds the side effects that the fleet file permits. They replace `--allow` and the permissions of the cluster file.
     only: allow,
     ...pick(options, ['allow', 'check', 'skip', 'proxy']),
     timeoutMs: options.timeout,

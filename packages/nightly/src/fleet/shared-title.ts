@@ -1,15 +1,12 @@
 import { escapeRegExp } from 'es-toolkit';
 
-/** The title of a finding in one cluster, and the nodes that the finding suspects there. */
 export interface ClusterTitle {
   readonly title: string;
   readonly nodes: readonly string[];
 }
 
-/** Replaces the name of the suspected node in a title with `a node`. */
 function withoutNodeName({ title, nodes: [node] }: ClusterTitle): string {
   if (node === undefined) return title;
-  // The pattern matches the name as a whole word, together with a `node ` before it.
   const name = new RegExp(`(?:\\bnode )?(?<![\\w-])${escapeRegExp(node)}(?![\\w-])`);
   return title.replace(name, (_name, offset: number) => (offset === 0 ? 'A node' : 'a node'));
 }

@@ -6,15 +6,13 @@ import type { HistoryStore } from './store.js';
 
 interface AddedRun {
   readonly summary: RunSummary;
-  /** The properties of the cluster that the run observed. */
   readonly state: ClusterState;
   readonly findings: readonly Finding[];
 }
 
 /**
- * Stores the cluster changes that each run detected. Runs are compared within their series (the runs of one cluster with the same filter).
- * The history holds the last known state of each series, so the files of earlier runs are not needed.
- *
+ * Stores the cluster changes that each run detected. Runs are compared within their series. The history holds the last known state of each
+ * series, so the files of earlier runs are not needed.
  * @param runs in chronological order
  */
 export function storeClusterChanges(store: HistoryStore, runs: readonly AddedRun[]): void {
@@ -25,7 +23,6 @@ export function storeClusterChanges(store: HistoryStore, runs: readonly AddedRun
     for (const { state, findings } of seriesRuns) {
       const detectedChanges = knownState === undefined ? [] : changesBetween(knownState, state);
       for (const change of detectedChanges) {
-        // A finding is related to a change if it blames a component (a "culprit") that the change concerns.
         const relatedFindings = findings.filter(({ culprits }) => touchesAny(change, culprits));
         changes.push({ ...change, findings: relatedFindings.map(fingerprintOf) });
       }

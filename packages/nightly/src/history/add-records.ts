@@ -8,17 +8,11 @@ import { newRecordsIn } from './new-records.js';
 import { summariseRun } from './run-summary.js';
 import type { HistoryStore } from './store.js';
 
-/** A file that is not a run record (the saved form of a run), or has an unsupported version. */
 export interface Unreadable {
   readonly file: string;
   readonly why: string;
 }
 
-/**
- * Evaluates the finished run records in a folder that are not in the history yet, and adds them.
- *
- * @returns the number of added runs, and the files that could not be read
- */
 export async function addRecords(
   store: HistoryStore,
   folder: string,
@@ -31,14 +25,12 @@ export async function addRecords(
       const record = await readNamedRecord(file, folder);
       // A record without an end belongs to a run that was killed or is still going. A shard is only part of a run.
       if (record.ended === undefined || record.started.shard !== undefined) continue;
-      // The run is evaluated with the waivers (accepted findings) that were valid when it started.
       const run = assessOnItsDay(record, checks);
       runs.push({ file, summary: summariseRun(run, checks), state: clusterStateOf(run.view), findings: run.document.findings });
     } catch (error) {
       unreadable.push({ file, why: messageOf(error) });
     }
   }
-  // A history from an earlier version lacks the addresses that distinguish clusters with the same name.
   await backfillAddresses(store, folder);
   const inOrder = sortBy(runs, [({ summary }) => summary.at]);
   store.add(inOrder);

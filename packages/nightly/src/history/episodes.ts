@@ -5,7 +5,6 @@ import type { PastRun } from './store.js';
 
 /** One continuous occurrence of a finding, from the first run that had it until it was resolved. */
 export interface FindingEpisode extends Pick<RunFinding, 'failedChecks'> {
-  /** Identifies the finding across runs. */
   readonly fingerprint: string;
   readonly title: string;
   readonly severity: RunFinding['severity'];
@@ -21,14 +20,12 @@ export interface FindingEpisode extends Pick<RunFinding, 'failedChecks'> {
   readonly runs: number;
   /** The number of earlier episodes of the same finding. */
   readonly before: number;
-  /** True if the user has accepted the finding. */
   readonly isWaived: boolean;
 }
 
-/** The fields of a run that are needed to track its findings. */
 export type DatedRun = Pick<PastRun, 'at' | 'isWhole' | 'allowed' | 'findings' | 'changes' | 'testedSpecs'>;
 
-/** The side effects that a run was allowed, such as spending money. Undefined if an older version of this tool stored the run. */
+/** Undefined if an older version of this tool stored the run. */
 type Permissions = DatedRun['allowed'];
 
 /** Returns whether a run had all the permissions of an earlier run, and so could detect the same findings. Unknown permissions count as enough. */
@@ -72,7 +69,6 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
       const ongoing = open.get(fingerprint);
       const before = resolvedCounts.get(fingerprint) ?? 0;
       const episode = startEpisode(finding, at, before);
-      // An ongoing episode keeps its start, and describes the finding as the latest run reported it.
       open.set(fingerprint, ongoing === undefined ? episode : { ...episode, from: ongoing.from, runs: ongoing.runs + 1 });
       permissionsAtLastSeen.set(fingerprint, allowed);
       specsAtLastSeen.set(fingerprint, failedSpecsOf(finding));

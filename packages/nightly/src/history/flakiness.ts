@@ -1,4 +1,3 @@
-/** How often a test case failed. */
 export interface CaseFailureCounts {
   readonly testCase: string;
   readonly runs: number;
@@ -28,5 +27,4 @@ export function shareWithConfidenceInterval(
   return { share, from: Math.max(0, centre - halfWidth), to: Math.min(1, centre + halfWidth) };
 }
 
-/** Returns whether a test case keeps alternating between passing and failing. */
 export const isFlaky = ({ changes }: CaseFailureCounts): boolean => changes >= MIN_FLAKY_CHANGES;

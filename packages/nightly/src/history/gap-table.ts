@@ -14,7 +14,6 @@ export interface TestingGap {
 
 export const GAP_TABLE = 'CREATE TABLE IF NOT EXISTS gaps (job TEXT PRIMARY KEY, gap TEXT NOT NULL) WITHOUT ROWID;';
 
-/** Holds the latest gap of each job. */
 export class GapTable {
   readonly #database: Database;
 

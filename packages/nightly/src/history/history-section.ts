@@ -6,8 +6,6 @@ import { type DatedRun, type FindingEpisode, trackFindingEpisodes } from './epis
 import { type CaseFailureCounts, shareWithConfidenceInterval } from './flakiness.js';
 import { findingStateWord } from './history-text.js';
 
-// Renders the history section of the HTML report. An "episode" is one continuous occurrence of a finding (a diagnosed problem).
-
 type Markup = ReturnType<typeof html>;
 
 const CHART_WIDTH = 360;
@@ -17,12 +15,10 @@ const MIN_SLOTS = 30;
 const CHART_MARGIN = 1;
 const TALL_BAR_HEIGHT = CHART_HEIGHT - 2 * CHART_MARGIN;
 const SHORT_BAR_HEIGHT = 4;
-/** The share of its slot that a bar fills. */
 const BAR_FILL = 0.8;
 const MAX_FLAKY_CASES = 10;
 const MAX_CHANGES = 50;
 
-/** Formats an ISO 8601 time as `2026-12-22 02:00:00`. */
 const dateAndTime = (isoTime: string): string => isoTime.slice(0, 19).replace('T', ' ');
 const day = (isoTime: string): string => isoTime.slice(0, 10);
 
@@ -30,7 +26,6 @@ const percent = (share: number): string => `${Math.round(100 * share)} %`;
 
 const timeBetween = (fromIso: string, toIso: string): string => durationText(Date.parse(toIso) - Date.parse(fromIso));
 
-/** The legend text for each CSS class of a bar. A finding is "waived" if the user has accepted it. */
 const LEGEND = { fail: 'found', waived: 'found and waived', unknown: 'not found in an incomplete run', pass: 'not found' } as const;
 
 function colourOf({ at, findings, isWhole }: DatedRun, { fingerprint, untestedSince }: FindingEpisode): keyof typeof LEGEND {
@@ -42,7 +37,7 @@ function colourOf({ at, findings, isWhole }: DatedRun, { fingerprint, untestedSi
 
 const isFound = (colour: keyof typeof LEGEND): boolean => colour === 'fail' || colour === 'waived';
 
-/** Draws a bar for each run, the latest on the right. Bars are spaced evenly, not by time, because runs of the same day would overlap. */
+/** Bars are spaced evenly, not by time, because runs of the same day would overlap. */
 function barsOf(episode: FindingEpisode, runs: readonly DatedRun[]): Markup {
   const slotWidth = CHART_WIDTH / Math.max(MIN_SLOTS, runs.length);
   const bars = runs.map((run, index) => {
@@ -57,19 +52,17 @@ function barsOf(episode: FindingEpisode, runs: readonly DatedRun[]): Markup {
   return html`<svg class="bars" viewBox="0 0 ${CHART_WIDTH} ${CHART_HEIGHT}" role="img" aria-label="${episode.title}: found in ${count} of ${runs.length} runs">${bars}</svg>`;
 }
 
-/** Describes how quickly a finding was detected. The problem began at some time between the previous run and the episode's first run. */
+/** The problem began at some time between the previous run and the episode's first run. */
 function detectionTimeText({ from }: FindingEpisode, runs: readonly DatedRun[]): string {
   const previousRun = runs.findLast(({ at }) => at < from);
   return previousRun === undefined ? '' : `within ${timeBetween(previousRun.at, from)}`;
 }
 
-/** Lists the changes in the cluster that may have caused a finding. The episode's first run detected them in the blamed components. */
 function changesAtStart({ from, fingerprint }: FindingEpisode, runs: readonly DatedRun[]): readonly Markup[] {
   const changes = runs.find(({ at }) => at === from)?.changes ?? [];
   return changes.filter(({ findings }) => findings.includes(fingerprint)).map(({ text }) => html`<div>${day(from)}: ${text}</div>`);
 }
 
-/** Renders all cluster changes, newest first, including repairs and harmless ones. */
 function changesTable(runs: readonly DatedRun[]): Markup {
   const all = runs.toReversed().flatMap(({ changes = [] }) => changes);
   if (all.length === 0) return html``;
@@ -85,7 +78,6 @@ function rankOf({ until, isWaived, severity }: FindingEpisode): number {
   return severity === 'warning' ? 1 : 0;
 }
 
-/** Renders the table row of one finding, given its episodes. */
 function rowOf(episodes: readonly FindingEpisode[], runs: readonly DatedRun[]): Markup {
   const [latest] = episodes;
   if (latest === undefined) return html``;

@@ -5,25 +5,18 @@ import { type CaseFailureCounts, shareWithConfidenceInterval } from './flakiness
 import type { History } from './history.js';
 import type { PastSeries } from './store.js';
 
-// Formats a cluster's history for the terminal. An "episode" is one continuous occurrence of a finding. A "series" is the runs of one cluster
-// with the same filter.
-
-// The text lists at most this many flaky test cases, other series and changes. `--json` has all of them.
 const MAX_CASES = 10;
 const MAX_SERIES = 10;
 const MAX_CHANGES = 10;
-/** The column widths fit the longest state and severity, with a gap. */
 const STATE_WIDTH = 9;
 const SEVERITY_WIDTH = 8;
 
 const day = (at: string): string => at.slice(0, 10);
 const percent = (share: number): string => `${Math.round(100 * share)} %`;
 
-/** Returns the line that counts the items beyond a limit, if there are any. */
 const overflowLines = (count: number, limit: number): readonly string[] =>
   count > limit ? [`  … and ${count - limit} more (--json has all)`] : [];
 
-/** Returns the state of a finding in one word. */
 export function findingStateWord({ until, from, before, isWaived, untestedSince }: FindingEpisode, latestRunAt: string): string {
   if (until !== null) return 'RESOLVED';
   if (untestedSince !== undefined) return 'UNTESTED';
@@ -41,7 +34,6 @@ function episodeLine(episode: FindingEpisode, latestRunAt: string): string {
 }
 
 function caseLine({ testCase, runs, failures, lastPassed }: CaseFailureCounts): string {
-  // `from` and `to` bound the 95% confidence interval of the failure rate.
   const { share, from, to } = shareWithConfidenceInterval(failures, runs);
   const rate = `${percent(share)} (${percent(from)} to ${percent(to)})`;
   const lastPass = lastPassed === null ? 'never passed' : `last passed ${day(lastPassed)}`;
@@ -60,7 +52,6 @@ function changeLines(changes: History['changes']): readonly string[] {
   ];
 }
 
-/** Lists the other series of the cluster, so that the user can find runs that are not shown here. */
 function otherSeriesLines(others: readonly PastSeries[]): readonly string[] {
   if (others.length === 0) return [];
   return [
@@ -70,7 +61,6 @@ function otherSeriesLines(others: readonly PastSeries[]): readonly string[] {
   ];
 }
 
-/** Formats a history for the terminal: the latest episode of each finding, open ones first. The text ends with a newline. */
 export function historyText({ cluster, from, to, runs, lastExitCode, episodes, changes, flaky, others }: History): string {
   const latest = uniqBy(episodes, ({ fingerprint }) => fingerprint);
   const open = latest.filter(({ until }) => until === null);

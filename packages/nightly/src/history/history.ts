@@ -16,13 +16,11 @@ export interface History {
   readonly episodes: readonly FindingEpisode[];
   /** The changes in the cluster, newest first. */
   readonly changes: readonly RunChange[];
-  /** The test cases that alternate between passing and failing. */
   readonly flaky: readonly CaseFailureCounts[];
   /** The other series of this cluster and of clusters with the same name, most recently run first. */
   readonly others: readonly PastSeries[];
 }
 
-/** Reads the history of a series since a time (ISO 8601). Returns undefined if it has no run in that period. */
 export function historyOf(store: HistoryStore, id: string, since: string): History | undefined {
   const allSeries = store.series(since);
   const requestedSeries = allSeries.find((one) => one.id === id);

@@ -2,12 +2,8 @@ import type { Io } from 'aisbf-check/commands';
 import { areAllAddressesLocal } from './is-local.js';
 import type { HistoryStore, PastSeries } from './store.js';
 
-// The history groups runs into series. A series has the runs of one cluster with the same filter, such as `--node aisbf-3`.
-
-/** The `scope` of a series is its filter as text, so this is the scope of a series without a filter. */
 const UNFILTERED = '';
 
-/** Returns the id of the unfiltered series of the cluster file in the working directory, or undefined if there is no such file. */
 async function seriesOfClusterFile(store: HistoryStore, io: Io): Promise<string | undefined> {
   const { addressesOf, clusterHere } = await import('aisbf-check/runs');
   const declared = await clusterHere(io);

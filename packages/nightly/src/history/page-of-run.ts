@@ -4,7 +4,6 @@ import { areAllAddressesLocal } from './is-local.js';
 import type { ClusterAndFilter } from './series.js';
 import { HistoryStore } from './store.js';
 
-/** The path of a cluster's main HTML report, relative to the working directory. */
 export const CLUSTER_PAGE = 'reports/report.html';
 
 const fileName = (id: string): string => `${id.replace(/[^A-Za-z0-9._]+/g, '-')}.html`;
@@ -19,7 +18,6 @@ const fileName = (id: string): string => `${id.replace(/[^A-Za-z0-9._]+/g, '-')}
 export async function htmlReportPathFor(clusterAndFilter: ClusterAndFilter, historyFile: string): Promise<string> {
   using store = new HistoryStore(historyFile);
   await backfillAddresses(store, dirname(historyFile));
-  // The history groups runs into series, by cluster and filter.
   const { id: seriesId, scope: filter } = store.seriesOf(clusterAndFilter);
   // The main report belongs to the cluster with the earliest unfiltered run.
   const mainSeriesId = store.firstCluster();

@@ -3,11 +3,9 @@ import { type SpecsOnNodes, specsThatShow, testedSpecs } from 'aisbf-check/runs'
 import { pick } from 'es-toolkit';
 import { type ClusterAndFilter, clusterAndFilterOf } from './series.js';
 
-/** A finding of one run. */
 export interface RunFinding extends Pick<Finding, 'id' | 'title' | 'severity' | 'failedChecks'> {
   /** Equal in every run that has the same finding and blames the same components. */
   readonly fingerprint: string;
-  /** True if the user has accepted the finding. */
   readonly isWaived: boolean;
   /** The specs that a later run must test to resolve the finding. */
   readonly failedSpecs?: SpecsOnNodes | undefined;
@@ -19,16 +17,13 @@ export interface RunChange extends Pick<ClusterChange, 'since' | 'seen' | 'text'
   readonly findings: readonly string[];
 }
 
-/** The data that the history stores for one run. */
 export interface RunSummary {
-  /** The run's cluster and filter. */
   readonly subject: ClusterAndFilter;
   /** The start of the run, in ISO 8601. */
   readonly at: string;
   readonly exitCode: number;
   /** False if the run was interrupted or inconclusive. A finding that such a run does not report may still exist. */
   readonly isWhole: boolean;
-  /** The side effects that the run was permitted. With fewer permissions, a run checks less. */
   readonly allowed: readonly string[];
   /** It is undefined for runs that an earlier version stored. */
   readonly testedSpecs?: SpecsOnNodes | undefined;
@@ -44,7 +39,6 @@ export interface RunSummary {
  */
 export function summariseRun(run: Assessment, checks: readonly Check[]): RunSummary {
   const { view, document, causes } = run;
-  // `causes` holds the findings of each failed test case. The finding `unattributed` means that no cause is known.
   const isExplained = (id: CaseId): boolean => (causes.get(id) ?? []).some((finding) => finding.id !== 'unattributed');
   const { started, ended } = view.record;
   const isIncomplete = ended?.interrupted !== undefined || document.missingShards !== undefined;

@@ -1,9 +1,7 @@
 import type { RunRecord } from 'aisbf-check';
 import { addressesOf, scopeOf } from 'aisbf-check/runs';
 
-/** The cluster and the filter of a run. */
 export interface ClusterAndFilter {
-  /** The cluster's name in its cluster file. */
   readonly name: string;
   /** The cluster's addresses. Empty if they are unknown. */
   readonly addresses: readonly string[];
@@ -15,11 +13,9 @@ export interface ClusterAndFilter {
 export interface Series {
   /** The name that users see: `shop`, `shop --node aisbf-3`. */
   readonly id: string;
-  /** The cluster's name in its cluster file. */
   readonly name: string;
   /** The id of the same cluster's unfiltered series. */
   readonly cluster: string;
-  /** The filter of the runs, as in {@link ClusterAndFilter}. */
   readonly scope: string;
 }
 
@@ -30,7 +26,6 @@ export interface Series {
 const clustersIn = ({ started, merged }: RunRecord): readonly RunRecord['started']['cluster'][] =>
   merged === undefined ? [started.cluster] : merged.parts.flatMap(clustersIn);
 
-/** Returns the cluster and the filter of a saved run. @param checks all checks of the cluster */
 export const clusterAndFilterOf = (record: RunRecord, checks: readonly { readonly id: string }[]): ClusterAndFilter => ({
   name: record.started.cluster.name,
   addresses: [...new Set(clustersIn(record).flatMap(addressesOf))],

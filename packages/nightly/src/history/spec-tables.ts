@@ -22,7 +22,6 @@ export function addSpecs(database: Database, run: number | bigint, { testedSpecs
   }
 }
 
-/** Returns the lists by their ids. */
 export const readSpecLists = (database: Database): ReadonlyMap<unknown, SpecsOnNodes> =>
   new Map(database.all('SELECT id, specs FROM spec_lists').map((row) => [row['id'], JSON.parse(String(row['specs']))]));
 

@@ -13,13 +13,9 @@ import { addSpecs, forgetSpecs, readSpecLists, SPEC_TABLES } from './spec-tables
 // With `import`, Node would first scan the whole driver for its exports, which costs 10% of the command's run time.
 const wasm: typeof sqlite = createRequire(import.meta.url)('node-sqlite3-wasm');
 
-// The history database. Each run is added from its "record", the file in which it was saved. Runs are grouped into "series": the runs of one
-// cluster with the same filter (`scope`). A fingerprint identifies a finding across runs.
-
 /** As a `since` argument, this includes every run, because the empty string sorts before all ISO 8601 times. */
 export const ALL_TIME = '';
 
-/** Returns the `2026-12` of an ISO 8601 time. */
 const monthOf = (isoTime: string): string => isoTime.slice(0, 7);
 
 /** The schema version, stored in the file. New versions only add tables, so an older program can still use a newer file. */
@@ -65,7 +61,6 @@ const textOrNull = (row: Row, column: string): string | null => (row[column] ===
 const number = (row: Row, column: string): number => Number(row[column]);
 const flag = (row: Row, column: string): boolean => row[column] === 1;
 
-/** Reads a column that holds one of the given values. An unknown value becomes the first one. */
 function oneOf<T extends string>(row: Row, column: string, values: readonly [T, ...T[]]): T {
   return values.find((value) => value === row[column]) ?? values[0];
 }
@@ -88,7 +83,6 @@ const findingOf = (row: Row): RunFinding => ({
 
 const changeOf = (row: Row): RunChange => ({
   since: text(row, 'since'),
-  // The change happened between the times `since` and `seen`.
   seen: text(row, 'seen'),
   text: text(row, 'text'),
   findings: JSON.parse(text(row, 'findings')),
@@ -96,14 +90,12 @@ const changeOf = (row: Row): RunChange => ({
 
 const withChanges = (changes: readonly RunChange[] | undefined): Pick<PastRun, 'changes'> => (changes === undefined ? {} : { changes });
 
-/** A run as it is read from the store. */
 export type PastRun = Omit<RunSummary, 'results' | 'subject' | 'allowed'> &
   Partial<Pick<RunSummary, 'allowed'>> & {
     /** The cluster changes that this run was the first to detect. Absent if there are none. */
     readonly changes?: readonly RunChange[];
   };
 
-/** A series with the last of its runs. */
 export interface PastSeries extends Series {
   readonly runs: number;
   /** Start of the last run, ISO 8601. */
@@ -111,9 +103,6 @@ export interface PastSeries extends Series {
   readonly exitCode: number;
 }
 
-/**
- * Stores past runs, sent alerts and pending uploads in one SQLite file. The id of an unfiltered series is the cluster's name.
- */
 export class HistoryStore implements Disposable {
   readonly #database: InstanceType<typeof wasm.Database>;
   readonly gaps: GapTable;
@@ -146,13 +135,11 @@ export class HistoryStore implements Disposable {
     });
   }
 
-  /** Returns the last known state of the cluster in a series. */
   state(series: string): ClusterState | undefined {
     const row = this.#database.get('SELECT state FROM states WHERE cluster = ?', [series]);
     return row === null ? undefined : JSON.parse(text(row, 'state'));
   }
 
-  /** Stores the changes of a cluster and the resulting state. */
   addChanges(series: string, changes: readonly RunChange[], state: ClusterState): void {
     this.#inTransaction(() => {
       this.#database.run('INSERT OR REPLACE INTO states VALUES (?, ?)', [series, JSON.stringify(state)]);
@@ -190,21 +177,20 @@ export class HistoryStore implements Disposable {
     return addressRows.some((row) => row['cluster'] === name) ? `${name} at ${first}` : name;
   }
 
-  /** Returns the series for a cluster and filter. The series may not have any runs yet. */
+  /** The series may not have any runs yet. */
   seriesOf(clusterAndFilter: ClusterAndFilter): Series {
     const cluster = this.#clusterOf(clusterAndFilter);
     const { name, scope } = clusterAndFilter;
     return { id: scope === '' ? cluster : `${cluster} ${scope}`, name, cluster, scope };
   }
 
-  /** Returns the record files whose cluster has no stored address. Older versions of this tool stored no addresses. */
+  /** Older versions of this tool stored no addresses. */
   filesWithoutAddress(): readonly { readonly cluster: string; readonly file: string }[] {
     return this.#database
       .all('SELECT cluster, file FROM runs WHERE cluster NOT IN (SELECT id FROM series UNION SELECT cluster FROM addresses)')
       .map((row) => ({ cluster: text(row, 'cluster'), file: text(row, 'file') }));
   }
 
-  /** Stores the addresses of a cluster. */
   addAddresses(name: string, cluster: string, addresses: readonly string[]): void {
     for (const address of addresses) this.#database.run('INSERT OR IGNORE INTO addresses VALUES (?, ?, ?)', [name, cluster, address]);
   }
@@ -230,7 +216,6 @@ export class HistoryStore implements Disposable {
     this.#addResults(series, at, results);
   }
 
-  /** Adds a run's test results to the monthly totals, and counts the results that differ from the previous run. */
   #addResults(series: string, at: string, results: RunSummary['results']): void {
     const database = this.#database;
     const lastResults = new Map(
@@ -272,7 +257,6 @@ export class HistoryStore implements Disposable {
     }));
   }
 
-  /** Returns the id of the unfiltered series with the earliest run. */
   firstCluster(): string | undefined {
     const row = this.#database.get(
       "SELECT cluster FROM runs WHERE cluster NOT IN (SELECT id FROM series WHERE scope <> '') ORDER BY at LIMIT 1",
@@ -280,7 +264,6 @@ export class HistoryStore implements Disposable {
     return row === null ? undefined : text(row, 'cluster');
   }
 
-  /** Returns the addresses that a cluster had in its runs. Empty if they are unknown. */
   addressesOf(cluster: string): readonly string[] {
     return this.#database.all('SELECT address FROM addresses WHERE cluster = ?', [cluster]).map((row) => text(row, 'address'));
   }
@@ -331,12 +314,10 @@ export class HistoryStore implements Disposable {
     }));
   }
 
-  /** Stores the latest alert about a finding, replacing the previous one. */
   addAlert(channel: string, { cluster, fingerprint, kind, severity, at }: SentAlert & { readonly cluster: string }): void {
     this.#database.run('INSERT OR REPLACE INTO alerts VALUES (?, ?, ?, ?, ?, ?)', [cluster, channel, fingerprint, kind, severity, at]);
   }
 
-  /** Returns the latest stored alert about each finding, for one channel. */
   alerts(seriesId: string, channel: string): readonly SentAlert[] {
     const rows = this.#database.all('SELECT fingerprint, kind, severity, at FROM alerts WHERE cluster = ? AND channel = ?', [
       seriesId,
@@ -350,12 +331,10 @@ export class HistoryStore implements Disposable {
     }));
   }
 
-  /** Queues run records for upload to a target. */
   addUploads(target: string, files: readonly string[]): void {
     for (const file of files) this.#database.run('INSERT OR IGNORE INTO uploads VALUES (?, ?)', [target, file]);
   }
 
-  /** Returns the records that are still waiting for upload, sorted by name. */
   uploads(target: string): readonly string[] {
     return this.#database.all('SELECT file FROM uploads WHERE target = ? ORDER BY file', [target]).map((row) => text(row, 'file'));
   }

@@ -17,7 +17,7 @@ export function latestOf(names: readonly string[]): readonly string[] {
   return [...latest.values()];
 }
 
-/** Downloads the latest run record of each cluster into a folder. Existing files are skipped, because records never change. */
+/** Existing files are skipped, because records never change. */
 export async function downloadLatestRecords(bucket: S3Bucket, folder: string): Promise<void> {
   await mkdir(folder, { recursive: true });
   for (const name of latestOf(await bucket.list())) {

@@ -5,7 +5,6 @@ import type { S3Location } from './s3-location.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** The files below one prefix of an S3 bucket. */
 export interface S3Bucket {
   put(name: string, body: Buffer): Promise<void>;
   get(name: string): Promise<Uint8Array>;

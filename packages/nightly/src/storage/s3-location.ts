@@ -1,11 +1,9 @@
-/** The location of run records in an S3 bucket. */
 export interface S3Location {
   readonly bucket: string;
   /** The prefix of every key. It is empty or ends with a slash. */
   readonly prefix: string;
 }
 
-/** Parses `s3://BUCKET/PREFIX`. Returns undefined for any other text. */
 export function parseS3Location(text: string): S3Location | undefined {
   const [, bucket, prefix = ''] = /^s3:\/\/([^/]+)(?:\/(.*))?$/.exec(text) ?? [];
   if (bucket === undefined) return undefined;

@@ -7,21 +7,18 @@ import type { HistoryStore } from '../history/store.js';
 import type { S3Bucket } from './s3-bucket.js';
 import { formatS3Location, type S3Location } from './s3-location.js';
 
-/** Run records (the files in which runs are saved) to upload, and their destination. */
 export interface Upload {
   readonly folder: string;
-  /** File names within `folder`. */
   readonly files: readonly string[];
   readonly location: S3Location;
 }
 
 const isFileNotFound = (error: unknown): boolean => error instanceof Error && 'code' in error && error.code === 'ENOENT';
 
-/** Returns whether the storage could not be reached or did not respond in time. */
 const isUnreachable = (error: unknown): boolean =>
   error instanceof ServiceError || (error instanceof Error && error.name === 'TimeoutError');
 
-/** Uploads run records, including those that failed in earlier runs. A failure is logged, and the next run retries it. */
+/** A failure is logged, and the next run retries it. */
 export async function uploadRecords(
   { folder, files, location }: Upload,
   bucket: Pick<S3Bucket, 'put'>,

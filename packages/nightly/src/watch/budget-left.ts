@@ -3,7 +3,6 @@ import { costOf } from 'aisbf-check/runs';
 
 type Budget = NonNullable<Cluster['budget']>;
 
-/** The resources that one or more runs have used. */
 export interface Spent {
   readonly requests: number;
   readonly completions: number;
@@ -24,10 +23,7 @@ export const addRunToSpent = (
 const remainderOf = (limit: number | undefined, spent: number): number | undefined =>
   limit === undefined ? undefined : Math.max(0, limit - spent);
 
-/**
- * Returns the budget for the next run of the `watch` command. The budget in the cluster file applies to all runs of one `watch` together.
- * A budget has 4 optional limits. Its other fields (`price`) describe the price of tokens, and are passed on unchanged.
- */
+/** The budget in the cluster file applies to all runs of one `watch` together. */
 export function budgetLeft({ requests, completions, tokens, cost, ...price }: Budget, spent: Spent): Budget {
   const remaining = {
     requests: remainderOf(requests, spent.requests),
@@ -38,5 +34,4 @@ export function budgetLeft({ requests, completions, tokens, cost, ...price }: Bu
   return { ...price, ...Object.fromEntries(Object.entries(remaining).filter(([, value]) => value !== undefined)) };
 }
 
-/** Returns true if the budget allows no further request. */
 export const isUsedUp = ({ requests }: Budget): boolean => requests === 0;

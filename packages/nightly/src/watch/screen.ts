@@ -1,7 +1,6 @@
 import { type Io, terminalText } from 'aisbf-check/commands';
 import { createLogUpdate } from 'log-update';
 
-/** The output of the `watch` command: a log of events, and a live status below it. */
 export interface Screen {
   /** Appends lines to the log on stdout. */
   say(lines: readonly string[]): void;
@@ -11,7 +10,7 @@ export interface Screen {
   end(): void;
 }
 
-/** Creates the screen. The status goes to stderr, so `watch > incident.log` saves the events and still shows the status. */
+/** The status goes to stderr, so `watch > incident.log` saves the events and still shows the status. */
 export function createWatchScreen({ stdout, stderr }: Io): Screen {
   const write = (lines: readonly string[]): void => {
     for (const line of lines) stdout.write(terminalText(`${line}\n`));

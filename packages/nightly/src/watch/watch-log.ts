@@ -5,11 +5,8 @@ import { areTestedAgain, compareRuns, type SpecsOnNodes, specsThatShow, testedSp
 /** Formats a time as `14:03:20`. It uses the local time zone, to match other logs of the same incident. */
 export const clockTime = (at: Date): string => at.toLocaleTimeString('en-GB');
 
-/** Logs what changes between the runs of `watch`, one timestamped line each. For the first run, it logs the findings. */
 export class WatchLog {
-  /** The number of lines written so far. */
   lines = 0;
-  /** The titles of the logged findings that are not resolved, by fingerprint (the key that identifies a finding across runs). */
   readonly #openFindings = new Map<string, string>();
   readonly #failedSpecs = new Map<string, SpecsOnNodes>();
   #previousRun: Assessment | undefined;
@@ -19,14 +16,12 @@ export class WatchLog {
     readonly now: () => Date,
   ) {}
 
-  /** Logs a confirmed finding, during a run or at its end, unless it is already open. */
   found(finding: Finding): void {
     const fingerprint = fingerprintOf(finding);
     if (!this.#openFindings.has(fingerprint)) this.#write(this.#previousRun === undefined ? 'FOUND' : 'NEW', finding.title);
     this.#openFindings.set(fingerprint, finding.title);
   }
 
-  /** Logs the cluster changes, and the new and resolved findings, of a finished run. */
   ended(run: Assessment, clusterChanges: readonly ClusterChange[]): void {
     const { findings } = run.document;
     for (const { text } of clusterChanges) this.#write('CHANGED', text);
@@ -44,7 +39,6 @@ export class WatchLog {
     this.#previousRun = run;
   }
 
-  /** Logs every open finding as resolved, except for the given findings and those whose specs were not tested. */
   #resolveAllBut(findings: readonly Finding[], tested: SpecsOnNodes): void {
     const found = new Set(findings.map(fingerprintOf));
     for (const [fingerprint, title] of this.#openFindings) {

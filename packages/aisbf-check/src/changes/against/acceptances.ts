@@ -1,14 +1,9 @@
-/**
- * `gate --against` fails if 2 clusters differ in their configuration, unless the cluster file lists the difference under `acceptedDifferences`.
- * This file identifies differences and writes the YAML that accepts them.
- */
-
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { DifferenceKey } from '../../model/configuration-snapshot.js';
 
 const KEY_FIELDS = ['topic', 'name', 'field', 'from', 'to'] as const;
 
-/** Identifies a difference between 2 clusters. The id includes both values (`from` and `to`), so a later change needs a new acceptance. */
+/** The id includes both values (`from` and `to`), so a later change needs a new acceptance. */
 export const differenceId = (key: DifferenceKey): string => JSON.stringify(KEY_FIELDS.map((field) => key[field] ?? null));
 
 /**
@@ -20,7 +15,6 @@ const NEEDS_ESCAPE = /[^\x20-\x7e]|#(?=#\[)/g;
 const quoted = (text: string): string =>
   JSON.stringify(text).replace(NEEDS_ESCAPE, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-/** Returns the YAML line that accepts one difference under `acceptedDifferences` in the cluster file. */
 export function acceptLine(key: DifferenceKey): string {
   const fields = KEY_FIELDS.flatMap((field) => {
     const value = key[field];
@@ -31,7 +25,6 @@ export function acceptLine(key: DifferenceKey): string {
   return `  - { ${fields.join(', ')}, reason: "intended change" }`;
 }
 
-/** Returns the lines to paste into a cluster file. They begin with `acceptedDifferences:` unless the file already has that key with entries. */
 export function acceptLines(differences: readonly DifferenceKey[], { acceptedDifferences = [] }: Cluster): readonly string[] {
   if (differences.length === 0) return [];
   return [...(acceptedDifferences.length === 0 ? ['acceptedDifferences:'] : []), ...differences.map(acceptLine)];

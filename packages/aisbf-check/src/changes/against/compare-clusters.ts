@@ -1,5 +1,3 @@
-/** Compares the configuration of the cluster under test (the candidate) with that of another cluster (the reference), for `gate --against`. */
-
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { type AcceptedDifference, COMPARED_TOPICS, type ComparedClusters, type ComparedTopic } from '../../model/configuration-snapshot.js';
 import { acceptLines, differenceId } from './acceptances.js';
@@ -12,20 +10,18 @@ import { TOPIC_RULES } from './topic-rules.js';
 
 const UNSEEN_SETTINGS = ['keys of providers', 'selection models', 'rate limits', 'cooldowns', 'cache settings'];
 
-/** Chooses the names for reports. Blue and green clusters often have the same name, as do all cluster files without `name`. */
+/** Blue and green clusters often have the same name, as do all cluster files without `name`. */
 const labelsOf = ({ candidate, reference }: ComparedClusters): ClusterLabels =>
   candidate.cluster === reference.cluster
     ? { candidate: 'the candidate', reference: 'the reference' }
     : { candidate: candidate.cluster, reference: reference.cluster };
 
-/** Compares one topic (a kind of configuration, such as providers). Without a full listing from each cluster, only names are compared. */
+/** Without a full listing from each cluster, only names are compared. */
 function compareTopic(topic: ComparedTopic, clusters: ComparedClusters, labels: ClusterLabels) {
-  // A snapshot holds full listings under `topics`, and listings of names only under `names`.
   const bothHave = (detail: 'topics' | 'names'): boolean =>
     [clusters.reference, clusters.candidate].every((cluster) => cluster[detail][topic]);
   const detail = bothHave('topics') ? 'topics' : 'names';
   const [reference, candidate] = [clusters.reference[detail][topic], clusters.candidate[detail][topic]];
-  // A gap is something that could not be compared.
   const gaps = comparisonGapsOf(topic, clusters, labels);
   const isByName = detail === 'names' && bothHave('names');
   return {
@@ -35,7 +31,6 @@ function compareTopic(topic: ComparedTopic, clusters: ComparedClusters, labels: 
   };
 }
 
-/** Marks a difference as accepted (by the cluster file), expected (any deployment may have it) or unaccepted. */
 function withStatus(
   found: FoundDifference,
   clusters: ComparedClusters,
@@ -82,7 +77,6 @@ function wasCompared({ topic, name }: AcceptedDifference, { candidate, reference
   return [candidate, reference].every(({ topics }) => {
     const listing = topics[topic];
     if (listing === undefined) return false;
-    // For some topics, such as users, the listing is incomplete (`isPartial`) and may lack the item.
     return !TOPIC_RULES[topic].isPartial || listing.items.some((item) => item.name === name);
   });
 }

@@ -1,5 +1,3 @@
-/** The result types of `gate --against`, which compares 2 clusters topic by topic. A topic is a kind of configuration, such as providers. */
-
 import type { AcceptedDifference, ComparedTopic, DifferenceKey } from '../../model/configuration-snapshot.js';
 
 /** A setting that differs between the cluster under test (the candidate) and the cluster that `gate --against` names (the reference). */

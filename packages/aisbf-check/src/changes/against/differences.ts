@@ -1,8 +1,3 @@
-/**
- * Finds the differences between the cluster under test (the candidate) and another cluster (the reference) in one topic, such as rotations.
- * For example, the item `support` (a rotation) has one field for each member, and the value of that field is the member's weight.
- */
-
 import { uniq } from 'es-toolkit';
 import type { ComparedTopic, ConfigurationItem, DifferenceKey, TopicReading } from '../../model/configuration-snapshot.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
@@ -11,7 +6,7 @@ import type { ClusterLabels } from './comparison.js';
 import { digestText } from './provider-endpoint.js';
 import { TOPIC_RULES } from './topic-rules.js';
 
-/** A setting that differs. `from` is its value in the reference, and `to` its value in the candidate. */
+/** `from` is its value in the reference, and `to` its value in the candidate. */
 export interface FoundDifference extends DifferenceKey {
   readonly text: string;
   /** True if the nodes within one cluster have different values for the setting. */
@@ -29,7 +24,6 @@ const UNNAMED = '';
 /** Maps each value of a setting in one cluster to the sources (nodes, or MySQL) that reported it. The key is undefined for a missing setting. */
 type Variants = ReadonlyMap<string | undefined, readonly string[]>;
 
-/** All that one cluster reported under one item name. */
 interface ItemInCluster {
   /** Holds several items if the sources disagree. */
   readonly items: readonly ConfigurationItem[];
@@ -37,7 +31,6 @@ interface ItemInCluster {
   readonly lacking: readonly string[];
 }
 
-/** Returns a function that looks up one cluster's items by name. */
 function itemLookupFor({ items, sources }: TopicReading): (name: string) => ItemInCluster {
   const byName = new Map<string, ConfigurationItem[]>();
   for (const item of items) byName.set(item.name, [...(byName.get(item.name) ?? []), item]);
@@ -64,7 +57,6 @@ function summaryOf({ values }: ConfigurationItem): string {
   return summary.length > MAX_SUMMARY_LENGTH ? `${fields.length} entries, ${digestText(summary)}` : summary;
 }
 
-/** Returns a function that reads one field of an item. It yields undefined if the item lacks the field. */
 const fieldValue =
   (field: string) =>
   ({ values }: ConfigurationItem): string | undefined =>
@@ -82,13 +74,11 @@ function combinedValue(variants: Variants): string | undefined {
 
 const joinWords = (...words: readonly (string | undefined)[]): string => words.filter(Boolean).join(' ');
 
-/** Names the setting that differs, as in `column role in table users`. */
 function subjectOf({ topic, name, field }: DifferenceKey): string {
   const { itemNoun, fieldNoun } = TOPIC_RULES[topic];
   return field === undefined ? joinWords(itemNoun, name) : joinWords(fieldNoun, field, 'in', itemNoun, name);
 }
 
-/** Describes a difference without naming nodes. Use it if the nodes within each cluster agree. */
 export function differenceText(key: DifferenceKey, labels: ClusterLabels): string {
   const { from, to, field, topic } = key;
   const shown = (value: string): string => joinWords(field === undefined ? undefined : TOPIC_RULES[topic].valueNoun, value);
@@ -99,7 +89,6 @@ export function differenceText(key: DifferenceKey, labels: ClusterLabels): strin
   return `only ${owner} has ${subjectOf(key)}${value === PRESENT ? '' : ` (${shown(value)})`}`;
 }
 
-/** Describes a difference for which the nodes of at least one cluster disagree among themselves. */
 function inconsistencyText(key: DifferenceKey, reference: Variants, candidate: Variants, labels: ClusterLabels): string {
   const sideText = (variants: Variants, label: string): string => {
     if (variants.size === 1) return `${combinedValue(variants) ?? ABSENT} in ${label}`;
@@ -120,7 +109,6 @@ function differenceOf(subject: DifferenceKey, reference: Variants, candidate: Va
   ];
 }
 
-/** Compares one item field by field. If some source lacks the item, the item is compared as a whole instead. */
 function itemDifferences(
   subject: DifferenceKey,
   reference: ItemInCluster,
@@ -143,7 +131,6 @@ function itemDifferences(
 
 export const itemNames = ({ items }: TopicReading): readonly string[] => uniq(items.map(({ name }) => name));
 
-/** Finds the differences of one topic: one for each field, or one for a whole item that some source lacks. */
 export function differencesIn(
   topic: ComparedTopic,
   reference: TopicReading,
@@ -156,7 +143,7 @@ export function differencesIn(
     .flatMap((name) => {
       const [referenceSide, candidateSide] = [inReference(name), inCandidate(name)];
       const isMissingInOneCluster = referenceSide.items.length === 0 || candidateSide.items.length === 0;
-      // For some topics, such as users, the listing is incomplete (`isPartial`), so a missing item proves nothing.
+      // A missing item proves nothing if the listing is partial.
       if (TOPIC_RULES[topic].isPartial && isMissingInOneCluster) return [];
       return itemDifferences(name === UNNAMED ? { topic } : { topic, name }, referenceSide, candidateSide, labels);
     });

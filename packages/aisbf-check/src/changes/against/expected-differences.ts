@@ -1,9 +1,3 @@
-/**
- * Recognizes differences between 2 clusters that any deployment may have. `gate --against` lists them, but does not fail for them.
- * In a difference, `from` is the value in the reference cluster and `to` the value in the candidate (the cluster under test).
- * An undefined value means that the cluster lacks the setting.
- */
-
 import { intersection, isEqual } from 'es-toolkit';
 import { isOlderVersion } from '../../contracts/supported-releases.js';
 import type { ComparedClusters, ConfigurationSnapshot } from '../../model/configuration-snapshot.js';
@@ -31,7 +25,6 @@ function isRepairedProvider({ name, field, from }: FoundDifference, { candidate,
   return onlyCandidateListsModels && isConfigured && runsNewerRelease(candidate, reference);
 }
 
-/** Lists the providers with a loopback address, each with its port. */
 const loopbackProviders = ({ topics }: ConfigurationSnapshot) =>
   (topics.providers?.items ?? []).flatMap(({ name, values }) => {
     const port = loopbackEndpoint(values['endpoint'])?.port;
@@ -59,11 +52,9 @@ function differsOnlyInLoopbackPort({ name, field, from, to }: FoundDifference, {
   return isEqual(otherNamesOnPort(inReference, before.port), otherNamesOnPort(inCandidate, after.port));
 }
 
-/** Returns the reason why a difference is expected, or undefined if the user must accept it. */
 export function whyExpected(difference: FoundDifference, clusters: Clusters): string | undefined {
   const { topic, isInconsistent } = difference;
   if (topic === 'release') return 'a deployment may change the release';
-  // Nodes of one cluster that disagree with each other are never expected.
   if (isInconsistent) return undefined;
   if (topic === 'schema' && isColumnOfNewerRelease(difference, clusters)) return 'a newer release may add columns';
   if (topic === 'models' && isRepairedProvider(difference, clusters)) return 'the older release lists no model of this provider';

@@ -9,16 +9,13 @@ import { gapLines } from './gaps.js';
 /** These findings come from configuration, so their evidence counts no test cases: 0 failed out of 0. */
 const NO_TEST_CASES = { failed: 0, of: 0 };
 
-/** Turns the comparison of the cluster under test (candidate) with another one (reference) into findings, the most severe first. */
 export function comparisonFindings(comparison: Comparison, { cluster, compared }: RunStarted): readonly Finding[] {
   const { candidate, reference, source, shared, notCompared } = comparison;
   const fileArgument = cluster.file === undefined ? '' : ` ${shellQuote(cluster.file)}`;
-  // The cause of these findings is certain (`attributed`). So they list no suspected components (`culprits`) or other explanations (`rivals`).
   const findingOf = (named: NamedFinding, about: string, facts: readonly string[]): Finding => ({
     ...describeFinding(named, []),
     culprits: [],
     about,
-    // Other findings count the test cases `inside` and `outside` of the affected part of the cluster.
     evidence: { inside: NO_TEST_CASES, outside: NO_TEST_CASES, facts },
     next: `aisbf-check gate${fileArgument} --against ${shellQuote(source)}`,
     checks: [],

@@ -1,5 +1,3 @@
-/** Lists the gaps of `gate --against`: the topics (kinds of configuration, such as providers) that it could not fully compare between 2 clusters. */
-
 import { difference } from 'es-toolkit';
 import type { ComparedClusters, ComparedTopic, ConfigurationSnapshot } from '../../model/configuration-snapshot.js';
 import { joinFirstNames } from '../listed.js';
@@ -7,25 +5,18 @@ import type { ClusterLabels, ComparisonGap } from './comparison.js';
 import { itemNames } from './differences.js';
 import { TOPIC_RULES } from './topic-rules.js';
 
-/** One of the 2 compared clusters. */
 interface LabelledCluster {
   readonly snapshot: ConfigurationSnapshot;
-  /** The name of the cluster in reports. */
   readonly label: string;
-  /** The cluster that it is compared with. */
   readonly other: ConfigurationSnapshot;
-  /** True if the snapshot comes from the record of an earlier run instead of a live cluster. */
   readonly isRecord?: boolean;
 }
 
-/** Messages use these words for the settings that a cluster file may lack. */
 const SETTING_NAMES = { global: 'global identity', mysql: 'mysql' } as const;
 
-/** True if some node returned any listing at all. */
 const hasResponse = ({ topics, names }: ConfigurationSnapshot): boolean =>
   [...Object.values(names), topics.models, topics.release].some((reading) => reading !== undefined);
 
-/** Explains why a topic, such as providers, could not be read from a cluster, and decides how that affects the gate. */
 function explainUnreadTopic(topic: ComparedTopic, { snapshot, label, other, isRecord }: LabelledCluster): Omit<ComparisonGap, 'topic'> {
   const { needs, isRequired } = TOPIC_RULES[topic];
   const wasReadInOtherCluster = other.topics[topic] !== undefined;
@@ -45,17 +36,15 @@ function gapsOfCluster(topic: ComparedTopic, cluster: LabelledCluster): readonly
   const [listing, otherListing] = [snapshot.topics[topic], other.topics[topic]];
   if (listing === undefined) return [{ topic, ...explainUnreadTopic(topic, cluster) }];
   if (otherListing === undefined) return [];
-  // For some topics, such as users, the listing is incomplete (`isPartial`). An item that was read in only one cluster cannot be compared.
   if (TOPIC_RULES[topic].isPartial) {
     const unmatched = difference(itemNames(listing), itemNames(otherListing));
     return unmatched.length === 0 ? [] : [{ topic, reason: `read only in ${label}: ${joinFirstNames(unmatched)}`, effect: 'none' }];
   }
-  // Topics that do not come from MySQL should have been read on every node.
   const unreadNodes = TOPIC_RULES[topic].needs === 'mysql' ? [] : difference(snapshot.nodes, listing.sources);
   return unreadNodes.length === 0 ? [] : [{ topic, reason: `not read on ${joinFirstNames(unreadNodes)} of ${label}`, effect: 'warning' }];
 }
 
-/** Lists what `gate --against` could not compare of a topic, and why. The list is empty only if both clusters were read in full. */
+/** The list is empty only if both clusters were read in full. */
 export function comparisonGapsOf(
   topic: ComparedTopic,
   { candidate, reference, sourceKind }: ComparedClusters,
@@ -67,7 +56,6 @@ export function comparisonGapsOf(
   ];
 }
 
-/** Returns one line for each reason, with the topics that it applies to. */
 export function gapLines(gaps: readonly ComparisonGap[]): readonly string[] {
   const topicsByReason = new Map<string, readonly string[]>();
   for (const { topic, reason } of gaps) topicsByReason.set(reason, [...(topicsByReason.get(reason) ?? []), topic]);

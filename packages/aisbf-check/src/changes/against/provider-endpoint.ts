@@ -1,5 +1,3 @@
-/** Normalizes the URLs of AI providers, so that the providers of 2 clusters can be compared. */
-
 import { digest } from '../../model/key.js';
 import { withoutDigests } from '../../model/redacted.js';
 import type { Values } from '../topic.js';
@@ -31,7 +29,6 @@ export function endpointFields(listedUrl: string): Values {
 
 const LOOPBACK_ENDPOINT = /^(\w+:\/\/(?:localhost|127(?:\.\d+){3}|\[::1\])):(\d+)(\/.*)?$/s;
 
-/** Splits an endpoint on the node's own machine into its port and the rest. Returns undefined for any other endpoint. */
 export function loopbackEndpoint(endpoint = ''): { readonly port: string; readonly withoutPort: string } | undefined {
   const [, origin, port, path = ''] = LOOPBACK_ENDPOINT.exec(endpoint) ?? [];
   return port === undefined ? undefined : { port, withoutPort: `${origin}${path}` };

@@ -1,5 +1,3 @@
-/** Reads the topics that `gate --against` compares (providers, rotations, users, ...) from the responses of a run. */
-
 import { mapKeys, omit } from 'es-toolkit';
 import type { EndpointId } from '../../contracts/contract.js';
 import { responseView } from '../../contracts/http-response.js';
@@ -11,11 +9,9 @@ import { MYSQL, namesAsValues, nodeComponent, type Sighting, type Values } from 
 import { allTopics } from '../topics/registry.js';
 import { endpointFields } from './provider-endpoint.js';
 
-/** All that was read about one topic. */
 export interface RawReading {
   /** The ids of the nodes (or MySQL) that were read, including those that returned an empty listing. */
   readonly sources: readonly string[];
-  /** A sighting holds the values of one item, such as a provider, as one source reported them. */
   readonly sightings: readonly Sighting[];
 }
 
@@ -23,7 +19,6 @@ type Reader = (view: RunView) => RawReading;
 
 const sourceIdOf = ({ component }: Pick<Sighting, 'component'>): string => component.level;
 
-/** Reuses the reader that the `changes` command has for this topic. */
 export const sightingsOf = (view: RunView, topicId: string): readonly Sighting[] =>
   allTopics.find(({ id }) => id === topicId)?.read(view) ?? [];
 
@@ -33,7 +28,6 @@ const fromListing = (view: RunView, endpoint: EndpointId, sightings: readonly Si
   sightings,
 });
 
-/** Counts a node (or MySQL) as a source only if it has a sighting. */
 const fromSightings = (sightings: readonly Sighting[]): RawReading => ({
   sources: sightings.map(sourceIdOf),
   sightings,
@@ -88,7 +82,6 @@ function readDisabledProviders(view: RunView): RawReading {
   return { ...fromSightings(listings), sightings: listings.flatMap(itemsOfSet) };
 }
 
-/** Reads one item for each table, with its columns as fields. */
 function readSchema(view: RunView): RawReading {
   // The `migration-level` check has one test case for each table, named in `part`. The case neither passes nor fails if MySQL hides the columns.
   const { cells: judgedCases } = view;
@@ -102,7 +95,6 @@ function readSchema(view: RunView): RawReading {
       .map(({ name = '', values }) => ({
         component: MYSQL,
         name,
-        // Shortens each key from `table.column` to `column`.
         values: mapKeys(values, (_, key) => String(key).slice(name.length + 1)),
       })),
   );
@@ -122,7 +114,7 @@ function readAuthentication(view: RunView): RawReading {
   );
 }
 
-/** Builds a reader that returns one item for each declared user. Items are named by username, because 2 cluster files may use different ids. */
+/** Items are named by username, because 2 cluster files may use different ids. */
 const readUsers =
   (topicId: string, valuesOf: (sightings: readonly Sighting[]) => Values | undefined): Reader =>
   (view) => {
@@ -139,7 +131,6 @@ const readUsers =
 
 const USER_LISTS = ['provider', 'rotation', 'autoselect'];
 
-/** Merges a user's 3 lists into one set with entries such as `rotation support`. Returns undefined if a list was not read. */
 function userConfiguration(lists: readonly Sighting[]): Values | undefined {
   if (lists.length < USER_LISTS.length) return undefined;
   const entries = lists.flatMap(({ name = '', values }) => {

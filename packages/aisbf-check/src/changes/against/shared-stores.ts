@@ -1,5 +1,3 @@
-/** Detects whether the cluster under test (the candidate) uses the same MySQL database or Redis keys as another cluster (the reference). */
-
 import type { ComparedClusters, ConfigurationSnapshot } from '../../model/configuration-snapshot.js';
 import { MAX_DRIFT_SECONDS } from '../clock-drift.js';
 import type { ClusterLabels, ComparisonGap, SharedStore } from './comparison.js';
@@ -44,7 +42,6 @@ function databaseSharing(clusters: ComparedClusters, labels: ClusterLabels): Sto
   return { shared: [{ store: 'mysql', text, isAllowed: isOneEnvironment(clusters) }], gaps: [] };
 }
 
-/** Redis keys are shared if the key prefixes overlap within the same database of the same server. */
 function prefixSharing(clusters: ComparedClusters, labels: ClusterLabels): StoreSharing {
   const [candidateRedis, referenceRedis] = [clusters.candidate.redis, clusters.reference.redis];
   const gap = (reason: string): StoreSharing => ({ shared: [], gaps: [{ topic: 'shared-prefixes', reason, effect: 'warning' }] });
@@ -69,7 +66,7 @@ function prefixSharing(clusters: ComparedClusters, labels: ClusterLabels): Store
   return { shared: [], gaps: [{ topic: 'shared-prefixes', reason, effect: 'none' }] };
 }
 
-/** Finds the MySQL database and Redis prefixes that both clusters use. Clusters of one environment may share stores, so they get no `gaps`. */
+/** Clusters of one environment may share stores, so they get no `gaps`. */
 export function storeSharing(clusters: ComparedClusters, labels: ClusterLabels): StoreSharing {
   const results = [databaseSharing(clusters, labels), prefixSharing(clusters, labels)];
   return {

@@ -1,5 +1,3 @@
-/** Builds a snapshot of a cluster's configuration, with one listing for each topic (a kind of configuration, such as providers). */
-
 import { groupBy, orderBy, uniq } from 'es-toolkit';
 import stringify from 'fast-json-stable-stringify';
 import { settingsRequest } from '../../checks/verify/database-state/requests.js';
@@ -21,7 +19,7 @@ import { withoutSecretDigests } from '../state.js';
 import { redisInfoOf, variablesOf } from '../topics/stores.js';
 import { NAME_READERS, type RawReading, sightingsOf, TOPIC_READERS } from './read-topics.js';
 
-/** Merges the equal items (`sightings`) that several sources (nodes, or MySQL) reported, so that a snapshot does not grow with the cluster. */
+/** Merges the equal items that several sources reported, so that a snapshot does not grow with the cluster. */
 function mergeEqualItems({ sources, sightings }: RawReading): TopicReading {
   const groups = groupBy(sightings.map(withoutSecretDigests), ({ name = '', values }) => stringify([name, values]));
   const items = Object.values(groups).map((group) => ({
@@ -32,7 +30,6 @@ function mergeEqualItems({ sources, sightings }: RawReading): TopicReading {
   return { sources: uniq(sources).toSorted(), items: orderBy(items, ['name'], ['asc']) };
 }
 
-/** Runs the reader of each topic. Topics for which no source responded are left out. */
 function readingsOf(view: RunView, readers: typeof NAME_READERS): Partial<Record<ComparedTopic, TopicReading>> {
   return Object.fromEntries(
     COMPARED_TOPICS.flatMap((topic) => {
@@ -42,7 +39,6 @@ function readingsOf(view: RunView, readers: typeof NAME_READERS): Partial<Record
   );
 }
 
-/** Identifies the MySQL server and database. Returns undefined if the run could not read them. */
 function databaseOf(view: RunView): DatabaseIdentity | undefined {
   const { hostname, port, server_uuid, server_uid } = variablesOf(view, settingsRequest);
   const { seen: observationsByKey } = view;
@@ -61,7 +57,6 @@ function databaseOf(view: RunView): DatabaseIdentity | undefined {
   };
 }
 
-/** Returns the key prefixes that the cluster uses in Redis and, if the run could read it, the identity of the server. */
 function redisOf(view: RunView): RedisUse | undefined {
   const { redis } = view.ctx.cluster;
   if (redis === undefined) return undefined;
@@ -72,7 +67,6 @@ function redisOf(view: RunView): RedisUse | undefined {
   };
 }
 
-/** Extracts a cluster's configuration from the responses of a run, so that `gate --against` can compare it with another cluster. */
 export function configurationSnapshotOf(view: RunView): ConfigurationSnapshot {
   const { cluster } = view.ctx;
   const [database, redis] = [databaseOf(view), redisOf(view)];
@@ -86,7 +80,6 @@ export function configurationSnapshotOf(view: RunView): ConfigurationSnapshot {
     nodes: probedNodes(cluster).map(({ id }) => id),
     declares,
     topics: readingsOf(view, TOPIC_READERS),
-    // These listings hold only the names of the items. They are the fallback if a full listing is missing.
     names: readingsOf(view, NAME_READERS),
     ...omitUndefined({ database, redis }),
   };

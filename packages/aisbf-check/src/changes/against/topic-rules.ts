@@ -1,6 +1,5 @@
 import type { ComparedTopic, ConfigurationSnapshot } from '../../model/configuration-snapshot.js';
 
-/** Describes how `gate --against` compares one topic (a kind of configuration, such as providers), and how it words a difference. */
 export interface TopicRule {
   /** Precedes the name of an item, as in `rotation support`. */
   readonly itemNoun: string;

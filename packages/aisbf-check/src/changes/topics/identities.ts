@@ -1,7 +1,4 @@
-/**
- * Detects changes between runs in what MySQL stores about the identities (API tokens) of the cluster file. Other users change all the time
- * and are ignored. Each `Topic` reads one property and compares 2 of its values. A report prints the identity's id and then `says`.
- */
+/** Only the identities of the cluster file are compared, because other users change all the time. */
 
 import { mapValues } from 'es-toolkit';
 import { tokenOwnerRequest } from '../../checks/verify/identities/token-owner.js';
@@ -18,7 +15,6 @@ import {
   type Topic,
 } from '../topic.js';
 
-/** The user who owns each token, and whether the token is active. */
 const tokenOwners: Topic = {
   id: 'identity',
   read: (view) =>
@@ -53,7 +49,6 @@ const tiers: Topic = {
 /** True for a temporary test row, which a concurrent run of this tool may have created. */
 const isTestRow = (id: string): boolean => id.startsWith('aisbf-check-');
 
-/** The ids of each user's own providers, rotations and autoselects. Each list is named `<kind> <username>`. */
 const userConfiguration: Topic = {
   id: 'user-configuration',
   read: (view) =>
@@ -71,14 +66,11 @@ const userConfiguration: Topic = {
       });
     }),
   compare: compareSets(
-    // The list `rotation alice` gives the sentence `now has its own rotation ...`.
     (listName) => `its own ${listName.split(' ')[0]}`,
-    // An added or removed entry affects the route with that id. If the entry is a provider, it also affects that provider.
     (id, listName) => [routeComponent(id), ...(listName.startsWith('provider') ? [providerComponent(id)] : [])],
   ),
 };
 
-/** The kind and username that the cluster file gives each identity. */
 const declaredIdentities: Topic = {
   id: 'declared-identity',
   read: ({ ctx }) =>

@@ -1,8 +1,3 @@
-/**
- * Detects changes between runs in each node's release, providers, rotations, autoselects and models. Each `Topic` reads and compares one
- * of them. For example, `{ says: 'now has rotation', item: 'support' }` is reported as `node-1 now has rotation support`.
- */
-
 import { groupBy, mapValues } from 'es-toolkit';
 import { autoselectsSchema, rootSchema, versionSchema } from '../../contracts/schemas.js';
 import { exchangesOf, listingsOf } from '../sources.js';
@@ -60,7 +55,7 @@ function describeMemberChange({ key, was, now }: ChangedEntry): string {
   return was === undefined ? `now has ${key}` : `gives ${key} weight ${now} (was ${was})`;
 }
 
-/** The weight of each model in a rotation. A model that is listed twice has both weights, as in `1+3`. */
+/** A model that is listed twice has both weights, as in `1+3`. */
 const rotations: Topic = {
   id: 'rotations',
   read: (view) =>
@@ -83,7 +78,7 @@ const rotations: Topic = {
     differingEntries(was, now).map((entry) => ({
       says: `${describeMemberChange(entry)} in rotation`,
       item: name,
-      // A change of one member shifts traffic between all members, so it affects (`touches`) all of their providers.
+      // A change of one member shifts traffic between all members, so it affects all of their providers.
       touches: [routeComponent(name), ...[entry.key, ...Object.keys(now)].map((model) => providerComponent(providerOfModel(model)))],
     })),
 };
@@ -150,7 +145,6 @@ const TEXT_BY_CHAT_RESULT: Readonly<Record<string, string>> = {
   'manually-disabled': 'has disabled provider',
 };
 
-/** Whether each node can use each provider, as shown by the chats that name the provider directly. */
 const providerUse: Topic = {
   id: 'provider-use',
   read: (view) =>

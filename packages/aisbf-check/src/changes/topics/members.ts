@@ -1,8 +1,3 @@
-/**
- * Detects changes between runs in which components (nodes, balancer, stores) exist, whether they respond, and how they are reached.
- * Each `Topic` reads one property from a run and compares its values in 2 runs. A report prints the component's name and then `says`.
- */
-
 import { countBy, mapValues, sumBy } from 'es-toolkit';
 import { normalizedAddress } from '../../cluster-file/addresses.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
@@ -65,7 +60,6 @@ const TEXT_BY_PRESENCE: Values = {
   interrupted: 'refused connections for a part of the run, as in a restart',
 };
 
-/** Returns a key of `TEXT_BY_PRESENCE` for the probes of one component, or undefined if they do not show its state. */
 function presenceIn(probes: readonly Observation[]): string | undefined {
   const errors = probes.flatMap(({ outcome }) => (outcome.kind === 'unanswered' ? outcome.class : []));
   const hasResponded = errors.length < probes.length;
@@ -78,22 +72,21 @@ const presence: Topic = {
   id: 'presence',
   read: (view) =>
     groupProbesByComponent(view, targetOf).flatMap(({ component, probes }) =>
-      // The background monitor of Redis (`isRedisMonitor`) has a result even if Redis is down.
+      // The background monitor of Redis has a result even if Redis is down.
       singleSighting(component, presenceIn(probes.filter((probe) => !isRedisMonitor(probe)))),
     ),
   compare: compareSingleValue((now) => ({ says: TEXT_BY_PRESENCE[now] ?? now })),
 };
 
 /**
- * Detects restarts. Nodes report neither a start time nor a process id. But each process lists the HTTP methods of its `Allow` header
- * in its own order (1 of 120), so that order identifies the process.
+ * Nodes report neither a start time nor a process id. But each process lists the HTTP methods of its `Allow` header in its own order (1 of
+ * 120), so that order identifies the process.
  */
 export const nodeRestartTopic: Topic = {
   id: 'process',
   read: (view) =>
     exchangesOf(view).flatMap(({ request: { to, path }, http }) => {
       if (to.kind !== 'node' || http === undefined) return [];
-      // This path of the dashboard allows many HTTP methods.
       if (path !== view.ctx.contract.dashboard.manyMethods.path) return [];
       return singleSighting(nodeComponent(to.id), methodOrder(http, http.headers['allow']));
     }),
@@ -105,7 +98,6 @@ const MAX_CHANCE = 0.0005;
 
 const totalOf = (counts: Values): number => sumBy(Object.values(counts), Number);
 
-/** The number of requests that the balancer forwarded to each upstream server. */
 const upstreams: Topic = {
   id: 'upstreams',
   read(view) {
@@ -130,7 +122,7 @@ const upstreams: Topic = {
   },
 };
 
-/** Returns an empty sighting for each node or balancer (`entry`) with a plain HTTP URL, so that a switch to or from TLS is a change. */
+/** Returns an empty sighting for each node or balancer with a plain HTTP URL, so that a switch to or from TLS is a change. */
 const withoutTls = ({ nodes, entry }: Cluster): readonly Sighting[] =>
   [...nodes.map(({ id, url }) => ({ component: nodeComponent(id), url })), { component: BALANCER, url: entry?.url }]
     .filter(({ url }) => url?.startsWith('http:'))

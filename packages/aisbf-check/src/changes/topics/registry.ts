@@ -7,8 +7,8 @@ import { latencyTopic } from './speed.js';
 import { storeTopics } from './stores.js';
 
 /**
- * All topics: the properties of a cluster that are compared between runs. Reports list changes in this order and may show only the first
- * few, so likely causes (a node is gone) come before their effects (responses are slower).
+ * Reports list changes in this order and may show only the first few, so likely causes (a node is gone) come before their effects
+ * (responses are slower).
  */
 export const allTopics: readonly Topic[] = [
   ...memberTopics,

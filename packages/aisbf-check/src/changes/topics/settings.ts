@@ -1,7 +1,6 @@
 /**
- * Detects changes between runs in settings that no node exposes. Their values are inferred from the results of the checks that test their effect.
- * Each `Topic` reads one setting and compares its values in 2 runs. A report prints the name of the component (such as a node) and then
- * `says`. `touches` lists other components that the change affects.
+ * Detects changes between runs in settings that no node exposes. Their values are inferred from the results of the checks that test their
+ * effect.
  */
 
 import { casesOfCheck, dataNumber, dataString, failedWith, isPassedCase, type ResultCode } from '../../judge/result-queries.js';
@@ -21,10 +20,6 @@ import {
 
 type ReadValue = (result: JudgedCase, view: RunView) => string | undefined;
 
-/**
- * Builds a reader that takes one value for each node from the test cases of a check. `part` selects a subtest, if the check has several.
- * @param nameIn distinguishes several values of one node, such as one for each token
- */
 const fromResults =
   ({ check, part }: { readonly check: string; readonly part?: string }, valueIn: ReadValue, nameIn?: ReadValue): Topic['read'] =>
   (view) =>
@@ -89,7 +84,6 @@ const ttl: Topic = {
 /** Rounds up to a multiple of 10 s, so that nodes with the same setting share one line of the report. */
 const roundUpSeconds = (seconds: string): number => Math.ceil(Number(seconds) / 10) * 10;
 
-/** The Redis key prefixes of the other environments that the cluster file declares. */
 const otherEnvironments: Topic = {
   id: 'neighbour-prefix',
   read: (view) =>
@@ -102,7 +96,6 @@ const otherEnvironments: Topic = {
 
 const authentication: Topic = {
   id: 'authentication',
-  // The code `let-in` means that the node accepted a request without a token.
   read: fromResults({ check: 'identities', part: 'no-token' }, yesUnless('let-in')),
   compare: compareYesOrNo('requires a token', settingComponent('auth.enabled')),
 };
@@ -123,7 +116,7 @@ const sessions: Topic = {
   compare: compareYesOrNo('shares dashboard sessions with the other nodes'),
 };
 
-/** Whether large requests are accepted. Each value is stored under the tested size, so that results for different sizes are not compared. */
+/** Each value is stored under the tested size, so that results for different sizes are not compared. */
 const requestSize: Topic = {
   id: 'request-size',
   read: (view) =>

@@ -1,5 +1,3 @@
-/** Detects that a component (`Suspect`: a node, the balancer, MySQL or a provider) has become clearly slower or faster between 2 runs. */
-
 import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
@@ -9,13 +7,11 @@ import { needsTokenLookup } from '../../patterns/series.js';
 import { groupProbesByComponent, targetOf } from '../sources.js';
 import { providerComponent, type Topic, type Values } from '../topic.js';
 
-/** With fewer responses, a component's latency is not evaluated. */
 const MIN_RESPONSES = 5;
 /** A latency counts as changed only if it differs both by this factor and by this many milliseconds. */
 const MIN_FACTOR = 3;
 const MIN_SHIFT_MS = 200;
 
-/** Returns the component whose latency a probe measures. For a chat, that is the provider. */
 function measuredComponent(request: ProbeRequest): Suspect | undefined {
   if (request.kind === 'sql') return targetOf(request);
   if (request.kind !== 'http') return undefined;
@@ -31,7 +27,6 @@ function timeOf({ outcome }: Observation): number | undefined {
   return answer.kind === 'http' && answer.status === 200 ? answer.headersMs : undefined;
 }
 
-/** Returns the latency of a request on a new connection, including the time to connect. */
 function connectTimeOf(probe: Observation): number | undefined {
   const { question: request, outcome } = probe;
   if (outcome.kind === 'answered' && outcome.answer.kind === 'sql') return outcome.answer.connectMs;
@@ -48,7 +43,6 @@ const MEASURES = [
   { prefix: 'connect-', timeOf: connectTimeOf, where: ' on a new connection' },
 ] as const;
 
-/** Returns the statistics of each measure: `low` (the 10th percentile), `median` and `count`. */
 function latencyStatistics(view: RunView, probes: readonly Observation[]): Values {
   // Corrects for load on this machine: a process that waits for a CPU half of the time measures twice the latency.
   const cpuWaitShare = view.record.ended?.observer?.waitingShare ?? 0;
@@ -63,10 +57,7 @@ function latencyStatistics(view: RunView, probes: readonly Observation[]): Value
   return Object.fromEntries(measured);
 }
 
-/**
- * Returns the function that assigns requests to components in this run. If MySQL is slow, the function ignores the chats of users.
- * Such a chat makes several MySQL queries, so the provider would wrongly seem slow.
- */
+/** If MySQL is slow, the function ignores the chats of users. Such a chat makes several MySQL queries, so the provider would wrongly seem slow. */
 function componentResolverFor(view: RunView): typeof measuredComponent {
   const statements = view.record.observations.filter(({ question: request }) => request.kind === 'sql');
   const mysql = latencyStatistics(view, statements);

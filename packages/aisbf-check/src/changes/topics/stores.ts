@@ -1,8 +1,3 @@
-/**
- * Detects changes between runs in the settings, schema and uptime of MySQL and Redis. Each `Topic` reads one property from a run and
- * compares its values in 2 runs. A change is reported as the store's name followed by `says`. `touches` lists other affected components.
- */
-
 import { pick } from 'es-toolkit';
 import { connectionsRequest, settingsRequest } from '../../checks/verify/database-state/requests.js';
 import { casesOfCheck, dataStrings } from '../../judge/result-queries.js';
@@ -28,17 +23,14 @@ import {
 const MYSQL_USER_SETTING = settingComponent('database.mysql_user');
 const RESTARTED = { says: 'restarted, or another server has its address' };
 
-/** Returns the result of a `SHOW VARIABLES` or `SHOW STATUS` request of the run, by lower-case name. */
 export function variablesOf({ seen: observationsByKey }: RunView, { key }: SqlRequest): Values {
   const rows = rowsOf(observationsByKey.get(key)) ?? [];
   return Object.fromEntries(rows.map((row) => [String(row['Variable_name']).toLowerCase(), String(row['Value'])]));
 }
 
-/** Returns the fields of the last INFO response that the run's background monitor got from Redis. */
 export function redisInfoOf({ record }: RunView): Values {
   const infos = record.observations.map(({ outcome }) => {
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'redis') return undefined;
-    // The monitor (`watch`) keeps the INFO fields (`said`) from its start and from its latest poll (`now`).
     const infoSamples = outcome.answer.watch?.said;
     return infoSamples?.now;
   });
@@ -66,11 +58,10 @@ const variables: Topic = {
   compare: compareFields,
 };
 
-/** Detects a restart of MySQL. The stored `value` is its uptime in seconds. */
+/** The stored `value` is its uptime in seconds. */
 const mysqlServer: Topic = {
   id: 'mysql-server',
   read(view) {
-    // The run reads the server's status at its start (`first`) and at its end.
     const request = connectionsRequest('first');
     const { seen: observationsByKey } = view;
     const uptime = variablesOf(view, request)['uptime'];
@@ -101,7 +92,6 @@ const columns: Topic = {
       const { question: request } = probe;
       const rows = rowsOf(probe);
       if (request.kind !== 'sql' || rows === undefined) return [];
-      // The query for the columns takes table names as parameters, and returns rows of table (`t`) and column (`c`).
       if (!request.sql.includes('AS c FROM information_schema.columns')) return [];
       return request.params.map((table) => ({
         component: MYSQL,
@@ -112,7 +102,6 @@ const columns: Topic = {
   compare: compareSets(() => 'column'),
 };
 
-/** The databases that the nodes' MySQL account can see. */
 const visibleSchemas: Topic = {
   id: 'visible-schemas',
   read: (view) =>
@@ -122,7 +111,6 @@ const visibleSchemas: Topic = {
   compare: compareSingleValue((now, was) => ({ says: `shows the nodes' account ${now} (was ${was})`, touches: [MYSQL_USER_SETTING] })),
 };
 
-/** Whether MySQL accepts the account that the nodes log in with. */
 const nodesAccount: Topic = {
   id: 'nodes-account',
   read: ({ record }) =>

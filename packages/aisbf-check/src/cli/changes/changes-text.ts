@@ -3,14 +3,12 @@ import { periodOf } from '../../model/change-lines.js';
 import type { ClusterChange } from '../../model/finding.js';
 import { plural } from '../../report/words.js';
 
-/** One of the two runs that `changes` compares. `record` is the path of its run record, and `at` is its start time. */
 export interface ComparedRun {
   readonly record: string | null;
   readonly at: string;
   readonly exitCode: number;
 }
 
-/** The document that `changes --json` prints. */
 export interface ChangesDocument {
   readonly version: 1;
   readonly cluster: string;
@@ -24,7 +22,6 @@ function runLine(label: string, { record, at, exitCode }: ComparedRun): string {
   return `${label.padEnd('before'.length)}  ${startTime} UTC, exit code ${exitCode}, ${record}`;
 }
 
-/** Renders the changes as text, grouped by the period in which they happened (newest first) and sorted alphabetically within each. */
 export function changesText({ cluster, before, after, changes }: ChangesDocument): string {
   const headline =
     changes.length === 0 ? `No change in ${cluster}, in what both runs looked at` : `${plural(changes.length, 'change')} in ${cluster}`;

@@ -2,7 +2,6 @@ import { Command } from 'commander';
 import type { Io } from '../process/io.js';
 import type { ChangesOptions } from './run.js';
 
-/** Defines `changes [BEFORE] [AFTER]`, which shows how the cluster itself changed between two runs. */
 export function changesCommand(io: Io): Command {
   return new Command('changes')
     .description('show what changed in the cluster since it last worked')

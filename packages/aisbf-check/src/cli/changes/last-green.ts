@@ -8,12 +8,8 @@ import { type Narrowed, scopeOf } from '../../record/scope-of-run.js';
 import { type Assessment, assessOnItsDay } from '../../run/assess.js';
 import { isExport, isRunOf, runsIn, type StoredRun } from './stored-runs.js';
 
-// Finds the last "green" run, which is a run that exited 0, among the stored run records.
-
-/** `scopeOf` describes the filters of a run as text, such as the selected checks or nodes. A run without filters has this scope. */
 const FULL_SCOPE = '';
 
-/** A folder of earlier run records, and the checks that evaluate them. */
 export interface RunArchive {
   readonly folder: string;
   readonly cwd: string;
@@ -25,11 +21,9 @@ const NOT_GREEN_CACHE_FILE = '.not-green';
 
 const cacheKeyOf = ({ start }: StoredRun): string => `${start.at} ${start.seed} ${scopeOf(start, [])}`;
 
-/** Returns the earlier runs of the same cluster, newest first. Anonymized copies from the `export` command are left out. */
 export const runsBefore = async ({ cluster, at }: RunStarted, { folder, cwd }: RunArchive): Promise<readonly StoredRun[]> =>
   (await runsIn(folder, cwd)).filter((run) => isRunOf(cluster, run) && run.start.at < at && !isExport(run.start));
 
-/** Evaluates a stored run with the waivers that were valid when it started. Returns undefined if its record is corrupted or has no end. */
 export async function judgeStoredRun({ path }: StoredRun, { cwd, checks }: RunArchive): Promise<Assessment | undefined> {
   try {
     const record = await readRecord(resolve(cwd, path));

@@ -21,10 +21,8 @@ export interface ChangesOptions {
 /** The runs between the two compared runs show when each change happened. At most this many are read, at even intervals. */
 const MAX_RUNS_BETWEEN = 20;
 
-/** Returns the event that opens a run's record, with the start time and the cluster. An `Assessment` is an evaluated run. */
 const startOf = ({ view }: Assessment) => view.record.started;
 
-/** Evaluates a record that the command line names, with the waivers that were valid when that run started. */
 async function assessNamedRun(path: string, { cwd, checks }: RunArchive): Promise<Assessment> {
   const record = await readNamedRecord(path, cwd);
   if (isExport(record.started))
@@ -48,7 +46,6 @@ async function findNewestRun(cluster: ClusterPlaces | undefined, archive: RunArc
   );
 }
 
-/** Returns the last run before `after` that exited 0, however many records must be evaluated to find it. */
 async function findLastGreenRun(after: Assessment, archive: RunArchive): Promise<Assessment> {
   const green = await lastGreenBefore(startOf(after), archive, Number.POSITIVE_INFINITY);
   if (green !== undefined) return green;
@@ -57,7 +54,7 @@ async function findLastGreenRun(after: Assessment, archive: RunArchive): Promise
   );
 }
 
-/** Returns the cluster's states between the two runs, oldest first. Only runs from the same `vantage` (the place they ran from) count. */
+/** Only runs from the same `vantage` count. */
 async function statesBetween(before: Assessment, after: Assessment, archive: RunArchive): Promise<readonly ClusterState[]> {
   const runs = (await runsBefore(startOf(after), archive)).filter(
     ({ start }) => start.at > startOf(before).at && start.vantage === startOf(after).vantage,
@@ -73,14 +70,13 @@ async function statesBetween(before: Assessment, after: Assessment, archive: Run
 
 const summaryOf = (run: Assessment): ComparedRun => ({ record: run.document.record, at: startOf(run).at, exitCode: run.document.exitCode });
 
-/** Prints what changed in a cluster between two runs. A change is not a failure, so the command exits 0. */
+/** A change is not a failure, so the command exits 0. */
 export async function runChanges(
   beforePath: string | undefined,
   afterPath: string | undefined,
   options: ChangesOptions,
   io: Io,
 ): Promise<void> {
-  // `checksHere` and `clusterHere` load the checks and the cluster of the local cluster file.
   const archive = { folder: options.folder, cwd: io.cwd, checks: await checksHere(options.cluster, io) };
   const namedBefore = beforePath === undefined ? undefined : await assessNamedRun(beforePath, archive);
   const cluster = namedBefore === undefined ? await clusterHere(io, options.cluster) : startOf(namedBefore).cluster;

@@ -5,16 +5,13 @@ import { addressesOf, type ClusterPlaces, isSameCluster } from '../../cluster-fi
 import type { RunStarted } from '../../record/events.js';
 import { readStart } from '../../record/reader.js';
 
-/** The default folder for run records. A run record is an NDJSON file with every request and response of one run. */
 export const RECORDS_FOLDER = 'reports';
 
-/** The path of a run record and its first line, which describes the run. */
 export interface StoredRun {
   readonly path: string;
   readonly start: RunStarted;
 }
 
-/** Lists the run records in a folder, newest first. A missing folder counts as empty. */
 export async function runsIn(folder: string, cwd: string): Promise<readonly StoredRun[]> {
   const names = (await readdir(resolve(cwd, folder)).catch(() => [])).filter((name) => name.endsWith('.ndjson'));
   const runs: StoredRun[] = [];
@@ -25,7 +22,7 @@ export async function runsIn(folder: string, cwd: string): Promise<readonly Stor
   return orderBy(runs, [({ start }) => start.at], ['desc']);
 }
 
-/** Whether a run tested this cluster. The addresses must match as well as the name, because another cluster may have the same name. */
+/** The addresses must match as well as the name, because another cluster may have the same name. */
 export const isRunOf = (cluster: ClusterPlaces, { start }: StoredRun): boolean =>
   start.cluster.name === cluster.name && isSameCluster(start.cluster, cluster);
 

@@ -12,8 +12,8 @@ import { RECORDS_FOLDER } from './stored-runs.js';
 const MAX_EVALUATED_RUNS = 10;
 
 /**
- * Adds to each finding the changes that affect its suspected components (`culprits`). The changes are those since the last run that exited 0.
- * If an earlier record cannot be read, it prints a warning and returns the run unchanged.
+ * Adds to each finding the changes that affect its suspected components. The changes are those since the last run that exited 0. If an
+ * earlier record cannot be read, it prints a warning and returns the run unchanged.
  */
 export async function withChanges<Run extends Assessment>(run: Run, checks: readonly Check[], { cwd, stderr }: Io): Promise<Run> {
   const { view, document, causes: findingsByTestCase } = run;

@@ -7,7 +7,6 @@ import type { Finding } from '../../model/finding.js';
 import { shortPath } from '../output/short-path.js';
 import type { Io } from '../process/io.js';
 
-/** The sections of the cluster file that have a `url`. `entry` is the load balancer. */
 const SECTIONS = ['entry', 'mysql', 'redis'] as const;
 
 /**
@@ -19,7 +18,6 @@ export async function addressLines(
   cluster: Cluster,
   { env, cwd }: Pick<Io, 'env' | 'cwd'>,
 ): Promise<readonly string[]> {
-  // A finding's advice is what to check first, and what to check for each likely cause.
   const advice = findings
     .filter(({ waived }) => waived === null)
     .flatMap(({ firstCheck, likely = [] }) => [firstCheck, ...likely.map(({ check }) => check)])

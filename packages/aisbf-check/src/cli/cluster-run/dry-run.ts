@@ -23,9 +23,8 @@ interface PlanOptions {
 }
 
 /**
- * Builds the output of `--plan`: the test cases of a run, with their usual and maximum cost.
- * A contract describes the API of an AISBF release. Planning sends no request, so it cannot detect the contract of the nodes. If the cluster
- * file declares no contract, the plan assumes the first possible contract.
+ * Planning sends no request, so it cannot detect the contract of the nodes. If the cluster file declares no contract, the plan assumes the
+ * first possible contract.
  */
 export function planDocument(cluster: Cluster, selected: Selected, { disambiguate, shard }: PlanOptions = {}): PlanDocument {
   const [contract] = possibleContracts(cluster);
@@ -35,7 +34,6 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
   const plan = planRun(selected.checks, ctx, selectionOf(selected), (text) => problems.push(text), shard);
   const usual = usualCostOfPlan(plan, ctx, selected.quick);
   const testCases = plan.cells.map(({ cell: testCase }, index) => {
-    // In a test case of a user's spec, `part` is the name of the spec.
     const specField = testCase.check === SPECS_CHECK && testCase.part !== undefined ? { spec: testCase.part } : {};
     const maxCost = plan.costs[index] ?? { requests: 0, completions: 0 };
     const usualCost = usual.costs[index] ?? { requests: 0, completions: 0 };
@@ -65,13 +63,11 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
     budget: cluster.budget ?? null,
     ...pick(plan, ['completionsForAll']),
     ...omitUndefined({ proxy }),
-    // The routes that are tried on a single node first, because their providers are unknown.
     sentinelFirst: routesNeedingSentinel(cluster, contract),
     problems,
   };
 }
 
-/** Prints the plan instead of running it. */
 export function printPlan(
   cluster: Cluster,
   selected: Selected,

@@ -20,7 +20,6 @@ import { addressLines } from './address-lines.js';
 import type { SeparateClusters } from './against/separate-clusters.js';
 import { narrowedBy, type Selected, select } from './select.js';
 
-/** The reports that each command writes unless options name others. */
 const DEFAULT_REPORTS = {
   diagnose: ['text'],
   gate: ['text', 'junit'],
@@ -32,13 +31,10 @@ export async function plannedTimeout(cluster: Cluster, selected: Selected, shard
   return defaultTimeoutMs(planDocument(cluster, selected, { shard }).worstCase, cluster.nodes.length);
 }
 
-/** The cluster under test and its checks (both from `Subject`), and optionally a second cluster to compare with. */
 interface TestSetup extends Subject {
-  /** The two clusters of `--against`. */
   readonly against?: SeparateClusters;
 }
 
-/** Loads the reference cluster of `--against`, if any, and removes the addresses that lead to it from the tested cluster. */
 async function withReference(setup: Subject, options: RunCommandOptions, io: Io): Promise<TestSetup> {
   if (options.against === undefined) return setup;
   const [{ loadReference }, { separateClusters }] = await Promise.all([
@@ -54,14 +50,14 @@ async function readBothClusters(clusters: SeparateClusters, options: { signal: A
   return readClusters(clusters, options);
 }
 
-/** Adds to each finding what changed since the last run that exited 0. A run without findings does not load that code. */
+/** A run without findings does not load the code that detects changes. */
 async function withRecentChanges(run: RunChecksResult, checks: Subject['checks'], io: Io): Promise<RunChecksResult> {
   if (run.document.findings.length === 0) return run;
   const { withChanges } = await import('../changes/with-changes.js');
   return withChanges(run, checks, io);
 }
 
-/** Probes the cluster and evaluates the responses. A run that Ctrl-C ends early is evaluated too. */
+/** A run that Ctrl-C ends early is evaluated too. */
 async function probeCluster(
   { cluster, checks, against }: TestSetup,
   selected: Selected,
@@ -121,13 +117,11 @@ async function probeCluster(
  */
 export type AfterRun = (result: RunChecksResult) => Promise<readonly string[]>;
 
-/** Returns a line such as `140 tests, JUnit report in reports/junit.xml`. */
 function gateSummary({ view }: RunChecksResult, outputs: Outputs, io: Io): string {
   const tests = view.cells.filter(({ verdict: result }) => result.status !== 'not-applicable').length;
   return [plural(tests, 'test'), describeWrittenFiles(outputs, io.cwd)].filter((words) => words !== '').join(', ');
 }
 
-/** Runs `diagnose` or `gate`: probes the cluster, evaluates the responses once, and writes every report. */
 export async function runCommand(
   name: keyof typeof DEFAULT_REPORTS,
   options: RunCommandOptions,
@@ -174,7 +168,6 @@ export async function runCommand(
     const hints = await addressLines(result.document.findings, cluster, io);
     for (const hint of hints) io.stderr.write(`${hint}\n`);
   }
-  // `putReports` uploads the reports whose destination is a URL. `sendReports` delivers reports to outside services.
   await putReports(outputs, result, { all: showAll, sections: htmlSections }, io);
   await sendReports(outputs, result, io);
   io.end(result.document.exitCode);

@@ -30,7 +30,6 @@ function assertNamesExist(kind: string, wanted: readonly string[] | undefined, v
   }
 }
 
-/** Returns the names of the specs (the user's YAML tests) that `--spec` and `--tag` select. `--spec` takes a spec's name or a file's path. */
 function specNames(cluster: Cluster, { spec: wanted, tag: tags }: SelectionOptions): readonly string[] | undefined {
   const { specs = [], file: clusterFile } = cluster;
   // The items under `routes` and `consistency` in the cluster file count as specs too, so `--spec` can select them by name.
@@ -49,10 +48,7 @@ function specNames(cluster: Cluster, { spec: wanted, tag: tags }: SelectionOptio
   return selectedSpecs(specs, { specs: names, tags });
 }
 
-/**
- * Returns the contracts that the run may use. A contract describes the API of an AISBF release.
- * With `contract: auto`, the run detects the contract later, so every detectable contract is possible.
- */
+/** With `contract: auto`, the run detects the contract later, so every detectable contract is possible. */
 export function possibleContracts(cluster: Cluster): readonly Contract[] {
   const declared = declaredContract(cluster);
   if (declared !== undefined) return [declared.contract];
@@ -60,7 +56,6 @@ export function possibleContracts(cluster: Cluster): readonly Contract[] {
   return ids.map((id) => contractFor(id, cluster.release));
 }
 
-/** Returns true if the selection leaves at least one test case. It sends no request. */
 function leavesTestCases(cluster: Cluster, selected: Selected): boolean {
   const selection = selectionOf(selected);
   return possibleContracts(cluster).some((contract) => selectsAnyCase(selected.checks, { cluster, contract, seed: '' }, selection));
@@ -104,7 +99,7 @@ export function select(checks: readonly Check[], cluster: Cluster, options: Sele
   return selected;
 }
 
-/** Returns the selection and the vantage point (where the run is made from) in the form that a run record stores. */
+/** Returns the selection and the vantage point in the form that a run record stores. */
 export function narrowedBy(selected: Selected, vantage: string | undefined): Narrowed {
   const selection = selectionOf(selected);
   return omitUndefined({ selection, vantage, quick: selected.quick });

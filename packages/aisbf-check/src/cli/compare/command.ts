@@ -1,7 +1,6 @@
 import { Command } from 'commander';
 import type { Io } from '../process/io.js';
 
-/** Defines `compare BEFORE AFTER`, which compares the findings and results of two stored runs. */
 export function compareCommand(io: Io): Command {
   return new Command('compare')
     .description('compare two stored runs: new, ongoing and resolved findings, test cases with another result')

@@ -6,14 +6,12 @@ import type { ResultStatus } from '../../model/test-result.js';
 import type { Assessment } from '../../run/assess.js';
 import { areTestedAgain, specsThatShow, testedSpecs } from './tested-specs.js';
 
-/** A test case whose result differs between two runs. */
 export interface ChangedCase {
   readonly id: CaseId;
   readonly before: ResultStatus;
   readonly after: ResultStatus;
 }
 
-/** The findings and test results that changed from one run to another. */
 export interface Comparison {
   readonly added: readonly Finding[];
   readonly ongoing: readonly Finding[];
@@ -25,13 +23,11 @@ export interface Comparison {
   readonly unmatched: number;
 }
 
-/** Returns the findings that `excluded` lacks. A fingerprint identifies the same finding across runs. */
 const findingsNotIn = (findings: readonly Finding[], excluded: readonly Finding[]): readonly Finding[] => {
   const excludedFingerprints = new Set(excluded.map(fingerprintOf));
   return findings.filter((finding) => !excludedFingerprints.has(fingerprintOf(finding)));
 };
 
-/** Compares the findings and test cases of two runs of a cluster. */
 export function compareRuns(before: Assessment, after: Assessment): Comparison {
   const [earlierFindings, laterFindings] = [before.document.findings, after.document.findings];
   const added = findingsNotIn(laterFindings, earlierFindings);

@@ -3,7 +3,6 @@ import { readableCaseId } from '../../report/specs/readable-id.js';
 import { plural } from '../../report/words.js';
 import type { ChangedCase, Comparison } from './compare-runs.js';
 
-/** At most this many changed test cases are listed. The others are only counted. */
 const MAX_LISTED_CASES = 12;
 
 const findingLines = (label: string, findings: readonly Finding[]): readonly string[] =>
@@ -11,7 +10,6 @@ const findingLines = (label: string, findings: readonly Finding[]): readonly str
 
 const caseLine = ({ id, before, after }: ChangedCase): string => `  ${readableCaseId(id)}  ${before} -> ${after}`;
 
-/** Renders the comparison of two runs as text, with the new findings first and a newline at the end. */
 export function comparisonText({ added, ongoing, resolved, untested = [], changed, unmatched }: Comparison): string {
   const newlyFailing = changed.filter(({ after }) => after === 'fail');
   const passingAgain = changed.filter(({ before, after }) => before === 'fail' && after === 'pass');

@@ -6,15 +6,12 @@ import type { Io } from '../process/io.js';
 import { compareRuns } from './compare-runs.js';
 import { comparisonText } from './comparison-text.js';
 
-/** Prints what changed between two runs. Exits 1 if the later run has a new finding that is not waived. */
 export async function runCompare(
   [before, after]: readonly [string, string],
   { cluster, json }: { readonly cluster?: string; readonly json?: true },
   io: Io,
 ): Promise<void> {
-  // Load the built-in checks and the user's own checks beside the cluster file.
   const checks = await checksHere(cluster, io);
-  // Each record is evaluated with the waivers that were valid when its run started.
   const assessRecord = async (path: string) => assessOnItsDay(await readNamedRecord(path, io.cwd), checks, { recordPath: path });
   const comparison = compareRuns(await assessRecord(before), await assessRecord(after));
   io.stdout.write(json ? `${JSON.stringify({ version: 1, ...comparison }, null, 2)}\n` : terminalText(comparisonText(comparison)));

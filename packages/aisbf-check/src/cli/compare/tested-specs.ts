@@ -16,7 +16,6 @@ function specsOnNodes(testCases: readonly JudgedCase[], { ctx }: RunView): Specs
   );
 }
 
-/** Returns where each spec passed or failed. */
 export function testedSpecs({ view }: Assessment): SpecsOnNodes {
   const evaluated = view.cells.filter(({ verdict: { status } }) => status === 'pass' || status === 'fail');
   return specsOnNodes(evaluated, view);

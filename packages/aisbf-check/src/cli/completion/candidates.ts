@@ -1,12 +1,9 @@
 import type { Command, Option } from 'commander';
 import { outputFormats } from '../options/report-options.js';
 
-/** Sources of shell completions. The functions are called only when their values are needed. */
 export interface WordSources {
   readonly checks: () => Promise<readonly string[]>;
-  /** The ids of the pages that `explain` shows. */
   readonly pages: () => Promise<readonly string[]>;
-  /** The ids in one section of the cluster file. */
   readonly names: (kind: 'nodes' | 'routes' | 'identities') => Promise<readonly string[]>;
   readonly shells: readonly string[];
 }
@@ -28,14 +25,12 @@ async function optionValues(command: Command, option: Option, sources: WordSourc
   return name === 'allow' ? ['spends', 'mutates', 'harm'] : [];
 }
 
-/** Completes the last item of a comma-separated list, and keeps the items before it. */
 function completeListItem(current: string, words: readonly string[]): readonly string[] {
   const before = current.slice(0, current.lastIndexOf(',') + 1);
   const taken = new Set(before.split(','));
   return words.filter((word) => !taken.has(word)).map((word) => `${before}${word}`);
 }
 
-/** Returns every word that may stand at the cursor, before filtering by what has been typed. */
 async function candidatesFor(program: Command, words: readonly string[], sources: WordSources): Promise<readonly string[]> {
   const current = words.at(-1) ?? '';
   const commandName = words.slice(0, -1).find((word) => !word.startsWith('-'));
@@ -54,7 +49,7 @@ async function candidatesFor(program: Command, words: readonly string[], sources
   return commandName === 'completion' ? sources.shells : [];
 }
 
-/** Returns the completions for the last word, which is at the cursor. If there are none, the shell completes file names. */
+/** If there are no completions, the shell completes file names. */
 export async function complete(program: Command, words: readonly string[], sources: WordSources): Promise<readonly string[]> {
   const current = words.at(-1) ?? '';
   const candidates = await candidatesFor(program, words, sources);

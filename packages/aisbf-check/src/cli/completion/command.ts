@@ -2,7 +2,6 @@ import { Argument, Command } from 'commander';
 import type { Io } from '../process/io.js';
 import { COMPLETION_SCRIPTS, SHELLS, type Shell } from './scripts.js';
 
-/** Defines `completion SHELL`, which prints a shell completion script. */
 export function completionCommand(io: Io): Command {
   return new Command('completion')
     .description('print a script that makes a shell complete commands, check ids and the names in the cluster file')

@@ -8,7 +8,6 @@ import { complete } from './candidates.js';
 import { clusterNames } from './cluster-names.js';
 import { SHELLS } from './scripts.js';
 
-/** Prints the shell completions for the last word, one per line. */
 export async function printCompletions(program: Command, words: readonly string[], io: Io): Promise<void> {
   const wordAfterOption = words[words.indexOf('--cluster') + 1];
   // The value of `--cluster` is ignored while it is still being typed, as the last word.

@@ -5,8 +5,6 @@ import { classifyHttpError } from '../../probe/transports/http/classify-http.js'
 import { ProxyError } from '../../probe/transports/http/proxy-error.js';
 import { oneLine } from '../../report/one-line.js';
 
-// Explains why `contract verify` cannot reach a node or is not accepted by it.
-
 /** The two variable parts of the message `Failed to verify URL: WHY. Please PLEASE.` */
 type Advice = readonly [why: string, please: string];
 
@@ -54,7 +52,6 @@ const MAX_QUOTE_LENGTH = 160;
 
 const quoteReply = ({ status, text }: Reply): string => oneLine(`${status} ${text}`, MAX_QUOTE_LENGTH);
 
-/** Advice for each way in which `/health` can reject the request. `Door` classifies the response, and `open` means success. */
 const ADVICE_BY_REPLY: Readonly<Record<Exclude<Door, 'open'>, (reply: Reply) => Advice>> = {
   'token-unknown': (reply) => [
     `it does not know the token: ${quoteReply(reply)}`,
@@ -79,7 +76,6 @@ const ADVICE_BY_REPLY: Readonly<Record<Exclude<Door, 'open'>, (reply: Reply) => 
   'no-node': (reply) => [`the server is not an AISBF node: ${quoteReply(reply)}`, "check that the address is the node's own"],
 };
 
-/** Checks that an AISBF node responds at the address and accepts the token. Returns an error message if not, otherwise undefined. */
 export async function findAccessProblem(node: Node, releases: readonly Release[]): Promise<string | undefined> {
   const errorMessage = ([why, please]: Advice): string => `Failed to verify ${node.url}: ${why}. Please ${please}.`;
   try {

@@ -3,7 +3,6 @@ import { proxyOption } from '../options/proxy-option.js';
 import type { Io } from '../process/io.js';
 import type { VerifyOptions } from './target-node.js';
 
-/** Defines `contract verify`, which reports the AISBF release that a node behaves like, and any differences from it. */
 export function contractCommand(io: Io): Command {
   const verify = new Command('verify')
     .description('send one node requests that call no provider and write nothing, and name the release of AISBF it behaves like')

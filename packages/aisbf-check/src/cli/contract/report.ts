@@ -6,15 +6,13 @@ import { type Style, styleOf } from '../../report/style.js';
 import { plural } from '../../report/words.js';
 import { wrap } from '../../report/wrap.js';
 
-/** The result of `contract verify`, which compares the behaviours of one node with those of known AISBF releases. */
 export interface VerifyResult {
   readonly url: string;
   readonly releases: readonly Release[];
-  /** Every release, the best match first. In each entry, `same` of `of` compared behaviours agree, and `departures` lists the differences. */
+  /** Every release, the best match first. */
   readonly order: readonly Likeness[];
   /** The releases that match best, all equally well. Empty if the node matches no release. */
   readonly like: readonly Likeness[];
-  /** One observation for each behaviour: what the node did (`seen`), or why the behaviour could not be observed (`gap`). */
   readonly sights: readonly Sight[];
 }
 
@@ -22,7 +20,6 @@ const joinWithAnd = (words: readonly string[]): string =>
   words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
 const namesOf = (matches: readonly Likeness[]): string => joinWithAnd(matches.map(({ name }) => name));
 
-/** Longer lists of behaviours are cut or only counted. */
 const MAX_LISTED_BEHAVIOURS = 6;
 
 function headline({ url, order: [best], like: bestMatches }: VerifyResult): string {
@@ -45,7 +42,6 @@ function distinctionNotes({ releases, order: ranking, like: bestMatches, sights:
   const [bestRelease, tiedRelease] = [releaseOf(best.name), releaseOf(bestMatches[1]?.name ?? '')];
   if (bestRelease !== undefined && tiedRelease !== undefined)
     return [`only this would tell them apart: ${describeBehaviours(tellingApart(bestRelease, tiedRelease))}`];
-  // `facts` is the number of differences between the node and a release.
   const runnerUp = ranking.find(({ facts }) => facts > best.facts);
   if (runnerUp === undefined || best.departures.length > 0) return [];
   const differencesOf = ({ departures }: Likeness): string => describeBehaviours(departures.map(({ id }) => id));
@@ -53,7 +49,6 @@ function distinctionNotes({ releases, order: ranking, like: bestMatches, sights:
   return [`distinguished from ${namesOf(runnersUp)} by: ${differencesOf(runnerUp)}`];
 }
 
-/** Returns notes on an unknown version, on a user token that the node rejects, and on a matching release whose name ends in `-repaired`. */
 function hints({ releases, like: bestMatches, sights: observations }: VerifyResult): readonly string[] {
   const notes: string[] = [];
   const version = observations.find(({ id }) => id === 'version')?.seen;
@@ -77,7 +72,6 @@ const GAP_REASONS: Readonly<Record<Gap, string>> = {
   unsteady: 'because its responses vary: several nodes are behind this address; please probe each by its own address',
 };
 
-/** For these gaps, the report also prints the reason of each behaviour. */
 const GAPS_WITH_DETAILS: ReadonlySet<string> = new Set<Gap>(['no-answer', 'unsteady']);
 
 function unobservedLines(observations: readonly Sight[]): readonly string[] {
@@ -97,7 +91,6 @@ function unobservedLines(observations: readonly Sight[]): readonly string[] {
 
 const MIN_LABEL_WIDTH = 8;
 
-/** Renders one behaviour in which the node differs from the release `name`: what that release does, and what the node did. */
 const differenceLines = (style: Style, name: string, { title, citation, expected, seen }: Departure): readonly string[] => [
   '',
   style.red(`✗ ${title}`) + style.dim(`  docs/internals/aisbf ${citation}`),
@@ -105,7 +98,6 @@ const differenceLines = (style: Style, name: string, { title, citation, expected
   `    ${'here:'.padEnd(Math.max(MIN_LABEL_WIDTH, `${name}:`.length))} ${oneLine(seen)}`,
 ];
 
-/** Renders the result of `contract verify` for a terminal. */
 export function verifyReport(
   result: VerifyResult,
   { color, width = 120 }: { readonly color: boolean; readonly width: number | undefined },

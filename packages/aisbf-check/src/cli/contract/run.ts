@@ -8,13 +8,9 @@ import { findAccessProblem } from './access-problem.js';
 import { type VerifyResult, verifyReport } from './report.js';
 import { targetNodeOf, type VerifyOptions } from './target-node.js';
 
-// `contract verify` observes how a node behaves, and compares the observations (`Sight`) with each known AISBF release.
-// `likest` ranks the releases by similarity. Each entry of the ranking is a `Likeness`, whose `departures` are the behaviours that differ.
-
 /** A node matches a release only if more than this share of the compared behaviours are equal. */
 const MIN_MATCH_RATIO = 0.5;
 
-/** Returns the best matching release and all that are tied with it, or none if even the best one matches too little. */
 function bestMatches(ranking: readonly Likeness[]): readonly Likeness[] {
   const [best] = ranking;
   if (best === undefined) return [];
@@ -23,18 +19,16 @@ function bestMatches(ranking: readonly Likeness[]): readonly Likeness[] {
   return ranking.filter((release) => release.facts === differenceCount && release.same === equalCount);
 }
 
-/** Returns 0 if the node equals a release in every behaviour, 1 if it differs, and 2 if a behaviour could not be observed. */
 function exitCodeOf(best: Likeness | undefined, observations: readonly Sight[]): 0 | 1 | 2 {
   if (best === undefined) return 2;
   const { of: comparedCount, departures } = best;
   if (comparedCount === 0) return 2;
   if (departures.length > 0) return 1;
-  // `gap` is the reason why a behaviour was not observed. The user's token is optional, so `needs-user` is acceptable.
+  // The user's token is optional, so `needs-user` is acceptable.
   const isIncomplete = observations.some(({ gap }) => gap !== undefined && gap !== 'needs-user');
   return isIncomplete ? 2 : 0;
 }
 
-/** Builds the output of `--json`. */
 function jsonDocument(
   { url, order: ranking, like: matches, sights: observations }: VerifyResult,
   exitCode: number,
@@ -59,7 +53,6 @@ function jsonDocument(
 async function probeBehaviours(node: Node, releases: readonly Release[], io: Io): Promise<readonly Sight[]> {
   const progress = createStatusLine(io.stderr);
   let probedCount = 0;
-  // `look` sends the requests of each behaviour in turn, and calls back after each behaviour.
   const firstPass = await look(node, behaviours, ({ title }) => {
     probedCount += 1;
     progress.show(`sent ${probedCount} of ${behaviours.length} · ${title}`);
@@ -69,7 +62,6 @@ async function probeBehaviours(node: Node, releases: readonly Release[], io: Io)
   const [best] = hasStoppedResponding ? [] : bestMatches(likest(releases, firstPass));
   const differingIds = best?.departures.map(({ id }) => id) ?? [];
   if (differingIds.length > 0) progress.show(`repeating ${differingIds.length} that differ`);
-  // `steadied` repeats the differing behaviours, and marks those whose response varies.
   const observations = await steadied(node, behaviours, firstPass, new Set(differingIds));
   progress.clear();
   // A response that differs from every release is printed, and may quote a provider's URL or key.
@@ -77,7 +69,6 @@ async function probeBehaviours(node: Node, releases: readonly Release[], io: Io)
   return observations.map((observation) => ({ ...observation, seen: observation.seen && redactor.text(observation.seen) }));
 }
 
-/** Sends a node every probe that has no side effects, and prints which AISBF release it behaves like. */
 export async function verifyContract(options: VerifyOptions, io: Io): Promise<void> {
   const node = await targetNodeOf(options, io.env);
   try {

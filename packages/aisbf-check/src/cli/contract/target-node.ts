@@ -9,7 +9,6 @@ import { throughTunnel } from '../../probe/transports/http/connectors.js';
 import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 
-/** The options of `aisbf-check contract verify` as commander reads them. */
 export interface VerifyOptions {
   readonly url: string;
   readonly token: string;
@@ -20,13 +19,10 @@ export interface VerifyOptions {
   readonly json?: true;
 }
 
-/** These limits apply to the tunnel through a proxy. */
 const TUNNEL_LIMITS = { connectTimeoutMs: 10_000, headersTimeoutMs: 60_000 };
 
-/** Matches tokens that an HTTP header can carry. */
 const HEADER_SAFE = /^[\x21-\x7e]+$/;
 
-/** Returns the token that an option gives. If the option's value has the form `${NAME}`, the token is read from that environment variable. */
 function readToken(option: string, given: string, env: Io['env']): string {
   const name = /^\$\{(\w+)\}$/.exec(given)?.[1];
   const value = name === undefined ? given : env[name];
@@ -40,7 +36,6 @@ function readToken(option: string, given: string, env: Io['env']): string {
   return unquoted(value);
 }
 
-/** Validates `--url`, and returns its origin and path without a trailing slash. */
 function parseNodeUrl(given: string): string {
   const url = /^https?:\/\//i.test(given) && URL.canParse(given) ? new URL(given) : undefined;
   if (url === undefined) {
@@ -66,20 +61,15 @@ async function readCaFile(path: string): Promise<string> {
   }
 }
 
-/** Builds the HTTP agent for the node. The agent tunnels through the proxy of `--proxy`. Without that option, it connects directly. */
 function dispatcherTo(address: string, tlsOptions: { readonly ca?: string }, proxyOption: string | undefined, env: Io['env']): Agent {
   const isDirect = proxyOption === undefined || proxyOption === NO_PROXY_AT_ALL;
-  // `saidProxy` parses the option, and `proxyFor` returns undefined if the address is exempt from the proxy.
   const server = isDirect ? undefined : proxyFor(address, saidProxy(proxyOption, env));
   if (server === undefined) return new Agent({ connect: tlsOptions });
   const direct = buildConnector(tlsOptions);
   return new Agent({ connect: throughTunnel(server, new URL(address), { limits: TUNNEL_LIMITS, lookup }, direct) });
 }
 
-/**
- * Builds the node that `contract verify` probes from the command line options.
- * @throws {UsageError} if an option is invalid
- */
+/** @throws {UsageError} if an option is invalid */
 export async function targetNodeOf({ url, token, userToken, username, ca, proxy }: VerifyOptions, env: Io['env']): Promise<Node> {
   const address = parseNodeUrl(url);
   if ((userToken === undefined) !== (username === undefined)) {

@@ -19,7 +19,6 @@ export async function diagnose(options: RunCommandOptions, io: Io, afterRun?: Af
 /** Defines `diagnose`, which probes the cluster and reports the root cause of failures. It does not load Vitest, so it starts quickly. */
 export function diagnoseCommand(io: Io): Command {
   const command = new Command('diagnose').description('probe every node, judge the responses and name the root cause');
-  // `--first` ends the run at the first finding that fails it.
   return withShardOption(withRunOptions(withClusterArgument(command)))
     .addOption(quickOption())
     .addOption(stopAtFirstOption('--first'))

@@ -4,7 +4,6 @@ import { withClusterArgument } from '../options/run-options.js';
 import type { Io } from '../process/io.js';
 import type { DoctorOptions } from './run.js';
 
-/** Defines `doctor`, which checks that this machine and the cluster file are ready for a run. */
 export function doctorCommand(io: Io): Command {
   return withClusterArgument(new Command('doctor'))
     .description('check the cluster file, its tokens and database permissions, and this machine')

@@ -6,6 +6,6 @@ export interface Complaint {
   readonly detail: string;
   /** Commands that the user can copy to fix the problem. */
   readonly copy?: readonly string[];
-  /** Suggested tests, as YAML lines that the user can paste into a spec file (a file of user-written tests). */
+  /** Suggested tests, as YAML lines that the user can paste into a spec file. */
   readonly specs?: readonly string[];
 }

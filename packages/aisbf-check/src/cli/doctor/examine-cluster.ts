@@ -9,9 +9,6 @@ import { linesToCopy, storeChecks } from './store-checks.js';
 import { authenticationComplaints, tokenComplaint } from './tokens.js';
 import { trafficCheck, trafficComplaints } from './traffic/traffic-check.js';
 
-// `doctor` runs a few checks against the cluster, and turns their results into output lines. A `Complaint` is one such line, good or bad.
-// A `JudgedCase` pairs a test case (`cell`) with its result (`verdict`).
-
 function stateOf(status: TestResult['status']): Complaint['state'] {
   if (status === 'pass') return 'ok';
   return status === 'fail' || status === 'unknown' ? 'problem' : 'note';
@@ -20,7 +17,6 @@ function stateOf(status: TestResult['status']): Complaint['state'] {
 const casesOfCheck = (cases: readonly JudgedCase[], checkId: string): readonly JudgedCase[] =>
   cases.filter(({ cell }) => cell.check === checkId);
 
-/** Summarises the `node-health` results of one node as a line of `doctor`. */
 function nodeComplaint(node: string, cases: readonly JudgedCase[]): Complaint {
   const healthCases = casesOfCheck(cases, 'node-health').filter(({ cell }) => cell.node === node);
   const failed = healthCases.find(({ verdict }) => verdict.status !== 'pass' && verdict.status !== 'not-applicable');
@@ -33,7 +29,6 @@ function nodeComplaint(node: string, cases: readonly JudgedCase[]): Complaint {
 /** These result codes break nothing yet, so `doctor` shows them as notes. */
 const WARNING_CODES: readonly string[] = ['certificate-expires-soon', 'tls-differs'];
 
-/** Returns a line for each test case that was evaluated. */
 function caseComplaints(cases: readonly JudgedCase[], titleOf: (testCase: JudgedCase['cell']) => string): readonly Complaint[] {
   return cases
     .filter(({ verdict }) => verdict.status !== 'not-evaluated' && verdict.status !== 'not-applicable')
@@ -44,7 +39,6 @@ function caseComplaints(cases: readonly JudgedCase[], titleOf: (testCase: Judged
     }));
 }
 
-/** Turns the result of a MySQL or Redis permission check into a line. */
 function storeComplaint(id: string, title: string, result: TestResult): Complaint {
   const commands = linesToCopy(result);
   const copyField = commands.length === 0 ? {} : { copy: commands };
@@ -69,15 +63,14 @@ function reachComplaints({ nodes, entry: balancer }: Cluster, reachCases: readon
 }
 
 /**
- * Names a test case of the `tls` check. On a node, `part` is set if the test case compares TLS versions instead of checking the certificate.
- * Without a node, `part` is the name of a neighbour (another environment, such as staging).
+ * Names a test case of the `tls` check. On a node, `part` is set if the test case compares TLS versions instead of checking the
+ * certificate. Without a node, `part` is the name of a neighbour.
  */
 function tlsTitle({ node, entry: balancer, part }: JudgedCase['cell']): string {
   if (node !== undefined) return part === undefined ? `certificate of ${node}` : `TLS of ${node}`;
   return balancer === undefined ? `certificate of neighbour ${part}` : 'certificate of the balancer';
 }
 
-/** The built-in checks that show whether a cluster is ready for a full run. */
 const READINESS_CHECK_IDS: readonly string[] = ['node-health', 'identities', 'clock-skew', 'tls', 'balancer-parity'];
 
 /** Runs the checks of `doctor` that contact the cluster: host names, nodes, tokens, MySQL and Redis. They only read, and send no chat. */
@@ -99,7 +92,6 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
   });
   // A missing or rejected account is reported once, even if several checks need it.
   const distinctStoreLines = storeLines.filter(({ detail }, index) => storeLines.findIndex((other) => other.detail === detail) === index);
-  // The `reach` test cases show which nodes receive requests through the balancer.
   const reachCases = casesOfCheck(cases, 'balancer-parity').filter(({ cell }) => cell.part === 'reach');
   return [
     ...hostNameComplaints(cluster, resolutions),

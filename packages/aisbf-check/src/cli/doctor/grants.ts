@@ -1,8 +1,6 @@
 import type { Contract } from '../../contracts/contract.js';
 import type { Secret } from '../../model/secret.js';
 
-// Builds the MySQL and Redis commands that `doctor` suggests when an account in the cluster file lacks a permission.
-
 /** The columns whose values checks read, by table. Checks need only the names of all other columns, and the REFERENCES privilege reveals those. */
 const COLUMNS_READ: Readonly<Record<string, readonly string[]>> = {
   users: ['id', 'username', 'role', 'is_active', 'tier_id', 'tier'],
@@ -16,18 +14,15 @@ const COLUMNS_READ: Readonly<Record<string, readonly string[]>> = {
   providers: ['name', 'type', 'enabled'],
 };
 
-/** Extracts the database and the user name from a MySQL or Redis URL. Without a URL, both are empty. */
 export function accountOf(url: Secret | undefined): { readonly database: string; readonly user: string } {
   const { pathname, username } = new URL(url?.reveal() ?? 'mysql://host');
   return { database: decodeURIComponent(pathname.slice(1)), user: decodeURIComponent(username) };
 }
 
-/** Puts an SQL identifier in backticks, unless it is a plain word. */
 const quoted = (name: string): string => (/^\w+$/.test(name) ? name : `\`${name.replaceAll('`', '``')}\``);
-/** Formats an account for a GRANT. The user must replace `'%'` with the client host of the account. */
+/** The user must replace `'%'` with the client host of the account. */
 const sqlAccount = (user: string): string => `'${user.replaceAll("'", "''")}'@'%'`;
 
-/** Returns the GRANT statements that the account in `mysql.url` needs for all checks, as listed in `docs/grants.md`. */
 export function readGrants({ requiredColumns }: Pick<Contract, 'requiredColumns'>, database: string, user: string): readonly string[] {
   const toClause = `TO ${sqlAccount(user)};`;
   const tables = Object.entries(COLUMNS_READ).flatMap(([table, columns]): readonly string[] => {
@@ -43,11 +38,11 @@ export function readGrants({ requiredColumns }: Pick<Contract, 'requiredColumns'
 export const trafficGrant = (database: string, user: string): string =>
   `GRANT SELECT (id, user_id, provider_id, model_name, rotation_id, autoselect_id, timestamp) ON ${quoted(database)}.token_usage TO ${sqlAccount(user)};`;
 
-/** Returns the grants that the account in `mysql.writeUrl` needs to write test tokens. The statements look up the user's id in `users`. */
+/** The statements look up the user's id in `users`. */
 export const writeGrants = (database: string, user: string): readonly string[] => [
   `GRANT SELECT (id, username) ON ${quoted(database)}.users TO ${sqlAccount(user)};`,
   `GRANT SELECT (user_id, description, created_at), INSERT (user_id, token, description, scope), UPDATE (is_active), DELETE ON ${quoted(database)}.user_api_tokens TO ${sqlAccount(user)};`,
 ];
 
-/** Returns the ACL command for the account in `redis.url`. The command only adds permissions, and none of them allows reading a value. */
+/** The command only adds permissions, and none of them allows reading a value. */
 export const redisAcl = (user: string): string => `ACL SETUSER ${user} on ~* +scan +ttl +time +select +ping +info`;

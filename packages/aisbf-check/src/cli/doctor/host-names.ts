@@ -4,17 +4,12 @@ import { proxyFor } from '../../cluster-file/proxy-for.js';
 import { type Resolution, resolveName } from '../../probe/transports/http/resolve.js';
 import type { Complaint } from './complaint.js';
 
-// `doctor` checks here that the host names in the cluster file resolve as they should. Each `Complaint` is one line of its output.
-
-/** An HTTP target from the cluster file: a node, the balancer, or a neighbour (another environment, such as staging). */
 interface NamedHost {
   readonly title: string;
   readonly url: string;
-  /** True if the host name must resolve to a single machine. */
   readonly isSingleMachine: boolean;
 }
 
-/** Lists the targets of the cluster file, except drained nodes (those taken out of service). */
 function allHostsOf({ nodes, entry: balancer, neighbours }: Cluster): readonly NamedHost[] {
   const activeNodes = nodes.filter(({ drain }) => drain === undefined);
   const hosts: NamedHost[] = activeNodes.map(({ id, url }) => ({ title: `name of ${id}`, url, isSingleMachine: true }));
@@ -32,7 +27,6 @@ const directHostsOf = (cluster: Cluster): readonly NamedHost[] =>
 /** Returns the host of a URL without the brackets of an IPv6 address, which a resolver does not accept. */
 export const hostOf = (url: string): string => new URL(url).hostname.replace(/^\[(.*)\]$/, '$1');
 
-/** The results of the repeated lookups, by host name. */
 export type Resolutions = ReadonlyMap<string, readonly Resolution[]>;
 
 const isIpAddress = (host: string): boolean => isIP(host) !== 0;
@@ -40,7 +34,6 @@ const isIpAddress = (host: string): boolean => isIP(host) !== 0;
 /** Each name is resolved several times, to detect one whose addresses change between lookups. */
 const LOOKUPS_PER_NAME = 3;
 
-/** Resolves every host name in the cluster file several times in a row. */
 export async function resolveHostNames(cluster: Cluster): Promise<Resolutions> {
   const names = [...new Set(directHostsOf(cluster).map(({ url }) => hostOf(url)))];
   const entries = await Promise.all(
@@ -60,7 +53,6 @@ const isVersion4 = (address: string): boolean => isIP(address) === 4;
 const isSeveralMachines = (addresses: readonly string[]): boolean =>
   addresses.filter(isVersion4).length > 1 || addresses.filter((address) => !isVersion4(address)).length > 1;
 
-/** Returns the line for one host name. An IP address gets no line. */
 function nameComplaint({ title, url, isSingleMachine }: NamedHost, resolutions: readonly Resolution[]): readonly Complaint[] {
   const name = hostOf(url);
   if (isIpAddress(name)) return [];
@@ -84,14 +76,10 @@ function nameComplaint({ title, url, isSingleMachine }: NamedHost, resolutions: 
   ];
 }
 
-/** Returns a line of `doctor` for each host name, with the addresses that it resolves to. */
 export const hostNameComplaints = (cluster: Cluster, resolutionsByHost: Resolutions): readonly Complaint[] =>
   directHostsOf(cluster).flatMap((host) => nameComplaint(host, resolutionsByHost.get(hostOf(host.url)) ?? []));
 
-/**
- * Returns a comparable key for each IP address of a node. The key includes the port, path, Host header and TLS server name, because one
- * reverse proxy may route to several nodes by any of these.
- */
+/** The key includes the port, path, Host header and TLS server name, because one reverse proxy may route to several nodes by any of these. */
 function endpointsOf({ url, host, tls }: ClusterNode, resolutionsByHost: Resolutions): readonly string[] {
   const { protocol, port, pathname } = new URL(url);
   const addresses = resolutionsByHost.get(hostOf(url))?.flatMap((resolution) => resolution.addresses) ?? [];
@@ -101,7 +89,7 @@ function endpointsOf({ url, host, tls }: ClusterNode, resolutionsByHost: Resolut
   return (addresses.length === 0 ? [hostOf(url)] : addresses).map((address) => JSON.stringify([address, ...routing]));
 }
 
-/** Reports nodes that are declared twice under different names. Comparing such nodes with each other would always pass. */
+/** Comparing a node with itself under another name would always pass. */
 export function sameNodeComplaints({ nodes }: Cluster, resolutionsByHost: Resolutions): readonly Complaint[] {
   return nodes.flatMap((node, index): readonly Complaint[] => {
     const endpoints = endpointsOf(node, resolutionsByHost);

@@ -5,7 +5,6 @@ import { proxyDocument, proxyText } from '../../report/proxy-text.js';
 import type { Io } from '../process/io.js';
 import type { Complaint } from './complaint.js';
 
-/** Returns true if HTTP_PROXY or HTTPS_PROXY would apply to any target of this cluster, had the cluster file set `proxy: env`. */
 function hasProxyInEnvironment(cluster: Cluster, env: Io['env']): boolean {
   // This resolves the setting as the option `--proxy env` would. That setting refers to no file, so `readFile` is a stub.
   const resolved = resolveProxy(FROM_ENVIRONMENT, 'option', { env, folder: '.', readFile: () => '' });
@@ -14,7 +13,6 @@ function hasProxyInEnvironment(cluster: Cluster, env: Io['env']): boolean {
   return targets.some(({ proxy }) => proxy !== undefined);
 }
 
-/** Returns the line of `doctor` about proxies: which targets use the declared proxy, or that the proxy variables are set but ignored. */
 export function proxyComplaints(cluster: Cluster, env: Io['env']): readonly Complaint[] {
   const title = 'proxy';
   const declared = proxyDocument(cluster);

@@ -18,25 +18,20 @@ import { examineCluster } from './examine-cluster.js';
 import { proxyComplaints } from './proxy.js';
 import { specComplaints } from './specs.js';
 
-// `doctor` checks that this machine and the cluster are ready for a run. Each `Complaint` is one line of its output, good or bad.
-
 export interface DoctorOptions {
   readonly cluster?: string;
   readonly proxy?: string;
   readonly json?: true;
-  /** False skips the prerequisites of the lab (a local test cluster). */
   readonly lab?: false;
 }
 
 const MARK = { ok: '✓', problem: '✗', note: '–' } as const;
 
-/** This YAML comment precedes the suggested specs (user-written tests). */
 const SPECS_HINT = "# Paste these into a spec file. The counts include the chats of aisbf-check, except the test user's.";
 
 function checkNodeVersion(): Complaint {
   const { engines } = packageInfo();
   const isSupported = satisfies(process.versions.node, engines.node);
-  // For example, `>=22.12` becomes `22.12 or newer`.
   const requiredVersion = engines.node.replace(/^>=(\S+)$/, '$1 or newer');
   return {
     title: 'Node',
@@ -45,7 +40,6 @@ function checkNodeVersion(): Complaint {
   };
 }
 
-/** Asks the optional lab package whether this machine has what a lab needs. */
 async function checkLabPrerequisites({ cwd }: Io): Promise<readonly Complaint[]> {
   try {
     const labPackage = await loadCommandPackage('lab', cwd, 'doctor');
@@ -56,7 +50,6 @@ async function checkLabPrerequisites({ cwd }: Io): Promise<readonly Complaint[]>
   }
 }
 
-/** Returns the path of the cluster file, or undefined if none was named and the default file does not exist. */
 async function findOptionalClusterFile(options: DoctorOptions, io: Io): Promise<string | undefined> {
   try {
     return await findClusterFile({ option: options.cluster, env: io.env, cwd: io.cwd });
@@ -67,7 +60,6 @@ async function findOptionalClusterFile(options: DoctorOptions, io: Io): Promise<
   }
 }
 
-/** Validates the cluster file, and then probes the cluster that it describes. */
 async function checkCluster(options: DoctorOptions, io: Io): Promise<readonly Complaint[]> {
   const file = await findOptionalClusterFile(options, io);
   if (file === undefined) {

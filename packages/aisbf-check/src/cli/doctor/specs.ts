@@ -5,10 +5,6 @@ import type { Complaint } from './complaint.js';
 
 const MAX_LISTED_FILES = 10;
 
-/**
- * Returns the output lines of `doctor` about specs (user-written tests): how many were loaded, and which spec files are ignored because
- * the cluster file does not list them.
- */
 export async function specComplaints({ specs }: Cluster, clusterFile: string): Promise<readonly Complaint[]> {
   const complaints: Complaint[] = [];
   if (specs !== undefined) {

@@ -9,9 +9,6 @@ import type { ProbeResult, TestResult } from '../../model/test-result.js';
 import { accountOf, readGrants, redisAcl, writeGrants } from './grants.js';
 import { canaryStatements, mysqlReads, nodesAccountReads, redisCommands } from './statements.js';
 
-// With these checks, `doctor` tests the permissions of the MySQL and Redis accounts. In a check, `cells` lists the test cases,
-// `worstCase` is the highest cost of one, and `judge` evaluates one. `judge` is a generator: `yield* observe(...)` sends a request.
-
 const SHOW_GRANTS: SqlRequest = {
   kind: 'sql',
   key: 'doctor/mysql/grants',
@@ -22,46 +19,36 @@ const SHOW_GRANTS: SqlRequest = {
   params: [],
 };
 
-/** The result type of the checks in this file. They define no result code of their own. */
 export interface DoctorKind {
   readonly code: never;
   readonly data: {
-    /** Commands that grant the missing permissions. */
     readonly copy: readonly string[];
   };
 }
 
-/** Returns the commands that a result suggests to the user. */
 export const linesToCopy = ({ data: { copy } }: TestResult): readonly string[] =>
   Array.isArray(copy) ? copy.filter((line) => typeof line === 'string') : [];
 
 const WRITE_PRIVILEGES = /\b(ALL PRIVILEGES|INSERT|UPDATE|DELETE|DROP|ALTER|CREATE|TRUNCATE|SUPER|FILE|GRANT OPTION)\b/i;
 
-/** `needs` lists the permissions that a check requires from `--allow`. `[[]]` means none. */
 const CHECK_DEFAULTS = { severity: 'error', version: 1, needs: () => [[]] } as const;
 
-/** Keeps the first result for each reason. */
 const distinctByReason = (results: readonly ProbeResult[]): readonly ProbeResult[] =>
   results.filter((result, index) => results.findIndex(({ reason }) => reason === result.reason) === index);
 
-/** Returns true if MySQL or Redis denied access. */
 const isDenied = ({ data }: ProbeResult): boolean => data.class === 'store-denied';
 
 interface PermissionTest {
   readonly requests: readonly ProbeRequest[];
-  /** The reason to report if all requests succeed. */
   readonly passReason: string;
-  /** Failures that were found without these requests. */
   readonly otherFailures?: readonly ProbeResult[];
-  /** Returns the commands that grant the permissions. It is called only if one is missing. */
+  /** It is called only if a permission is missing. */
   readonly grantCommands: () => readonly string[];
 }
 
-/** Sends the requests, and passes if all of them succeed. */
 function* testPermissions({ requests, passReason, otherFailures = [], grantCommands }: PermissionTest): Judging<TestResult<DoctorKind>> {
   const observations = yield* observeAll(requests);
   const evidence = requests.map(({ key }) => key);
-  // `withoutResponse` returns a result only for a request that got no response.
   const requestFailures = observations
     .map(({ question: request, outcome }) => withoutResponse(request, outcome))
     .filter((failure) => failure !== undefined);
@@ -85,7 +72,6 @@ const writeGrantLines = ({ cluster: { mysql } }: CheckContext): readonly string[
 };
 const aclLines = ({ cluster: { redis } }: CheckContext): readonly string[] => [redisAcl(accountOf(redis?.url).user || 'default')];
 
-/** Builds a `notApplicable` function that skips a check if MySQL, or this account of it, is not declared. */
 const skipUnlessDeclared =
   (account: 'url' | 'writeUrl' | 'nodesAccount') =>
   ({ cluster: { mysql } }: CheckContext): SkipReason | string | undefined => {
@@ -94,7 +80,6 @@ const skipUnlessDeclared =
     return account === 'writeUrl' ? missingSettingReason('writeUrl') : `mysql.${account} is not declared`;
   };
 
-/** The account in `mysql.url` reaches the database and may only read. */
 export const mysqlAccount: Check<DoctorKind> = defineCheck<DoctorKind>({
   ...CHECK_DEFAULTS,
   id: 'mysql-account',
@@ -119,7 +104,6 @@ export const mysqlAccount: Check<DoctorKind> = defineCheck<DoctorKind>({
 /** An upper bound for the statements of `mysql-reads` that do not depend on the number of identities or routes. */
 const MAX_FIXED_READS = 30;
 
-/** The account in `mysql.url` may read what the checks of this cluster read. */
 export const mysqlRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   ...CHECK_DEFAULTS,
   id: 'mysql-reads',
@@ -133,7 +117,6 @@ export const mysqlRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   }),
   *judge(_testCase, ctx) {
     const requests = mysqlReads(ctx);
-    // `hidden` lists the tables that the account may not read.
     const columns = yield* missingColumns(ctx, undefined);
     const otherFailures = (columns?.hidden ?? []).map(({ verdict: result }) => result);
     return yield* testPermissions({
@@ -145,7 +128,7 @@ export const mysqlRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   },
 });
 
-/** The account in `mysql.writeUrl` may write and delete a canary (test) row. The statements are tried for a user that does not exist. */
+/** The statements are tried for a user that does not exist. */
 export const mysqlCanary: Check<DoctorKind> = defineCheck<DoctorKind>({
   ...CHECK_DEFAULTS,
   id: 'mysql-canary',
@@ -164,7 +147,6 @@ export const mysqlCanary: Check<DoctorKind> = defineCheck<DoctorKind>({
   },
 });
 
-/** The account in `mysql.nodesAccount` reaches the database. */
 export const mysqlNodesAccount: Check<DoctorKind> = defineCheck<DoctorKind>({
   ...CHECK_DEFAULTS,
   id: 'mysql-nodes-account',
@@ -176,7 +158,6 @@ export const mysqlNodesAccount: Check<DoctorKind> = defineCheck<DoctorKind>({
   judge: (_testCase, ctx) => testPermissions({ requests: nodesAccountReads(ctx), passReason: 'it can', grantCommands: () => [] }),
 });
 
-/** Every command that checks send to Redis succeeds. */
 export const redisRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   ...CHECK_DEFAULTS,
   id: 'redis-commands',
@@ -188,5 +169,4 @@ export const redisRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   judge: (_testCase, ctx) => testPermissions({ requests: redisCommands, passReason: 'all succeeded', grantCommands: () => aclLines(ctx) }),
 });
 
-/** The MySQL and Redis checks of `doctor`, in the order of its output. */
 export const storeChecks: readonly Check<DoctorKind>[] = [mysqlAccount, mysqlRights, mysqlCanary, mysqlNodesAccount, redisRights];

@@ -1,20 +1,15 @@
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Complaint } from './complaint.js';
 
-// Turns the results of the `identities` check, which tries each token on each node, into output lines (`Complaint`) of `doctor`.
-// A `JudgedCase` pairs a test case (`cell`) with its result (`verdict`).
-
-/** Lists the distinct nodes of these test cases, separated by commas. */
 const nodesOf = (cases: readonly JudgedCase[]): string => [...new Set(cases.map(({ cell }) => cell.node ?? ''))].join(', ');
 
-/** Lists each distinct reason once, after the nodes that it applies to: `aisbf-2: alice is refused: unknown-token`. */
 function describeReasons(cases: readonly JudgedCase[]): string {
   const distinctReasons = [...new Set(cases.map(({ verdict }) => verdict.reason))];
   const casesWith = (reason: string) => cases.filter(({ verdict }) => verdict.reason === reason);
   return distinctReasons.map((reason) => `${nodesOf(casesWith(reason))}: ${reason}`).join('; ');
 }
 
-/** Returns the line of `doctor` for one token. Every tested node must accept it, or requests through the balancer fail intermittently. */
+/** Every tested node must accept the token, or requests through the balancer fail intermittently. */
 export function tokenComplaint(identity: string, cases: readonly JudgedCase[]): Complaint {
   const identityCases = cases.filter(({ cell }) => cell.check === 'identities' && cell.identity === identity);
   const tokenCases = identityCases.filter(({ cell }) => cell.node !== undefined);
@@ -29,7 +24,7 @@ export function tokenComplaint(identity: string, cases: readonly JudgedCase[]): 
   return { title, state: evaluated.length < tokenCases.length ? 'note' : 'ok', detail: acceptanceText };
 }
 
-/** Returns the line about requests with no token or an unknown one, which nodes must reject. Unreachable nodes are reported elsewhere. */
+/** Unreachable nodes are reported elsewhere. */
 export function authenticationComplaints(cases: readonly JudgedCase[]): readonly Complaint[] {
   const invalidTokenCases = cases.filter(({ cell }) => cell.check === 'identities' && cell.identity === undefined);
   const wronglyAccepted = invalidTokenCases.filter(({ verdict }) => verdict.status === 'fail' && verdict.code === 'let-in');

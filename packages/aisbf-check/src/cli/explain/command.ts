@@ -2,7 +2,6 @@ import { Command } from 'commander';
 import type { Io } from '../process/io.js';
 import type { ExplainOptions } from './run.js';
 
-/** Defines `explain [QUERY]`, which prints a documentation page by id or by symptom, or lists all pages. */
 export function explainCommand(io: Io): Command {
   return new Command('explain')
     .description('print the page of a finding, check, fault or symptom; without an argument: list the pages by symptom and layer')

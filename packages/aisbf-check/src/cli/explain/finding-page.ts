@@ -5,8 +5,6 @@ import type { Symptom } from '../../model/finding.js';
 import { SYMPTOM_WORDS } from '../../report/words.js';
 import { firstSentence, NO_SYMPTOM, type Page } from './page.js';
 
-// A finding is a root cause that the diagnosis can report. Its definition may have variants, which override some of its fields.
-
 /** The words that a page shows for placeholders. `{suspect}` is the component at fault, and `{rival}` is another possible explanation. */
 const PLACEHOLDER_NAMES: Readonly<Record<string, string>> = { suspect: 'NAME', suspects: 'NAMES', rival: 'OTHER', rivals: 'OTHERS' };
 

@@ -54,7 +54,6 @@ const isTable = (token: { readonly type: string }): token is Tokens.Table => tok
 
 /** Adapts Markdown to a terminal: links become commands, and tables that are too wide become lists. */
 export function forTerminal(text: string, width: number): string {
-  // `runnable` adds `npx` to the commands if the user needs it.
   return marked
     .lexer(runnable(linksToCommands(text)))
     .map((token) => {

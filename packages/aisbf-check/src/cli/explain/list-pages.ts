@@ -3,7 +3,6 @@ import { symptomRows } from './symptom-pages.js';
 
 const LABEL_COLUMN_WIDTH = 14;
 
-/** Renders a label and a comma-separated list of ids, wrapped with a hanging indent. */
 function renderRow(label: string, ids: readonly string[], width: number): string {
   const indent = ' '.repeat(LABEL_COLUMN_WIDTH);
   const lines: string[] = [];
@@ -21,7 +20,6 @@ function renderRow(label: string, ids: readonly string[], width: number): string
   return [...lines, line].join('\n');
 }
 
-/** Renders one row for each layer of the cluster (such as database or cache), with the ids of its pages. */
 function rowsByLayer(pages: readonly Page[], width: number): readonly string[] {
   const layers = [...new Set(pages.map(({ layer = 'none' }) => layer))];
   return layers.map((layer) => {
@@ -58,7 +56,6 @@ export function listPages(pages: readonly Page[], width: number, bold: (text: st
   ].join('\n\n');
 }
 
-/** Renders search results, one page per line. */
 export const hitLines = (pages: readonly Page[], width: number): string =>
   pages
     .map(({ id, kind, summary }) => {

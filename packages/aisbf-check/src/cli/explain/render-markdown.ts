@@ -12,7 +12,6 @@ const CODE_MARKER = '\u0001';
 /** The text of a deeply indented item still gets this many columns. */
 const MIN_WRAP_WIDTH = 20;
 
-/** Indents a code block, and marks each of its lines. */
 function renderCodeBlock(code: string): string {
   const lines = code.split('\n').map((line) => `${CODE_MARKER}    ${line}`.trimEnd());
   return `${lines.join('\n')}\n\n`;

@@ -16,13 +16,11 @@ const MOVED_PAGES: ReadonlyMap<string, string> = new Map([
   ['performance', 'figures'],
 ]);
 
-/** Returns a notice if the page has moved to the contributor documentation, otherwise undefined. */
 export function movedNotice(id: string): string | undefined {
   const page = MOVED_PAGES.get(id);
   return page === undefined ? undefined : `This page is now docs/internals/${page}.md in the source repository.`;
 }
 
-/** At most this many pages are suggested when a query matches no single page. */
 const MAX_SUGGESTIONS = 6;
 /** A page that scores less than this share of the best score is dropped as unrelated. */
 const MIN_SCORE_RATIO = 0.25;
@@ -78,7 +76,6 @@ export async function resolveQuery(query: string, pages: readonly Page[]): Promi
 
 const DEFAULT_WIDTH = 80;
 
-/** Runs `explain [QUERY]`: prints a page, search results, or the index of all pages if the query is empty. */
 export async function runExplain(query: string, { raw = false }: ExplainOptions, io: Io): Promise<void> {
   const moved = movedNotice(query);
   if (moved !== undefined) {

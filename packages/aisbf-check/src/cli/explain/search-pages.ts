@@ -53,7 +53,6 @@ export function searchPages(query: string, pages: readonly Page[]): readonly Hit
   });
 }
 
-/** Splits a text into normalised words, without stop words. */
 const wordsOf = (text: string): readonly string[] =>
   text
     .split(/[^\p{L}\p{N}]+/u)

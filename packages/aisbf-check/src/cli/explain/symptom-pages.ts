@@ -77,7 +77,6 @@ const MAIN_FINDINGS: Readonly<Record<Symptom, readonly string[]>> = {
 /** At most this many faults are listed. The fault catalogue begins with the simplest ones. */
 const MAX_FAULTS = 5;
 
-/** Returns a sentence that says how many items were omitted and where to find them, or an empty string if none were. */
 const omittedNote = (count: number, where: string): string => (count <= 0 ? '' : ` ${count} more: ${where}.`);
 
 const bullets = (pages: readonly Page[]): string => pages.map(({ id, layer, summary }) => `- \`${id}\` (${layer}): ${summary}`).join('\n');

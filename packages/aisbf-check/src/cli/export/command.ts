@@ -2,7 +2,6 @@ import { Command } from 'commander';
 import type { Io } from '../process/io.js';
 import type { ExportOptions } from './run.js';
 
-/** Defines `export RECORD`, which writes an anonymised run record that can be attached to a ticket. */
 export function exportCommand(io: Io): Command {
   return new Command('export')
     .description('write a run record for a ticket: without addresses, secrets and texts of chats')

@@ -15,12 +15,7 @@ import { mapTexts } from './map-texts.js';
 import { withoutSpecTexts } from './without-spec-texts.js';
 import type { WordFilter } from './word-filter.js';
 
-/**
- * An anonymised run record that can be shared. A run record holds the requests and responses of a run, from which the test results and
- * findings (root causes) are recomputed.
- */
 export interface RecordExport {
-  /** The content of the file: comment lines with the root cause, then the record. */
   readonly text: string;
   /** The number of distinct words, addresses and texts that were replaced. */
   readonly replaced: number;
@@ -30,11 +25,10 @@ export interface RecordExport {
   readonly isFaithful: boolean;
 }
 
-/** Returns the id and the suspected components (`culprits`) of each finding, for comparing an export with its original. */
 const findingsOf = ({ document }: Assessment): unknown =>
   document.findings.map(({ id, culprits }) => ({
     id,
-    // An export renames the specs (user-written tests), so their names cannot be compared.
+    // An export renames the specs, so their names cannot be compared.
     culprits: culprits.filter(({ factor: kind }) => kind !== 'spec'),
   }));
 
@@ -44,7 +38,6 @@ const findingsOf = ({ document }: Assessment): unknown =>
  */
 function resultsToStore(original: RunView, filtered: RunView, filter: WordFilter): readonly unknown[] {
   const builtInIds = new Set(allChecks.map(({ id }) => id));
-  // A record calls a test case `cell`, and its result `verdict`.
   const { cells: originalCases } = original;
   const { cells: filteredCases } = filtered;
   return originalCases.flatMap(({ id, cell: testCase, verdict: result }, index) => {
@@ -60,7 +53,6 @@ function resultsToStore(original: RunView, filtered: RunView, filter: WordFilter
   });
 }
 
-/** Renders the comment lines at the top of an export: the short report, and what was removed. */
 function headerComments(
   { view, document }: Assessment,
   { replaced, judged, isFaithful }: Omit<RecordExport, 'text'>,
@@ -93,11 +85,10 @@ export function exportRecord(
   const originalAssessment = assess(record, checks, { now });
   const recordWithoutSpecTexts = withoutSpecTexts(record, checks, words);
   const filter = filterFor(recordWithoutSpecTexts, words);
-  // A merged record consists of several runs (`parts`). Each run is evaluated separately, so each needs its own stored results.
+  // Each run of a merged record is evaluated separately, so each needs its own stored results.
   const runs = recordWithoutSpecTexts.merged?.parts ?? [recordWithoutSpecTexts];
   const exportedRuns = runs.map((run) => {
     const events = filteredEvents(run, filter);
-    // `judgeRecord` computes the test results. `contractOf` looks up the API description of an AISBF release.
     const original = judgeRecord(run, checks, contractOf);
     const filtered = judgeRecord(recordOf(events), checks, contractOf);
     return { events, storedResults: resultsToStore(original, filtered, filter) };

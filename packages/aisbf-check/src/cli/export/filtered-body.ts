@@ -1,10 +1,9 @@
 import { parseJson } from '../../model/json-text.js';
 import type { WordFilter } from './word-filter.js';
 
-/** These properties hold prompts and completions, which may be private. `filter.whole` replaces each value with a single placeholder. */
+/** These properties hold prompts and completions, which may be private. */
 const CHAT_TEXT_PROPERTIES = new Set(['content', 'reasoning', 'reasoning_content', 'arguments', 'text', 'refusal', 'input']);
 
-/** Anonymises the keys and strings of a JSON value. `property` is the name of the enclosing property, if there is one. */
 function filterValue(value: unknown, filter: WordFilter, property = ''): unknown {
   if (typeof value === 'string') return CHAT_TEXT_PROPERTIES.has(property) && value !== '' ? filter.whole(value) : filter.text(value);
   if (Array.isArray(value)) return value.map((item) => filterValue(item, filter, property));
@@ -23,14 +22,12 @@ function filterJson(text: string, filter: WordFilter): string | undefined {
 
 const SSE_DATA_LINE = /^(data: ?)(.*)$/;
 
-/** Anonymises one line of a body. The payload of a server-sent event is filtered as JSON if it parses. */
 function filterLine(text: string, filter: WordFilter): string {
   const [, field, data] = SSE_DATA_LINE.exec(text) ?? [];
   if (field === undefined || data === undefined) return filter.text(text);
   return `${field}${filterJson(data, filter) ?? filter.text(data)}`;
 }
 
-/** Anonymises a response body for an export. JSON keeps its structure, and a stream of server-sent events keeps its events. */
 export const filteredBody = (body: string, filter: WordFilter): string =>
   filterJson(body, filter) ??
   body

@@ -3,7 +3,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import { mapTexts } from './map-texts.js';
 import type { WordFilter } from './word-filter.js';
 
-/** An export (an anonymised run record) keeps the values of these cluster file keys, because they are ids or come from a fixed set. */
+/** An export keeps the values of these cluster file keys, because they are ids or come from a fixed set. */
 const KEPT_KEYS = new Set([
   ...['id', 'name', 'environment', 'contract', 'release', 'kind', 'username', 'scope', 'role', 'upstream', 'upstreamHeader'],
   ...['model', 'identities', 'schema', 'finding', 'culprits', 'require', 'allow', 'as', 'request', 'project', 'sql', 'expect', 'counted'],
@@ -13,7 +13,6 @@ const KEPT_KEYS = new Set([
 /** Converts the cluster to plain JSON, without 2 fields that an export must not hold. A secret is serialised as its name, not its value. */
 const serialise = (cluster: Cluster): unknown => JSON.parse(JSON.stringify(omit(cluster, ['file', 'acceptedDifferences'])));
 
-/** Returns the strings under `KEPT_KEYS`, which are mostly ids. */
 export function keptClusterValues(cluster: Cluster): readonly string[] {
   const keptValues: string[] = [];
   // `mapTexts` is used only to visit every string.
@@ -24,6 +23,5 @@ export function keptClusterValues(cluster: Cluster): readonly string[] {
   return keptValues;
 }
 
-/** Anonymises the cluster for an export: addresses, paths, names of secrets and free text are replaced. */
 export const filteredCluster = (cluster: Cluster, filter: WordFilter): unknown =>
   mapTexts(serialise(cluster), (text, key) => (KEPT_KEYS.has(key) ? text : filter.text(text)));

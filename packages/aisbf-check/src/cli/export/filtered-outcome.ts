@@ -3,14 +3,11 @@ import type { Certificate, Outcome, Response, StoreWatch } from '../../model/obs
 import { filteredBody } from './filtered-body.js';
 import type { WordFilter } from './word-filter.js';
 
-// Anonymises the outcome of a probe (one request to the cluster), so that a run record can be shared. `filter.text` replaces the words
-// that are not on an allowlist, and `filter.whole` replaces an entire text.
 // Every kept field is listed by name, so a new response field stays out of exports until it is added here.
 
-/** A function that returns an anonymised copy of a value. */
 type Anonymiser<T> = (value: T, filter: WordFilter) => T;
 
-/** Filters keys and string values. Numbers are kept, because counts and times are the evidence. */
+/** Numbers are kept, because counts and times are the evidence. */
 function filterEntries<T>(map: Readonly<Record<string, T>>, filter: WordFilter): Record<string, T | string> {
   const values = mapValues(map, (value) => (typeof value === 'string' ? filter.text(value) : value));
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [filter.text(name), value]));
@@ -18,16 +15,13 @@ function filterEntries<T>(map: Readonly<Record<string, T>>, filter: WordFilter):
 
 const filterStrings = (map: Readonly<Record<string, string>>, filter: WordFilter): Record<string, string> => filterEntries(map, filter);
 
-/** Filters the names of counters, and drops every value that is not a number. */
 const filterCounts: Anonymiser<Readonly<Record<string, number>>> = (counts, filter) => {
   const numericEntries = Object.entries(counts).filter(([, count]) => Number.isFinite(count));
   return Object.fromEntries(numericEntries.map(([name, count]) => [filter.text(name), count]));
 };
 
-/** Anonymises the latencies and errors that were measured while Redis was monitored. The `words` fields hold error messages. */
 const filterStoreWatch: Anonymiser<StoreWatch> = ({ lost, writes, denied, said: serverInfo, ...measurements }, filter) => ({
   ...pick(measurements, ['forMs', 'replies', 'medianMs', 'late', 'canaries']),
-  // `lost` counts failed connections, and `denied` lists the commands that the account may not send.
   lost: { times: lost.times, words: lost.words.map(filter.text) },
   writes: { tried: writes.tried, refused: writes.refused, words: writes.words.map(filter.text) },
   denied: denied.map(filter.text),
@@ -49,7 +43,6 @@ const filterResponse: Anonymiser<Response> = (response, filter) => {
     case 'http':
       return {
         ...pick(response, ['kind', 'status', 'truncated', 'incomplete', 'headersMs', 'arrivalsMs', 'firstTokenMs']),
-        // If the record keeps only a part of the body, the field `whole` has the size and hash of the full body.
         ...(response.whole === undefined ? {} : { whole: { bytes: response.whole.bytes, sha256: filter.whole(response.whole.sha256) } }),
         headers: filterStrings(response.headers, filter),
         body: filteredBody(response.body, filter),
@@ -77,7 +70,6 @@ const filterResponse: Anonymiser<Response> = (response, filter) => {
         ...(response.wrongName === undefined ? {} : { wrongName: filter.text(response.wrongName) }),
       };
     case 'bracket':
-      // This probe reads a store before, during (`meanwhile`) and after some HTTP requests. `stimuli` lists the ids of those requests.
       return {
         kind: 'bracket',
         before: response.before.map((outcome) => filteredOutcome(outcome, filter)),
@@ -95,7 +87,6 @@ const filterResponse: Anonymiser<Response> = (response, filter) => {
         problems: response.problems.map(filter.text),
       };
     case 'convergence':
-      // This probe makes configuration changes. `made` is the outcome of making a change, and `watched` says when each node showed it.
       return {
         kind: 'convergence',
         changes: response.changes.map(({ name, made, watched }) => ({ name, made: filteredOutcome(made, filter), watched })),
@@ -104,7 +95,6 @@ const filterResponse: Anonymiser<Response> = (response, filter) => {
   }
 };
 
-/** Anonymises the outcome of a probe for an export, by replacing every word that is not on the filter's allowlist. */
 export const filteredOutcome: Anonymiser<Outcome> = (outcome, filter) => {
   switch (outcome.kind) {
     case 'answered':
@@ -116,7 +106,6 @@ export const filteredOutcome: Anonymiser<Outcome> = (outcome, filter) => {
         ...(outcome.proxy === undefined ? {} : { proxy: { url: filter.text(outcome.proxy.url), trouble: outcome.proxy.trouble } }),
       };
     case 'withheld':
-      // The request was not sent.
       return { ...pick(outcome, ['kind', 'because']), detail: filter.text(outcome.detail) };
   }
 };

@@ -6,9 +6,7 @@ import { mapTexts, textsIn } from './map-texts.js';
 import { namesIn, type WordFilter, wordFilter } from './word-filter.js';
 
 /**
- * Builds the filter that anonymises a run record. Besides `words`, the filter allows the cluster's ids and the words in the requests,
- * because this tool wrote the requests itself.
- *
+ * Besides `words`, the filter allows the cluster's ids and the words in the requests, because this tool wrote the requests itself.
  * @param words the allowlisted words, in lower case
  */
 export function filterFor({ started, observations }: RunRecord, words: ReadonlySet<string>): WordFilter {
@@ -17,17 +15,13 @@ export function filterFor({ started, observations }: RunRecord, words: ReadonlyS
   return wordFilter(words, new Set(allowedTexts.flatMap(namesIn)));
 }
 
-/** Anonymises the last event of a run. If the run stopped at its first finding, `certain` identifies the findings confirmed by then. */
 const filteredEndEvent = (ended: NonNullable<RunRecord['ended']>, filter: WordFilter): unknown => ({
   ...pick(ended, ['type', 'at', 'durationMs', 'spent', 'observer', 'interrupted']),
   ...(ended.certain === undefined ? {} : { certain: ended.certain.map(filter.text) }),
   ...(ended.problems === undefined ? {} : { problems: ended.problems.map(filter.text) }),
 });
 
-/**
- * Returns the anonymised events of one run, in the order in which a record stores them.
- * Every kept field is listed by name, so a new field stays out of exports until it is added here.
- */
+/** Every kept field is listed by name, so a new field stays out of exports until it is added here. */
 export function filteredEvents(record: RunRecord, filter: WordFilter): readonly unknown[] {
   const { started, decided, planned, observations, repeated = [], ended } = record;
   return [
@@ -48,9 +42,7 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
       ]),
       cluster: filteredCluster(started.cluster, filter),
     },
-    // `decided` holds the detected AISBF release.
     ...(decided === undefined ? [] : [pick(decided, ['type', 'contract', 'release', 'quirks', 'why'])]),
-    // `planned` and `repeated` list test cases (`cells`).
     ...(planned === undefined ? [] : [pick(planned, ['type', 'cells', 'leftOut', 'notApplicable', 'worstCase', 'share'])]),
     ...observations.map(({ question: request, outcome, ...timing }) => ({
       type: 'observed',

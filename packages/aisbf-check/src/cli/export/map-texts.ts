@@ -1,4 +1,4 @@
-/** Returns a copy of a JSON value with every string mapped by a function. `key` is the name of the nearest enclosing property. */
+/** `key` is the name of the nearest enclosing property. */
 export function mapTexts(value: unknown, mapText: (text: string, key: string) => string, key = ''): unknown {
   if (typeof value === 'string') return mapText(value, key);
   if (Array.isArray(value)) return value.map((item) => mapTexts(item, mapText, key));
@@ -6,7 +6,6 @@ export function mapTexts(value: unknown, mapText: (text: string, key: string) =>
   return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, mapTexts(item, mapText, name)]));
 }
 
-/** Collects every string in a JSON value. */
 export function textsIn(value: unknown): readonly string[] {
   const texts: string[] = [];
   mapTexts(value, (text) => {

@@ -12,17 +12,14 @@ import { publicWords } from './public-words.js';
 
 const OWNER_ONLY_MODE = 0o600;
 
-/** Options of `export`. */
 export interface ExportOptions {
   readonly out?: string;
   readonly cluster?: string;
 }
 
-/** Runs `export`: writes an anonymised copy of a run record, and prints its path. */
 export async function runExport(path: string, { out, cluster }: ExportOptions, io: Io): Promise<void> {
   const record = await readNamedRecord(path, io.cwd);
   const file = resolve(io.cwd, out ?? path.replace(/(\.ndjson)?$/, '.export.ndjson'));
-  // These are the built-in checks, and the custom checks beside the cluster file.
   const checks = await checksHere(cluster, io);
   const {
     text,

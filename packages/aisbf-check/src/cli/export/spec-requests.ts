@@ -2,12 +2,9 @@ import { omit, pick } from 'es-toolkit';
 import type { Observation, Outcome } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 
-/** In an export (an anonymised run record), this word replaces text from a spec (a user-written test). */
 export const REMOVED = 'removed';
 
-/** Removes the query, headers, body, SQL and Redis keys from the request of a spec, and keeps its target. */
 function anonymousRequest(request: ProbeRequest, newId: string, isPublic: (segment: string) => boolean): ProbeRequest {
-  // A request stores its id as `key`. The `pick` calls list the fields that hold no text of the spec.
   const common = { key: newId, step: pick(request.step ?? {}, ['isFollowUp', 'mayFailProvider', 'timeoutMs']) };
   switch (request.kind) {
     case 'http': {
@@ -30,7 +27,6 @@ function anonymousRequest(request: ProbeRequest, newId: string, isPublic: (segme
   }
 }
 
-/** Removes the messages that may quote the spec from the outcome of a request. */
 function anonymousOutcome({ question: request, outcome }: Observation): Outcome {
   // A `withheld` request was not sent, and the reason may name the spec.
   if (outcome.kind === 'withheld') return { ...outcome, detail: REMOVED };
@@ -40,7 +36,7 @@ function anonymousOutcome({ question: request, outcome }: Observation): Outcome 
 }
 
 /**
- * Anonymises one request of a spec (stored as `question`) and its outcome.
+ * Anonymises one request of a spec and its outcome.
  * @param newId replaces the id of the request, because the original id contains the request's path
  * @param isPublic returns true if a path segment may stay; the diagnosis needs the paths to recognise AISBF's endpoints
  */

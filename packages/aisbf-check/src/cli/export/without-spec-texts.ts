@@ -15,9 +15,6 @@ import { keptClusterValues } from './filtered-cluster.js';
 import { anonymousObservation, REMOVED } from './spec-requests.js';
 import { namesIn, wordFilter } from './word-filter.js';
 
-// Removes the texts of specs (user-written tests) from a run record, so that the record can be shared.
-// In a record, a test case is called `cell`, its result `verdict`, a request `question`, and the id of a request `key`.
-
 /** Returns a function that replaces each text with a numbered alias, such as `spec-1`. Equal texts stay equal, which the diagnosis needs. */
 function createAliasGenerator(noun: string): (text: string) => string {
   const names = new Map<string, string>();
@@ -38,7 +35,6 @@ const newAliases = () => ({
 });
 type Aliases = ReturnType<typeof newAliases>;
 
-/** Keeps the position in a spec file, and drops the source text. */
 const withoutText = ({ line, column }: SourceLocation): SourceLocation => ({ line, column, text: '' });
 
 const withoutMessage = (warning: SpecWarning): SpecWarning => ({ ...warning, message: REMOVED });
@@ -52,7 +48,6 @@ function anonymousAction({ action, expect }: SpecStep, alias: Aliases): Action {
 }
 
 const anonymousStep = (step: SpecStep, alias: Aliases): SpecStep => ({
-  // `as` is the identity that runs the step, and `on` is its target.
   ...pick(step, ['effect', 'as', 'on', 'withinMs', 'timeoutMs']),
   action: anonymousAction(step, alias),
   expect: [],
@@ -72,7 +67,6 @@ const anonymousSpec = (spec: Spec, alias: Aliases): Spec => ({
   ...(spec.warnings && { warnings: spec.warnings.map(withoutMessage) }),
 });
 
-/** Anonymises the result of a spec. Its `evidence` is a list of request ids. */
 function anonymousResult(result: TestResult, alias: Aliases, aliasIfSpecRequest: (requestId: string) => string): TestResult {
   const { file, expected, received, unmetExpectations } = result.data;
   const comparedValues =
@@ -99,14 +93,12 @@ function anonymousResult(result: TestResult, alias: Aliases, aliasIfSpecRequest:
 
 type EndEvent = NonNullable<RunRecord['ended']>;
 
-/** Anonymises the last event of a run. `certain` identifies the findings at which the run stopped early. */
 const anonymousEndEvent = (ended: EndEvent, replaceSpecNames: (text: string) => string): EndEvent => ({
   ...ended,
   ...(ended.certain && { certain: ended.certain.map(replaceSpecNames) }),
   ...(ended.problems && { problems: ended.problems.map(replaceSpecNames) }),
 });
 
-/** Anonymises the specs of one run: their definitions, requests and results, and their names wherever these appear. */
 function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlySet<string>, alias: Aliases): RunRecord {
   const { started, planned, observations, repeated, judged = [], ended } = run;
   const { specs } = started.cluster;
@@ -114,10 +106,8 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
   const specNames = new Set(specs.map(({ name }) => name));
   const aliasIfSpecName = (id: string): string => (specNames.has(id) ? alias.spec(id) : id);
   const cluster = {
-    // `shortForms` only tells reports where to list the routes and consistency items among the specs.
     ...omit(started.cluster, ['shortForms']),
     specs: specs.map((spec) => anonymousSpec(spec, alias)),
-    // A waiver tolerates a finding for the components in `culprits`.
     waivers: started.cluster.waivers.map((waiver) => ({
       ...waiver,
       ...(waiver.specs && { specs: waiver.specs.map((name) => alias.spec(name)) }),
@@ -129,7 +119,6 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
     })),
   };
 
-  // A segment of a request's path may stay if the word filter leaves it unchanged.
   const filter = wordFilter(words, new Set(keptClusterValues(cluster).flatMap(namesIn)));
   const isPublicSegment = (segment: string): boolean => segment === 'v1' || filter.text(segment) === segment;
   // Only the requests of specs have a `step`.
@@ -137,7 +126,6 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
   const specRequestIds = new Set(specRequests.map(({ key }) => key));
   const aliasIfSpecRequest = (requestId: string): string => (specRequestIds.has(requestId) ? alias.request(requestId) : requestId);
 
-  // The `part` of a spec's test case is the name of the spec.
   const anonymousCase = (cell: TestCase): TestCase => (cell.check === SPECS_CHECK ? { ...cell, part: alias.spec(cell.part ?? '') } : cell);
   // The results are computed now, while the specs are intact, and are stored as `judged` events.
   const specCases = judgeRecord(run, checks, contractOf).cells.filter(({ cell }) => cell.check === SPECS_CHECK);

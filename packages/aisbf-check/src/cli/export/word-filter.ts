@@ -1,23 +1,17 @@
 import { isIP } from 'node:net';
 
-/** Matches the login, host and port of a URL. */
 const URL_AUTHORITY = /(?<=:\/\/)[^/\s"'|<>?#]+/u;
-/** Matches `2030-01-31` or `2030-01-31T12:00:00Z`. */
 const DATE_WITH_OPTIONAL_TIME = /\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?Z?)?/u;
-/** Matches 7 or more digits, which may be grouped by spaces or hyphens. */
 const LONG_NUMBER = /\d(?:[ -]?\d){6,}/u;
-/** Matches a word, which may contain `_@.+-`. */
 const WORD = /[\p{L}\p{N}_](?:[\p{L}\p{N}_@.+-]*[\p{L}\p{N}_])?/u;
 
-/** Matches the tokens of a text. The filter keeps or replaces each token as a whole. */
 const TOKENS = new RegExp([URL_AUTHORITY, DATE_WITH_OPTIONAL_TIME, LONG_NUMBER, WORD].map(({ source }) => source).join('|'), 'gu');
 
 const isDate = (token: string): boolean => /^\d{4}-\d\d-\d\d/.test(token);
 
-/** Returns true if the token at this offset is the authority of a URL. */
 const isAuthority = (text: string, offset: number): boolean => text.slice(0, offset).endsWith('://');
 
-/** Returns the tokens of a text, for the `names` allowlist of {@link wordFilter}. URL authorities and IP addresses are left out. */
+/** URL authorities and IP addresses are left out. */
 export const namesIn = (text: string): readonly string[] =>
   [...text.matchAll(TOKENS)]
     .filter((match) => !isAuthority(text, match.index))

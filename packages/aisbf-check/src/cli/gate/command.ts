@@ -9,10 +9,8 @@ import {
 } from '../options/run-options.js';
 import type { Io } from '../process/io.js';
 
-/** Defines `gate`, which makes the same run as `diagnose` and also writes the reports that a CI pipeline reads. */
 export function gateCommand(io: Io): Command {
   const command = new Command('gate').description('gate a deployment: the diagnosis with its exit code, and JUnit');
-  // `--bail` is an alias of `--first`. Both stop the run as soon as a finding (a diagnosed problem) makes the run fail.
   return withShardOption(withRunOptions(withClusterArgument(command)))
     .addOption(quickOption())
     .addOption(stopAtFirstOption('--bail').implies({ first: true }))

@@ -4,9 +4,8 @@ import type { NodeAnswer } from './node-list.js';
 export interface InitAnswers {
   readonly name: string;
   readonly nodes: readonly NodeAnswer[];
-  /** The load balancer. `upstreamHeader` is its response header that names the node which served a request. */
   readonly entry?: { readonly url: string; readonly upstreamHeader?: string };
-  /** The variable with a global token. A global token belongs to no user, and is listed in the nodes' configuration. */
+  /** The variable with a global token. */
   readonly globalToken?: string;
   readonly user?: UserAnswer;
   /** The variable with the MySQL URL. */
@@ -17,7 +16,6 @@ export interface InitAnswers {
   readonly proxy?: string;
   /** TLS settings of the nodes and the balancer, by address. */
   readonly tls?: Readonly<Record<string, TlsAnswer>>;
-  /** The models that applications call. */
   readonly routes: readonly string[];
 }
 
@@ -35,18 +33,15 @@ export interface UserAnswer {
   readonly token: string;
   /** Undefined if the role is unknown. */
   readonly role?: 'user' | 'admin';
-  /** True for a dedicated test user, which no application uses. */
   readonly dedicated?: boolean;
 }
 
-/** Splits a comma-separated list, and drops empty items. */
 export const splitCommaList = (text: string): readonly string[] =>
   text
     .split(',')
     .map((word) => word.trim())
     .filter((word) => word !== '');
 
-/** Returns every environment variable that the cluster file will refer to. */
 export function variablesOf({ globalToken, user, mysql, redis, proxy = '' }: InitAnswers): readonly string[] {
   const proxyVariables = [...proxy.matchAll(/\$\{(\w+)\}/g)].map(([, name]) => name);
   return [globalToken, user?.token, mysql, redis?.url, ...proxyVariables].filter((name) => name !== undefined);

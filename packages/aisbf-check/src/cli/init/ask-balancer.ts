@@ -6,20 +6,15 @@ import { balancerProblem, countWithNoun, upstreamLines } from './messages.js';
 import { isFullyMatched, proposeUpstream, type UpstreamProposal } from './propose-upstream.js';
 import { headerProblem, urlProblem } from './validators.js';
 
-/** The result of the questions about the load balancer in the `init` dialog. */
 export interface BalancerDialogResult {
-  /** The response header in which the balancer names the node. Its `nodeOf` maps each header value to the URL of a node. */
   readonly upstream?: UpstreamProposal;
 }
 
-/** The cluster file calls the load balancer `entry`. */
 type BalancerAnswer = NonNullable<InitAnswers['entry']>;
 
-/** These are the values of the menu items "none" and "another one". */
 const NONE_CHOICE = '-';
 const OTHER_CHOICE = '?';
 
-/** Asks which response header identifies the node: a discovered one, another one, or none. */
 async function askForHeader({ dialog }: DialogContext, proposals: readonly UpstreamProposal[]): Promise<UpstreamProposal | undefined> {
   const header = await dialog.choose({
     message: 'Response header of the balancer that names the node',
@@ -36,7 +31,6 @@ async function askForHeader({ dialog }: DialogContext, proposals: readonly Upstr
   return { header: enteredHeader.toLowerCase(), values: [], nodeOf: new Map() };
 }
 
-/** Asks the user about each header value that could not be matched to a node. */
 async function askForUnmatchedValues(
   { dialog }: DialogContext,
   proposal: UpstreamProposal,
@@ -58,7 +52,6 @@ async function askForUnmatchedValues(
   return { ...proposal, nodeOf };
 }
 
-/** Prints which header value belongs to which node, and warns of nodes that served none of the requests. */
 function reportReachedNodes(
   { dialog }: DialogContext,
   proposal: UpstreamProposal,

@@ -5,7 +5,6 @@ import { countWithNoun, nodeLine } from './messages.js';
 import { type EnteredNode, parseNodeList } from './node-list.js';
 import { nodesProblem } from './validators.js';
 
-/** The nodes as the user entered them in the `init` dialog, and what probing found at each address. */
 export interface NodesDialogResult {
   readonly entered: readonly EnteredNode[];
   readonly discovered: readonly DiscoveredNode[];

@@ -5,10 +5,8 @@ import { proposePrefixes } from './propose-prefixes.js';
 import { prefixProblem } from './validators.js';
 
 type Redis = NonNullable<InitAnswers['redis']>;
-/** The value of the menu item "another one". */
 const OTHER_CHOICE = '?';
 
-/** Asks for a key prefix. If several prefixes were found in Redis, the user chooses among them. */
 async function askForPrefix(
   { dialog }: DialogContext,
   purpose: string,

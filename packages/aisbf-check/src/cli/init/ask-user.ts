@@ -5,14 +5,12 @@ import type { DiscoveredNode, UserListing } from './discovery/observations.js';
 import { tokenLine } from './messages.js';
 import { proposeRole } from './propose-role.js';
 
-/** The result of the questions about an AISBF user in the `init` dialog. */
 export interface UserDialogResult {
   readonly answer?: UserAnswer;
-  /** The routes and role that one node lists for the user. Undefined if they were not read. */
   readonly listing?: UserListing;
 }
 
-/** Asks for consent to read a user's routes. The read has a side effect: the node then ignores changes to that user until it restarts. */
+/** The read has a side effect: the node then ignores changes to that user until it restarts. */
 export const consentQuestion = (username: string): string =>
   `Read ${username}'s own routes and role from one node? That node then keeps ${username}'s configuration as it is now until it restarts: later changes in the dashboard do not reach it.`;
 
@@ -34,7 +32,6 @@ export async function askForUser(
     message: 'Name of a user, exactly as in the database (empty for none)',
     example: 'alice',
     ...omitUndefined({ initial: earlierAnswers?.user?.username }),
-    // Any name is valid.
     check: () => undefined,
   });
   if (username === '') return {};

@@ -3,10 +3,9 @@ import { confirm, isCancel, log, multiselect, type Option, select, text } from '
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { Cancelled, type Choice, type Dialog } from './dialog.js';
 
-/** A long list shows this many items at a time. */
 const MAX_VISIBLE_ITEMS = 12;
 
-/** Returns the answer of a prompt, or throws `Cancelled` after Ctrl-C. The clack library reports Ctrl-C by returning a symbol. */
+/** The clack library reports Ctrl-C by returning a symbol. */
 function unlessCancelled<T>(answer: T | symbol): T {
   if (isCancel(answer) || typeof answer === 'symbol') throw new Cancelled('cancelled');
   return answer;
@@ -14,7 +13,6 @@ function unlessCancelled<T>(answer: T | symbol): T {
 
 const optionOf = ({ value, label, hint }: Choice<string>): Option<string> => ({ value, label, ...omitUndefined({ hint }) });
 
-/** Returns the result of `work`, or throws `Cancelled` if Ctrl-C comes first. */
 async function unlessAborted<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
   if (signal.aborted) throw new Cancelled('cancelled');
   let onAbort = (): void => undefined;

@@ -3,16 +3,13 @@ import type { NodeAnswer } from './node-list.js';
 
 /** Every JSON string is also a valid YAML string with the same value. */
 const quoted = (text: string): string => JSON.stringify(text);
-/** Returns `"${VARIABLE}"`, which makes the cluster file read a value from the environment. */
 const envReference = (variable: string): string => `"\${${variable}}"`;
 
-/** Renders a section of the file below its comment. If `lines` is empty, the section shows `example`, commented out. */
 function section(comment: string, lines: readonly string[], example: readonly string[]): string {
   const body = lines.length > 0 ? lines : example.map((line) => `# ${line}`);
   return [...comment.split('\n').map((line) => `# ${line}`), ...body].join('\n');
 }
 
-/** Returns `, tls: { ... }` for an address, or an empty string if it has no TLS settings. */
 function tlsKey({ tls }: InitAnswers, url: string): string {
   const settings = Object.entries(tls?.[url] ?? {}).map(([key, value]) => `${key}: ${quoted(value)}`);
   return settings.length === 0 ? '' : `, tls: { ${settings.join(', ')} }`;
@@ -25,12 +22,10 @@ function nodeLine({ id, url, upstream }: NodeAnswer, answers: InitAnswers): stri
 
 function userLine({ username, token, role, dedicated }: UserAnswer): string {
   const roleKey = role === undefined ? '' : `role: ${role}, `;
-  // The cluster file marks a dedicated test user with `harness`.
   const harnessKey = dedicated ? 'harness: true, ' : '';
   return `  - { id: ${quoted(username)}, kind: user, username: ${quoted(username)}, ${roleKey}${harnessKey}token: ${envReference(token)} }`;
 }
 
-/** Returns the id of the global token in the cluster file: `ops`, unless the user already has that name. */
 const globalTokenId = ({ user }: InitAnswers): string => (user?.username === 'ops' ? 'global' : 'ops');
 
 function identityLines(answers: InitAnswers): readonly string[] {
@@ -42,7 +37,6 @@ function identityLines(answers: InitAnswers): readonly string[] {
   return lines.length === 0 ? [] : ['identities:', ...lines];
 }
 
-/** Returns the id of the identity that calls a model. The user calls `user-...` models, and all models if there is no global token. */
 export function callerOf(model: string, answers: InitAnswers): string | undefined {
   const { globalToken, user } = answers;
   const isUserRoute = model.startsWith('user-');
@@ -68,11 +62,6 @@ function redisLines({ redis }: InitAnswers): readonly string[] {
   ];
 }
 
-/**
- * Renders the cluster file that `init` writes. Sections without answers appear as commented examples.
- * @param schema path of the JSON schema, for editors
- * @param specsFolder the folder with the cluster's specs (user-written tests), if there is one
- */
 export function clusterText(answers: InitAnswers, schema: string, specsFolder?: string, requiresSpecs = false): string {
   const { entry: balancer } = answers;
   const headerKey = balancer?.upstreamHeader === undefined ? '' : `, upstreamHeader: ${quoted(balancer.upstreamHeader)}`;

@@ -3,7 +3,6 @@ import { proxyOption } from '../options/proxy-option.js';
 import type { Io } from '../process/io.js';
 import type { InitOptions } from './run.js';
 
-/** Defines `init`, which writes a commented cluster file from a dialog, from probing the nodes, or from environment variables. */
 export function initCommand(io: Io): Command {
   return new Command('init')
     .description('write a commented cluster file: in a dialog, or from the nodes that --from names')

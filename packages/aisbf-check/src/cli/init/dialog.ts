@@ -1,4 +1,3 @@
-/** One option of a selection prompt. */
 export interface Choice<T> {
   readonly value: T;
   readonly label: string;
@@ -14,19 +13,14 @@ export interface Dialog {
     readonly example?: string;
     readonly check: (text: string) => string | undefined;
   }): Promise<string>;
-  /** Asks for exactly one option. */
   choose<T extends string>(request: { readonly message: string; readonly options: readonly Choice<T>[]; readonly initial?: T }): Promise<T>;
-  /** Asks for any number of options. */
   pick(request: {
     readonly message: string;
     readonly options: readonly Choice<string>[];
     readonly initial: readonly string[];
   }): Promise<readonly string[]>;
-  /** Asks a yes-or-no question. `initial` is the preselected answer. */
   confirm(message: string, initial: boolean): Promise<boolean>;
-  /** Shows a progress message while `work` runs. */
   during<T>(activity: string, work: () => Promise<T>): Promise<T>;
-  /** Prints a message, styled as information, success or warning. */
   say(kind: 'info' | 'good' | 'bad', text: string): void;
 }
 

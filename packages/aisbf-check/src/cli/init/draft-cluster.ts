@@ -7,12 +7,11 @@ import type { Io } from '../process/io.js';
 import type { InitAnswers } from './answers.js';
 import { clusterText } from './cluster-text.js';
 
-/** A draft is the text of a cluster file that is not saved yet. No editor opens a draft, so it needs no path to the JSON schema. */
+/** No editor opens a draft, so it needs no path to the JSON schema. */
 const NO_SCHEMA_PATH = '';
 
 /** Returns the environment with placeholders for unset variables, so that the rest of a new cluster file can be validated. */
 function withPlaceholders(env: Io['env'], { mysql, redis }: InitAnswers): Io['env'] {
-  // The variables for MySQL and Redis need placeholders that are valid URLs.
   const urlPlaceholders = new Map<string, string>();
   if (mysql !== undefined) urlPlaceholders.set(mysql, 'mysql://reader:x@db.invalid/aisbf');
   if (redis !== undefined) urlPlaceholders.set(redis.url, 'redis://cache.invalid/0');
@@ -25,10 +24,7 @@ function withPlaceholders(env: Io['env'], { mysql, redis }: InitAnswers): Io['en
   return new Proxy(env, { get: (real, name) => (typeof name === 'string' ? lookUp(real, name) : undefined) });
 }
 
-/**
- * Parses the text of a new cluster file, even if its variables are not set yet.
- * @throws {ClusterFileError} if the file is invalid
- */
+/** @throws {ClusterFileError} if the file is invalid */
 export const parseDraft = (text: string, answers: InitAnswers, env: Io['env'], file: string): Cluster =>
   parseCluster(text, { file, env: withPlaceholders(env, answers), readFile: readTokenText });
 
@@ -42,7 +38,6 @@ export const draftCluster = (answers: Partial<InitAnswers> & Pick<InitAnswers, '
   return parseDraft(clusterText(withDefaults, NO_SCHEMA_PATH), withDefaults, env, file);
 };
 
-/** Returns the first validation error of a cluster file with these answers, or undefined. */
 export function draftProblem(answers: InitAnswers, env: Io['env'], file: string): string | undefined {
   try {
     parseDraft(clusterText(answers, NO_SCHEMA_PATH), answers, env, file);

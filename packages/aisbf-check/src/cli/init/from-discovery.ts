@@ -10,12 +10,10 @@ import { proposeRole } from './propose-role.js';
 import { isCallable, proposeRoutes, routesToWrite } from './propose-routes.js';
 import { balancerNamesByUrl, isFullyMatched, proposeUpstream, type UpstreamProposal, upstreamValue } from './propose-upstream.js';
 
-/** The validated options of `init --from`, which works without a dialog. */
 export interface DiscoveryInput {
   /** The addresses of the nodes, each as `URL` or `NAME=URL`. */
   readonly from: readonly string[];
   readonly name?: string;
-  /** The URL of the load balancer. */
   readonly entry?: string;
   /** The name of the environment variable with a global token. */
   readonly globalToken?: string;
@@ -32,7 +30,6 @@ export interface DiscoveryInput {
   readonly routes?: readonly string[];
 }
 
-/** Prints one line of progress: something was found, failed, or was skipped. */
 export type ReportProgress = (kind: 'good' | 'bad' | 'left-out', text: string) => void;
 
 interface Context {
@@ -40,7 +37,6 @@ interface Context {
   readonly discovery: ClusterDiscovery;
   readonly report: ReportProgress;
   readonly nodes: readonly DiscoveredNode[];
-  /** The URLs of the nodes that responded as AISBF nodes. */
   readonly reachableUrls: readonly string[];
 }
 
@@ -49,7 +45,6 @@ interface DiscoveredUser {
   readonly listing?: UserListing;
 }
 
-/** Probes the load balancer (`entry` in the cluster file), and looks for the response header in which it names the node (`upstream`). */
 async function discoverBalancer({
   options,
   discovery,
@@ -79,7 +74,6 @@ async function discoverBalancer({
   return { entry: { url } };
 }
 
-/** Gives each node an id. A node also gets `upstream`, its name in the balancer's header, if that name differs from its id and address. */
 function namedNodes(entered: readonly EnteredNode[], upstream: UpstreamProposal | undefined): InitAnswers['nodes'] {
   const balancerNames = upstream === undefined ? new Map<string, string>() : balancerNamesByUrl(upstream);
   return proposeIds(entered, balancerNames).map((id, index) => {
@@ -103,7 +97,6 @@ async function checkGlobalToken({ options, discovery, report, reachableUrls }: C
   return results;
 }
 
-/** Reads a user's routes and role, if the options permit it. */
 async function readUserRoutes(context: Context, user: UserAnswer, url: string): Promise<UserListing | undefined> {
   const { options, discovery, report, nodes } = context;
   if (user.dedicated !== true && !options.mayList) {
@@ -121,7 +114,6 @@ async function readUserRoutes(context: Context, user: UserAnswer, url: string): 
   return { routes: listing.routes, emptyRoutes: listing.emptyRoutes ?? [], ...omitUndefined({ role }) };
 }
 
-/** Tries the user's token on each node, and reads the user's routes from a node that accepts it. */
 async function discoverUser(context: Context): Promise<DiscoveredUser> {
   const { options, discovery, report, reachableUrls } = context;
   if (options.user === undefined) {
@@ -146,7 +138,6 @@ async function discoverUser(context: Context): Promise<DiscoveredUser> {
   return { answer: { ...options.user, ...omitUndefined({ role: userListing.role }) }, listing: userListing };
 }
 
-/** Infers the two key prefixes from the keys in Redis, unless options give them. Returns undefined if one stays unknown. */
 async function discoverRedis({ options, discovery, report }: Context): Promise<InitAnswers['redis']> {
   if (options.redis === undefined) {
     report('left-out', 'redis: no variable was named. Add --redis-url-env NAME.');
@@ -170,7 +161,6 @@ async function discoverRedis({ options, discovery, report }: Context): Promise<I
   return { url: options.redis, cachePrefix: cache.prefix, responsePrefix: response.prefix };
 }
 
-/** Returns the routes (models) for the cluster file: those of `--routes`, or a selection of those that the nodes list. */
 function chooseRoutes(
   { options, report, nodes }: Context,
   globalTokenResults: readonly TokenResult[],
@@ -203,7 +193,6 @@ function chooseRoutes(
   return chosen;
 }
 
-/** Probes the cluster for `init --from`, and returns the values for its cluster file. */
 export async function answersFromDiscovery(
   options: DiscoveryInput,
   discovery: ClusterDiscovery,

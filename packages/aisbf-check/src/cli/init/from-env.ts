@@ -21,10 +21,7 @@ export const INIT_VARIABLES = [
 
 type Name = (typeof INIT_VARIABLES)[number][0];
 
-/**
- * Reads the values for a cluster file from environment variables, which docs/init.md lists.
- * @throws {UsageError} if a required variable is missing
- */
+/** @throws {UsageError} if a required variable is missing */
 export function answersFromEnv(env: Readonly<Record<string, string | undefined>>): InitAnswers {
   const readVariable = (name: Name): string | undefined => env[name]?.trim() || undefined;
   const nameIfSet = (name: Name): string | undefined => (readVariable(name) === undefined ? undefined : name);

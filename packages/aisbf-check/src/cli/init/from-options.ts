@@ -5,11 +5,9 @@ import { splitCommaList, type UserAnswer } from './answers.js';
 import type { DiscoveryInput } from './from-discovery.js';
 import { modelsProblem, nodesProblem, urlProblem, variableProblem } from './validators.js';
 
-/** Options of `init --from` as commander reads them. */
 export interface FromOptions {
   readonly from?: readonly string[];
   readonly name?: string;
-  /** The URL of the load balancer. */
   readonly entry?: string;
   readonly tokenEnv?: string;
   readonly user?: string;
@@ -27,10 +25,7 @@ function assertValid(option: string, problem: string | undefined): void {
   if (problem !== undefined) throw new UsageError(`Failed to read ${option}: ${problem} Please correct it.`);
 }
 
-/**
- * Returns the name of the environment variable that an option selects. Without the option, it returns `defaultName` if that variable is set.
- * @throws {UsageError} if the option names a variable that is not set
- */
+/** @throws {UsageError} if the option names a variable that is not set */
 function resolveVariable(option: string, optionValue: string | undefined, defaultName: string, env: Io['env']): string | undefined {
   const isSet = (name: string): boolean => Boolean(env[name]);
   if (optionValue === undefined) return isSet(defaultName) ? defaultName : undefined;
@@ -55,10 +50,6 @@ function userOf(options: FromOptions, env: Io['env']): UserAnswer | undefined {
   return { username: user, token, ...(options.dedicatedUser ? { dedicated: true } : {}) };
 }
 
-/**
- * Rejects options that only apply with `--from`. The dialog asks for these values itself.
- * @throws {UsageError}
- */
 export function assertNoFromOptions(options: FromOptions): void {
   const fromOnlyValues = [
     options.name,
@@ -80,10 +71,7 @@ export function assertNoFromOptions(options: FromOptions): void {
     );
 }
 
-/**
- * Validates the options of `init --from`, and fills in the default environment variables.
- * @throws {UsageError} if an option is invalid
- */
+/** @throws {UsageError} if an option is invalid */
 export function parseFromOptions(options: FromOptions, from: readonly string[], env: Io['env']): DiscoveryInput {
   // `--from` takes several values, so it swallows a file name that follows it.
   const file = from.find((word) => /\.ya?ml$/.test(word) && !word.includes('://'));

@@ -12,10 +12,8 @@ const partialFileSchema = z.looseObject({
   redis: z.looseObject({ url: z.string(), cachePrefix: z.string().optional(), responsePrefix: z.string().optional() }).optional(),
 });
 
-/** Extracts `NAME` from `${NAME}`. */
 const variableIn = (text: string | undefined): string | undefined => /^\$\{(\w+)\}$/.exec(text ?? '')?.[1];
 
-/** Restores the answers of an interrupted `init` dialog from the partial cluster file that it saved. Returns undefined if that is unusable. */
 export function previousAnswers(text: string): InitAnswers | undefined {
   let document: unknown;
   try {

@@ -1,13 +1,11 @@
 import { isIP } from 'node:net';
 import type { EnteredNode } from './node-list.js';
 
-/** Returns the host of a URL, without the brackets around an IPv6 address. */
 const hostOf = (url: string): string => new URL(url).hostname.replace(/^\[(.*)\]$/, '$1');
 
 const areValidUniqueIds = (names: readonly (string | undefined)[]): names is readonly string[] =>
   names.every((name) => name !== undefined && /^[\w.-]+$/.test(name)) && new Set(names).size === names.length;
 
-/** Returns `north` for `http://north.example.com`. Returns undefined for an IP address or `localhost`. */
 function firstHostLabel(url: string): string | undefined {
   const host = hostOf(url);
   return isIP(host) === 0 && host !== 'localhost' ? host.split('.')[0] : undefined;

@@ -1,8 +1,6 @@
 /** The prefixes of AISBF's keys in Redis, the most used first. */
 export interface PrefixProposal {
-  /** The prefixes of the keys that hold the nodes' shared state. */
   readonly cache: readonly string[];
-  /** The prefixes of the response cache. */
   readonly response: readonly string[];
 }
 
@@ -11,7 +9,6 @@ const CACHE_KEY = /^(.+?)aisbf:(?:provider_manual_disabled|provider_disabled|ada
 /** Captures the configured prefix of a response cache key (measured in docs/internals/aisbf 5.3). */
 const RESPONSE_KEY = /^(.+?)endpoint:[^|]*\|model:/;
 
-/** Returns the distinct prefixes that the pattern captures, the most frequent first. */
 function prefixesOf(keys: readonly string[], pattern: RegExp): readonly string[] {
   const counts = new Map<string, number>();
   for (const key of keys) {
@@ -23,16 +20,12 @@ function prefixesOf(keys: readonly string[], pattern: RegExp): readonly string[]
     .map(([prefix]) => prefix);
 }
 
-/** Infers the prefixes in use from key names. There may be several, if environments share one Redis. */
+/** There may be several prefixes, if environments share one Redis. */
 export const proposePrefixes = (keys: readonly string[]): PrefixProposal => ({
   cache: prefixesOf(keys, CACHE_KEY),
   response: prefixesOf(keys, RESPONSE_KEY),
 });
 
-/**
- * Returns the prefix if exactly one was found, otherwise a hint for the user.
- * @param option the command line option that sets the prefix explicitly
- */
 export function solePrefixOrHint(option: string, found: readonly string[]): { readonly prefix?: string; readonly why?: string } {
   const [prefix] = found;
   if (prefix === undefined) return { why: `no key shows it: add ${option} PREFIX` };

@@ -1,20 +1,16 @@
 import type { UserAnswer } from './answers.js';
 import type { DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
 
-/** `init` proposes this route for the cluster file. A route is the value that a client sends as `model`. */
 export interface RouteProposal {
   readonly model: string;
-  /** Autoselects and rotations are groups of models. `model` is one model of a provider, and `own` is a user's private route. */
+  /** `model` is one model of a provider, and `own` is a user's private route. */
   readonly kind: 'autoselect' | 'rotation' | 'model' | 'own';
-  /** The number of nodes that list this route. */
   readonly nodes: number;
-  /** True if the route is a group that has no members on any node. */
   readonly isEmpty?: true;
 }
 
 const GROUP_PREFIX = /^(autoselect|rotation)\//;
 
-/** Returns the routes of one node. Rotations and autoselects come from its public page, and provider models from its model listing. */
 function routesOfNode(node: DiscoveredNode, tokenResult: TokenResult | undefined): readonly Pick<RouteProposal, 'model' | 'kind'>[] {
   const providerModels = (tokenResult?.models ?? []).filter((id) => !GROUP_PREFIX.test(id) && id.includes('/'));
   return [
@@ -44,10 +40,6 @@ function isEmptyEverywhere(
 
 const KIND_ORDER = { autoselect: 0, rotation: 1, own: 2, model: 3 } as const;
 
-/**
- * Returns every route that the nodes list, autoselects first.
- * @param tokenResults the results of trying the global token on each node, with the models that the node lists
- */
 export function proposeRoutes(
   nodes: readonly DiscoveredNode[],
   tokenResults: readonly TokenResult[],
@@ -68,17 +60,15 @@ export function proposeRoutes(
     .sort((a, b) => KIND_ORDER[a.kind] - KIND_ORDER[b.kind] || a.model.localeCompare(b.model));
 }
 
-/** At most this many routes are written without the user choosing them. */
 const MAX_DEFAULT_ROUTES = 12;
 
-/** Chooses the default routes among those that are not empty. Single provider models are chosen only if there is no other route. */
 export function routesToWrite(proposals: readonly RouteProposal[]): readonly string[] {
   const usable = proposals.filter(({ isEmpty }) => !isEmpty);
   const preferred = usable.filter(({ kind }) => kind !== 'model');
   return (preferred.length > 0 ? preferred : usable).slice(0, MAX_DEFAULT_ROUTES).map(({ model }) => model);
 }
 
-/** Returns true if the global token or the user can call the route. A global route needs a global token or a user with the role admin. */
+/** A global route needs a global token or a user with the role admin. */
 export const isCallable = (kind: RouteProposal['kind'], globalToken: string | undefined, user: UserAnswer | undefined): boolean =>
   kind === 'own' ? user !== undefined : globalToken !== undefined || user?.role === 'admin';
 

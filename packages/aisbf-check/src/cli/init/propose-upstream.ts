@@ -3,13 +3,11 @@ import type { BalancerResponse, DiscoveredNode } from './discovery/observations.
 /** A response header of the load balancer that may name the node (the "upstream") which served the request, such as `x-upstream`. */
 export interface UpstreamProposal {
   readonly header: string;
-  /** The distinct values of the header, in the order in which they were received. */
   readonly values: readonly string[];
   /** Maps a header value to the URL of its node. A value is missing here if its node is unknown. */
   readonly nodeOf: ReadonlyMap<string, string>;
 }
 
-/** These standard headers never identify a node. */
 const IGNORED_HEADERS: ReadonlySet<string> = new Set([
   'date',
   'age',
@@ -28,13 +26,11 @@ const IGNORED_HEADERS: ReadonlySet<string> = new Set([
 /** After a failover, nginx lists every upstream that it tried. The last one is the one that responded. */
 const lastUpstreamIn = (value: string): string => value.split(',').at(-1)?.trim() ?? value;
 
-/** Returns the `host:port` of a URL, also if the port is the default one. */
 function hostWithPort({ host, hostname, port, protocol }: URL): string {
   const defaultPort = protocol === 'https:' ? 443 : 80;
   return port === '' ? `${hostname}:${defaultPort}` : host;
 }
 
-/** Returns the names and addresses that a balancer could use for this node, apart from a custom name. */
 function namesOf({ url, addresses, ownAddress }: DiscoveredNode): readonly string[] {
   const parsedUrl = new URL(url);
   const { host, hostname } = parsedUrl;
@@ -50,13 +46,11 @@ function namesOf({ url, addresses, ownAddress }: DiscoveredNode): readonly strin
   ];
 }
 
-/** Returns the URL of the node that matches, or undefined unless exactly one does. */
 function findUniqueNode(nodes: readonly DiscoveredNode[], matches: (node: DiscoveredNode) => boolean): string | undefined {
   const matching = nodes.filter(matches);
   return matching.length === 1 ? matching[0]?.url : undefined;
 }
 
-/** Returns the URL of the node that a header value stands for, or undefined if that cannot be determined. */
 function nodeBehind(
   header: string,
   value: string,
@@ -76,7 +70,6 @@ function nodeBehind(
   return findUniqueNode(nodes, ({ ownAddress }) => ownAddress === redirectAddress);
 }
 
-/** Returns a proposal if the header could name the node, otherwise undefined. */
 function evaluateHeader(
   header: string,
   nodes: readonly DiscoveredNode[],
@@ -119,10 +112,8 @@ export function proposeUpstream(nodes: readonly DiscoveredNode[], responses: rea
     .sort((a, b) => b.nodeOf.size - a.nodeOf.size || nameScore(b) - nameScore(a));
 }
 
-/** Returns true if every value of the header was matched to a node. */
 export const isFullyMatched = ({ values, nodeOf }: UpstreamProposal): boolean => values.every((value) => nodeOf.has(value));
 
-/** Maps the URL of each node to the balancer's name for it. */
 export const balancerNamesByUrl = ({ nodeOf }: UpstreamProposal): ReadonlyMap<string, string> =>
   new Map([...nodeOf].map(([value, url]) => [url, value]));
 

@@ -16,7 +16,6 @@ import { idsProblem, modelsProblem } from './validators.js';
 
 const splitWords = (text: string): readonly string[] => text.split(/[\s,]+/).filter((word) => word !== '');
 
-/** Pairs the nodes with their ids. A node also gets `upstream`, its name in the balancer's header, if that differs from its id and address. */
 function nodesWithIds(
   ids: readonly string[],
   entered: readonly EnteredNode[],
@@ -29,7 +28,6 @@ function nodesWithIds(
   });
 }
 
-/** Proposes an id for each node, and lets the user edit the ids unless every node was entered with one. */
 async function askForIds(
   { dialog }: DialogContext,
   entered: readonly EnteredNode[],
@@ -52,7 +50,6 @@ async function askForIds(
   save(nodesWithIds(splitWords(text), entered, balancerNames));
 }
 
-/** Asks for the environment variable with a global token, and tries the token on each node. Returns the variable's name and the results. */
 async function askForGlobalToken(
   context: DialogContext,
   reachableUrls: readonly string[],
@@ -74,7 +71,6 @@ async function askForGlobalToken(
   }
 }
 
-/** Lets the user choose among the discovered routes (models), or enter routes if none were discovered. */
 async function askForRoutes(
   { dialog, problemOf }: DialogContext,
   answers: InitAnswers,

@@ -99,7 +99,6 @@ async function askInTerminal(
   }
 }
 
-/** Probes the nodes that `--from` names. */
 async function discoverAnswers(
   options: InitOptions,
   from: readonly string[],
@@ -113,7 +112,6 @@ async function discoverAnswers(
   return answersFromDiscovery(given, createDiscovery(io.env, interrupt.signal, discoveryOptions), say);
 }
 
-/** Returns the command line that runs a command on the new file. */
 const nextCommand = (command: string, file: string): string =>
   `aisbf-check ${command}${file === 'aisbf-check.yaml' ? '' : ` --cluster ${file}`}`;
 
@@ -130,7 +128,6 @@ function announceFile(path: string, file: string, answers: InitAnswers, io: Io, 
   return unset.length === 0;
 }
 
-/** Announces the new file and runs `doctor` on it, unless some of its variables are not set yet. */
 async function announceAndRunDoctor(path: string, file: string, answers: InitAnswers, io: Io): Promise<void> {
   const areVariablesSet = announceFile(path, file, answers, io, `Running ${nextCommand('doctor', file)}:`);
   if (!areVariablesSet) return io.end(0);
@@ -141,12 +138,10 @@ async function announceAndRunDoctor(path: string, file: string, answers: InitAns
 /** Returns the value of `--proxy` as a setting. It is validated here, so that an invalid value fails before the dialog starts. */
 function proxySettingOf({ proxy }: InitOptions, io: Io): Pick<InitAnswers, 'proxy'> {
   if (proxy === undefined || proxy === NO_PROXY_AT_ALL) return {};
-  // `saidProxy` parses the option, and throws if it is invalid. The parsed value is not needed.
   saidProxy(proxy, io.env);
   return { proxy };
 }
 
-/** Collects the values without a dialog, for `--from-env` or `--from`. */
 async function answersWithoutDialog(options: InitOptions, discoveryOptions: DiscoveryOptions, io: Io): Promise<InitAnswers> {
   const { caFiles, proxy } = discoveryOptions;
   const answers = options.fromEnv
@@ -155,10 +150,7 @@ async function answersWithoutDialog(options: InitOptions, discoveryOptions: Disc
   return proxy === undefined ? answers : { ...answers, proxy };
 }
 
-/**
- * Runs `init`, which writes a cluster file from a dialog, from probing the nodes (`--from`), or from variables (`--from-env`).
- * Except with `--from-env`, it then runs `doctor` on the new file and uses the exit code of `doctor`.
- */
+/** Except with `--from-env`, `init` runs `doctor` on the new file and uses the exit code of `doctor`. */
 export async function runInit(file: string, options: InitOptions, io: Io): Promise<void> {
   const path = resolve(io.cwd, file);
   const force = options.force === true;

@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { packageFolder } from '../../model/package-info.js';
 
-/** Returns the path of a bundled JSON Schema relative to a folder, for the editor hint at the top of a YAML file. */
 export function relativeSchemaPath(folder: string, name: 'cluster' | 'specs'): string {
   const file = `schema/${name}.schema.json`;
   // The real path of the package may hold its version, as with pnpm, so the link in node_modules is better.

@@ -4,21 +4,18 @@ import type { Certificate, TlsResponse } from '../../model/observation.js';
 import { TlsProbe } from '../../probe/transports/http/tls-probe.js';
 import type { TlsAnswer } from './answers.js';
 
-/** The result of checking the certificate of one https address during `init`. */
 export interface Trust {
   /** The TLS settings for the cluster file. Undefined if the address needs none, or if none would help. */
   readonly tls?: TlsAnswer;
-  /** Says why the certificate is not accepted, and what to do. Undefined if there is no problem. */
   readonly problem?: string;
 }
 
 /** Makes a TLS handshake with these settings, and returns the server's certificates. Returns undefined if no handshake took place. */
 export type Handshake = (tls: TlsAnswer) => Promise<TlsResponse | undefined>;
 
-/** Makes a handshake with the only node of a cluster. Nothing is sent over the connection. */
+/** Nothing is sent over the connection. */
 export async function handshakeWith(cluster: Cluster, signal: AbortSignal): Promise<TlsResponse | undefined> {
   const to = { kind: 'node', id: cluster.nodes[0]?.id ?? '' } as const;
-  // `key` is the id of this request. `factors` are labels that only a diagnosis needs.
   const outcome = await new TlsProbe(cluster).send({ kind: 'tls', key: 'certificate', effect: 'read', factors: {}, to }, signal);
   return outcome.kind === 'answered' && outcome.answer.kind === 'tls' ? outcome.answer : undefined;
 }
@@ -33,7 +30,6 @@ function validName({ altNames, subject }: Certificate): string | undefined {
   return hostName ?? names[0] ?? commonName;
 }
 
-/** Handles a trusted certificate that was issued for another host name: it adds `serverName` to the settings, or reports a problem. */
 function withServerName(tls: TlsAnswer, { chain, wrongName, serverName }: TlsResponse): Trust {
   const [certificate] = chain;
   const settings = tls.ca === undefined ? {} : { tls };
@@ -58,7 +54,6 @@ function whyUntrusted({ chain: [certificate], untrusted }: TlsResponse, hasCaFil
   return `its certificate is not trusted (${untrusted}). Please get the certificate of its authority (${certificate?.issuer}), ${rerunAdvice} --ca FILE.`;
 }
 
-/** Finds TLS settings under which an address is trusted. It tries each file of `--ca`, then the system's certificate authorities. */
 export async function findTrust(handshake: Handshake, caFiles: readonly string[]): Promise<Trust> {
   let response: TlsResponse | undefined;
   const systemAuthorities: TlsAnswer = {};

@@ -4,7 +4,6 @@ import { parseNodeList } from './node-list.js';
 /** Validates one answer of the `init` dialog. Returns an error message, or undefined if the answer is valid. */
 export type Validator = (text: string) => string | undefined;
 
-/** Accepts only `http(s)://HOST[:PORT][/PATH]`. */
 export function urlProblem(text: string): string | undefined {
   const input = text.trim();
   const scheme = /^([a-z][a-z0-9+.-]*):\/\//i.exec(input)?.[1];
@@ -23,7 +22,6 @@ export function urlProblem(text: string): string | undefined {
   return undefined;
 }
 
-/** Accepts a list of one or more nodes with distinct addresses. */
 export function nodesProblem(text: string): string | undefined {
   const nodes = parseNodeList(text);
   if (nodes.length === 0) return 'enter at least one address, like http://10.0.0.1:17765.';
@@ -37,7 +35,6 @@ export function nodesProblem(text: string): string | undefined {
   return idsProblem(nodes.map(({ id }) => id).filter((id) => id !== undefined));
 }
 
-/** Accepts distinct, well-formed node ids. */
 export function idsProblem(ids: readonly string[]): string | undefined {
   const invalid = ids.find((id) => !/^[\w.-]+$/.test(id));
   if (invalid !== undefined) return `${invalid} is not a node id. Use letters, digits, dots, dashes and underscores.`;
@@ -47,23 +44,20 @@ export function idsProblem(ids: readonly string[]): string | undefined {
 
 const VARIABLE = /^[A-Za-z_][A-Za-z0-9_]*$/;
 
-/** Accepts the name of an environment variable, or nothing. The message does not quote the input, which may be the secret itself. */
+/** The message does not quote the input, which may be the secret itself. */
 export const variableProblem: Validator = (text) =>
   text.trim() === '' || VARIABLE.test(text.trim())
     ? undefined
     : 'enter the name of an environment variable (letters, digits, underscores), not the secret.';
 
-/** Accepts the name of an HTTP header. */
 export const headerProblem: Validator = (text) =>
   /^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/.test(text.trim()) ? undefined : 'enter the name of one response header, like x-upstream.';
 
-/** Accepts a Redis key prefix. */
 export const prefixProblem: Validator = (text) => {
   if (text.trim() === '') return 'enter a prefix, like aisbf:prod:.';
   return /[\s*?[\]]/.test(text.trim()) ? 'enter the prefix itself, without spaces and wildcards.' : undefined;
 };
 
-/** Accepts a comma-separated list of models, which may be empty. */
 export function modelsProblem(text: string): string | undefined {
   const invalid = text
     .split(',')

@@ -16,7 +16,7 @@ import { offerApplicationSpecs, specsFolderFor, writeFirstSpec } from './write-s
 const messageOf = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
 
 /**
- * Checks that the cluster file can be written. Call it before the dialog, so that the user's answers are not wasted.
+ * Call it before the dialog, so that the user's answers are not wasted.
  * @throws {UsageError}
  */
 export async function assertCanCreate(path: string, force: boolean, { cwd }: Io): Promise<void> {
@@ -32,7 +32,7 @@ export async function assertCanCreate(path: string, force: boolean, { cwd }: Io)
 }
 
 /**
- * Validates and writes the cluster file of `init`, with a first spec (an example test) beside it.
+ * Validates and writes the cluster file of `init`, with a first spec beside it.
  * @throws {ClusterFileError} if the file would be invalid; nothing is written then
  * @throws {UsageError} if it cannot be written
  */
@@ -44,7 +44,6 @@ export async function writeClusterFile(
 ): Promise<void> {
   const specsFolder = await specsFolderFor(path);
   const schemaPath = relativeSchemaPath(dirname(path), 'cluster');
-  // `runnable` adds `npx` to the commands in the file's comments if the user needs it.
   const text = runnable(clusterText(answers, schemaPath, specsFolder, suite));
   // Parsing throws if the text is invalid.
   parseDraft(text, answers, io.env, path);
@@ -59,13 +58,11 @@ export async function writeClusterFile(
   }
 }
 
-/** Returns the path that holds the answers of an interrupted dialog: `aisbf-check.partial.yaml` for `aisbf-check.yaml`. */
 export function partialPath(path: string): string {
   const { dir, name, ext } = parse(path);
   return join(dir, `${name}.partial${ext}`);
 }
 
-/** Saves the answers of an interrupted dialog, and returns a message for the user. If saving fails, the message contains the answers. */
 export async function savePartialAnswers(path: string, answers: InitAnswers, io: Io): Promise<string> {
   const text = runnable(clusterText(answers, relativeSchemaPath(dirname(path), 'cluster')));
   const partialFile = partialPath(path);
@@ -77,11 +74,9 @@ export async function savePartialAnswers(path: string, answers: InitAnswers, io:
   }
 }
 
-/** Reads the answers that an interrupted dialog saved for this file. */
 export async function readPartialAnswers(path: string): Promise<InitAnswers | undefined> {
   const text = await readConfigurationText(partialPath(path)).catch(() => undefined);
   return text === undefined ? undefined : previousAnswers(text);
 }
 
-/** Removes the saved answers once the complete file is written. */
 export const removePartialAnswers = (path: string): Promise<void> => rm(partialPath(path), { force: true });

@@ -13,13 +13,11 @@ import type { InitAnswers } from './answers.js';
 import { callerOf } from './cluster-text.js';
 import { relativeSchemaPath } from './schema-path.js';
 
-/** The folders that may hold the specs (user-written tests). The second is a fallback, because a project may use `specs/` for other files. */
+/** The second is a fallback, because a project may use `specs/` for other files. */
 const SPEC_FOLDERS = ['specs/', 'aisbf-specs/'];
 
-/** Lists the files in a folder that a run would load as specs. */
 const specCandidatesIn = (folder: string): readonly string[] => filesOfEntry('.', folder);
 
-/** Returns true if the folder does not exist yet, or if every file that a run would load from it is a spec. */
 async function holdsOnlySpecs(folder: string): Promise<boolean> {
   if (!existsSync(folder)) return true;
   if (!statSync(folder).isDirectory()) return false;
@@ -27,14 +25,14 @@ async function holdsOnlySpecs(folder: string): Promise<boolean> {
   return isSpecByFile.every(Boolean);
 }
 
-/** Chooses the specs folder for a new cluster file. Returns undefined if no folder is free, or the file is a device such as /dev/stdout. */
+/** Returns undefined if no folder is free, or the file is a device such as /dev/stdout. */
 export async function specsFolderFor(clusterFile: string): Promise<string | undefined> {
   if (existsSync(clusterFile) && !statSync(clusterFile).isFile()) return undefined;
   for (const folder of SPEC_FOLDERS) if (await holdsOnlySpecs(join(dirname(clusterFile), folder))) return folder;
   return undefined;
 }
 
-/** Renders the example spec file. Only its first spec is active. That spec needs no token, so it passes on every healthy cluster. */
+/** Only its first spec is active. That spec needs no token, so it passes on every healthy cluster. */
 function firstSpecText(answers: InitAnswers, schema: string): string {
   const [model = 'autoselect:chat-default'] = answers.routes;
   return `# yaml-language-server: $schema=${schema}
@@ -60,7 +58,6 @@ async function writeNewFile(path: string, text: string, io: Io): Promise<void> {
   }
 }
 
-/** Writes a first spec into the folder, unless it has specs already. @throws {UsageError} */
 export async function writeFirstSpec(folder: string, answers: InitAnswers, io: Io): Promise<void> {
   if (specCandidatesIn(folder).length > 0) return;
   const path = join(folder, 'cluster.yaml');

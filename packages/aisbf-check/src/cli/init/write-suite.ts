@@ -14,7 +14,7 @@ const CONFIG_NAMES = ['vitest', 'vite'].flatMap((tool) =>
 const GENERATED_CONFIG_FIRST_LINE = "import { aisbfCheck } from 'aisbf-check/vitest';";
 const SPENDS_COMMENT = '// The permission spends sends chats, which your providers may bill.';
 
-/** Returns true if the project has its own Vitest or Vite configuration. `init` must not overwrite or override that configuration. */
+/** `init` must not overwrite or override the project's own configuration. */
 function hasOtherConfig(cwd: string): boolean {
   const isWrittenByInit = (name: string): boolean =>
     name === VITEST_CONFIG_NAME && readFileSync(join(cwd, name), 'utf8').startsWith(GENERATED_CONFIG_FIRST_LINE);
@@ -22,7 +22,6 @@ function hasOtherConfig(cwd: string): boolean {
   return !existingNames.every(isWrittenByInit);
 }
 
-/** Returns the file that makes Vitest run the specs: a configuration with the plugin, or a test file if a configuration already exists. */
 export const suitePath = (clusterFile: string, cwd: string): string =>
   hasOtherConfig(cwd) ? join(dirname(clusterFile), 'cluster.test.ts') : join(cwd, VITEST_CONFIG_NAME);
 
@@ -39,10 +38,7 @@ ${SPENDS_COMMENT}
 await clusterTests({ ${clusterOption}allow: ['spends'], names: 'sentence' });
 `;
 
-/**
- * Writes the file for `init --suite`, which runs the cluster's specs with Vitest.
- * @throws {UsageError} if the file cannot be written
- */
+/** @throws {UsageError} if the file cannot be written */
 export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
   const file = relative(io.cwd, clusterFile).replaceAll(sep, '/');
   // The default cluster file needs no option. Leaving the option out lets a lab substitute its own cluster file.

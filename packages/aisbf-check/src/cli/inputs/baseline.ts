@@ -13,10 +13,8 @@ import { readNamedRecord } from './named-record.js';
 /** This value of `--baseline` selects the cluster's newest run in `reports` that exited 0. */
 const LAST_GREEN = 'last-green';
 
-/** The search for the last green run evaluates at most this many records. */
 const MAX_SEARCHED_RUNS = 50;
 
-/** Describes the current run. It will be compared with a baseline, which is an earlier run. */
 export interface BaselineSubject {
   readonly cluster: Cluster;
   /** The checks that evaluate both this run and the baseline. */
@@ -27,17 +25,14 @@ export interface BaselineSubject {
   readonly narrowedTo: Narrowed;
 }
 
-/** Evaluates a stored run with the waivers (tolerated findings) that were valid on the day of that run. */
 const assessRecord = async (path: string, checks: readonly Check[], { cwd }: Pick<Io, 'cwd'>): Promise<Assessment> =>
   assessOnItsDay(await readNamedRecord(path, cwd), checks);
 
-/** Finds the newest run that exited 0 and covered either the whole cluster or the same part as the current run. */
 async function findLastGreenRun(currentRun: BaselineSubject, io: Pick<Io, 'cwd'>): Promise<Baseline> {
   const { cluster, checks, known: allChecks, narrowedTo } = currentRun;
   // A run with fewer `--allow` permissions tested less, so such runs are searched last.
   const hadAllPermissions = ({ start }: { readonly start: RunStarted }): boolean =>
     cluster.allow.every((permission) => start.cluster.allow.includes(permission));
-  // A scope is a text that describes which part of the cluster a run covered.
   const scope = scopeOf(narrowedTo, allChecks);
   const runs = (await runsIn(RECORDS_FOLDER, io.cwd)).filter((run) => isRunOf(cluster, run));
   const [runsWithAllPermissions, runsWithFewerPermissions] = partition(runs, hadAllPermissions);
@@ -54,10 +49,7 @@ async function findLastGreenRun(currentRun: BaselineSubject, io: Pick<Io, 'cwd'>
   );
 }
 
-/**
- * Reads the run that `--baseline` names. A finding (a diagnosed problem) that the baseline already has does not fail the current run.
- * @throws {UsageError} if there is no such run
- */
+/** @throws {UsageError} if there is no such run */
 export async function readBaseline(
   option: string | undefined,
   currentRun: BaselineSubject,

@@ -18,14 +18,13 @@ import type { Io } from '../process/io.js';
 export async function clusterHere({ env, cwd }: Pick<Io, 'env' | 'cwd'>, option?: string): Promise<ClusterPlaces | undefined> {
   try {
     const file = await findClusterFile({ option, env, cwd });
-    // An address may refer to environment variables. Resolving an address needs no file, so `readFile` is a stub.
+    // Resolving an address needs no file, so `readFile` is a stub.
     const sources = { env, folder: dirname(file), readFile: () => '' };
     const url = z.string().transform((rawUrl) => {
       const resolved = resolveHttpUrl(rawUrl, sources);
       return resolved.ok ? resolved.value : rawUrl;
     });
     const target = z.object({ url, host: z.string().exactOptional() });
-    // `entry` is the load balancer.
     const schema = z.object({ name: z.string(), entry: target.exactOptional(), nodes: z.array(target.extend({ id: z.string() })) });
     const yaml = readYaml(await readConfigurationText(file));
     const value = expandShortForms(yaml.value ?? {});

@@ -10,7 +10,6 @@ import type { Io } from '../process/io.js';
 
 export interface LocalNotify {
   readonly file: string;
-  /** The name of the cluster. */
   readonly name: string;
   readonly notify: Notify;
 }

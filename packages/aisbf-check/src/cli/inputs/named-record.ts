@@ -4,10 +4,7 @@ import { readRecord } from '../../record/reader.js';
 import { RecordError } from '../../record/record-error.js';
 import { UsageError } from '../process/exit-codes.js';
 
-/**
- * Reads the run record that a command line names.
- * @throws {UsageError} if the file is not a readable run record
- */
+/** @throws {UsageError} if the file is not a readable run record */
 export async function readNamedRecord(path: string, cwd: string): Promise<RunRecord> {
   try {
     return await readRecord(resolve(cwd, path));

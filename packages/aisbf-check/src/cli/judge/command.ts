@@ -3,7 +3,6 @@ import { withReportOptions } from '../options/report-options.js';
 import type { Io } from '../process/io.js';
 import type { JudgeOptions } from './run.js';
 
-/** Defines `judge RECORD`, which evaluates and reports a stored run again without sending any request to the cluster. */
 export function judgeCommand(io: Io): Command {
   const command = new Command('judge').description('judge a stored run record again').argument('<record>', 'a run record (NDJSON)');
   return withReportOptions(command)

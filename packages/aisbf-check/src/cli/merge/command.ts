@@ -3,7 +3,6 @@ import { withReportOptions } from '../options/report-options.js';
 import type { Io } from '../process/io.js';
 import type { MergeOptions } from './run.js';
 
-/** Defines `merge RECORD...`, which diagnoses the shards of a run, or runs from several locations, as one run. */
 export function mergeCommand(io: Io): Command {
   const command = new Command('merge')
     .description('judge the records of all shards of a run, or of several vantage points, as one')

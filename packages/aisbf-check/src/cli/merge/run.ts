@@ -12,14 +12,12 @@ import { checkWritable } from '../output/writable.js';
 import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 
-/** Options of `merge`. */
 export interface MergeOptions extends JudgeOptions {
   readonly record?: string;
 }
 
 function mergeOrThrow(records: readonly RunRecord[]): RunRecord {
   try {
-    // This throws `RecordTooLarge` if there is not enough memory to evaluate all records.
     assertEnoughHeapToEvaluate(records);
     return mergeRecords(records);
   } catch (error) {
@@ -30,7 +28,6 @@ function mergeOrThrow(records: readonly RunRecord[]): RunRecord {
   }
 }
 
-/** Runs `merge`: combines several run records, saves the result if `--record` is given, and reports it as one run. */
 export async function runMerge(paths: readonly string[], options: MergeOptions, io: Io): Promise<void> {
   if (paths.length < 2)
     throw new UsageError(

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 
-/** Makes a command and its subcommands warn if `--cluster` is given twice with different files. Commander keeps only the last value. */
+/** Commander keeps only the last value. */
 export function warnOfRepeatedCluster(command: Command, warn: (text: string) => void): void {
   let previous: string | undefined;
   command.on('option:cluster', (file: string) => {

@@ -3,12 +3,10 @@ import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { type ReportFormat, reportFormats } from '../../report/registry.js';
 import { isUrlDestination } from '../output/report-address.js';
 
-/** A value of `--report`: a format that produces one text, or `allure`, which produces a folder. */
 export type OutputFormat = ReportFormat | 'allure';
 
 export const outputFormats: readonly OutputFormat[] = [...reportFormats, 'allure'];
 
-/** A report that the command line requests. */
 export interface ReportRequest {
   readonly format: OutputFormat;
   /** A file, folder or URL, or `-` for stdout. If undefined, the default destination of the format is used. */
@@ -17,24 +15,19 @@ export interface ReportRequest {
   readonly option: string;
 }
 
-/** The options that choose the reports and their destinations. */
 export interface ReportOptions {
   readonly report?: readonly ReportRequest[];
   readonly json?: true;
   readonly output?: 'short' | 'full';
-  /** The file for a JUnit report. */
   readonly junit?: string;
-  /** The file for a Markdown report. */
   readonly summary?: string;
   readonly allure?: string;
   readonly timing?: true;
-  /** Selects the long form of the reports. */
   readonly all?: true;
   readonly failOn: 'error' | 'warning';
   readonly baseline?: string;
 }
 
-/** Parses `FORMAT` or `FORMAT=TARGET`. */
 function parseReportRequest(word: string): ReportRequest {
   const [name = '', ...targetParts] = word.split('=');
   const format = outputFormats.find((known) => known === name);
@@ -51,7 +44,6 @@ function parseReportRequest(word: string): ReportRequest {
   return target === '' ? { format, option } : { format, target, option };
 }
 
-/** Parses a list such as `junit=out.xml,json=-` and appends it to the earlier values, so that the option can be repeated. */
 const parseReportList = (value: string, earlierRequests: readonly ReportRequest[] = []): readonly ReportRequest[] => [
   ...earlierRequests,
   ...value
@@ -62,11 +54,9 @@ const parseReportList = (value: string, earlierRequests: readonly ReportRequest[
 
 const STDOUT = '-';
 
-/** Returns a list with one report request, or an empty list if `target` is undefined because the option was not given. */
 const requestIfGiven = (format: OutputFormat, target: string | undefined, option: string): readonly ReportRequest[] =>
   target === undefined ? [] : [{ format, target, option }];
 
-/** Returns all requested reports. Options such as `--json` and `--junit` are shortcuts for `--report`. */
 export function requestedReports({ report = [], json, output, junit, summary, allure, timing }: ReportOptions): readonly ReportRequest[] {
   return [
     ...requestIfGiven('json', json ? STDOUT : undefined, '--report json=FILE'),
@@ -74,13 +64,11 @@ export function requestedReports({ report = [], json, output, junit, summary, al
     ...requestIfGiven('junit', junit, '--junit FILE'),
     ...requestIfGiven('markdown', summary, '--summary FILE'),
     ...requestIfGiven('allure', allure, '--allure DIR'),
-    // The timing report goes to stderr, in addition to the main report.
     ...(timing === undefined ? [] : [{ format: 'timing', option: '--report timing=FILE' } as const]),
     ...report,
   ];
 }
 
-/** Adds the options of every command that reports a run. */
 export function withReportOptions(command: Command): Command {
   return command
     .option(

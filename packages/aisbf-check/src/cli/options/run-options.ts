@@ -11,7 +11,6 @@ import { proxyOption } from './proxy-option.js';
 import { type ReportOptions, withReportOptions } from './report-options.js';
 import { parseDuration } from './timeout.js';
 
-/** The side effects that `--allow` can permit. `ALLOW_HELP` explains each one. */
 const ALLOWANCES = ['spends', 'mutates', 'harm'] as const satisfies readonly Allowance[];
 
 const ALLOW_HELP = [
@@ -57,7 +56,7 @@ export const list = (value: string, earlierValues: readonly string[] = []): read
   ...value.split(',').filter((word) => word !== ''),
 ];
 
-/** Collects one value for each use of an option. `--spec` needs this, because the name of a spec (a user-written test) may contain commas. */
+/** `--spec` takes no list, because the name of a spec may contain commas. */
 const repeatable = (value: string, earlierValues: readonly string[] = []): readonly string[] => [...earlierValues, value];
 
 /** Parses the value of `--allow`, a comma-separated list of permitted side effects, and appends it to the earlier values. */
@@ -119,7 +118,6 @@ export function withRunOptions(command: Command): Command {
     .option('--record <file>', 'run record to write (default: reports/<cluster>-<time>.ndjson)');
 }
 
-/** Lets a command take the cluster file as a positional argument. The argument is copied into the option `cluster` before the action runs. */
 export const withClusterArgument = (command: Command): Command =>
   command.argument('[file]', 'cluster file, the same as --cluster').hook('preAction', () => {
     const [file] = command.args;
@@ -129,10 +127,7 @@ export const withClusterArgument = (command: Command): Command =>
     command.setOptionValue('cluster', file);
   });
 
-/**
- * Adds `--shard`, which splits a run across machines. One shard sees too little to name a root cause, so commands that store results or
- * send notifications must not have this option.
- */
+/** One shard sees too little to name a root cause, so commands that store results or send notifications must not have this option. */
 export const withShardOption = (command: Command): Command =>
   command.option('--shard <i/n>', 'only part i of n, to run the others on other machines and merge the records; needs --seed', parseShard);
 

@@ -6,17 +6,14 @@ import { possibleContracts, type Selected } from '../cluster-run/select.js';
 import { UsageError } from '../process/exit-codes.js';
 import type { RunCommandOptions } from './run-options.js';
 
-/**
- * Validates `--shard i/n`, which splits a run across machines.
- * @throws {UsageError} if `--seed` is missing, so that the shards could not be merged, or if a shard would be empty
- */
+/** @throws {UsageError} if `--seed` is missing, so that the shards could not be merged, or if a shard would be empty */
 export function assertValidShard(cluster: Cluster, selected: Selected, { shard, seed }: Pick<RunCommandOptions, 'shard' | 'seed'>): void {
   if (shard === undefined) return;
   if (seed === undefined)
     throw new UsageError(
       'Failed to run a shard: --seed is missing. Please give all shards of a run the same seed, such as --seed "$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT".',
     );
-  // A contract describes the API of an AISBF release. The run may detect its contract only later, so the shards must suit each candidate.
+  // The run may detect its contract only later, so the shards must suit each candidate.
   const maxShardsByContract = possibleContracts(cluster).map((contract) => {
     const ctx = { cluster, contract, seed };
     const ignoreProblem = (): void => undefined;

@@ -22,7 +22,6 @@ export function parseDuration(text: string): number {
 
 /** Returns the default time limit of a run: twice its worst-case duration on a slow cluster, and at least 5 minutes. */
 export function defaultTimeoutMs({ requests, completions }: Cost, nodeCount: number): number {
-  // The nodes are probed in parallel.
   const slowRunMs = (requests * SLOW_REQUEST_MS + completions * SLOW_COMPLETION_MS) / Math.max(1, nodeCount);
   return Math.max(MIN_TIMEOUT_MS, 2 * slowRunMs);
 }

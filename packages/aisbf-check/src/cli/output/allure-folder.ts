@@ -21,10 +21,7 @@ export const allureWriteError = (folder: string, cause: unknown): OutputError =>
   });
 };
 
-/**
- * Creates the folder for Allure results, and checks that it is usable.
- * @throws {OutputError} if it cannot be created or written
- */
+/** @throws {OutputError} if it cannot be created or written */
 export async function checkAllureFolder(folder: string): Promise<void> {
   try {
     makeFolder(folder);
@@ -48,10 +45,8 @@ export async function clearAllure(folder: string): Promise<void> {
   }
 }
 
-/** The file extensions of attachments, by media type. */
 export const ALLURE_EXTENSIONS: Readonly<Record<string, string>> = { 'text/plain': '.txt', 'application/json': '.json' };
 
-/** Writes the Allure data of the run as a whole: the root causes, the report and the environment. */
 export async function writeAllureRun(folder: string, { view, document }: Assessment): Promise<void> {
   const { errors, attachments } = allureRun(view, document);
   const { FileSystemWriter, ReporterRuntime } = await import('allure-js-commons/sdk/reporter');

@@ -7,11 +7,7 @@ import type { AllureAttachment } from '../../report/allure/responses.js';
 import type { Assessment } from '../../report/assessment.js';
 import { ALLURE_EXTENSIONS, allureWriteError, clearAllure, writeAllureRun } from './allure-folder.js';
 
-/**
- * Writes an Allure result for each test case of a run, and the data of the run as a whole. It removes the results of the previous run.
- * @param checks the checks that evaluated the run
- * @throws {OutputError} if the folder cannot be written
- */
+/** @throws {OutputError} if the folder cannot be written */
 export async function writeAllureResults(folder: string, assessment: Assessment, checks: readonly Check[]): Promise<void> {
   const { createTestResult, FileSystemWriter } = await import('allure-js-commons/sdk/reporter');
   await clearAllure(folder);

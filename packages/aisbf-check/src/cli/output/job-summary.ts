@@ -19,7 +19,6 @@ export async function writeJobSummary({ reports }: Outputs, assessment: Assessme
   const reporter = await loadReporter('markdown');
   const text = await reporter.render(assessment, { color: false, all: false });
   try {
-    // `runnable` adds `npx` to the commands in the report if the user needs it.
     await appendFile(file, runnable(text));
   } catch (cause) {
     stderr.write(`Failed to write the job summary: ${messageOf(cause)}. Please make the file writable, or unset GITHUB_STEP_SUMMARY.\n`);

@@ -7,34 +7,29 @@ import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
 import { isUrlDestination, originForMessages } from './report-address.js';
 
-/** The default folder for Allure results. Each subfolder of `reports/allure-results` becomes a separate Allure report. */
+/** Each subfolder of `reports/allure-results` becomes a separate Allure report. */
 const ALLURE_FOLDER = 'reports/allure-results/gate';
 
-/** One report and its destination. A file is given by its absolute path. */
+/** A file is given by its absolute path. */
 export interface Output {
   readonly reporter: Reporter;
   readonly to: Destination;
-  /** The option that error messages suggest for choosing another file, such as `--junit FILE`. */
   readonly option: string;
 }
 
-/** Everything that a command writes about a run. At most one report goes to stdout. */
+/** At most one report goes to stdout. */
 export interface Outputs {
   readonly reports: readonly Output[];
   /** The absolute path of the folder for Allure results. */
   readonly allure?: string;
 }
 
-/** Returns the file that a report is written to, or undefined for any other destination. */
 export const fileOf = ({ to }: Output): string | undefined => (typeof to === 'object' && 'file' in to ? to.file : undefined);
 
-/** Returns the URL that a report is sent to, or undefined for any other destination. */
 export const urlOf = ({ to }: Output): string | undefined => (typeof to === 'object' && 'url' in to ? to.url : undefined);
 
-/** Returns true if stdout carries JSON, so that a program probably reads it. */
 export const printsJson = ({ reports }: Outputs): boolean => reports.some(({ reporter, to }) => reporter.id === 'json' && to === 'stdout');
 
-/** Returns the `github` format when running in GitHub Actions, where it shows the findings as job annotations. Otherwise returns none. */
 export const annotationFormatsFor = (env: Io['env']): readonly ReportFormat[] => (env['GITHUB_ACTIONS'] === 'true' ? ['github'] : []);
 
 function destinationOf(target: string): Destination {
@@ -42,7 +37,6 @@ function destinationOf(target: string): Destination {
   return isUrlDestination(target) ? { url: target } : { file: target };
 }
 
-/** Loads the reporter of a format, and resolves its destination: the requested one, or the reporter's default. */
 async function outputOf(format: ReportFormat, { target, option }: Omit<ReportRequest, 'format'>, cwd: string): Promise<Output> {
   const reporter = await loadReporter(format);
   const to = target === undefined ? reporter.writesTo : destinationOf(target);
@@ -54,7 +48,6 @@ const conflictError = (what: string, where: string, option: string): UsageError 
     `Failed to write ${what} to ${where}: only one report can go there. Please name another destination for the other (${option}).`,
   );
 
-/** Names a destination in an error message. */
 function describeDestination(destination: string): string {
   if (destination === 'stdout') return 'standard output';
   return isUrlDestination(destination) ? originForMessages(destination) : destination;

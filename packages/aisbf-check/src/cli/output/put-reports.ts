@@ -6,12 +6,11 @@ import type { Io } from '../process/io.js';
 import { type Outputs, urlOf } from './outputs.js';
 import { originForMessages } from './report-address.js';
 
-/** The media types by report format. Formats that are not listed are sent as plain text. */
 const CONTENT_TYPES: Readonly<Record<string, string>> = { html: 'text/html', json: 'application/json', junit: 'application/xml' };
 
 /**
- * Sends each report that has a URL as its destination. It uses PUT, so that a Pushgateway replaces the metrics of the previous run.
- * A failed delivery is reported on stderr and does not change the exit code, because it says nothing about the cluster.
+ * Uses PUT, so that a Pushgateway replaces the metrics of the previous run. A failed delivery does not change the exit code, because it
+ * says nothing about the cluster.
  */
 export async function putReports(
   { reports }: Outputs,
@@ -27,7 +26,6 @@ export async function putReports(
     const { reporter } = output;
     const { id, title } = reporter;
     const headers = { 'content-type': `${CONTENT_TYPES[id] ?? 'text/plain'}; charset=utf-8` };
-    // `runnable` adds `npx` to the commands in the report if the user needs it.
     const body = runnable(await reporter.render(assessment, { color: false, ...context }));
     const limit = startTimeLimit();
     try {

@@ -1,4 +1,3 @@
-/** Returns true if the destination of a report is a URL and not a file. */
 export const isUrlDestination = (target: string): boolean => /^https?:\/\//.test(target);
 
 /** Shortens a URL to its origin for messages, because its user info, path and query may hold credentials. */

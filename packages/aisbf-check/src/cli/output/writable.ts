@@ -18,7 +18,7 @@ export function whyNotWritable(path: string): unknown {
 }
 
 /**
- * Checks that an output file is writable. Call it before any probe is sent, so that a run is not wasted.
+ * Call it before any probe is sent, so that a run is not wasted.
  * @param what the name of the output in the error message, such as `run record`
  * @param option the option that chooses another file, such as `--record FILE`
  * @throws {OutputError}

@@ -13,15 +13,14 @@ import { replaceFile } from './replace-file.js';
 import { shortPath } from './short-path.js';
 import { checkWritable } from './writable.js';
 
-/** This variable holds the path of GitHub's job summary. Other commands write to that file too, so reports are appended to it. */
+/** Other commands write to the job summary too, so reports are appended to it. */
 const JOB_SUMMARY_VARIABLE = 'GITHUB_STEP_SUMMARY';
 
-/** In GitHub Actions, returns the working directory relative to the repository root. Elsewhere, returns undefined. */
 const folderInRepository = ({ cwd, env }: Io): string | undefined =>
   env['GITHUB_WORKSPACE'] ? relative(env['GITHUB_WORKSPACE'], cwd).replaceAll('\\', '/') : undefined;
 
 /**
- * Checks that every output file and folder is writable. Call it before any probe is sent, so that a run is not wasted.
+ * Call it before any probe is sent, so that a run is not wasted.
  * @throws {OutputError}
  */
 export async function checkOutputs({ reports, allure }: Outputs): Promise<void> {
@@ -29,10 +28,6 @@ export async function checkOutputs({ reports, allure }: Outputs): Promise<void> 
   if (allure !== undefined) await checkAllureFolder(allure);
 }
 
-/**
- * Writes the reports whose destination is a file, and creates their folders.
- * @throws {OutputError}
- */
 export async function writeFiles(
   { reports }: Outputs,
   assessment: Assessment,
@@ -45,7 +40,6 @@ export async function writeFiles(
     const file = fileOf(output);
     if (file === undefined) continue;
     const { reporter, option } = output;
-    // `runnable` adds `npx` to the commands in the report if the user needs it.
     const text = runnable(await reporter.render(assessment, { color: false, folderInRepository: folderInRepository(io), ...context }));
     try {
       makeFolder(dirname(file));
@@ -60,7 +54,6 @@ export async function writeFiles(
   }
 }
 
-/** Prints the reports that go to stderr and stdout. With `all`, they list every failed test case separately. */
 export async function printReports({ reports }: Outputs, assessment: Assessment, all: boolean, io: Io): Promise<void> {
   const context = { all, folderInRepository: folderInRepository(io) };
   for (const { reporter, to } of reports) {
@@ -69,7 +62,7 @@ export async function printReports({ reports }: Outputs, assessment: Assessment,
   }
 }
 
-/** Sends the reports that go to a service, such as an OTLP collector. The outcome is printed on stderr, and never fails the run. */
+/** The outcome is printed on stderr, and never fails the run. */
 export async function sendReports({ reports }: Outputs, assessment: Assessment, io: Io): Promise<void> {
   for (const { reporter, to } of reports) {
     if (to !== 'service' || reporter.send === undefined) continue;
@@ -78,7 +71,6 @@ export async function sendReports({ reports }: Outputs, assessment: Assessment, 
   }
 }
 
-/** Lists the written files, as in `JUnit report in reports/junit.xml, Allure results in allure`. Empty if there are none. */
 export function describeWrittenFiles({ reports, allure }: Outputs, cwd: string): string {
   const files = reports.flatMap((output) => {
     const file = fileOf(output);

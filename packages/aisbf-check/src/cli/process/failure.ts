@@ -23,7 +23,7 @@ function exitCodeOf(error: unknown): number {
 /** Whether the command exits 78 for this error. */
 export const isConfigurationError = (error: unknown): boolean => exitCodeOf(error) === EXIT.configuration;
 
-/** Returns the name of the package if the error is a failed import. Users install optional packages, such as Allure's, themselves. */
+/** Users install optional packages, such as Allure's, themselves. */
 function missingPackage(error: unknown): string | undefined {
   if (!(error instanceof Error) || !('code' in error) || error.code !== 'ERR_MODULE_NOT_FOUND') return undefined;
   return /^Cannot find package '([^']+)'/.exec(error.message)?.[1];
@@ -39,7 +39,6 @@ function messageOf(error: unknown): string {
   return `Failed to finish: ${message.replace(/\.$/, '')}. Please run it again with --debug and report what it prints.`;
 }
 
-/** Converts an error that ended a command into an exit code and a message. With `debug`, the message includes the stack and all causes. */
 export function failureOf(error: unknown, debug: boolean): Failure {
   if (error instanceof CommanderError) return { exitCode: error.exitCode === 0 ? EXIT.ok : EXIT.usage, text: '' };
   const text = debug ? `${messageOf(error)}\n${inspect(error)}` : messageOf(error);

@@ -1,6 +1,5 @@
 import { messageOf } from '../../record/record-error.js';
 
-/** The part of a stream that reports write errors. */
 export interface Output {
   on(event: 'error', listener: (error: NodeJS.ErrnoException) => void): unknown;
 }

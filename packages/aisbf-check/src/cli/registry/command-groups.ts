@@ -8,10 +8,8 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Commands for a cluster on this machine:': ['lab', 'drill', 'reproduce', 'score'],
 };
 
-/** The heading for all commands that are in no group. */
 export const OTHER_COMMANDS = 'Commands for reference:';
 
-/** Sorts the commands for `--help`, and assigns each one its heading. */
 export function groupCommands(commands: readonly Command[]): readonly Command[] {
   const commandNamed = (name: string): Command | undefined => commands.find((command) => command.name() === name);
   const grouped = Object.entries(GROUPS)

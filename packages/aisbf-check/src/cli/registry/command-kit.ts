@@ -16,6 +16,6 @@ export interface CommandKit {
 /** The interface of a package that adds commands to `aisbf-check`. */
 export interface CommandPackage {
   commands(kit: CommandKit): readonly Command[];
-  /** Checks the prerequisites of these commands on this machine, for `aisbf-check doctor`. A `Complaint` is a passed or failed check. */
+  /** Checks the prerequisites of these commands on this machine, for `aisbf-check doctor`. */
   examine(): Promise<readonly Complaint[]>;
 }

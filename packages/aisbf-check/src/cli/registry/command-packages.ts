@@ -24,7 +24,6 @@ const PACKAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 };
 
-/** The name and description of every command that an optional package adds. */
 export const addedCommands: readonly (readonly [string, string])[] = Object.values(PACKAGES).flatMap((commands) =>
   Object.entries(commands),
 );

@@ -35,7 +35,6 @@ export class NotInstalled extends Error {
   }
 }
 
-/** Resolves a module from each of the file URLs in turn. Returns the first path found, or undefined. */
 export function resolveFrom(module: string, parentUrls: readonly string[]): string | undefined {
   for (const parentUrl of parentUrls) {
     try {

@@ -3,7 +3,6 @@ import { allowances, list } from '../options/run-options.js';
 import type { Io } from '../process/io.js';
 import type { ReplayOptions } from './run.js';
 
-/** Defines `replay RECORD`, which reruns the failed test cases of a stored run to show whether they are fixed. */
 export function replayCommand(io: Io): Command {
   return new Command('replay')
     .description('probe the failed test cases of a run record again, and only those: are they fixed?')

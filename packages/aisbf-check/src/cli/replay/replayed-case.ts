@@ -1,7 +1,6 @@
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 
-/** The outcome of running a failed test case again. */
 export interface ReplayedCase {
   readonly id: CaseId;
   readonly outcome: 'fixed' | 'still-fails' | 'different' | 'cannot-replay';
@@ -9,12 +8,6 @@ export interface ReplayedCase {
   readonly why: string;
 }
 
-/**
- * Compares a failed test case with its replay. The `verdict` of a test case is its result: a status, a code for the kind of failure,
- * and a reason.
- *
- * @param replay the replayed test case, or undefined if the cluster file or this version of aisbf-check no longer has it
- */
 export function replayedCase({ id, verdict: before }: JudgedCase, replay: JudgedCase | undefined): ReplayedCase {
   if (replay === undefined)
     return { id, outcome: 'cannot-replay', why: 'there is no such test case any more: compare the cluster file with that of the record' };

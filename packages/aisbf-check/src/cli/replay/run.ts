@@ -18,8 +18,6 @@ import { onInterrupt } from '../process/interrupt.js';
 import type { Io } from '../process/io.js';
 import { type ReplayedCase, replayedCase } from './replayed-case.js';
 
-// Implements the command `replay`, which runs the failed test cases of a stored run again.
-
 const OUTCOME_LABELS: Readonly<Record<ReplayedCase['outcome'], string>> = {
   fixed: 'FIXED',
   'still-fails': 'STILL FAILS',
@@ -29,7 +27,6 @@ const OUTCOME_LABELS: Readonly<Record<ReplayedCase['outcome'], string>> = {
 const COLUMN_GAP = 2;
 const LABEL_WIDTH = Math.max(...Object.values(OUTCOME_LABELS).map((label) => label.length)) + COLUMN_GAP;
 
-/** Renders one line for each test case, then the number of fixed ones. The text ends with a newline. */
 export function replayText(cases: readonly ReplayedCase[]): string {
   const lines = cases.map(({ id, outcome, why }) => {
     const label = OUTCOME_LABELS[outcome].padEnd(LABEL_WIDTH);
@@ -39,23 +36,20 @@ export function replayText(cases: readonly ReplayedCase[]): string {
   return `${[...lines, '', `${fixedCount} of ${plural(cases.length, 'failed test case')} fixed`].join('\n')}\n`;
 }
 
-/** Options of `replay`. */
 export interface ReplayOptions {
   readonly cluster?: string;
   readonly allow?: readonly Allowance[];
   readonly testCase?: readonly string[];
   readonly node?: readonly string[];
   readonly via?: 'direct' | 'balancer';
-  /** The name of the location from which the recorded run was made. */
   readonly vantage?: string;
   readonly record?: string;
   readonly otherCluster?: true;
   readonly json?: true;
 }
 
-/** Whether a test case passes the filters `--test-case`, `--node` and `--via`. */
 function isWanted({ id, cell: testCase }: JudgedCase, options: ReplayOptions): boolean {
-  // `entry` is `direct` or `balancer`. A test case that names a node but has no `entry` counts as direct.
+  // A test case that names a node but has no `entry` counts as direct.
   const via = testCase.entry ?? (testCase.node === undefined ? undefined : 'direct');
   const matchesId = options.testCase === undefined || options.testCase.includes(id);
   const matchesNode = options.node === undefined || options.node.some((nodeId) => nodeId === testCase.node);
@@ -63,16 +57,12 @@ function isWanted({ id, cell: testCase }: JudgedCase, options: ReplayOptions): b
   return matchesId && matchesNode && matchesVia;
 }
 
-/** Returns the cluster file of the recorded run, if it exists on this machine and `AISBF_CHECK_CLUSTER` is not set. */
 function recordedClusterFile({ started: { cluster } }: RunRecord, { env, cwd }: Io): string | undefined {
   const isUsable = cluster.file !== undefined && env['AISBF_CHECK_CLUSTER'] === undefined && existsSync(resolve(cwd, cluster.file));
   return isUsable ? cluster.file : undefined;
 }
 
-/**
- * Returns the run to replay. A merged record may hold runs from several vantage points (locations), and `--vantage` chooses one.
- * @throws {UsageError} if the record has several and none is chosen, or it lacks the chosen one
- */
+/** @throws {UsageError} if the record has several and none is chosen, or it lacks the chosen one */
 function selectRun(record: RunRecord, vantage: string | undefined): RunRecord {
   const runs = record.merged?.by === 'vantage' ? record.merged.parts : [record];
   const vantageNames = runs.map(({ started }) => started.vantage).filter((name) => name !== undefined);
@@ -86,10 +76,8 @@ function selectRun(record: RunRecord, vantage: string | undefined): RunRecord {
   throw new UsageError(`Failed to replay the record${vantage === undefined ? '' : ` from ${vantage}`}: ${reason}.`);
 }
 
-/** A message lists at most this many addresses of a cluster. */
 const MAX_ADDRESSES = 5;
 
-/** Returns a description such as `shop at 10.0.0.10:80, 10.0.0.11:17765`. */
 function describeCluster(cluster: Cluster): string {
   const addresses = addressesOf(cluster);
   const omittedCount = addresses.length - MAX_ADDRESSES;
@@ -105,17 +93,15 @@ function assertSameCluster({ started }: RunRecord, cluster: Cluster, { otherClus
   );
 }
 
-/** Runs the failed test cases of a stored run again, and prints for each one whether it is fixed. Exits 0 only if all are. */
+/** Exits 0 only if all test cases are fixed. */
 export async function runReplay(path: string, options: ReplayOptions, io: Io): Promise<void> {
   const record = selectRun(await readNamedRecord(path, io.cwd), options.vantage);
-  // `subjectOf` loads the cluster file and the checks to run against that cluster.
   const { cluster, checks } = await subjectOf({
     cluster: options.cluster ?? recordedClusterFile(record, io),
     allow: options.allow,
     env: io.env,
   });
   assertSameCluster(record, cluster, options);
-  // `assess` evaluates the stored record. `cells` are its test cases, and `verdict` is the result of each.
   const { cells: recordedCases } = assess(record, checks, { now: io.now() }).view;
   const failed = recordedCases.filter(({ verdict: result }) => result.status === 'fail');
   const casesToReplay = failed.filter((judged) => isWanted(judged, options));
@@ -130,7 +116,6 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
   const { view: replayView } = await runChecks({
     cluster,
     checks: onlyCases(checks, ids),
-    // A replay sends no extra requests to tell possible causes apart.
     disambiguate: false,
     replayOf: basename(path),
     record: newRecordPath === undefined ? undefined : shortPath(newRecordPath, io.cwd),

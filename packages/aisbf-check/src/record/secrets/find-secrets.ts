@@ -11,7 +11,6 @@ const END_OF_KEY = /[^\w.-]|\.(?![\w-])/g;
 /** A real key has 20 letters or digits in a row, or is a Google key (`AIza` and 35 characters). This excludes model ids such as `xai-grok-4-fast`. */
 const REAL_KEY = /[a-zA-Z\d]{20}|^AIza.{35}/;
 
-/** Finds API keys by their well-known prefixes. */
 function findKnownKeys(text: string): Span[] {
   const spans: Span[] = [];
   for (let match = matchFrom(KEY_PREFIX, text, 0); match !== null; ) {

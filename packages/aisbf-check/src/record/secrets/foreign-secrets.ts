@@ -35,7 +35,6 @@ const stringsIn = (value: unknown): readonly string[] => {
 
 /** Returns the values that the cluster file expects in responses. These values are not redacted, because a check must compare them. */
 function expectedValues({ consistency, routes, specs = [] }: Cluster): ReadonlySet<string> {
-  // Specs are tests that users wrote. Some expectations of their steps have a matcher, which holds the expected value.
   const expectations = specs.flatMap(({ steps }) => steps.flatMap(({ expect }) => expect));
   const matchers = expectations.map((expectation) => ('matcher' in expectation ? expectation.matcher : undefined));
   const routeTexts = routes.map(({ expect }) => [expect.prompt, expect.content]);
@@ -45,10 +44,9 @@ function expectedValues({ consistency, routes, specs = [] }: Cluster): ReadonlyS
   return new Set(texts.flatMap((text) => [text, ...secretsInside(text)]));
 }
 
-/** The fields that identify a run, and its cluster. The same secret gets a different digest in each run. */
+/** The same secret gets a different digest in each run. */
 export type RedactedRun = Pick<RunStarted, 'cluster' | 'seed' | 'at' | 'shard'>;
 
-/** Replaces secrets that the run was not given, such as the keys of providers, with keyed digests. */
 export class ForeignSecrets {
   readonly #key: Buffer;
   readonly #expected: ReadonlySet<string>;
@@ -75,7 +73,6 @@ export class ForeignSecrets {
     return redacted + text.slice(position);
   }
 
-  /** Redacts the value of a header or a column. With a name such as `authorization`, the whole value is a secret. */
   redactField(name: string, value: string): string {
     if (!isSecretValue(secrecyOf(name), value)) return this.redact(value);
     return this.#markerUnlessExpected(value) ?? value;
@@ -86,7 +83,7 @@ export class ForeignSecrets {
     return replaceRedacted(text, (marker) => this.#secretsByMarker.get(marker) ?? marker);
   }
 
-  /** Returns the marker for a known secret. The secret is always kept for `restore`, regardless of the limits. */
+  /** The secret is always kept for `restore`, regardless of the limits. */
   hide(secret: string): string {
     const marker = this.#computeMarker(secret);
     this.#secretsByMarker.set(marker, secret);

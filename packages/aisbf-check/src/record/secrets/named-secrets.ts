@@ -49,19 +49,15 @@ const END_OF_VALUE = new RegExp(`[,;(]|${VALUE_ENDS}`, 'g');
 const TRAILING_PUNCTUATION = '.,;:)]}';
 const MIN_PASSWORD_LENGTH = 6;
 
-/** A name in a text, and what follows it up to its value. */
 interface Field {
   readonly name: string;
-  /** Whether the name certainly, possibly or never belongs to a secret. */
   readonly secrecy: Secrecy;
   /** `"api_key": X` is data, `api_key=X` an assignment, `?key=X` a query and `invalid token: X` prose. */
   readonly syntax: 'data' | 'assignment' | 'query' | 'prose';
-  /** The quote that closes the name, if the name is quoted. */
   readonly nameQuote: string | undefined;
   readonly valueStart: number;
 }
 
-/** Returns the span of the whole name that contains the position `index`. */
 function nameAround(text: string, index: number): Span {
   const lengthBeforeIndex = matchFrom(START_OF_NAME, text, index)?.[1]?.length ?? 0;
   const start = index - lengthBeforeIndex;
@@ -69,7 +65,6 @@ function nameAround(text: string, index: number): Span {
   return { start: Math.min(start + escapeLength, index), end: indexFrom(END_OF_NAME, text, index) };
 }
 
-/** Parses what follows the name in the given span. Returns undefined if the name introduces no value. */
 function fieldAt(text: string, { start, end }: Span): Field | undefined {
   if (end - start > MAX_NAME_LENGTH) return undefined;
   const name = text.slice(start, end);
@@ -94,7 +89,7 @@ function fieldAt(text: string, { start, end }: Span): Field | undefined {
   return isPartOfId ? undefined : { ...field, syntax: 'prose' };
 }
 
-/** Whether a field's value is a secret. Prose has stricter rules, because checks must still read texts such as `token: expired`. */
+/** Prose has stricter rules, because checks must still read texts such as `token: expired`. */
 function isSecretIn({ name, secrecy, syntax }: Field, value: string): boolean {
   if (syntax !== 'prose') return isSecretValue(secrecy, value);
   if (isHarmless(value)) return false;
@@ -110,7 +105,6 @@ function unquotedValue(text: string, start: number, { syntax }: Field): Span {
   return { start, end };
 }
 
-/** Returns the span of a field's value, and whether it is a secret. Returns undefined if the field has no value that could be one. */
 function readValue(text: string, field: Field): (Span & { readonly isSecret: boolean }) | undefined {
   const { syntax, nameQuote, valueStart } = field;
   const opening = matchFrom(OPENING_QUOTE, text, valueStart);
@@ -143,7 +137,6 @@ export function findNamedSecrets(text: string): Span[] {
     position = name.end;
     const field = fieldAt(text, name);
     if (field === undefined || field.secrecy === 'none') continue;
-    // The value may be a collection, which is a list or an object. Each collection is searched only once.
     const isInSearchedCollection = position < endOfCollection;
     if (field.syntax !== 'query' && !isInSearchedCollection) {
       // After an unquoted name, the strings are assumed to have single quotes, as Python prints them.

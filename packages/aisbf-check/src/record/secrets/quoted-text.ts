@@ -1,18 +1,14 @@
 import { matchFrom, type Span } from './span.js';
 
-// Finds the end of a quoted string in raw text, which may be JSON that is nested in other JSON strings.
-
-/** A double or single quote as an HTML entity, such as `&quot;` or `&#39;`. */
 const HTML_QUOTE = '&(?:quot|apos|#0?3[49]|#x2[27]);';
 const PERCENT_ENCODED_QUOTE = '%2[27]';
 
-/** The source of a regular expression for a quote in any encoding. A quote that was escaped 4 times has 15 backslashes. */
+/** A quote that was escaped 4 times has 15 backslashes. */
 export const QUOTE = String.raw`(?:\\{0,15}["']|${HTML_QUOTE}|\\{1,8}u002[27]|${PERCENT_ENCODED_QUOTE})`;
 
-/** Matches the next quote or line break. The match excludes the backslashes before a quote. */
+/** The match excludes the backslashes before a quote. */
 const NEXT_QUOTE = new RegExp(String.raw`["'\n]|${HTML_QUOTE}|u002[27]|${PERCENT_ENCODED_QUOTE}`, 'g');
 
-/** The content of a string. */
 export interface QuotedText extends Span {
   /** False if the string was cut off: the text, the line or an enclosing string ends first. */
   readonly isClosed: boolean;

@@ -6,7 +6,6 @@ export type Secrecy = 'secret' | 'possible' | 'none';
 /** Matches `token`, except in counts such as `max_tokens`. Every chat completion has these counts, and examining them would be slow. */
 const TOKEN_EXCEPT_COUNTS = 'token(?<!(?:max|total|prompt|completion)_token(?=s))';
 
-/** The source of a regular expression for the words that occur in the names of secrets. */
 export const SECRET_WORDS = `key|${TOKEN_EXCEPT_COUNTS}|secret|pass|pwd|auth|credential|cookie|signature|bearer|jwt`;
 
 const HAS_SECRET_WORD = new RegExp(SECRET_WORDS, 'i');
@@ -26,7 +25,6 @@ const LOOKUP_KEY = /(?:^|_)(?:cache|redis|public|idempotency|sort|partition|fore
 /** Matches names of facts about a secret, such as `token_url` or `api_key_required`. */
 const ABOUT_A_SECRET = /_(?:id|name|type|url|uri|endpoint|file|path|prefix|scope|at|expires|expiry|required|usage|count|limit|method)$/;
 
-/** Classifies the name of a field, header or column, in any letter case. */
 export function secrecyOf(name: string): Secrecy {
   if (!HAS_SECRET_WORD.test(name)) return 'none';
   const snakeCase = name.replace(/(?<=[a-z\d])(?=[A-Z])|[-. ]/g, '_').toLowerCase();
@@ -41,7 +39,6 @@ export function secrecyOf(name: string): Secrecy {
 const MAX_WORD_LENGTH = 32;
 const MIN_GENERATED_LENGTH = 8;
 
-/** Whether a value looks like a generated credential and not like a word, a number or a sentence. */
 export function looksGenerated(value: string): boolean {
   if (value.length < MIN_GENERATED_LENGTH || /\s/.test(value)) return false;
   return value.length > MAX_WORD_LENGTH || (/\d/.test(value) && /[a-z]/i.test(value));
@@ -52,7 +49,6 @@ const HARMLESS = new RegExp(String.raw`^(?:|true|false|null|none|\d{1,3}|\*+|(?:
 
 export const isHarmless = (value: string): boolean => HARMLESS.test(value);
 
-/** Whether the value of a field, header or column is a secret as a whole. */
 export function isSecretValue(secrecy: Secrecy, value: string): boolean {
   if (secrecy === 'none' || isHarmless(value)) return false;
   return secrecy === 'secret' || looksGenerated(value);

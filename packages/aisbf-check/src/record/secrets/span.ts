@@ -1,14 +1,11 @@
 import { REDACTED } from '../../model/redacted.js';
 
-// Types, patterns and helpers that the searches for secrets in raw text share.
-
 /** A part of a text; `end` is exclusive. */
 export interface Span {
   readonly start: number;
   readonly end: number;
 }
 
-/** A regular expression source for a secret that is already redacted: either the redaction marker, or a variable such as `${NAME}`. */
 export const PLACEHOLDER = String.raw`(?:${REDACTED}|\$\{[^{}"]{1,200}\})`;
 
 /** What follows the first backslash in `\/` or `\u00e9`. JSON writes slashes and non-ASCII letters in this way inside a value. */
@@ -20,11 +17,9 @@ export const ENDING_ESCAPE = String.raw`\\(?!${ESCAPE_INSIDE_VALUE})`;
 /** A regular expression source for `|model:`. In the keys of AISBF's response cache, this text follows the provider's URL. */
 export const END_OF_CACHED_ENDPOINT = String.raw`\|model:`;
 
-/** Returns the first match of a global pattern at or after `from`. A sticky pattern must match exactly at `from`. */
 export function matchFrom(pattern: RegExp, text: string, from: number): RegExpExecArray | null {
   pattern.lastIndex = from;
   return pattern.exec(text);
 }
 
-/** Returns the index of the next match of a global pattern, or the length of the text if there is none. */
 export const indexFrom = (pattern: RegExp, text: string, from: number): number => matchFrom(pattern, text, from)?.index ?? text.length;

@@ -1,6 +1,6 @@
 import { END_OF_CACHED_ENDPOINT, ENDING_ESCAPE, indexFrom, matchFrom, PLACEHOLDER, type Span } from './span.js';
 
-// Finds `user:password` in the URLs of raw text. The text may be nested JSON, so the patterns allow backslashes before slashes and quotes.
+// The text may be nested JSON, so the patterns allow backslashes before slashes and quotes.
 
 /** `://`, whose slashes may be escaped. */
 const SCHEME_SEPARATOR = String.raw`:\\{0,8}\/\\{0,8}\/`;
@@ -34,7 +34,6 @@ const USER_AND_PASSWORD = new RegExp(String.raw`^[^\s:/?#[]*:(?!${PORT.source})`
 const TRUNCATED_PASSWORD = /^[^:[]*:(?!\d{0,5}(?![\w-])|PORT)/;
 const ALREADY_REDACTED = new RegExp(`^(?:[^:]*:)?${PLACEHOLDER}$`);
 
-/** Returns the length of the credentials at the start of a URL whose scheme was removed. Returns 0 if there are none. */
 function credentialsLength(afterScheme: string, hasScheme: boolean): number {
   const endOfAuthority = afterScheme.search(/[\s/?#]/);
   const authority = endOfAuthority === -1 ? afterScheme : afterScheme.slice(0, endOfAuthority);
@@ -48,13 +47,12 @@ function credentialsLength(afterScheme: string, hasScheme: boolean): number {
   return isTruncatedInPassword ? authority.length : 0;
 }
 
-/** Returns the length of the credentials in a URL that is percent-encoded, as in the query of another URL. */
 function encodedCredentialsLength(afterScheme: string): number {
   const [authority = ''] = afterScheme.split(/%2f|[&/#]/i, 1);
   return Math.max(0, authority.lastIndexOf('%40'));
 }
 
-/** Finds the credentials of URLs. The user name is included, because many services take a token there. */
+/** The user name is included, because many services take a token there. */
 export function findUrlCredentials(text: string): Span[] {
   const spans: Span[] = [];
   for (let match = matchFrom(BEFORE_AUTHORITY, text, 0); match !== null; ) {

@@ -14,16 +14,12 @@ import { styleOf } from '../style.js';
 import { terminalText } from '../terminal-text.js';
 import { type AllureAttachment, responseAttachments } from './responses.js';
 
-// Converts test cases to results for the Allure report tool. A `JudgedCase` is a test case (`cell`) with its result (`verdict`).
-
 export interface AllureLabel {
   readonly name: string;
   readonly value: string;
 }
 
-/** One evaluated test case, in the form of an Allure test result. */
 export interface AllureCase {
-  /** The display name: what the test case verifies, followed by its id. */
   readonly name: string;
   readonly status: 'passed' | 'failed' | 'broken' | 'skipped';
   /** The reason for the status, in one sentence. It is absent if the test case passed. */
@@ -47,7 +43,6 @@ export interface AllureCase {
 export interface AllureInput {
   readonly view: RunView;
   readonly checks: readonly Check[];
-  /** The findings that explain each test case, by its id. */
   readonly causes: ReadonlyMap<string, readonly Finding[]>;
   /** The path of the run record, as given on the command line. */
   readonly record?: string | null;
@@ -70,17 +65,14 @@ function targetNameOf({ cell }: JudgedCase): string {
   return cell.node ?? 'cluster';
 }
 
-/** A test case that names no node, identity or route takes them from `factors`, the components that its requests involved. */
 function parametersOf({ cell, factors }: JudgedCase): readonly AllureLabel[] {
   return nonEmptyLabels([
     ['node', cell.node ?? factors.node],
     ['identity', cell.identity ?? factors.identity],
     ['route', cell.route ?? factors.route],
     ['provider', factors.provider ?? factors.candidates?.join(', ')],
-    // The entry is `direct` or `balancer`.
     ['entry', cell.entry ?? factors.entry],
     ['environment', factors.environment],
-    // The part distinguishes several test cases of one check on the same target.
     ['part', cell.part],
   ]);
 }
@@ -102,14 +94,13 @@ function labelsOf(judged: JudgedCase, check: Check | undefined, causes: readonly
   ]);
 }
 
-/** Returns a name such as `every node uses the shared database: n3 (shared-database/n3/-/-/-/-)`. */
 function nameOf({ id, cell }: JudgedCase, check: Check | undefined): string {
   const qualifiers = [cell.node, cell.identity, cell.route, cell.entry, cell.part].filter((part) => part !== undefined).join(', ');
   const title = check?.title ?? cell.check;
   return `${qualifiers === '' ? title : `${title}: ${qualifiers}`} (${id})`;
 }
 
-/** Returns the start and end of the request that decided the result. A test case without a request gets the start of the run. */
+/** A test case without a request gets the start of the run. */
 function timeSpanOf(
   { verdict }: JudgedCase,
   { seen: observationsByKey, record }: RunView,
@@ -127,7 +118,6 @@ function descriptionOf(check: Check | undefined, causes: readonly Finding[]): st
   return [...lines, ...(check === undefined ? [] : [`This test case shows whether ${check.title}.`])].join('\n\n');
 }
 
-/** Adapts the result of a spec, which is a test that a user wrote. The name and the suite come from the spec file. The duration covers all steps. */
 function asSpecTest(baseResult: AllureCase, judged: JudgedCase, spec: Spec, view: RunView): AllureCase {
   const failure = caseFailure(judged, view);
   const specLabels = { suite: spec.file, subSuite: spec.name, severity: ALLURE_SEVERITY[spec.severity] };
@@ -150,7 +140,7 @@ function asSpecTest(baseResult: AllureCase, judged: JudgedCase, spec: Spec, view
   };
 }
 
-/** Converts a test case to an Allure result. Returns undefined if the test case is not applicable. */
+/** Returns undefined if the test case is not applicable. */
 export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureInput): AllureCase | undefined {
   const { id, cell, verdict } = judged;
   if (verdict.status === 'not-applicable') return undefined;
@@ -176,10 +166,8 @@ export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureI
   return spec === undefined ? baseResult : asSpecTest(baseResult, judged, spec, view);
 }
 
-/** The column at which the text of a finding is wrapped. */
 const TEXT_WIDTH = 100;
 
-/** Returns the attachments of a test case: the findings that explain it, the command that repeats it, and the responses that were evaluated. */
 export function allureAttachments(judged: JudgedCase, { view, causes, record }: AllureInput): readonly AllureAttachment[] {
   const findings = causes.get(judged.id) ?? [];
   const command = repeatCommand(judged, view);

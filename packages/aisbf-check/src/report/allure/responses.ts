@@ -3,15 +3,12 @@ import { parseJson } from '../../model/json-text.js';
 import type { Observation, Outcome, Response } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 
-// Turns the recorded requests of a test case into JSON attachments for an Allure report.
-
 export interface AllureAttachment {
   readonly name: string;
   readonly type: string;
   readonly content: string;
 }
 
-/** A test case that did not pass gets at most this many responses. The responses that decided the result come first. */
 const MAX_ATTACHED_RESPONSES = 6;
 /** Longer bodies are truncated. The run record has the full text. */
 const MAX_BODY_LENGTH = 8_000;
@@ -24,12 +21,9 @@ const truncate = (text: string): string =>
 function targetText(request: ProbeRequest): string {
   if (request.kind === 'sql') return 'MySQL';
   if (request.kind === 'redis') return 'Redis';
-  // A bracket reads MySQL or Redis before and after a request.
   if (request.kind === 'bracket') return 'the stores, before and after';
-  // A convergence makes changes and polls the nodes until they show each change.
   if (request.kind === 'convergence') return 'all nodes, after each change';
   if (request.to.kind === 'balancer') return 'the balancer';
-  // A neighbour is another environment, such as staging.
   return request.to.kind === 'node' ? request.to.id : `neighbour ${request.to.name}`;
 }
 
@@ -56,7 +50,6 @@ function outcomeText(outcome: Outcome): string {
   return outcome.answer.kind === 'http' ? String(outcome.answer.status) : 'answered';
 }
 
-/** Parses a JSON body, so that the Allure page can format it. Any other body stays text. */
 function bodyOf(body: string): unknown {
   if (body.length > MAX_BODY_LENGTH) return truncate(body);
   try {
@@ -70,7 +63,7 @@ function bodyOf(body: string): unknown {
 const withParsedBody = (response: Response): unknown =>
   response.kind === 'http' ? { ...response, body: bodyOf(response.body) } : response;
 
-/** Returns the content of an attachment. It keeps the field names of the run record, where `question` is the request. */
+/** An attachment keeps the field names of the run record. */
 function attachmentContent({ question: request, outcome, attempt, at, durationMs }: Observation): unknown {
   return {
     question: request,
@@ -90,7 +83,6 @@ function toAttachment(observation: Observation): AllureAttachment {
   };
 }
 
-/** Returns the recorded responses of a test case as attachments: only the deciding one if it passed, and otherwise the first few. */
 export function responseAttachments({ verdict: result }: JudgedCase, { seen: observationsByKey }: RunView): readonly AllureAttachment[] {
   const observations = result.evidence.map((key) => observationsByKey.get(key)).filter((observation) => observation !== undefined);
   const maxAttachments = result.status === 'pass' ? 1 : MAX_ATTACHED_RESPONSES;

@@ -9,14 +9,12 @@ import type { AllureAttachment } from './responses.js';
 
 /** The run-level errors and attachments of an Allure report, which belong to no single test. */
 export interface AllureRun {
-  /** The findings (diagnosed problems) that the user has not waived, most severe first. */
   readonly errors: readonly { readonly message: string; readonly trace: string }[];
   readonly attachments: readonly AllureAttachment[];
 }
 
 const TEXT_WIDTH = 100;
 
-/** Reports the findings as errors of the run, which Allure shows above the test cases. Attaches the text report and the JSON document. */
 export function allureRun(view: RunView, document: Document): AllureRun {
   const unwaived = document.findings.filter(({ waived }) => waived === null);
   const plainStyle = styleOf(/* color */ false);
@@ -32,7 +30,6 @@ export function allureRun(view: RunView, document: Document): AllureRun {
   };
 }
 
-/** Returns the key-value pairs that Allure shows in its Environment section. */
 export function allureEnvironment(view: RunView, document: Document): Readonly<Record<string, string>> {
   const { started, decided: contractDecision } = view.record;
   const release = contractDecision?.release ?? '';
@@ -43,7 +40,6 @@ export function allureEnvironment(view: RunView, document: Document): Readonly<R
     cluster: document.cluster,
     environment: started.cluster.environment,
     nodes: started.cluster.nodes.map(({ id }) => id).join(', '),
-    // The contract describes the API of the AISBF release that the nodes run.
     contract: document.contract,
     ...(release === '' ? {} : { release }),
     allowed: started.cluster.allow.length === 0 ? 'reading only' : started.cluster.allow.join(', '),

@@ -3,10 +3,6 @@ import type { Document } from '../document.js';
 import { markdownCode, markdownRow, markdownText } from '../markdown-text.js';
 import { acceptInstruction, comparisonRows, comparisonTitle } from './comparison-rows.js';
 
-/**
- * Renders the result of `gate --against`, which compares two clusters, as a Markdown table. The table is followed by the YAML lines with
- * which the user can accept the differences in the cluster file.
- */
 export function renderComparisonMarkdown(view: RunView, { comparison }: Document): string {
   if (comparison === undefined) return '';
   const rows = comparisonRows(comparison).map(({ label, text }) => markdownRow([label, markdownText(text)]));

@@ -6,7 +6,6 @@ import type { Inconclusive } from '../inconclusive.js';
 import { oneLine } from '../one-line.js';
 import { plural } from '../words.js';
 
-/** One labelled line in the report of `gate --against`, which compares a cluster with a reference cluster. */
 export interface ComparisonRow {
   /** `shared` labels a database or Redis that both clusters use. `unused` labels a difference that the user accepted but that no longer occurs. */
   readonly label: 'differs' | 'accepted' | 'expected' | 'shared' | 'equal' | 'not seen' | 'not compared' | 'unused' | 'note';
@@ -20,7 +19,6 @@ function outcomeText(comparison: Comparison): string {
   const unaccepted = unacceptedDifferences(comparison).length;
   if (differences.length > 0)
     return `${plural(differences.length, 'difference')}, ${unaccepted === 0 ? 'none' : unaccepted} to accept or undo`;
-  // `equal` lists the topics without a difference. A topic is an area of the configuration, such as providers or users.
   if (equal.length === 0) return 'no topic could be compared in full';
   return notCompared.length === 0 ? 'no difference' : 'no difference in what was compared';
 }
@@ -31,7 +29,6 @@ export function comparisonTitle(comparison: Comparison): string {
   return oneLine(`Compared with ${source} as of ${dateAndMinute} UTC: ${outcomeText(comparison)}`);
 }
 
-/** Returns the rows that every report format shows for a comparison, failures first. */
 export function comparisonRows(comparison: Comparison): readonly ComparisonRow[] {
   const { differences, shared, equal, notSeen = [], notCompared, unusedAcceptances, notes } = comparison;
   const labelled = (label: ComparisonRow['label'], texts: readonly string[]): readonly ComparisonRow[] =>
@@ -59,14 +56,13 @@ export function comparisonRows(comparison: Comparison): readonly ComparisonRow[]
   ];
 }
 
-/** Returns the sentence that introduces the YAML lines with which the user can accept the differences. */
 export function acceptInstruction({ file = 'the cluster file', acceptedDifferences }: Cluster): string {
   if (acceptedDifferences === undefined) return `To accept them, add these lines to ${file} and write your reasons:`;
   const placement = acceptedDifferences.length === 0 ? 'in place of the empty acceptedDifferences' : 'to the list acceptedDifferences';
   return `To accept them, add these lines ${placement} in ${file} and write your reasons:`;
 }
 
-/** Returns the reason why the run is inconclusive, if a required topic could not be compared. The option `--against` stands in for a check id. */
+/** The option `--against` stands in for a check id. */
 export function inconclusiveComparison(comparison: Comparison | undefined): readonly Inconclusive[] {
   const gaps = comparison?.notCompared.filter(({ effect }) => effect === 'inconclusive') ?? [];
   const [first] = gaps;

@@ -4,7 +4,6 @@ import { COMPARED_TOPICS } from '../../model/configuration-snapshot.js';
 
 const topic = z.enum(COMPARED_TOPICS);
 
-/** The fields that identify a difference. */
 const differenceKey = {
   topic,
   name: z.string().exactOptional().describe('The provider, rotation, autoselect, table or user.'),
@@ -13,7 +12,6 @@ const differenceKey = {
   to: z.string().exactOptional().describe('The value in the candidate; absent if the candidate lacks it.'),
 };
 
-/** The schema of the result of `gate --against`, which compares a candidate cluster with a reference cluster. */
 export const comparisonSchema = z.looseObject({
   candidate: z.string().describe('The name of the candidate cluster in messages.'),
   reference: z.string().describe('The name of the reference cluster in messages.'),

@@ -15,7 +15,7 @@ interface TerminalReport {
   readonly width: number;
 }
 
-/** Renders the result of `gate --against` for a terminal. The YAML lines that accept the differences are neither indented nor wrapped, so they can be pasted. */
+/** The YAML lines that accept the differences are neither indented nor wrapped, so they can be pasted. */
 export function renderComparison({ view, document: { comparison }, style, width }: TerminalReport): string {
   const wrapUnindented = (text: string): string => wrap(text, width, 0);
   if (comparison === undefined) return '';

@@ -4,7 +4,6 @@ import { acceptInstruction, comparisonRows, comparisonTitle } from '../compariso
 import type { Document } from '../document.js';
 import { EMPTY_MARKUP, type Markup } from './markup.js';
 
-/** Renders the comparison of two clusters (`gate --against`) as HTML: its rows, and the YAML lines that would accept the differences. */
 export function comparisonSection(view: RunView, { comparison }: Document): Markup {
   if (comparison === undefined) return EMPTY_MARKUP;
   const rows = comparisonRows(comparison).map(({ label, text }) => html`<dt>${label}</dt><dd>${text}</dd>`);

@@ -10,7 +10,6 @@ function cssClassOf(line: string): string {
   return 'unknown';
 }
 
-/** Colours one line of a diff by its prefix: `-` for missing, `+` for added and `~` for changed. */
 function diffLine(line: string): Markup {
   const cssClass = cssClassOf(line);
   return html`<span class="${cssClass}">${line}</span>
@@ -18,7 +17,6 @@ function diffLine(line: string): Markup {
 }
 
 function rowOf(testCase: JudgedCase): Markup {
-  // `dataString` and `dataStrings` read a string and a list of strings from the data of the test case's result.
   const item = dataString(testCase, 'item');
   const majorityNodes = dataStrings(testCase, 'majorityNodes').join(', ');
   const comparedWith = majorityNodes === '' ? 'the declared value' : majorityNodes;
@@ -27,7 +25,6 @@ function rowOf(testCase: JudgedCase): Markup {
   return html`<tr><th scope="row">${node}</th><td>${item}</td><td>${comparedWith}</td><td><pre>${diff}</pre></td></tr>`;
 }
 
-/** Renders a table of the configuration items in which a node differs from the majority of nodes, or from the cluster file's value. */
 export function nodeDifferencesSection(view: RunView): Markup {
   const { cells: testCases } = view;
   const cases = testCases.filter(

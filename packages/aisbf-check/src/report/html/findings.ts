@@ -9,7 +9,6 @@ type Field = readonly [label: string, content: string | Markup];
 
 const paragraphs = (lines: readonly string[]): Markup => html`${lines.map((line) => html`<p>${line}</p>`)}`;
 
-/** Returns the labelled fields that a finding has. The `reproduce` command needs the path of the run record. */
 function fieldsOf(finding: Finding, recordPath: string | null): readonly Field[] {
   const { symptom, layer, fix, waived, firstCheck, next, id } = finding;
   const command = (text: string): Markup => html`<pre>${text}</pre>`;
@@ -32,7 +31,6 @@ function fieldsOf(finding: Finding, recordPath: string | null): readonly Field[]
   return fields.filter((field) => field !== undefined);
 }
 
-/** Renders one finding (a diagnosed problem) as HTML: its severity, title and evidence, what to inspect first, and the commands to run. */
 export function findingSection(finding: Finding, recordPath: string | null): Markup {
   const kind = finding.waived === null ? finding.severity : 'waived';
   const fields = fieldsOf(finding, recordPath).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`);

@@ -24,9 +24,6 @@ import { specsSection } from './specs.js';
 import { STYLE } from './style.js';
 import { timelinePicture } from './timeline.js';
 
-// Assembles the HTML report. The parameter `all` stands for the option `--all`, which turns off grouping and truncation.
-
-/** Renders the table of results by check and node, with the worst rows first. */
 function gridTable(view: RunView): Markup {
   const { columns, rows } = gridOf(view);
   const head = columns.map((column) => html`<th scope="col"><span>${column}</span></th>`);
@@ -39,10 +36,9 @@ function gridTable(view: RunView): Markup {
   return html`<div class="scroll" tabindex="0" role="region" aria-label="Results by check and node">${table}</div><p class="dim">${LEGEND}</p>`;
 }
 
-/** Renders the failed and inconclusive test cases in groups of similar ones. Each group shows the command that repeats its first test case. */
 function failedTestCases(view: RunView, all: boolean): Markup {
   const { cells: testCases } = view;
-  // Specs, which are the user's own tests, have a section of their own.
+  // Specs have a section of their own.
   const cases = testCases.filter((testCase) => !isSpecCase(testCase));
   const unsuccessful = (['fail', 'unknown'] as const).flatMap((status) => cases.filter(({ verdict }) => verdict.status === status));
   if (unsuccessful.length === 0) return EMPTY_MARKUP;
@@ -69,7 +65,6 @@ function renderHeader({ view, document }: Assessment): Markup {
   const { label, cssClass } = VERDICT_DISPLAY[document.verdict];
   const { started, decided: detected, ended } = view.record;
   const spent = spentBy(view.record);
-  // If the run was killed, a notice about its truncated record replaces the headline.
   const headline = truncationWarningOf(view) ?? headlineOf(document)?.text;
   const text = `${singleNodeText(view)} ${headline ?? ''}`.trim();
   const facts = [
@@ -85,7 +80,7 @@ function renderHeader({ view, document }: Assessment): Markup {
   return html`<header><h1>${document.cluster}: <span class="${cssClass}">${label}</span></h1>${paragraph}<p class="dim">${facts.join(' · ')}</p></header>`;
 }
 
-/** Renders the report as one self-contained HTML page. `sections` is extra HTML from the caller, which is inserted unescaped. */
+/** `sections` is extra HTML from the caller, which is inserted unescaped. */
 async function renderPage(assessment: Assessment, all: boolean, sections: readonly string[]): Promise<string> {
   const { view, document } = assessment;
   const unwaived = document.findings.filter(({ waived }) => waived === null);
@@ -103,7 +98,6 @@ ${timelinePicture(view)}</main></body></html>
   return escapeControls(page.toString());
 }
 
-/** Writes the report as an HTML page. */
 export const htmlReporter = {
   id: 'html',
   title: 'HTML report',

@@ -17,15 +17,12 @@ import { MARKS, plural } from '../words.js';
 import { worstFirst } from '../worst-first.js';
 import { EMPTY_MARKUP, type Markup } from './markup.js';
 
-// Renders the specs section of the HTML report. A spec is a test that a user wrote. It runs once for each target and identity.
-
 const MAX_ROWS = 500;
 /** Further failures are collapsed, so that the list of specs is not pushed far down the page. */
 const MAX_OPEN_FAILURES = 5;
 const MAX_FAILURES = 100;
 
 function testItem(test: SpecTestSummary): Markup {
-  // The convergence time is how long the nodes took to show a change.
   const details = [latencyText([test]), convergenceText([test]), test.status === 'pass' ? '' : test.reason].filter(Boolean);
   return html`<li><span class="${test.status}">${STATUS_WORDS[test.status]}</span> ${targetText(test)} <span class="dim">${details.join(' · ')}</span></li>`;
 }
@@ -48,7 +45,6 @@ function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): M
   return html`<details ${isOpen ? 'open' : ''}>${summary}<dl><dt>source</dt><dd><code>${position}</code>${source}</dd>${fieldRows}${repeat}</dl></details>`;
 }
 
-/** Renders the failures of specs, followed by a table of all specs in which each row expands to its tests. `all` lifts the size limits. */
 export function specsSection(view: RunView, { specs, verdict }: Document, all: boolean): Markup {
   if (specs === undefined) return EMPTY_MARKUP;
   const { rows, rest: hiddenRowsText } = specRows(specs, all ? specs.length : MAX_ROWS);

@@ -8,22 +8,18 @@ import { EMPTY_MARKUP, type Markup } from './markup.js';
 
 /** The width of the bar area in SVG units. Bars are stretched to the page, but text is not, so that it stays legible on a phone. */
 const VIEW_BOX_WIDTH = 1_000;
-/** A row holds its name, and its bars below the name. */
 const ROW_HEIGHT_PX = 32;
 const BAR_HEIGHT_PX = 12;
 /** Even the fastest request gets a visible bar. The width is in SVG units. */
 const MIN_BAR_WIDTH = 3;
 const ROW_NAME_BASELINE_PX = 15;
-/** The axis labels are drawn in a strip below the rows. */
 const AXIS_HEIGHT_PX = 24;
 const AXIS_LABEL_BASELINE_PX = 16;
 /** Only bars of failed requests get a tooltip, up to this many in a row. All other bars are merged into one path per colour, to keep the page small. */
 const MAX_TOOLTIPS_PER_ROW = 40;
 
-/** The legend of the bars. A span is one request, and its state is also the CSS class that colours it. */
 const STATE_LABELS: Readonly<Record<Span['state'], string>> = { pass: 'response', unknown: 'server error (HTTP 5xx)', fail: 'no response' };
 
-/** Returns the shortest interval between axis ticks that gives at most 5 intervals, or 10 minutes for a very long run. */
 function tickIntervalMs(totalMs: number): number {
   const steps = [100, 250, 500, 1_000, 2_500, 5_000, 10_000, 30_000, 60_000, 300_000];
   return steps.find((step) => totalMs / step <= 5) ?? 600_000;
@@ -32,7 +28,6 @@ function tickIntervalMs(totalMs: number): number {
 function renderBars({ spans }: TimelineRow, rowIndex: number, xOf: (ms: number) => number): Markup {
   const top = (rowIndex + 1) * ROW_HEIGHT_PX - BAR_HEIGHT_PX - 1;
   const widthOf = ({ fromMs, toMs }: Span): string => Math.max(MIN_BAR_WIDTH, xOf(toMs) - xOf(fromMs)).toFixed(1);
-  // This is the SVG path of a rectangle.
   const shape = (span: Span): string => `M${xOf(span.fromMs).toFixed(1)} ${top}h${widthOf(span)}v${BAR_HEIGHT_PX}h-${widthOf(span)}z`;
   const tooltipSpans = spans.filter(({ state }) => state !== 'pass').slice(0, MAX_TOOLTIPS_PER_ROW);
   const hasTooltip = new Set(tooltipSpans);
@@ -47,7 +42,6 @@ function renderBars({ spans }: TimelineRow, rowIndex: number, xOf: (ms: number) 
   return html`${mergedBars}${barsWithTooltip}`;
 }
 
-/** Draws an SVG timeline that shows when each node, store and provider received a request, and how long it took to respond. */
 export function timelinePicture(view: RunView): Markup {
   const rows = worstFirst(timelineOf(view), ({ spans }) => spans.map(({ state }) => state));
   // `Math.max(...)` would exceed the limit on arguments in a large run.

@@ -28,7 +28,7 @@ async function grpcExporter(): Promise<SpanExporter> {
   }
 }
 
-/** Configures the proxy, if the environment has one. Our agent replaces the SDK's agent, so it must load the certificates that the SDK would load. */
+/** Our agent replaces the SDK's agent, so it must load the certificates that the SDK would load. */
 function proxyConfig(): ConstructorParameters<typeof JsonExporter>[0] {
   if (environmentProxy(otlpSetting('ENDPOINT') ?? '', process.env) === undefined) return {};
   const [ca, cert, key] = ['CERTIFICATE', 'CLIENT_CERTIFICATE', 'CLIENT_KEY']
@@ -38,7 +38,7 @@ function proxyConfig(): ConstructorParameters<typeof JsonExporter>[0] {
   return { httpAgentOptions: (protocol) => (protocol === 'http:' ? httpAgent : httpsAgent) };
 }
 
-/** Creates the exporter for a value of `OTEL_EXPORTER_OTLP_PROTOCOL`. The exporter reads the other standard variables itself. */
+/** The exporter reads the other standard variables itself. */
 export async function exporterFor(protocol: string): Promise<SpanExporter> {
   switch (protocol) {
     case 'http/protobuf':

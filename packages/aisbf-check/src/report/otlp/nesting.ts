@@ -1,14 +1,9 @@
 import type { Observation } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 
-// Finds the parent span of each request in a trace. An `Observation` is a recorded request (`question`) with its timing.
-
-/** Returns the keys of the requests that a composite request consists of. Returns no keys for a simple request. */
 function innerKeysOf(request: ProbeRequest): readonly string[] {
-  // A bracket reads MySQL or Redis before and after some HTTP requests, its `stimuli`.
   if (request.kind === 'bracket') return request.stimuli.map(({ key }) => key);
   if (request.kind !== 'convergence') return [];
-  // A convergence makes changes, and its watchers poll the nodes until the nodes show each change.
   const { setup, changes, teardown, afterwards } = request;
   const changeRequests = changes.flatMap(({ make: changeRequest, watchers }) => {
     const pollRequests = watchers.flatMap(({ first: preparations = [], ask: poll }) => [...preparations, poll]);

@@ -4,7 +4,6 @@ import { batches } from './batches.js';
 import { sendTrace } from './send-trace.js';
 import { traceSpans } from './trace-spans.js';
 
-/** Exports the run as an OpenTelemetry trace. `send` posts it to a collector. `render` returns it as the content of a file, with one JSON batch per line. */
 export const otlpReporter = {
   id: 'otlp',
   title: 'OpenTelemetry trace',

@@ -8,18 +8,12 @@ import type { ProbeUsage } from './probe-usage.js';
 import { describeRequest } from './request-attributes.js';
 import type { PastSpan } from './span.js';
 
-/*
- * Converts a recorded request (an `Observation`) to an OpenTelemetry span. The field `question` is the request, and the request's `factors`
- * name the node, identity, route and provider that are involved.
- */
-
 /** A span lists at most this many test case ids. One MySQL or Redis request may decide hundreds of test cases. */
 const MAX_TEST_CASES = 20;
 
 const identityOf = (request: ProbeRequest): string | undefined =>
   request.kind === 'http' && request.bearer.kind === 'identity' ? request.bearer.id : request.factors.identity;
 
-/** Returns the node that served the response, if the response names one, and otherwise the node that the request was sent to. */
 function nodeOf({ question, outcome }: Observation): string | undefined {
   const served = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;
   return served ?? question.factors.node;
@@ -28,9 +22,7 @@ function nodeOf({ question, outcome }: Observation): string | undefined {
 function customAttributes(observation: Observation, usage: ProbeUsage | undefined): Attributes {
   const { question, attempt, round } = observation;
   const { route, provider, candidates, entry } = question.factors;
-  // These are the test cases whose result this response decided.
   const decidedCases = usage?.decided ?? [];
-  // For the user's own tests (specs), the field `part` of a test case identifies the spec.
   const specCases = decidedCases.map(({ cell: testCase }) => testCase).filter(({ check }) => check === SPECS_CHECK);
   const specs = specCases.map(({ part }) => part).filter((part) => part !== undefined);
   // A key ends with a hash such as ` #3fa9`. HTTP requests omit the key, because it may contain a user name.
@@ -42,7 +34,6 @@ function customAttributes(observation: Observation, usage: ProbeUsage | undefine
     'aisbf_check.route': route,
     'aisbf_check.provider': provider,
     'aisbf_check.providers': candidates === undefined ? undefined : [...candidates],
-    // The entry is `direct` or `balancer`.
     'aisbf_check.entry': entry,
     'aisbf_check.attempt': attempt,
     'aisbf_check.round': round,
@@ -54,9 +45,9 @@ function customAttributes(observation: Observation, usage: ProbeUsage | undefine
 }
 
 /**
- * Returns the status of a span. The status is an error if no response arrived, if a check evaluated a 5xx response, or if the response failed
- * a test case. A 401 alone is not an error, because checks often expect it. A 5xx that no check evaluated is not an error either, because
- * AISBF responds with 500 even to a successful `reload-config`.
+ * The status is an error if no response arrived, if a check evaluated a 5xx response, or if the response failed a test case. A 401 alone is
+ * not an error, because checks often expect it. A 5xx that no check evaluated is not an error either, because AISBF responds with 500 even
+ * to a successful `reload-config`.
  */
 function spanStatusOf(
   { outcome }: Observation,
@@ -73,7 +64,7 @@ function spanStatusOf(
   return { status: { code: SpanStatusCode.UNSET } };
 }
 
-/** Builds the span of one request. `context` holds the span id that the node received in the `traceparent` header. */
+/** `context` holds the span id that the node received in the `traceparent` header. */
 export function probeSpan(
   observation: Observation,
   { context, parent }: { readonly context: SpanContext; readonly parent: SpanContext },

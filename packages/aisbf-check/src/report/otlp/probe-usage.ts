@@ -1,8 +1,6 @@
 import type { JudgedCase } from '../../judge/run-view.js';
 
-/** How the response to one probe was used in the evaluation. */
 export interface ProbeUsage {
-  /** The ids of the checks that used the response as evidence. */
   readonly checks: ReadonlySet<string>;
   /** The test cases whose result the response decided, failed ones first. */
   readonly decided: readonly JudgedCase[];
@@ -10,10 +8,7 @@ export interface ProbeUsage {
 
 const isFailed = ({ verdict }: JudgedCase): boolean => verdict.status === 'fail';
 
-/**
- * Maps the key of each probe (a request of the run) to its usage. `verdict.evidence` lists the keys of the probes that a test case used.
- * The first probe in that list decided the result.
- */
+/** The first probe in `verdict.evidence` decided the result. */
 export function probeUsageByKey(cases: readonly JudgedCase[]): ReadonlyMap<string, ProbeUsage> {
   const byKey = new Map<string, { readonly checks: Set<string>; readonly decided: JudgedCase[] }>();
   const getOrCreateUsage = (key: string) => {

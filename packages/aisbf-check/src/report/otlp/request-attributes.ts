@@ -23,26 +23,25 @@ import { targetAddressOf } from '../../cluster-file/target-address.js';
 import type { Observation } from '../../model/observation.js';
 import type { Destination, HttpRequest, ProbeRequest, SqlRequest } from '../../model/probe-request.js';
 
-/** The name and the standard attributes of a request's span. The name has low cardinality, because backends group spans by it. */
+/** The name has low cardinality, because backends group spans by it. */
 export interface SpanDescription {
   readonly name: string;
   readonly attributes: Attributes;
 }
 
-/** Turns a path into a template, in which user names and generated names are masked. The query is dropped, because it may contain a token. */
+/** The query is dropped, because it may contain a token. */
 const templateOf = (path: string): string =>
   path
     .replace(/[?#].*$/s, '')
     .replace(/^\/api\/u\/[^/]+/, '/api/u/{username}')
     .replace(/\/aisbf-check-[0-9a-f]+/g, '/{name}');
 
-/** Returns `balancer`, the id of a node, or the name of another environment. */
 function serviceNameOf(to: Destination): string {
   if (to.kind === 'balancer') return 'balancer';
   return to.kind === 'node' ? to.id : to.name;
 }
 
-/** Returns the attributes of a request's target. Jaeger and Tempo draw their service graph from `peer.service`. */
+/** Jaeger and Tempo draw their service graph from `peer.service`. */
 function serverAttributes(to: Destination, cluster: Cluster): Attributes {
   const url = targetAddressOf(to, cluster)?.url;
   const service = { [ATTR_PEER_SERVICE]: serviceNameOf(to) };
@@ -51,7 +50,6 @@ function serverAttributes(to: Destination, cluster: Cluster): Attributes {
   return { ...service, [ATTR_SERVER_ADDRESS]: hostname, [ATTR_SERVER_PORT]: Number(port) || (protocol === 'https:' ? 443 : 80) };
 }
 
-/** Returns the target's URL without credentials, followed by the path template. */
 function fullUrlOf(to: Destination, template: string, cluster: Cluster): string | undefined {
   const url = targetAddressOf(to, cluster)?.url;
   if (url === undefined || !URL.canParse(url)) return undefined;
@@ -78,7 +76,7 @@ function describeHttp(request: HttpRequest, { outcome, attempt }: Observation, c
   };
 }
 
-/** Masks string literals. Built-in checks pass values as parameters, but a custom check may write them into the statement. */
+/** Built-in checks pass values as parameters, but a custom check may write them into the statement. */
 const withoutValues = (sql: string): string => sql.replace(/'(?:[^'\\]|\\.|'')*'|"(?:[^"\\]|\\.|"")*"/g, '?');
 
 function describeSql({ sql }: SqlRequest): SpanDescription {
@@ -97,7 +95,6 @@ function describeSql({ sql }: SqlRequest): SpanDescription {
   };
 }
 
-/** The Redis command that each operation sends. `watch` and `watched` start and query a monitor that pings Redis. */
 const REDIS_COMMANDS = {
   ttl: 'TTL',
   idle: 'OBJECT IDLETIME',
@@ -132,7 +129,6 @@ export function describeRequest(observation: Observation, cluster: Cluster, chec
       return { name: 'TLS handshake', attributes: { ...serverAttributes(request.to, cluster), [ATTR_TLS_PROTOCOL_VERSION]: version } };
     }
     default:
-      // A composite probe consists of several requests, and is named after its check.
       return { name: check ?? request.kind, attributes: {} };
   }
 }

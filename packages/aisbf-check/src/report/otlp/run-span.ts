@@ -7,7 +7,6 @@ import type { Assessment } from '../assessment.js';
 import { headlineOf } from '../headline.js';
 import type { PastSpan } from './span.js';
 
-/** Converts a finding (a diagnosed problem) to a span event. `culprits` are the suspected components, which are written like `node:aisbf-3`. */
 function findingEvent({ id, title, severity, layer, fix, culprits, firstCheck, next, waived }: Finding, atMs: number): TimedEvent {
   return {
     name: title,
@@ -25,10 +24,8 @@ function findingEvent({ id, title, severity, layer, fix, culprits, firstCheck, n
   };
 }
 
-/** Returns the context of the span of a probe, or undefined if the probe was not sent. */
 type SpanLookup = (probeKey: string) => SpanContext | undefined;
 
-/** Returns a link to the span of the probe that decided each failed test case. */
 function linksOf({ view, causes: findingsByCase }: Assessment, contextOf: SpanLookup): readonly Link[] {
   const { cells: testCases } = view;
   return testCases.flatMap(({ id, verdict: result }) => {
@@ -43,7 +40,6 @@ function linksOf({ view, causes: findingsByCase }: Assessment, contextOf: SpanLo
   });
 }
 
-/** Builds the root OpenTelemetry span of a run. It has the result as attributes, the findings as events, and links to the probes that failed. */
 export function runSpan(
   assessment: Assessment,
   context: SpanContext,
@@ -70,7 +66,6 @@ export function runSpan(
       'aisbf_check.findings': unwaivedFindings.map(({ id }) => id),
       'aisbf_check.requests': spent.requests,
       'aisbf_check.completions': spent.completions,
-      // The contract describes the API of the AISBF release that the nodes run.
       'aisbf_check.contract': contract,
       'aisbf_check.release': view.record.decided?.release,
       'aisbf_check.seed': view.record.started.seed,

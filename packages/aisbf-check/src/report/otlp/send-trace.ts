@@ -14,7 +14,7 @@ const DEFAULT_GRPC_PORT = 4317;
 const DEFAULT_HTTP_PORT = 4318;
 const LOWEST_HTTP_STATUS = 100;
 
-/** Returns the endpoint as messages show it. The path is omitted, because some vendors put the token there. */
+/** The path is omitted, because some vendors put the token there. */
 function printableEndpoint(protocol: string): string {
   const url = otlpSetting('ENDPOINT');
   if (url === undefined) return `http://localhost:${protocol === 'grpc' ? DEFAULT_GRPC_PORT : DEFAULT_HTTP_PORT}`;
@@ -40,7 +40,6 @@ function adviceFor(status: number | undefined): string {
   return 'start an OpenTelemetry collector there, or set OTEL_EXPORTER_OTLP_ENDPOINT';
 }
 
-/** Returns the cause of an export error, and what the user can do about it. */
 export function describeExportError(error: unknown): string {
   // A host with two addresses produces an `AggregateError` without a message, so its first error is used.
   if (error instanceof AggregateError && error.message === '') return describeExportError(error.errors[0]);

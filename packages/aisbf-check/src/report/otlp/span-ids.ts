@@ -9,13 +9,12 @@ const SPAN_ID_DIGITS = 16;
 
 const digest = (text: string, digits: number): string => hash('sha256', text, 'hex').slice(0, digits);
 
-/** Returns the ids that a probe sent in its `traceparent` header. An observation is one recorded probe with its response. */
 const sentContextOf = ({ traceparent }: Observation): SpanContext | null =>
   traceparent === undefined ? null : parseTraceParent(traceparent);
 
 /**
- * Provides the ids of a run's spans. A probe keeps the ids that it sent in its `traceparent` header, so that the node's spans join our trace. All other
- * ids are hashed from the record, so that exporting a run twice produces the same trace.
+ * A probe keeps the ids that it sent in its `traceparent` header, so that the node's spans join our trace. All other ids are hashed from
+ * the record, so that exporting a run twice produces the same trace.
  */
 export class SpanIds {
   /** A run has one trace id. A record that was merged from several runs has several. */
@@ -27,12 +26,11 @@ export class SpanIds {
     this.traceIds = [first ?? digest(`${started.cluster.name} ${started.seed} ${started.at}`, TRACE_ID_DIGITS), ...others];
   }
 
-  /** Returns the context of the root span in one of the run's traces. */
   run(traceId: string): SpanContext {
     return hashedContext(traceId, 'run');
   }
 
-  /** Returns the context of a probe's span. `index` is the position of the observation in the record. */
+  /** `index` is the position of the observation in the record. */
   probe(observation: Observation, index: number): SpanContext {
     const { question: request } = observation;
     return sentContextOf(observation) ?? hashedContext(this.traceIds[0], `${index} ${request.key}`);

@@ -3,7 +3,7 @@ import { hrTimeDuration, type InstrumentationScope, millisToHrTime } from '@open
 import type { Resource } from '@opentelemetry/resources';
 import type { ReadableSpan, TimedEvent } from '@opentelemetry/sdk-trace';
 
-/** A finished span, reconstructed from a run record. Times are milliseconds since the epoch. */
+/** Times are milliseconds since the epoch. */
 export interface PastSpan {
   readonly name: string;
   readonly kind: SpanKind;

@@ -12,7 +12,7 @@ import { runSpan } from './run-span.js';
 import { readableSpan } from './span.js';
 import { SpanIds } from './span-ids.js';
 
-/** Describes aisbf-check and the cluster as the trace's resource. `OTEL_SERVICE_NAME` and `OTEL_RESOURCE_ATTRIBUTES` override these attributes. */
+/** `OTEL_SERVICE_NAME` and `OTEL_RESOURCE_ATTRIBUTES` override these attributes. */
 function resourceOf({ tool, cluster }: RunStarted): Resource {
   const toolResource = resourceFromAttributes({
     [ATTR_SERVICE_NAME]: 'aisbf-check',
@@ -25,7 +25,6 @@ function resourceOf({ tool, cluster }: RunStarted): Resource {
     .merge(detectResources({ detectors: [envDetector] }));
 }
 
-/** Whether a probe was really sent. An observation is one recorded probe with its outcome: answered, unanswered, or withheld (never sent). */
 function wasSent({ question: request, outcome, traceparent }: Observation, isTraced: boolean): boolean {
   if (outcome.kind !== 'unanswered') return outcome.kind === 'answered';
   // In a traced run, every HTTP request gets a `traceparent` when it is sent. A probe to a target that is known to be unreachable is dropped first.
@@ -33,7 +32,6 @@ function wasSent({ question: request, outcome, traceparent }: Observation, isTra
   return !wasDropped;
 }
 
-/** Returns the time range that covers the run and all its requests, in milliseconds since the epoch. */
 function timesOf({ view: { record } }: Assessment, sent: Iterable<Observation>): { readonly fromMs: number; readonly toMs: number } {
   let fromMs = Date.parse(record.started.at);
   let toMs = record.ended === undefined ? fromMs : Date.parse(record.ended.at);
@@ -45,7 +43,6 @@ function timesOf({ view: { record } }: Assessment, sent: Iterable<Observation>):
   return { fromMs, toMs };
 }
 
-/** Yields the OpenTelemetry spans of a run: the root span first, and then one for each probe that was sent. */
 export function* traceSpans(assessment: Assessment): Generator<ReadableSpan> {
   const { record, cells: testCases, seen: lastObservationByKey } = assessment.view;
   const { started, observations } = record;
@@ -62,9 +59,7 @@ export function* traceSpans(assessment: Assessment): Generator<ReadableSpan> {
     const rootSpan = runSpan(assessment, ids.run(traceId), times, (key) => contextOf(lastObservationByKey.get(key)));
     yield readableSpan(rootSpan, producer);
   }
-  // Some probes consist of several requests. The span of such an outer probe is the parent of the spans of its requests.
   const outerProbeOf = outerProbes(observations);
-  // The usage of a probe lists the checks that read its response. Its field `decided` lists the test cases whose result came from that response.
   const usageByKey = probeUsageByKey(testCases);
   for (const [observation, context] of contextBySentProbe) {
     const { question: request } = observation;

@@ -6,11 +6,9 @@ import { proxyFor } from '../../cluster-file/proxy-for.js';
 import { FROM_ENVIRONMENT, PROXY_VARIABLES, resolveProxy } from '../../cluster-file/proxy-setting.js';
 import { type Failure, ServiceError } from './service-error.js';
 
-// Requests to outside services, such as alerts, use the HTTP proxy that the environment variables name. This file finds and contacts that proxy.
-
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Parses the proxy variables as if the user had passed the option `--proxy env`. No file is read, so `folder` and `readFile` are placeholders. */
+/** No file is read, so `folder` and `readFile` are placeholders. */
 const proxySettingOf = (env: Environment) => resolveProxy(FROM_ENVIRONMENT, 'option', { env, folder: '.', readFile: () => '' });
 
 /** Lists the proxy variables that name no HTTP proxy, such as ALL_PROXY=socks5://HOST. We ignore these, because they may be meant for other programs. */
@@ -24,7 +22,6 @@ export function environmentProxy(address: string, env: Environment): ProxyServer
   return setting.ok ? proxyFor(address, setting.value) : undefined;
 }
 
-/** Starts a request to the proxy itself, with its credentials. */
 export function requestToProxy(
   { url, login }: ProxyServer,
   options: Pick<RequestOptions, 'method' | 'path' | 'signal' | 'timeout'>,
@@ -39,11 +36,11 @@ export function requestToProxy(
   return tlsRequest(url, { ...requestOptions, servername: isIpAddress ? '' : hostname });
 }
 
-/** Creates an error about the proxy. `problem` completes the sentence "the proxy URL ...", for example with `is unreachable`. */
+/** `problem` completes the sentence "the proxy URL ...", for example with `is unreachable`. */
 export const proxyFailure = ({ url }: ProxyServer, problem: string, failure: Failure = {}): ServiceError =>
   new ServiceError(`the proxy ${url} ${problem}`, { advice: 'check HTTPS_PROXY and HTTP_PROXY, or add the host to NO_PROXY', ...failure });
 
-/** Creates the error for a request that the proxy rejected. Status 407 means that the proxy itself needs credentials (RFC 9110, 15.5.8). */
+/** Status 407 means that the proxy itself needs credentials (RFC 9110, 15.5.8). */
 export function proxyRefusal(proxy: ProxyServer, host: string, status: number): ServiceError {
   if (status === 407) return proxyFailure(proxy, `${proxy.login === undefined ? 'requires' : 'rejects the'} credentials (HTTP 407)`);
   const isTemporary = status >= 500;

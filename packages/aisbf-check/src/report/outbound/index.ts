@@ -1,5 +1,3 @@
-/** This module sends requests to services outside the cluster. It handles proxy variables, time limits, retries and error messages. */
-
 export { environmentProxy } from './environment-proxy.js';
 export { proxyAgents } from './proxy-agents.js';
 export { startTimeLimit, type TimeLimit, withRetries } from './retries.js';

@@ -9,7 +9,7 @@ import { causeOf } from './service-error.js';
 /** This is shorter than the time-out of a request, so that the error message names the proxy. */
 const CONNECT_TIMEOUT_MS = 8_000;
 
-/** Opens a tunnel to `host` through the proxy. Any 2xx status means success (RFC 9110, 9.3.6 "CONNECT"). */
+/** Any 2xx status means success (RFC 9110, 9.3.6 "CONNECT"). */
 function openTunnel(proxy: ProxyServer, host: string, signal: AbortSignal | undefined): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     const request = requestToProxy(proxy, { method: 'CONNECT', path: host, signal, timeout: CONNECT_TIMEOUT_MS }, { host });
@@ -25,7 +25,6 @@ function openTunnel(proxy: ProxyServer, host: string, signal: AbortSignal | unde
   });
 }
 
-/** Patches an agent so that it connects through a proxy tunnel, if the environment selects a proxy for the host. */
 function withTunnels<T extends PlainAgent>(agent: T, env: Environment, signal: AbortSignal | undefined): T {
   const connect = agent.createConnection.bind(agent);
   const isTls = agent instanceof TlsAgent;

@@ -17,7 +17,6 @@ import { causeOf, ServiceError } from './service-error.js';
 const TIMEOUT_MS = 10_000;
 const MAX_REDIRECTS = 5;
 const MAX_BODY_LENGTH = 32 * 1024 * 1024;
-/** An error message quotes at most this many characters of a response. */
 const MAX_QUOTE_LENGTH = 200;
 
 /** An HTTP request to a service outside the cluster, such as Slack or PagerDuty. */
@@ -92,7 +91,6 @@ async function sendOnce(url: URL, request: ServiceRequest, { env, signal: caller
   }
 }
 
-/** Masks the path and the query of a URL wherever they occur in a text. */
 function maskUrl(text: string, { pathname, search }: URL): string {
   // Each parameter is masked separately too, because an HTML page writes &amp; between them.
   const parameters = search.split(/[?&]/).filter((parameter) => parameter !== '');
@@ -100,7 +98,7 @@ function maskUrl(text: string, { pathname, search }: URL): string {
   return parameters.reduce((shown, parameter) => shown.replaceAll(parameter, '…'), withoutPath);
 }
 
-/** Creates the error for a rejected request. 429 and 5xx are retried, and 400 is not (PagerDuty, "Events API v2 Overview", "Response Codes & Retry Logic"). */
+/** 429 and 5xx are retried, and 400 is not (PagerDuty, "Events API v2 Overview", "Response Codes & Retry Logic"). */
 function rejectionError(url: URL, { status, headers, body }: Reply, { env, redact = (text) => text }: SendContext): ServiceError {
   const proxy = forwardingProxy(url, env);
   if (proxy !== undefined && status === 407) return proxyRefusal(proxy, url.host, status);
@@ -128,7 +126,7 @@ function parseHttpUrl(address: string, base?: string): URL {
   throw new ServiceError('not a valid address: it must begin with https:// or http://');
 }
 
-/** Whether to follow a redirect. A POST does not follow 301 or 302: it would become a GET, and a login page would then count as a delivered message. */
+/** A POST does not follow 301 or 302: it would become a GET, and a login page would then count as a delivered message. */
 function shouldFollow(status: number, method: string): boolean {
   if (status === 307 || status === 308) return true;
   return method !== 'POST' && (status === 301 || status === 302);

@@ -1,7 +1,5 @@
 import type { ShortForm, SourceLocation, Spec } from '../../model/spec.js';
 
-// Shows the source lines at which a spec failed. A spec is a test that the user wrote in YAML. A `ShortForm` is a spec that has no steps.
-
 /** Longer lines are cut, because a spec in YAML's flow style or in JSON can be one very long line. */
 const MAX_LINE_LENGTH = 110;
 const CHARACTERS_BEFORE_CARET = 40;
@@ -9,7 +7,6 @@ const CHARACTERS_BEFORE_CARET = 40;
 /** Each control character becomes one space, so that the caret stays in its column. */
 const printable = (text: string): string => text.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}\ufeff]/gu, ' ').trimEnd();
 
-/** Returns the part of a line to show, and the offset of the location in that part. */
 function excerpt({ text, column }: SourceLocation): { readonly text: string; readonly offset: number } {
   const line = printable(text);
   const offset = Math.min(Math.max(0, column - 1), line.length);
@@ -21,8 +18,8 @@ function excerpt({ text, column }: SourceLocation): { readonly text: string; rea
 }
 
 /**
- * Renders a code frame: the first line of the spec, the first line of the failed step, and then the failed line with a caret. The lines come from
- * the run record, because the file may have changed or be on another machine. Returns undefined for an exported record, which has no source lines.
+ * The lines come from the run record, because the file may have changed or be on another machine. Returns undefined for an exported record,
+ * which has no source lines.
  */
 export function codeFrame(spec: Spec | ShortForm, failed: SourceLocation): string | undefined {
   if (failed.text === '') return undefined;

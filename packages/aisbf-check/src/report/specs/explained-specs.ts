@@ -6,11 +6,9 @@ import { casesBySpec, isSpecCase } from './spec-cases.js';
 
 interface FindingsWithCauses {
   readonly findings: readonly Finding[];
-  /** Each cause pairs a finding with the ids of the test cases that it explains. */
   readonly causes: readonly Cause[];
 }
 
-/** Returns a copy of the diagnosis, and adds to each finding the names of the failed specs that it explains. A spec is a test that the user wrote in YAML. */
 export function withExplainedSpecs<T extends FindingsWithCauses>(diagnosis: T, view: RunView): T {
   const specNameByCase = new Map<string, string>();
   for (const { spec, cases } of casesBySpec(view)) {

@@ -5,33 +5,27 @@ import { type ShortForm, type SourceLocation, SPECS_CHECK, type Spec } from '../
 import type { Json, TestResult } from '../../model/test-result.js';
 import { declaredSpecNameOf, failedKeyOf } from '../../specs/short-forms.js';
 
-// Links the test cases of a run to the specs that they come from. A spec is a test that the user wrote in YAML.
-
 export const isSpecCase = ({ cell: testCase }: JudgedCase): boolean => testCase.check === SPECS_CHECK;
 
-/** Returns the clusters of a run. A run that was merged from several machines (`vantages`) has one for each machine, because their files may differ. */
+/** A run that was merged from several machines (`vantages`) has one for each machine, because their files may differ. */
 const clustersOf = (view: RunView) => [view, ...(view.vantages ?? [])].map(({ ctx }) => ctx.cluster);
 
-/** Indexes the specs of a run by name. `memoizePerObject` caches the result for each run. */
 const specsByName = memoizePerObject((view: RunView): ReadonlyMap<string, Spec> => {
   const specs = clustersOf(view).flatMap((cluster) => cluster.specs ?? []);
   return new Map(specs.map((spec) => [spec.name, spec]));
 });
 
-/** Returns the spec that a test case belongs to, or undefined for a test case of another check. */
 export function specOf(testCase: JudgedCase, view: RunView): Spec | undefined {
   if (!isSpecCase(testCase)) return undefined;
   const { part: specName } = testCase.cell;
   return specName === undefined ? undefined : specsByName(view).get(specName);
 }
 
-/** A short form is a `routes` or `consistency` item of the cluster file. Reports show such an item like a spec. */
 const shortFormsByName = memoizePerObject((view: RunView): ReadonlyMap<string, ShortForm> => {
   const shortForms = clustersOf(view).flatMap((cluster) => cluster.shortForms ?? []);
   return new Map(shortForms.map((form) => [form.name, form]));
 });
 
-/** Returns the spec or short form that a test case belongs to. Returns undefined if the run record has neither. */
 export function specOrShortFormOf(testCase: JudgedCase, view: RunView): Spec | ShortForm | undefined {
   if (isSpecCase(testCase)) return specOf(testCase, view);
   const shortForms = shortFormsByName(view);
@@ -45,10 +39,8 @@ export interface SpecCases {
   readonly cases: readonly JudgedCase[];
 }
 
-/** The group of the test cases that belong to no spec. */
 const NO_SPEC = '';
 
-/** Returns each spec that has test cases in this run, with those test cases. Specs come in file order, followed by the short forms. */
 export const casesBySpec = memoizePerObject((view: RunView): readonly SpecCases[] => {
   const all = [...specsByName(view).values(), ...shortFormsByName(view).values()];
   if (all.length === 0) return [];
@@ -60,7 +52,6 @@ export const casesBySpec = memoizePerObject((view: RunView): readonly SpecCases[
   });
 });
 
-/** Returns the position of the expectation that a test did not meet. If that is unknown, it returns the position of the spec. */
 export function failureLocationOf(spec: Spec | ShortForm, { cell: testCase, verdict: result }: JudgedCase): SourceLocation {
   if ('keys' in spec) {
     // Only a short form has `keys`, which hold the position of each of its YAML keys.
@@ -76,7 +67,7 @@ export function failureLocationOf(spec: Spec | ShortForm, { cell: testCase, verd
 const isNumberMap = (value: Json | undefined): value is Readonly<Record<string, number>> =>
   isMap(value) && Object.values(value).every((item) => typeof item === 'number');
 
-/** Extracts the fields that reports show from a spec's result. A generic result, such as a time-out, lacks some of these fields. */
+/** A generic result, such as a time-out, lacks some of these fields. */
 export function specDataOf({ data }: TestResult) {
   const text = (value: unknown) => (typeof value === 'string' ? value : undefined);
   const number = (value: unknown) => (typeof value === 'number' ? value : undefined);

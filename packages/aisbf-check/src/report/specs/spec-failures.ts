@@ -11,18 +11,14 @@ import { codeFrame } from './code-frame.js';
 import { casesBySpec, failureLocationOf, specDataOf, specOrShortFormOf } from './spec-cases.js';
 import { targetText } from './test-name.js';
 
-// Collects what reports show about failed specs. A spec is a test that the user wrote in YAML. It runs as one test for each node and identity.
-
 /** The tests of one spec that failed, or were inconclusive, at the same position in its file. */
 export interface SpecFailure {
-  /** A `ShortForm` is a spec that has no steps, and is declared in the cluster file. */
   readonly spec: Spec | ShortForm;
   /** The test whose values and command are shown. */
   readonly first: JudgedCase;
   readonly cases: readonly JudgedCase[];
 }
 
-/** Every report format shows these texts for a failed spec. */
 export interface FailureDetails {
   readonly file: string;
   readonly at: SourceLocation;
@@ -30,11 +26,8 @@ export interface FailureDetails {
   readonly position: string;
   /** Where the tests ran, such as `on aisbf-1 as shop, on aisbf-3 as shop`. */
   readonly targets: string;
-  /** The source lines around the failure. */
   readonly frame: string | undefined;
-  /** Pairs of a label and a text: the reason, what was expected, and what was received. */
   readonly fields: readonly (readonly [label: string, text: string])[];
-  /** The command that repeats the request. */
   readonly command: string | undefined;
 }
 
@@ -88,7 +81,6 @@ function sentField({ verdict }: JudgedCase, { seen }: RunView): FailureDetails['
   return prompt === undefined ? [] : [['sent', oneLine(prompt, MAX_TEXT_LENGTH)]];
 }
 
-/** Builds the texts that describe a group of failed tests. */
 export function failureDetails(failure: SpecFailure, view: RunView, maxCommandLength = MAX_COMMAND_LENGTH): FailureDetails {
   const { spec, first, cases } = failure;
   const { file = spec.file, expected, received } = specDataOf(first.verdict);
@@ -111,14 +103,12 @@ export function failureDetails(failure: SpecFailure, view: RunView, maxCommandLe
   };
 }
 
-/** Returns the failure details of one test. Returns undefined unless the test belongs to a spec, and failed or was inconclusive. */
 export function caseFailure(testCase: JudgedCase, view: RunView): FailureDetails | undefined {
   const { status } = testCase.verdict;
   const spec = status === 'fail' || status === 'unknown' ? specOrShortFormOf(testCase, view) : undefined;
   return spec && failureDetails({ spec, first: testCase, cases: [testCase] }, view);
 }
 
-/** Renders a failure as plain text, for formats that have no layout of their own. */
 export const failureText = ({ position, frame, fields, command }: FailureDetails): string =>
   [
     position,

@@ -21,14 +21,12 @@ function renderFailure(failure: SpecFailure, view: RunView): readonly string[] {
   ];
 }
 
-/** Renders a table of the specs (tests that the user wrote in YAML) and their failures as Markdown. Returns an empty string for a run without specs. */
 export function renderSpecsMarkdown(view: RunView, { specs, verdict }: Document): string {
   if (specs === undefined) return '';
   const { rows, rest: hiddenRowsNote } = specRows(specs, MAX_ROWS);
   const table = [
     ['', 'spec', 'result', 'latency', 'file'],
     ['---', '---', '---', '---', '---'],
-    // `convergence` says how long each node took to meet a step that polls.
     ...rows.map(({ spec, result, latency, convergence }) => [
       MARKS[spec.status],
       markdownText(spec.name),

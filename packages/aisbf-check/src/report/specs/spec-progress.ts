@@ -5,7 +5,6 @@ import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { oneLine } from '../one-line.js';
 import { plural } from '../words.js';
 
-/** Prints one line for each spec as soon as its last test has ended. */
 export function specProgress(cluster: Cluster, print: (line: string) => void) {
   const statusesByName = new Map<string, ResultStatus[]>();
   const testCounts = new Map<string, number>();

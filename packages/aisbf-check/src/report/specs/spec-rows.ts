@@ -4,7 +4,6 @@ import { plural } from '../words.js';
 import { WORST_FIRST, worstFirst } from '../worst-first.js';
 import type { SpecSummary, SpecTestSummary } from './spec-summary.js';
 
-/** The row of one spec (a test that the user wrote in YAML) in a report, as plain text. Each report format escapes it in its own way. */
 export interface SpecRow {
   readonly spec: SpecSummary;
   /** For example `4 passed`, `1 of 4 failed` or `skipped: needs --allow spends`. */
@@ -25,7 +24,6 @@ export const STATUS_WORDS: Readonly<Record<ResultStatus, string>> = {
 
 const MAX_NODES_IN_ROW = 8;
 
-/** Describes the result of a spec. A spec has one test for each node and identity, and its status is the worst of their statuses. */
 function resultText({ status, severity, tests }: SpecSummary): string {
   const matching = tests.filter((test) => test.status === status);
   const countPrefix = matching.length === tests.length ? '' : `${matching.length} of ${tests.length} `;
@@ -43,7 +41,6 @@ function resultText({ status, severity, tests }: SpecSummary): string {
   return `${countPrefix}${STATUS_WORDS[status]}: ${reason}`;
 }
 
-/** Returns the range of the tests' latencies, such as `48–61 ms`. */
 export function latencyText(tests: readonly SpecTestSummary[]): string {
   const latencies = tests.map(({ latencyMs }) => latencyMs).filter((ms) => ms !== null);
   const times = latencies.map((ms) => Math.round(ms)).sort((a, b) => a - b);
@@ -52,7 +49,6 @@ export function latencyText(tests: readonly SpecTestSummary[]): string {
   return fastest === slowest ? `${fastest} ms` : `${fastest}–${slowest} ms`;
 }
 
-/** Lists the longest time that each node took to meet a polled condition in these tests. The slowest node comes first. */
 export function convergenceText(tests: readonly SpecTestSummary[], maxNodes = Number.POSITIVE_INFINITY): string {
   const longest = new Map<string, number>();
   for (const { convergedAfterMs = {} } of tests)
@@ -63,14 +59,12 @@ export function convergenceText(tests: readonly SpecTestSummary[], maxNodes = Nu
   return `met after ${shown.map(([node, ms]) => `${Math.round(ms)} ms on ${node}`).join(', ')}${overflowNote}`;
 }
 
-/** Counts specs by status, such as `2 failed, 10 passed`. */
 export function statusCounts(specs: readonly SpecSummary[]): string {
   const counts: Partial<Record<ResultStatus, number>> = countBy(specs, ({ status }) => status);
   const presentStatuses = WORST_FIRST.filter((status) => counts[status] !== undefined);
   return presentStatuses.map((status) => `${counts[status]} ${STATUS_WORDS[status]}`).join(', ');
 }
 
-/** Returns the rows of at most `limit` specs, failing ones first. `rest` is a sentence that counts the other specs. */
 export function specRows(specs: readonly SpecSummary[], limit: number): { readonly rows: readonly SpecRow[]; readonly rest: string } {
   const sorted = worstFirst(specs, ({ status }) => [status]);
   const hidden = sorted.slice(limit);
@@ -85,7 +79,6 @@ export function specRows(specs: readonly SpecSummary[], limit: number): { readon
   };
 }
 
-/** Returns a text such as `4 specs skipped: they need --allow spends.`, or an empty string if no spec lacks a permission. */
 export function lackingPermissionText(specs: readonly SpecSummary[] = []): string {
   const missingPermissionOf = ({ tests }: SpecSummary) => tests.find(({ allow }) => allow !== undefined)?.allow;
   const needed = specs.map(missingPermissionOf).filter((allow) => allow !== undefined);

@@ -8,9 +8,7 @@ import type { ResultStatus, TestResult } from '../../model/test-result.js';
 import { mergeStatuses } from '../check-summary.js';
 import { casesBySpec, failureLocationOf, specDataOf } from './spec-cases.js';
 
-// Summarises the specs (tests that the user wrote in YAML) for the JSON report.
-
-/** The result of one spec on one node or on the balancer, as one identity (a token of the cluster file). */
+/** The result of one spec on one node or on the balancer, as one identity. */
 export interface SpecTestSummary {
   readonly id: CaseId;
   readonly node?: string;
@@ -52,20 +50,19 @@ export interface SpecSummary {
   readonly warnings?: readonly SpecWarning[];
 }
 
-/** Returns the duration of the probe that decided a result. That probe's key comes first in the evidence. */
+/** The key of the deciding probe comes first in the evidence. */
 function durationOf({ evidence: [probeKey] }: TestResult, { seen: observationsByKey }: RunView): number | undefined {
   const durationMs = probeKey === undefined ? undefined : observationsByKey.get(probeKey)?.durationMs;
   return durationMs === undefined ? undefined : Math.round(durationMs);
 }
 
-/** Summarises one test of a spec. */
 function testSummary(spec: Spec | ShortForm, judged: JudgedCase, view: RunView): SpecTestSummary {
   const { id, cell: testCase, verdict: result } = judged;
   const { node, entry, identity, vantage } = testCase;
   const { status, reason, flaky, data } = result;
   const { file = spec.file, expected, received, convergedAfterMs } = specDataOf(result);
   const { line, column } = failureLocationOf(spec, judged);
-  // A `ShortForm` is a spec that has no steps. Its result stores no latency, so the duration of its probe is used.
+  // A short form stores no latency, so the duration of its probe is used.
   const latencyMs = 'steps' in spec ? specDataOf(result).latencyMs : durationOf(result, view);
   const missingPermissions = data['because'] === 'effect-not-allowed' ? data['allow'] : undefined;
   const allow = typeof missingPermissions === 'string' ? decodePermissionSets(missingPermissions)[0]?.join(',') : undefined;
@@ -84,7 +81,6 @@ function testSummary(spec: Spec | ShortForm, judged: JudgedCase, view: RunView):
 
 const listedIfAny = (warnings: readonly SpecWarning[]): Pick<SpecSummary, 'warnings'> => (warnings.length > 0 ? { warnings } : {});
 
-/** Builds the `specs` list of the JSON report. */
 export const summarizeSpecs = (view: RunView): readonly SpecSummary[] =>
   casesBySpec(view).map(({ spec, cases }) => ({
     name: spec.name,

@@ -12,17 +12,14 @@ import { isSpecCase, specDataOf } from './spec-cases.js';
 import { failureDetails, type SpecFailure, specFailures } from './spec-failures.js';
 import { lackingPermissionText, specRows, statusCounts } from './spec-rows.js';
 
-// Renders the specs (tests that the user wrote in YAML) in the text report. With `showAll` (`--all`), nothing is left out.
-
 type FailureOptions = CasesOptions & { readonly document: Document };
 
 const MAX_FAILURES = 10;
 const LABEL_WIDTH = 10;
-/** The widest name column. A longer name shifts only its own row, instead of widening every row. */
+/** A longer name shifts only its own row, instead of widening every row. */
 const MAX_NAME_COLUMN = 60;
 const CONVERGENCE_INDENT = 6;
 
-/** Renders one row for each spec, with its result and latency. Returns an empty string for a run without specs. */
 export function renderSpecList({ specs, verdict }: Document, { style, width }: CasesOptions, maxRows: number): string {
   if (specs === undefined) return '';
   const { rows, rest: hiddenRowsNote } = specRows(specs, maxRows);
@@ -33,7 +30,6 @@ export function renderSpecList({ specs, verdict }: Document, { style, width }: C
     const columns = [oneLine(spec.name).padEnd(nameWidth), paint(oneLine(result)), ...(latency === '' ? [] : [style.dim(latency)])];
     const row = `  ${paint(MARKS[spec.status])} ${columns.join('  ')}`;
     if (convergence === '') return [row];
-    // If the spec polls until a condition is met, a second line says how long each node took.
     return [row, style.dim(`${' '.repeat(CONVERGENCE_INDENT)}${wrap(convergence, width, CONVERGENCE_INDENT)}`)];
   });
   // The report's headline normally counts the specs that were skipped for lack of a permission. A failed run has no headline, so the count goes here.
@@ -85,7 +81,6 @@ function renderFailure(failure: SpecFailure, view: RunView, { style, width, docu
   ].join('\n');
 }
 
-/** Renders each failure of a spec with its source lines. Returns an empty string if there is none. */
 export function renderSpecFailures(view: RunView, options: FailureOptions, showAll: boolean): string {
   const failures = showAll ? specFailures(view, true) : shownFailures(view);
   const shown = showAll ? failures : failures.slice(0, MAX_FAILURES);

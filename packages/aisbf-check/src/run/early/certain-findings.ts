@@ -11,24 +11,21 @@ import type { RunSnapshot } from '../../probe/interim.js';
 import { CERTAIN_AFTER_MS, certainAfterMs, decisiveCases } from './certainty.js';
 import { collectEvidence } from './evidence.js';
 
-// Diagnoses a run while it is still in progress, so that findings can be reported early.
-
-/** Whether a finding names a suspect and has no alternative. A mere correlation does not count, because a later result may explain the failures. */
+/** A mere correlation does not count, because a later result may explain the failures. */
 export function hasClearSuspect({ finding: { culprits: suspects, rivals: alternatives }, isCorrelation }: Cause): boolean {
   if (isCorrelation === true) return false;
   return suspects.length > 0 && alternatives.length === 0;
 }
 
-/** Leaves out the specs (tests that the user wrote in YAML). A failed spec is never reported early, because a later finding may explain it. */
+/** A failed spec is never reported early, because a later finding may explain it. */
 function withoutSpecTests(record: RunSnapshot['record']): RunSnapshot['record'] {
   const { planned, started } = record;
   if (planned === undefined || started.cluster.specs === undefined) return record;
   const testCases = planned.cells.filter(({ check }) => check !== SPECS_CHECK);
-  // Built-in checks can use some requests of specs as evidence. `isGeneralEvidence` keeps those, and drops the other requests of specs.
+  // Built-in checks can use some requests of specs as evidence.
   return { ...record, planned: { ...planned, cells: testCases }, observations: record.observations.filter(isGeneralEvidence) };
 }
 
-/** A finding of an unfinished run. */
 export interface Candidate {
   readonly finding: Finding;
   /** The finding counts as certain once every diagnosis has shown it for this long. */
@@ -48,7 +45,6 @@ export function candidatesIn(snapshot: RunSnapshot, checks: readonly Check[], no
   const { settled: notPassedAndComplete, failed: failedSoFar } = evidence;
   if (notPassedAndComplete.size === 0 && failedSoFar.size === 0) return [];
   const { causes } = diagnoseFully(view, now);
-  // The decisive test cases of a cause show the cause itself, and not only its effects.
   const isWanted = (cause: Cause): boolean => !onlyTiming || decisiveCases(view, cause).every(isTimingFailure);
   const candidates = causes
     .filter((cause) => hasClearSuspect(cause) && isWanted(cause))

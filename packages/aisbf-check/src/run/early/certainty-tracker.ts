@@ -11,23 +11,18 @@ const SHARE_OF_RUN = 0.1;
  * how long each finding has persisted, and how much time the inspections have used. `atMs` always counts from the start of the run.
  */
 export class CertaintyTracker {
-  /** When the last inspection was, in milliseconds since the run began. */
   lastMs = 0;
-  /** When the next finding will become certain, if it persists. */
   nextCertainAtMs = Number.POSITIVE_INFINITY;
   #spentMs = 0;
   /** Maps a finding's fingerprint to the time when the finding appeared. A finding is forgotten if an inspection does not show it. */
   #sinceMs: ReadonlyMap<string, number> = new Map();
 
-  /** @param clock returns the current time in milliseconds, to measure how long each inspection takes */
   constructor(readonly clock: () => number) {}
 
-  /** Whether the time allowance permits another inspection. */
   isAffordable(atMs: number): boolean {
     return this.#spentMs <= BASE_ALLOWANCE_MS + SHARE_OF_RUN * atMs;
   }
 
-  /** Runs one inspection, and returns the findings that are certain. */
   inspect(atMs: number, findCandidates: () => readonly Candidate[]): readonly Finding[] {
     this.lastMs = atMs;
     this.nextCertainAtMs = Number.POSITIVE_INFINITY;
@@ -38,7 +33,6 @@ export class CertaintyTracker {
     // The run is paused during an inspection, so the time of a new finding starts when the inspection ends.
     const firstShownMs = (finding: Finding): number => this.#sinceMs.get(fingerprintOf(finding)) ?? atMs + tookMs;
     this.#sinceMs = new Map(candidates.map(({ finding }) => [fingerprintOf(finding), firstShownMs(finding)]));
-    // `afterMs` is how long the candidate must persist. A candidate with 0 is certain at once.
     const certainAtMs = ({ finding, afterMs }: Candidate): number => (afterMs === 0 ? 0 : firstShownMs(finding) + afterMs);
     this.nextCertainAtMs = Math.min(...candidates.map(certainAtMs).filter((ms) => ms > atMs));
     return candidates.filter((candidate) => certainAtMs(candidate) <= atMs).map(({ finding }) => finding);

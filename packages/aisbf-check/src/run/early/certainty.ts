@@ -9,8 +9,6 @@ import type { FactorName, Finding } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
 import type { InterimEvidence } from './evidence.js';
 
-// Decides when a finding is certain enough to be reported before the run ends. A `Cause` is a finding with the test cases that it explains.
-
 /** How long a finding must persist before it is certain. Lost responses take longest, because many different faults begin with them. */
 export const CERTAIN_AFTER_MS = { proven: 0, likely: 500, lostResponses: 2000, never: Number.POSITIVE_INFINITY } as const;
 
@@ -20,10 +18,8 @@ export const MIN_SLOW_PERIOD_MS = 2000;
 /** One failed test case shows no pattern, so a repeated failure needs this many. */
 const MIN_REPEATED_CASES = 2;
 
-/** A timing failure means that responses were either late or lost. `failedOnlyByTiming` is true if they were merely late. */
 const hasLostResponse = (testCase: JudgedCase): boolean => isTimingFailure(testCase) && !failedOnlyByTiming(testCase);
 
-/** Returns how long a finding must persist before it is certain. The first condition that holds decides. */
 export function certainAfterMs(cause: Cause, evidence: InterimEvidence): number {
   const support = supportOf(cause, evidence);
   if (support !== undefined && isBeyondDoubt(cause, support, evidence)) return CERTAIN_AFTER_MS.proven;
@@ -39,11 +35,8 @@ export function decisiveCases(view: RunView, cause: Cause): readonly JudgedCase[
   return casesWithIds(view, decisiveIds);
 }
 
-/** How well the results so far support a cause. */
 interface Support {
-  /** The number of the cause's test cases that are settled: they did not pass, and need no more probes. */
   readonly settledCases: number;
-  /** The number of settled test cases that were late or timed out. */
   readonly lateCases: number;
   /** The suspects have not responded to any probe. */
   readonly isSilent: boolean;
@@ -61,7 +54,6 @@ function supportOf(cause: Cause, evidence: InterimEvidence): Support | undefined
   // A warning counts only test cases that have ended. It is not urgent, and is often a side effect of a failure that shows later.
   const isCounted = (id: CaseId): boolean => finding.severity !== 'warning' || evidence.ended.has(id);
   const settled = explainedIds.filter((id) => evidence.settled.has(id) && isCounted(id));
-  // A pattern says how a node fails over time, for example with `outages` or `pauses`.
   const claimsPatternOnNode = hasSuspect(finding, 'node') && finding.pattern !== undefined;
   if (claimsPatternOnNode && settled.length < MIN_REPEATED_CASES) return undefined;
   const wrongCases = settled.filter((id) => evidence.wrong.has(id)).length;
@@ -78,7 +70,6 @@ function supportOf(cause: Cause, evidence: InterimEvidence): Support | undefined
   };
 }
 
-/** Returns true if the cause is proven, and nothing that is still to come can change it. */
 function isBeyondDoubt({ finding }: Cause, { isProven, isSilent, hasOpenChecks }: Support, { isIdle }: InterimEvidence): boolean {
   const mayBeContradicted = !isIdle && !isSilent;
   // The suspect `everything` means that all nodes fail. An open check may still trace the failure to a shared component, such as the database.
@@ -86,7 +77,6 @@ function isBeyondDoubt({ finding }: Cause, { isProven, isSilent, hasOpenChecks }
   return isProven && !mayBeContradicted && !mayBeNarrowedDown;
 }
 
-/** Returns true for an error whose checks have ended, or that has made at least 2 test cases fail. */
 function isCompleteOrRepeated({ finding, cells: explainedIds }: Cause, support: Support, { failed }: InterimEvidence): boolean {
   if (finding.severity === 'warning') return false;
   const isComplete = support.settledCases > 0 && support.lateCases === 0 && !support.hasOpenChecks;
@@ -96,7 +86,6 @@ function isCompleteOrRepeated({ finding, cells: explainedIds }: Cause, support: 
   return isComplete || (isRepeated && !blamesNodeWithoutProof);
 }
 
-/** Returns true if the cause accounts for every failure so far, and all of its decisive test cases have failed. */
 function explainsEveryFailure(cause: Cause, evidence: InterimEvidence): boolean {
   const { view, ended, failed } = evidence;
   if (cause.isGeneral || isOutage(cause.finding) || awaitsStores(cause.finding, evidence)) return false;
@@ -113,7 +102,6 @@ function explainsEveryFailure(cause: Cause, evidence: InterimEvidence): boolean 
   return decisive.length > 0 && decisive.every(hasReliablyFailed);
 }
 
-/** Whether a finding suspects a component of this kind, such as `node`. */
 const hasSuspect = ({ culprits }: Finding, kind: FactorName): boolean => culprits.some(({ factor }) => factor === kind);
 
 const isOutage = (finding: Finding): boolean =>
@@ -127,7 +115,6 @@ const awaitsCache = (finding: Finding, { openLayers }: InterimEvidence): boolean
 const awaitsStores = (finding: Finding, { openLayers }: InterimEvidence): boolean =>
   hasSuspect(finding, 'node') && finding.pattern === 'pauses' && (openLayers.has('cache') || openLayers.has('database'));
 
-/** Whether the probes include no chat, and span at least `MIN_SLOW_PERIOD_MS`. */
 function areSustainedReads(probes: readonly Observation[]): boolean {
   if (probes.some(({ question: request }) => request.kind === 'http' && request.chat !== undefined)) return false;
   const firstSentMs = Math.min(...probes.map(({ atMs }) => atMs));
@@ -135,7 +122,7 @@ function areSustainedReads(probes: readonly Observation[]): boolean {
   return lastEndedMs - firstSentMs >= MIN_SLOW_PERIOD_MS;
 }
 
-/** A background monitor writes test keys (canaries) to Redis. Returns true if Redis still held them all after the decisive probes were sent. */
+/** A background monitor writes test keys to Redis. Returns true if Redis still held them all after the decisive probes were sent. */
 function hasRedisKeptKeys(view: RunView, cause: Cause): boolean {
   const lastReading = view.record.observations.findLast(isRedisMonitor);
   const response = lastReading?.outcome.kind === 'answered' ? lastReading.outcome.answer : undefined;

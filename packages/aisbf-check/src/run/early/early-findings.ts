@@ -10,8 +10,6 @@ import { candidatesIn } from './certain-findings.js';
 import { MIN_SLOW_PERIOD_MS } from './certainty.js';
 import { CertaintyTracker } from './certainty-tracker.js';
 
-// An inspection diagnoses a snapshot of a run in progress. Each inspection looks either for failures or for slowness.
-
 /** Inspections also repeat on a timer. Some test cases evaluate all responses of the run, so their evidence grows while no new result arrives. */
 const INSPECTION_INTERVAL_MS = 1000;
 /** A healthy cluster may be slow all the time, so the next inspection for slowness waits until the elapsed time has grown by this factor. */
@@ -27,10 +25,8 @@ export class EarlyFindings implements RunSnapshotReader {
   readonly #failureTracker: CertaintyTracker;
   /** Inspections for slowness have their own tracker, so that they do not use up the time allowance of inspections for failures. */
   readonly #slownessTracker: CertaintyTracker;
-  /** How many test cases had ended at the last inspection for failures. */
   #endedCaseCount = 0;
 
-  /** @param clock returns the current time in milliseconds, to measure how long each inspection takes */
   constructor(
     readonly checks: readonly Check[],
     readonly options: EarlyOptions,
@@ -61,7 +57,6 @@ export class EarlyFindings implements RunSnapshotReader {
     const hasDoubled = hasNewResults && results.size >= 2 * this.#endedCaseCount;
     if (isIdle && hasDoubled) return true;
     const isTimerDue = atMs >= tracker.lastMs + INSPECTION_INTERVAL_MS;
-    // Once a finding has been reported, further inspections wait until no probe is pending.
     const isWanted = hasReportedNothing ? hasNewResults || isTimerDue : hasNewResults && isIdle;
     return isWanted && [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown');
   }

@@ -10,7 +10,6 @@ import type { CaseId } from '../../model/case-id.js';
 import type { Suspect } from '../../model/finding.js';
 import type { RunSnapshot } from '../../probe/interim.js';
 
-/** What an unfinished run has shown so far. */
 export interface InterimEvidence {
   /** The run as if it ended now, with provisional results for the test cases that have not ended. */
   readonly view: RunView;
@@ -26,15 +25,11 @@ export interface InterimEvidence {
   readonly wrong: ReadonlySet<CaseId>;
   /** The settled test cases that were late or timed out. */
   readonly late: ReadonlySet<CaseId>;
-  /** The checks with test cases that have not ended. */
   readonly openChecks: ReadonlySet<string>;
-  /** The layers, such as `cache` or `database`, that those checks test. */
   readonly openLayers: ReadonlySet<Check['layer']>;
-  /** Returns the components that have responded to no probe at all. */
   readonly silentComponents: () => readonly Suspect[];
 }
 
-/** Identifies a test regardless of node and identity. `part` is the variant of the check, and `entry` is `direct` or `balancer`. */
 const testKeyOf = ({ cell: { check, part, route, entry } }: JudgedCase): string => JSON.stringify([check, part, route, entry]);
 
 const hasWrongResponse = (testCase: JudgedCase): boolean => testCase.verdict.status === 'fail' && !isTimingFailure(testCase);
@@ -47,14 +42,12 @@ const silentComponentsIn = (view: RunView): readonly Suspect[] =>
     .filter(({ probes }) => probes.every((probe) => probe.outcome.kind === 'unanswered' || isRedisMonitor(probe)))
     .map(({ component }) => component);
 
-/** Sorts the results of an unfinished run by how far they can be relied on. */
 export function collectEvidence(view: RunView, { verdicts: ended, isIdle }: RunSnapshot, checks: readonly Check[]): InterimEvidence {
   const { cells: testCases, seen: observationsByKey } = view;
   const openCases = testCases.filter(({ id }) => !ended.has(id));
   const incompleteTests = new Set(openCases.filter(({ verdict: result }) => result.status === 'not-evaluated').map(testKeyOf));
   // Checks cache their work for each context object. This copy keeps `hasAllResponses` from using that cache.
   const ctx = { ...view.ctx };
-  // `replay` evaluates a test case against the recorded responses, and counts the responses that are missing. It sends nothing.
   const hasAllResponses = ({ cell: testCase }: JudgedCase): boolean =>
     checks.some((check) => {
       if (check.id !== testCase.check) return false;

@@ -7,7 +7,6 @@ import type { AllureDetails } from './test-outcome.js';
 /** allure-vitest sets these labels itself. */
 const AUTOMATIC_LABELS = new Set(['host', 'thread', 'framework']);
 
-/** Returns the Allure metadata of an evaluated test case. It is the same metadata that the command `aisbf-check gate --allure` writes. */
 export function caseDetails(judged: JudgedCase, { view, causes, document }: Assessment): AllureDetails | undefined {
   const input = { view, checks: view.checks ?? [], causes, record: document.record };
   const details = allureCase(judged, input);

@@ -17,10 +17,7 @@ import { caseDetails } from './allure-details.js';
 import { caseResult, plainOutcome, withRepeatCommand } from './case-result.js';
 import type { TestOutcome } from './test-outcome.js';
 
-// Decides how Vitest shows each test case of a run. A test case belongs either to a check or to a spec. A spec is a test that the user wrote in YAML.
-
 export interface OutcomeOptions {
-  /** The lowest severity that fails the run. */
   readonly failOn?: Severity | undefined;
   /** Adds the metadata for Allure. Building it takes longer than everything else, so it is done only if the Allure reporter is used. */
   readonly withAllure: boolean;
@@ -34,7 +31,6 @@ const hasSpecResult = (judged: JudgedCase): judged is JudgedCase & { readonly ve
 
 export const NOT_IN_RUN: TestOutcome = { state: 'broken', message: 'no result: the run did not include this test' };
 
-/** Turns the results of a run into the outcomes of Vitest tests. */
 export class CaseOutcomes {
   readonly #cases: ReadonlyMap<CaseId, JudgedCase>;
   /** The report's findings by fingerprint. These also count as waived if the baseline run had them. The findings in `assessment.causes` do not. */
@@ -53,7 +49,6 @@ export class CaseOutcomes {
     return this.#cases.get(id)?.verdict;
   }
 
-  /** Returns the providers at which a call of this test case failed. */
   failedProvidersOf(id: CaseId): readonly string[] {
     const judged = this.#cases.get(id);
     if (judged === undefined || !hasSpecResult(judged)) return [];
@@ -111,7 +106,7 @@ export class CaseOutcomes {
     };
   }
 
-  /** Whether a spec's test is shown as skipped. A missing permission skips it, unless the cluster file requires the specs to run. */
+  /** A missing permission skips it, unless the cluster file requires the specs to run. */
   #isSkipped({ status, code, data }: TestResult<SpecKind>): boolean {
     if (status === 'not-applicable' || code === 'skipped-by-spec') return true;
     const lacksPermission = status === 'not-evaluated' && data.because === 'effect-not-allowed';

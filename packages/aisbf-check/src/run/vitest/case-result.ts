@@ -5,7 +5,7 @@ import { repeatCommand } from '../../report/repeat.js';
 import { terminalText } from '../../report/terminal-text.js';
 import type { TestOutcome } from './test-outcome.js';
 
-/** The result of one test case, as a Vitest test shows it. It is plain data, because it is sent between processes. */
+/** It is plain data, because it is sent between processes. */
 interface CaseResult {
   readonly id: CaseId;
   readonly status: Exclude<ResultStatus, 'not-applicable'>;
@@ -15,7 +15,6 @@ interface CaseResult {
   readonly command?: string | undefined;
 }
 
-/** Extracts the result of a test case. Returns undefined if the test case is not applicable. */
 export function caseResult(judged: JudgedCase, view: RunView): CaseResult | undefined {
   const { status, code, reason } = judged.verdict;
   if (status === 'not-applicable') return undefined;
@@ -25,7 +24,6 @@ export function caseResult(judged: JudgedCase, view: RunView): CaseResult | unde
 export const withRepeatCommand = (message: string, command: string | undefined): string =>
   terminalText(command === undefined ? message : `${message}\nRepeat it with:\n${command}`);
 
-/** Maps a result to a Vitest outcome by its status alone. An inconclusive result (`unknown`) gets the state `broken`, which also fails the test. */
 export function plainOutcome({ status, code, reason, command }: CaseResult): TestOutcome {
   if (status === 'pass') return { state: 'passed', message: '' };
   if (status === 'not-evaluated') return { state: 'skipped', message: terminalText(reason) };

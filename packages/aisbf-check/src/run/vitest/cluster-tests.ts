@@ -10,10 +10,6 @@ import { type TestNode, testNodes } from './test-nodes.js';
 
 const printMessage = (text: string): void => void process.stderr.write(text);
 
-/**
- * Implements the public `clusterTests` inside a Vitest worker. It probes the cluster, or reuses the run of another test file, and defines a test
- * for each result.
- */
 export async function defineClusterTests(options: SuiteOptions<string>): Promise<RunChecksResult & { nodes: readonly TestNode[] }> {
   const { env } = process;
   const onRerun = onRerunOf(options, env);
@@ -21,7 +17,6 @@ export async function defineClusterTests(options: SuiteOptions<string>): Promise
   // This is the id of Vitest's main process. A worker is either its child process or one of its threads.
   const pid = isMainThread ? process.ppid : process.pid;
   const run = await runForSuite(plan, {
-    // All workers of this Vitest process share this folder.
     folder: sessionFolder({ pid, env, say: printMessage, onEnd: afterAll }),
     testFile: expect.getState().testPath ?? '',
     onRerun: env['VITEST_MODE'] === 'WATCH' ? onRerun : undefined,

@@ -37,7 +37,6 @@ function defineTest(name: string, firstOutcome: TestOutcome, outcomeOfRetry: (re
   });
 }
 
-/** Defines the Vitest test of one test case. `retry` probes the cluster again. */
 export function defineCaseTest(caseTest: CaseTest, retry: Retry): void {
   async function outcomeOfRetry(retryNumber: number): Promise<TestOutcome> {
     const [outcome] = await retry([caseTest.id], retryNumber);
@@ -46,7 +45,6 @@ export function defineCaseTest(caseTest: CaseTest, retry: Retry): void {
   defineTest(caseTest.name, caseTest.outcome, outcomeOfRetry);
 }
 
-/** Defines the test of a finding. On a retry it passes if all the test cases that the finding explains now pass. */
 export function defineFindingTest({ name, outcome, cases }: FindingTest, retry: Retry): void {
   async function outcomeOfRetry(retryNumber: number): Promise<TestOutcome> {
     const isGone = cases.length > 0 && (await retry(cases, retryNumber)).every(({ state }) => state === 'passed');

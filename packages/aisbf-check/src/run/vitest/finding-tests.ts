@@ -14,9 +14,7 @@ import type { FindingTest, TestOutcome } from './test-outcome.js';
 const TEXT_WIDTH = 100;
 const USE_COLOR = false;
 
-/** A finding that fails the run also fails its test. A warning or a waived finding skips the test. */
 function outcomeOf(finding: Finding, recordPath: string | null, failOn: OutcomeOptions['failOn']): TestOutcome {
-  // `runnable` adapts the commands in a text to how the user starts aisbf-check, and `terminalText` removes unsafe control characters.
   if (failsRun(finding, failOn)) {
     const text = renderFinding(finding, { style: styleOf(USE_COLOR), width: TEXT_WIDTH, record: recordPath });
     return { state: 'failed', message: terminalText(runnable(text)) };
@@ -26,7 +24,6 @@ function outcomeOf(finding: Finding, recordPath: string | null, failOn: OutcomeO
   return { state: 'skipped', message: terminalText(reason) };
 }
 
-/** Returns one Vitest test for each finding of a run. */
 export function findingTests(
   { view, document, causes: findingsByCase }: Assessment,
   failOn: OutcomeOptions['failOn'],
@@ -34,7 +31,7 @@ export function findingTests(
   const { cells: testCases } = view;
   const notPassed = testCases.filter(({ verdict: { status } }) => status !== 'pass' && status !== 'not-applicable');
   const explained = notPassed.flatMap(({ id }) => (findingsByCase.get(id) ?? []).map((finding) => ({ id, finding })));
-  // Findings are matched by fingerprint, because `document.findings` may hold copies of the objects in `findingsByCase`.
+  // Findings are matched by fingerprint, because `document.findings` may hold copies of the objects in `causes`.
   const byFinding = groupBy(explained, ({ finding }) => fingerprintOf(finding));
   return document.findings.map((finding) => ({
     name: terminalText(`finding: ${finding.title}`),

@@ -11,13 +11,8 @@ export interface NodeResponse {
   json(): unknown;
 }
 
-/**
- * Converts the outcome of a probe to the response that a user's test receives.
- * @param requestName names the request in errors, such as `GET /health on aisbf-1`
- * @throws if the request was not sent, or got no response
- */
+/** @throws if the request was not sent, or got no response */
 export function nodeResponse(requestName: string, outcome: Outcome): NodeResponse {
-  // A probe is withheld if a limit, such as the budget, kept it from being sent.
   if (outcome.kind === 'withheld')
     throw new Error(`Failed to send ${requestName}: ${outcome.detail}. Please raise that limit in the cluster file.`);
   if (outcome.kind === 'unanswered' || outcome.answer.kind !== 'http') {

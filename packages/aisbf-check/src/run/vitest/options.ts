@@ -36,7 +36,6 @@ export interface SuiteOptions<Own extends string = never> extends Omit<ClusterTe
 
 const WATCH_VARIABLE = 'AISBF_CHECK_WATCH';
 
-/** Resolves `onRerun` from the option or the environment. @throws for an unknown value */
 export function onRerunOf({ onRerun }: Pick<ClusterTestsOptions, 'onRerun'>, env: Readonly<Record<string, string | undefined>>): OnRerun {
   const value = onRerun ?? env[WATCH_VARIABLE] ?? 'reuse';
   if (value === 'reuse' || value === 'probe') return value;
@@ -78,7 +77,6 @@ export const SUITE_OPTION_RULES: Readonly<Record<keyof SuiteOptions, OptionRule>
   onTestData: ANY,
 };
 
-/** Whether this call of `clusterTests` uses the suite's shared run instead of its own. */
 export function sharesRun(options: SuiteOptions<string>): boolean {
   const { run, names, checks, nodes, routes, identities, signal, onEvent, onJudged, onRecordLost, onTestData } = options;
   if (run !== undefined) return run === 'shared';

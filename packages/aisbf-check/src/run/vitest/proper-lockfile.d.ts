@@ -7,6 +7,5 @@ declare module 'proper-lockfile' {
     readonly retries?: { readonly retries: number; readonly minTimeout: number; readonly maxTimeout: number };
   }
 
-  /** Acquires the lock, and returns the function that releases it. */
   export function lock(file: string, options?: LockOptions): Promise<() => Promise<void>>;
 }

@@ -5,29 +5,25 @@ import { terminalText } from '../../report/terminal-text.js';
 import { CaseOutcomes } from './case-outcomes.js';
 import type { Retry, TestOutcome } from './test-outcome.js';
 
-/** Returns the earlier outcome, with a note on why the test case was not probed again. */
 const notRepeated = (outcome: TestOutcome, why: string): TestOutcome => ({
   ...outcome,
   message: `${outcome.message}\n${terminalText(`Not repeated: ${why}`)}`,
 });
 
-/** The attempts of one test case. */
 interface History {
   /** The outcome of each attempt. The first is that of the initial run. */
   readonly outcomes: TestOutcome[];
   /** The outcome of the last attempt that really sent a request. */
   lastSent: TestOutcome;
-  /** The providers at which a call of the last attempt failed. */
   failedProviders: readonly string[];
 }
 
 /**
- * Creates the function that probes test cases again when Vitest retries a test. Two Vitest tests may retry the same test case: its own test, and
- * the test of a finding (a diagnosed cause of failures). They share their attempts, so a test case is sent at most once for each retry number.
+ * Creates the function that probes test cases again when Vitest retries a test. Two Vitest tests may retry the same test case: its own
+ * test, and the test of a finding. They share their attempts, so a test case is sent at most once for each retry number.
  * @param probe runs the given test cases and no others
  */
 export function createRetry(initialRun: CaseOutcomes, probe: (cases: ReadonlySet<CaseId>) => Promise<Assessment>): Retry {
-  // The permission `harm` allows calls that may make AISBF disable a provider for a while (a cooldown).
   const mayHarm = initialRun.assessment.view.ctx.cluster.allow.includes('harm');
   const histories = new Map<CaseId, History>();
   const mutex = new Mutex();

@@ -37,14 +37,10 @@ function removeStaleFolders(folder: string): void {
   }
 }
 
-/** Describes a session (one Vitest process), which owns a folder. */
 export interface SessionOwner {
-  /** The id of Vitest's main process. */
   readonly pid: number;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Prints a message for the user. */
   readonly say: (text: string) => void;
-  /** Registers a function that removes a temporary folder when the session ends. */
   readonly onEnd: (remove: () => void) => void;
 }
 

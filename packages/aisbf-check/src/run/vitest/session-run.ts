@@ -30,12 +30,11 @@ export function runInSession(folder: string, options: SessionRunOptions): Promis
   });
 }
 
-/** The quantities that a budget limits and a run spends. */
 const AMOUNTS = ['requests', 'completions', 'tokens', 'cost'] as const;
 
 export const NOTHING_SPENT: Spent = { requests: 0, completions: 0 };
 
-/** Adds up what two runs have spent. A quantity that neither run has measured stays absent. */
+/** A quantity that neither run has measured stays absent. */
 export function addSpent(total: Spent, additional: Spent = NOTHING_SPENT): Spent {
   const measured = AMOUNTS.filter((amount) => (total[amount] ?? additional[amount]) !== undefined);
   const sumOf = (amount: (typeof AMOUNTS)[number]): number => (total[amount] ?? 0) + (additional[amount] ?? 0);
@@ -48,10 +47,7 @@ function remainingBudget(budget: Budget, spent: Spent): Budget {
   return { ...budget, ...Object.fromEntries(limited.map((amount) => [amount, remainderOf(amount)])) };
 }
 
-/**
- * Returns the options of a run that follows a first run, such as a retry. The follow-up run gets the remaining budget.
- * It reuses the first run's contract, which describes the API of the detected AISBF release.
- */
+/** Returns the options of a run that follows a first run, such as a retry. The follow-up run gets the remaining budget. */
 export function followUpOptions(first: SessionRunOptions, { ctx: { contract } }: RunView, spent: Spent): SessionRunOptions {
   const { budget } = first.cluster;
   const cluster = {
@@ -60,6 +56,5 @@ export function followUpOptions(first: SessionRunOptions, { ctx: { contract } }:
     contract: contract.id,
     release: contract.release,
   };
-  // `disambiguate: false` keeps the run from repeating failed test cases by itself. `vantage` names the machine that probes.
   return { ...pick(first, ['signal', 'onTestData', 'timeoutMs', 'vantage']), cluster, disambiguate: false };
 }

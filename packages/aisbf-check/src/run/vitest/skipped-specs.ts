@@ -6,7 +6,6 @@ import { plural } from '../../report/words.js';
 import { declaredSpecNameOf, specNameOf } from '../../specs/short-forms.js';
 import type { FindingTest } from './test-outcome.js';
 
-/** The function whose options give the permissions. */
 type Caller = 'aisbfCheck' | 'clusterTests';
 
 const lacksPermission = (testCase: JudgedCase): boolean =>

@@ -3,7 +3,7 @@ import { ClusterFileError } from '../../cluster-file/problem.js';
 import type { Effect } from '../../model/effect.js';
 import type { Spec } from '../../model/spec.js';
 
-/** The options of a request in a Vitest test. They match the keys of a `request` step in a spec, which is a test written in YAML. */
+/** The options of a request in a Vitest test. They match the keys of a `request` step in a spec. */
 export interface RequestOptions {
   /** The identity or dashboard account that sends the request. By default no token is sent. */
   readonly as?: string;

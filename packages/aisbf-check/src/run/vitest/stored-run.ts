@@ -69,7 +69,6 @@ export class StoredRun {
     this.#save({ callers: [], records: [], spent: NOTHING_SPENT });
   }
 
-  /** Registers a call of `clusterTests`. If the call gave a `copyPath`, the run's record is copied there. */
   addCaller(caller: string, copyPath: string | undefined): void {
     const { callers, records: copyPaths, spent } = this.usage;
     if (copyPath !== undefined && !copyPaths.includes(resolve(copyPath))) {
@@ -81,12 +80,10 @@ export class StoredRun {
     this.#save({ callers: [...callers, caller], records: copyPaths, spent });
   }
 
-  /** Returns what the run and all later requests have spent together. */
   totalSpent({ ended }: RunRecord): Spent {
     return addSpent(this.usage.spent, ended?.spent);
   }
 
-  /** Counts the requests that a test sent after the run, and appends them to each caller's copy of the record. */
   appendRequests(run: RunRecord, sent: readonly Observation[], spent: Spent | undefined): void {
     const { usage } = this;
     this.#save({ ...usage, spent: addSpent(usage.spent, spent) });
@@ -94,7 +91,6 @@ export class StoredRun {
       const { question: request } = observation;
       // Responses are looked up by request key. A unique key keeps this response from replacing a response of the run itself.
       const key = `${request.key}-later-${usage.spent.requests}-${index}`;
-      // Probes are sent in numbered rounds. These requests get the round after the run's last one.
       const round = (run.observations.at(-1)?.round ?? 0) + 1;
       const sinceStartMs = Math.max(0, Date.parse(observation.at) - Date.parse(run.started.at));
       return { ...observation, question: { ...request, key }, round, atMs: sinceStartMs };

@@ -6,18 +6,14 @@ import { type RunChecksOptions, type Subject, selectionOf, subjectOf } from '../
 import { type CheckObject, SUITE_OPTION_RULES, type SuiteOptions, sharesRun } from './options.js';
 import { validateOptions } from './validate-options.js';
 
-/** What one call of `clusterTests` runs, and which of its test cases become tests. */
 export interface SuitePlan {
-  /** The cluster to test, and the checks to run against it. */
   readonly subject: Subject;
   readonly runOptions: RunChecksOptions;
-  /** The filters that select which test cases become tests. */
   readonly shown: Selection;
   /** Whether all files of the suite share the run. A shared run probes everything, whatever the filters are. */
   readonly isShared: boolean;
 }
 
-/** Returns the item with this id. If there is none, it throws an error that suggests the most similar id. */
 export function findByIdOrThrow<T extends { readonly id: string }>(kind: string, id: string, items: readonly T[]): T {
   const found = items.find((item) => item.id === id);
   if (found !== undefined) return found;
@@ -28,7 +24,6 @@ export function findByIdOrThrow<T extends { readonly id: string }>(kind: string,
 
 const printWarning = (text: string): void => void process.stderr.write(terminalText(`Warning: ${text}\n`));
 
-/** Resolves the options of `clusterTests` into a plan. It sends nothing, and throws if a filter names something that does not exist. */
 export async function planSuite(options: SuiteOptions<string>): Promise<SuitePlan> {
   validateOptions('define the tests', options, SUITE_OPTION_RULES);
   const isShared = sharesRun(options);

@@ -8,18 +8,14 @@ import { followUpOptions, runInSession, type SessionRunOptions } from './session
 import { StoredRun } from './stored-run.js';
 import type { SuitePlan } from './suite-plan.js';
 
-/** The context of one call of `clusterTests`, the function with which a Vitest file tests a cluster. */
 export interface Call {
-  /** The folder that the workers of one Vitest process share. */
   readonly folder: string;
   readonly testFile: string;
   /** Whether a re-run in watch mode reuses the stored run or probes again. It is undefined outside watch mode. */
   readonly onRerun: OnRerun | undefined;
-  /** Prints a message for the user. */
   readonly say: (text: string) => void;
 }
 
-/** A finished run, with its copy on disk that other test files can reuse. */
 export interface SuiteRun {
   readonly result: RunChecksResult;
   readonly stored: StoredRun;
@@ -41,7 +37,6 @@ const keyOf = ({ subject: { cluster, checks }, runOptions, isShared }: SuitePlan
     isShared ? true : caller,
   ]);
 
-/** Returns the stored record if this call may reuse it. */
 async function reusableRecord(stored: StoredRun, caller: string, { onRerun, say }: Call): Promise<RunRecord | undefined> {
   const record = onRerun === 'probe' ? undefined : await stored.read();
   if (record === undefined || !stored.usage.callers.includes(caller)) return record;
@@ -71,11 +66,10 @@ function assessStoredRecord(record: RunRecord, { subject, runOptions }: SuitePla
 }
 
 /**
- * Returns the run for one call of `clusterTests`. The first test file probes the cluster and stores the record of that run.
- * Other test files, and re-runs in watch mode, evaluate the stored record.
+ * The first test file probes the cluster and stores the record of that run. Other test files, and re-runs in watch mode, evaluate the
+ * stored record.
  */
 export function runForSuite(plan: SuitePlan, call: Call): Promise<SuiteRun> {
-  // A caller is identified by its test file and its filters.
   const caller = JSON.stringify([call.testFile, plan.shown]);
   const stored = new StoredRun(call.folder, keyOf(plan, caller));
   return stored.locked(async () => {
@@ -86,10 +80,7 @@ export function runForSuite(plan: SuitePlan, call: Call): Promise<SuiteRun> {
   });
 }
 
-/**
- * Performs a follow-up run, such as a retry, within the remaining budget of the suite's run. Follow-up runs of all files take turns, so together they
- * never exceed a concurrency limit.
- */
+/** Follow-up runs of all files take turns, so together they never exceed a concurrency limit. */
 export function runFollowUp(
   { subject, runOptions }: SuitePlan,
   { result: { view }, stored, folder }: SuiteRun,

@@ -15,10 +15,7 @@ import type { SuitePlan } from './suite-plan.js';
 import { runFollowUp, type SuiteRun } from './suite-run.js';
 import { readableCaseName } from './test-names.js';
 
-/**
- * Defines a Vitest test for each finding (a diagnosed cause of failures), and then a test for each selected test case.
- * @throws if all test files share the run, and the filters of this file select nothing
- */
+/** @throws if all test files share the run, and the filters of this file select nothing */
 export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: SuiteOptions['names']): void {
   const { view, document } = run.result;
   const { failOn } = plan.runOptions;
@@ -42,7 +39,6 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   for (const notice of skippedSpecNotices(selected, view, 'clusterTests')) process.stderr.write(`${notice}\n`);
   if (selected.some(({ cell }) => cell.check === SPECS_CHECK))
     for (const failing of nothingSentTests(selected, view, 'clusterTests')) defineFindingTest(failing, retry);
-  // The tests follow the order in which the user listed the checks.
   const ordered = sortBy(selected, [({ cell }) => filters['check']?.indexOf(cell.check) ?? 0]);
   for (const { id, cell } of ordered) {
     const name = namingStyle === 'sentence' ? terminalText(readableCaseName(cell, plan.subject.cluster)) : id;

@@ -29,7 +29,6 @@ export interface TestNode {
 async function sendGet(cluster: Cluster, { result: { view }, stored }: SuiteRun, getOptions: GetOptions): Promise<Outcome> {
   const { started } = view.record;
   const maxRequests = cluster.budget?.requests;
-  // A withheld outcome means that the request was not sent.
   if (maxRequests !== undefined && stored.totalSpent(view.record).requests >= maxRequests)
     return withheldOutcome('budget', `the budget of ${maxRequests} requests is used up`);
   const neverAborted = new AbortController().signal;
@@ -57,7 +56,6 @@ async function sendAsSpec(plan: SuitePlan, run: SuiteRun, line: string, node: st
     checks: allChecks.filter(({ id }) => id === SPECS_CHECK),
   }));
   const { cells: testCases, seen: observationsByKey } = view;
-  // The run has one test case. The `evidence` of its result lists the keys of requests, and our request comes first.
   const result = testCases[0]?.verdict;
   const requestKey = result?.evidence[0];
   const outcome = requestKey === undefined ? undefined : observationsByKey.get(requestKey)?.outcome;

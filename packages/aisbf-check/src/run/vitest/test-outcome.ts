@@ -2,14 +2,12 @@ import type { CaseId } from '../../model/case-id.js';
 import type { AllureLabel } from '../../report/allure/allure-case.js';
 import type { AllureAttachment } from '../../report/allure/responses.js';
 
-/** A position in a file with an absolute path. */
 export interface Position {
   readonly file: string;
   readonly line: number;
   readonly column: number;
 }
 
-/** The metadata of a test that is passed to allure-vitest. */
 export interface AllureDetails {
   readonly historyId: string;
   readonly testCaseId: string;
@@ -37,14 +35,12 @@ export interface TestOutcome {
   readonly allure?: AllureDetails | undefined;
 }
 
-/** The Vitest test that shows one test case of a run. */
 export interface CaseTest {
   readonly id: CaseId;
   readonly name: string;
   readonly outcome: TestOutcome;
 }
 
-/** The Vitest test that shows a finding, which is a diagnosed cause of failures. */
 export interface FindingTest {
   readonly name: string;
   readonly outcome: TestOutcome;

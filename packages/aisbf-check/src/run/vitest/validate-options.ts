@@ -16,7 +16,6 @@ export const ANY: OptionRule = { accepts: () => true, expected: 'any value' };
 export const TEXT: OptionRule = { accepts: (value) => typeof value === 'string', expected: 'a string' };
 export const LIST: OptionRule = { accepts: Array.isArray, expected: 'a list' };
 
-/** The options that the plugin and `clusterTests` share. */
 export const RUN_OPTION_RULES = {
   quick: oneOf(true, false),
   allow: {

@@ -7,7 +7,6 @@ interface ChannelContext extends SendContext {
   warn(sentence: string): void;
 }
 
-/** A notification channel, such as Slack or email. */
 export interface Channel {
   /** The channel's key under `notify:` in the cluster file. */
   readonly name: string;
@@ -19,7 +18,6 @@ export interface Channel {
   send(alert: Alert, context: ChannelContext, previous: SentAlert | undefined): Promise<void>;
 }
 
-/** Sends a POST with JSON. @throws {ServiceError} */
 export async function postJson(
   url: string,
   body: string,

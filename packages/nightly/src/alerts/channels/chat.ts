@@ -5,8 +5,6 @@ import { alertDetailLines, alertTitle } from '../alert-text.js';
 import { type Channel, postJson } from './channel.js';
 import { shorten } from './shorten.js';
 
-// The notification channels for Slack and Microsoft Teams. `terminalText` neutralises control characters, which may come from the cluster.
-
 /**
  * Escapes a text for Slack. Even with `mrkdwn: false`, Slack treats these 3 characters as markup for links and mentions
  * (https://docs.slack.dev/messaging/formatting-message-text#escaping).
@@ -23,7 +21,6 @@ export const cardText = (text: string, style: { readonly weight?: 'Bolder' } = {
   inlines: [{ type: 'TextRun', text: terminalText(text), ...style }],
 });
 
-/** Sends alerts to an incoming webhook of Slack. */
 export const slack = (url: Secret): Channel => ({
   name: 'slack',
   send: (alert, context) =>
@@ -50,7 +47,6 @@ const cardOf = (alert: Alert) => ({
   ],
 });
 
-/** Sends alerts as adaptive cards to the webhook of a Teams workflow. */
 export const teams = (url: Secret): Channel => ({
   name: 'teams',
   send: (alert, context) => {

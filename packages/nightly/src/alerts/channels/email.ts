@@ -44,7 +44,6 @@ function toServiceError(cause: unknown): ServiceError {
   );
 }
 
-/** Sends one email for each alert. */
 export const email = ({ smtp, from, to }: Email): Channel => ({
   name: 'email',
   async send(alert, { signal: timeLimit, warn }) {

@@ -3,7 +3,6 @@ import type { Cluster } from 'aisbf-check';
 import { type SendContext, ServiceError, type ServiceRequest, sendRequest } from 'aisbf-check/runs';
 import { once } from 'es-toolkit';
 
-/** The settings under `notify.github` in the cluster file. */
 export type Github = NonNullable<NonNullable<Cluster['notify']>['github']>;
 
 const LABEL = 'aisbf-check';
@@ -58,7 +57,6 @@ export function createIssuesClient({ repository, token, api }: Github, context: 
   });
 
   return {
-    /** Finds our issue whose body contains the given text. */
     async find(mark: string): Promise<{ readonly number: number; readonly state: string } | undefined> {
       const hasMark = ({ body }: { readonly body?: string | null }) => body?.includes(mark);
       return (await listLabelledIssues()).find(hasMark) ?? (await listOwnIssues()).find(hasMark);

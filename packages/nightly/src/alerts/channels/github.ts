@@ -16,7 +16,7 @@ const PERMISSION_STATUSES = [401, 403, 404];
 /** Returns the hidden marker by which the issue of a finding is found again. */
 const issueMarker = ({ cluster, fingerprint }: Alert): string => `<!-- aisbf-check ${encodeURIComponent(`${cluster}/${fingerprint}`)} -->`;
 
-/** Formats an alert as Markdown. The next command goes into a code block unchanged, so that it can be copied. */
+/** The next command goes into a code block unchanged, so that it can be copied. */
 function textOf(alert: Alert): string {
   const { next, ...withoutCommand } = alert;
   const lines = [alertTitle(alert), ...alertDetailLines(withoutCommand)].map((line) => markdownText(shorten(line, MAX_LINE_LENGTH)));
@@ -24,7 +24,6 @@ function textOf(alert: Alert): string {
   return `${[...lines, ...commandLines].join('\n\n')}\n`;
 }
 
-/** Creates the issue of the alert's finding, or comments on the existing one and opens or closes it. */
 async function createOrUpdateIssue(issues: Issues, alert: Alert): Promise<void> {
   const issue = await issues.find(issueMarker(alert));
   const state = alert.kind === 'resolved' ? 'closed' : 'open';
@@ -37,7 +36,6 @@ async function createOrUpdateIssue(issues: Issues, alert: Alert): Promise<void> 
   if (issue.state !== state && alert.kind !== 'untested') await issues.setState(issue.number, state);
 }
 
-/** Adds advice on the token's permissions to an error that missing permissions may have caused. */
 function withAdvice(error: unknown, repository: string): unknown {
   if (!(error instanceof ServiceError)) return error;
   const { isTemporary, status } = error.failure;

@@ -15,7 +15,6 @@ const MAX_LINE_LENGTH = 20_000;
 /** A hashed key keeps this many characters of the original, so that people can still recognise it. */
 const READABLE_KEY_LENGTH = 60;
 
-/** The severities to which a finding can escalate. */
 const HIGHER_SEVERITIES = ['error', 'critical'] as const;
 
 /**

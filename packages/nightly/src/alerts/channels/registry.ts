@@ -6,7 +6,6 @@ import { github } from './github.js';
 import { pagerduty } from './pagerduty.js';
 import { webhook } from './webhook.js';
 
-/** Returns the notification channels that are configured under `notify:`. */
 export function configuredChannels(notify: NonNullable<Cluster['notify']>): readonly Channel[] {
   return [
     ...(notify.slack === undefined ? [] : [slack(notify.slack)]),

@@ -3,11 +3,7 @@ import { readConfiguration } from '../../../run/read-configuration.js';
 import type { RunChecksOptions } from '../../../run/run-checks.js';
 import type { SeparateClusters } from './separate-clusters.js';
 
-/**
- * Reads the configuration of both clusters for `gate --against`, and returns the options for the test run that follows.
- * The candidate is the cluster under test. The reference is the cluster that the candidate is compared with.
- * The candidate is read before the test run, so that `--spec`, `--node` and `--bail` do not narrow the comparison.
- */
+/** The candidate is read before the test run, so that `--spec`, `--node` and `--bail` do not narrow the comparison. */
 export async function readClusters(
   { candidate, reference, notes }: SeparateClusters,
   options: Pick<RunChecksOptions, 'signal' | 'timeoutMs' | 'now'>,
@@ -20,7 +16,7 @@ export async function readClusters(
   const compared = { candidate: candidateSnapshot, reference: referenceSnapshot, source: reference.source, sourceKind, notes } as const;
   const sharesForbiddenStore = compareClusters(compared, candidate).shared.some(({ isAllowed }) => !isAllowed);
   if (!sharesForbiddenStore || candidate.allow.length === 0) return { cluster: candidate, compared };
-  // The clusters share a database or cache that they should not, so the run loses its permissions (`allow`) and only reads.
+  // The clusters share a database or cache that they should not, so the run loses its permissions and only reads.
   const note = 'The run only read, because test data and cached responses would reach the other environment.';
   return { cluster: { ...candidate, allow: [] }, compared: { ...compared, notes: [...notes, note] } };
 }

@@ -16,16 +16,13 @@ import { shortPath } from '../../output/short-path.js';
 import { UsageError } from '../../process/exit-codes.js';
 import type { Io } from '../../process/io.js';
 
-/** The cluster that `gate --against` compares the tested cluster with. */
 export interface Reference {
-  /** The value of `--against`. */
   readonly source: string;
   readonly cluster: Cluster;
   /** The cluster's configuration, if the source is a run record. In that case no request is sent to the cluster. */
   readonly recorded?: ConfigurationSnapshot;
 }
 
-/** Whether `source` is a run record (the stored requests and responses of a run) and not a cluster file. */
 async function isRecord(source: string, { cwd }: Io): Promise<boolean> {
   const path = resolve(cwd, source);
   const stats = await stat(path).catch((cause: unknown) => {
@@ -46,16 +43,12 @@ async function recordedReference(source: string, io: Io): Promise<Reference> {
     throw new UsageError(
       `Failed to compare with ${source}: an export has placeholders for names and values. Please name the record itself.`,
     );
-  // If the recorded run used `--against` too, its record already holds a snapshot of the tested cluster (`candidate`).
-  // Otherwise the snapshot is built by evaluating the record.
+  // If the recorded run used `--against` too, its record already holds a snapshot of the tested cluster. Otherwise the snapshot is built by
+  // evaluating the record.
   const snapshot = compared?.candidate ?? configurationSnapshotOf(assessOnItsDay(record, allChecks).view);
   return { source, cluster, recorded: snapshot };
 }
 
-/**
- * Loads the cluster file or run record that `--against` names.
- * @param options the options of `gate`; `--proxy` applies to both clusters
- */
 export async function loadReference(source: string, { proxy, record }: RunCommandOptions, io: Io): Promise<Reference> {
   if (record !== undefined && resolve(io.cwd, record) === resolve(io.cwd, source))
     throw new UsageError(`Failed to compare with ${source}: --record would overwrite it. Please name another file with --record FILE.`);

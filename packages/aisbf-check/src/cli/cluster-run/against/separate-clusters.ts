@@ -5,22 +5,17 @@ import type { Cluster, ClusterNode, Neighbour } from '../../../cluster-file/clus
 import { UsageError } from '../../process/exit-codes.js';
 import type { Reference } from './reference.js';
 
-/**
- * The two clusters of `gate --against`: the candidate is tested, and the reference is only read for comparison.
- * No address of the candidate leads to the reference, and the reference lists none of the candidate's nodes.
- */
+/** No address of the candidate leads to the reference, and the reference lists none of the candidate's nodes. */
 export interface SeparateClusters {
   readonly candidate: Cluster;
   readonly reference: Reference;
-  /** Notes for the report about the parts that were removed from the two cluster files. */
   readonly notes: readonly string[];
 }
 
-/** Whether an address of the node also belongs to one of the cluster's nodes or to its balancer (`entry`). */
 const sharesAddressWith = (node: ClusterNode, cluster: Pick<Cluster, 'nodes' | 'entry'>): boolean =>
   addressesOf({ nodes: [node] }).some((address) => addressesOf(cluster).includes(address));
 
-/** Removes the candidate's nodes from the reference. For example, the cluster file of production may also list the canary node under test. */
+/** The cluster file of production may also list the canary node under test. */
 function withoutCandidateNodes({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
   const [common, remainingNodes] = partition(reference.cluster.nodes, (node) => sharesAddressWith(node, { nodes: candidate.nodes }));
   if (common.length === 0) return { candidate, reference, notes };
@@ -32,14 +27,10 @@ function withoutCandidateNodes({ candidate, reference, notes }: SeparateClusters
   return { candidate, reference: { ...reference, cluster: { ...reference.cluster, nodes: remainingNodes } }, notes: [...notes, note] };
 }
 
-/**
- * Removes the candidate's balancer if the reference uses it too.
- * For example, the balancer of a blue-green deployment leads to the old cluster until traffic is switched.
- */
+/** The balancer of a blue-green deployment leads to the old cluster until traffic is switched. */
 function withoutSharedBalancer({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
   if (candidate.entry === undefined || !sharesAddressWith({ ...candidate.entry, id: 'balancer' }, reference.cluster))
     return { candidate, reference, notes };
-  // A spec is a test that the user wrote. `on` says where the spec, or one of its steps, is sent.
   const spec = candidate.specs?.find(({ on, steps, cleanup }) => {
     const targetLists = [on, ...[...steps, ...cleanup].map((step) => step.on)];
     return targetLists.some((targets) => typeof targets !== 'string' && targets.includes('balancer'));
@@ -53,8 +44,8 @@ function withoutSharedBalancer({ candidate, reference, notes }: SeparateClusters
 }
 
 /**
- * Stops the candidate from sending test chats to the reference. The candidate's cluster file may list the reference as a neighbour
- * (another environment), and a neighbour with a `probe` gets such a chat.
+ * Stops the candidate from sending test chats to the reference. The candidate's cluster file may list the reference as a neighbour, and a
+ * neighbour with a `probe` gets such a chat.
  */
 function withoutNeighbourProbes({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
   const { nodes, entry, environment } = reference.cluster;

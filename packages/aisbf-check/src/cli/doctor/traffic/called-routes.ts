@@ -3,23 +3,21 @@ import { modelName } from '../../../engine/probes/chat.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { Caller, Traffic, Usage } from './read-traffic.js';
 
-/** A route with real traffic. A route is what a client names as its model: a provider, or a group of models (rotation or autoselect). */
 export interface CalledRoute {
   readonly model: ModelRef;
-  /** The user who owns the route. A global route has no owner. */
+  /** A global route has no owner. */
   readonly owner?: string;
-  /** The users who called it. Calls with a global token add no name. */
+  /** Calls with a global token add no name. */
   readonly usernames: readonly string[];
   readonly calls: number;
 }
 
-/** Returns the caller's own rotation with this id if there is one, otherwise the global rotation. */
 const rotationOf = (id: string, caller: Caller | undefined): ModelRef => ({
   kind: caller?.rotations.includes(id) ? 'user-rotation' : 'rotation',
   id,
 });
 
-/** Returns the route that the client requested. In a rotation's row, `provider_id` and `model_name` name the member that served it. */
+/** In a rotation's row, `provider_id` and `model_name` name the member that served it. */
 function routeOf({ provider_id, model_name, rotation_id, autoselect_id }: Usage, caller: Caller | undefined): ModelRef {
   if (autoselect_id) return { kind: caller?.autoselects.includes(autoselect_id) ? 'user-autoselect' : 'autoselect', id: autoselect_id };
   if (rotation_id) return rotationOf(rotation_id, caller);
@@ -30,10 +28,6 @@ function routeOf({ provider_id, model_name, rotation_id, autoselect_id }: Usage,
 /** Returns true for a dummy row, which a node writes to test its database after an insert has failed. */
 const isTestInsert = ({ provider_id, model_name }: Usage): boolean => model_name === 'test' && provider_id.startsWith('test-');
 
-/**
- * Returns the routes that clients called according to AISBF's `token_usage` table, the busiest first.
- * @param testUser the user that is reserved for this tool; that user's calls are ignored
- */
 export function calledRoutes({ usage, callers }: Traffic, testUser: string | undefined): readonly CalledRoute[] {
   const routes = new Map<string, { model: ModelRef; owner?: string; usernames: string[]; calls: number }>();
   const addCalls = (model: ModelRef, caller: Caller | undefined, calls: number): void => {

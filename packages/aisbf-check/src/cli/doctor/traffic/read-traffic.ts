@@ -6,16 +6,12 @@ import type { Observation, Row } from '../../../model/observation.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
 import type { ProbeResult } from '../../../model/test-result.js';
 
-// Reads from MySQL which models the applications have called recently. The functions are generators: `yield* observe(request)` has the
-// runner send the request, and evaluates to the observation with its outcome.
-
 /** Only this many of the newest rows are read. Rows older than `MAX_AGE_DAYS` are then ignored. */
 export const MAX_USAGE_ROWS = 50_000;
 export const MAX_AGE_DAYS = 7;
 /** Only this many of the busiest combinations of user and route are returned. */
 const MAX_GROUPS = 2_000;
 
-/** Builds a read-only query. `factors` would name the node or route under test, and these queries have none. */
 const select = (name: string, sql: string, params: readonly number[] = []): SqlRequest => ({
   kind: 'sql',
   key: `doctor/traffic/${name}`,
@@ -26,7 +22,7 @@ const select = (name: string, sql: string, params: readonly number[] = []): SqlR
   params,
 });
 
-/** Counts the recent calls. `token_usage` has no index on the time, so the newest rows are taken by id first to avoid a full scan. */
+/** `token_usage` has no index on the time, so the newest rows are taken by id first to avoid a full scan. */
 export const USAGE_REQUEST = select(
   'usage',
   `SELECT user_id, provider_id, model_name, rotation_id, autoselect_id, COUNT(*) AS calls
@@ -49,7 +45,6 @@ const usageSchema = z.object({
 /** A group of `token_usage` rows with the same user and route. Calls with a global token have no user. */
 export type Usage = z.infer<typeof usageSchema>;
 
-/** A user who made calls, with the ids of that user's own providers, rotations and autoselects. */
 export interface Caller {
   readonly username: string;
   readonly providers: readonly string[];
@@ -63,14 +58,13 @@ export interface Traffic {
   readonly callers: ReadonlyMap<number, Caller>;
 }
 
-/** Returns the rows of a query, or none if the query failed. */
 function rowsOf(observation: Observation | undefined): readonly Row[] {
   const outcome = observation?.outcome;
   if (outcome?.kind !== 'answered') return [];
   return outcome.answer.kind === 'sql' ? outcome.answer.rows : [];
 }
 
-/** Reads each user's name and own routes. A usage row alone does not show whether its route belongs to the user or is global. */
+/** A usage row alone does not show whether its route belongs to the user or is global. */
 function* readCallers(userIds: readonly number[]): Judging<Traffic['callers']> {
   if (userIds.length === 0) return new Map();
   const placeholders = userIds.map(() => '?').join(', ');
@@ -94,7 +88,6 @@ function* readCallers(userIds: readonly number[]): Judging<Traffic['callers']> {
   );
 }
 
-/** Reads the recent calls from AISBF's `token_usage` table in MySQL. Returns the failed probe result if the table cannot be read. */
 export function* readTraffic(): Judging<Traffic | ProbeResult> {
   const observation = yield* observe(USAGE_REQUEST);
   const failure = withoutResponse(USAGE_REQUEST, observation.outcome);

@@ -3,25 +3,22 @@ import { parseModel } from '../../../contracts/model-grammar.js';
 import { plural } from '../../../report/words.js';
 import type { CalledRoute } from './called-routes.js';
 
-// `doctor` suggests a spec (a user-written test in YAML) for each route that applications call but no spec tests.
-
 /** Matches control and invisible characters, and the `[` of `##[`, which would start a command in a CI log. */
 const UNSAFE_CHARACTER = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|(?<=##)\[/gu;
 
-/** Writes each UTF-16 code unit of a character as `\uXXXX`. */
 const unicodeEscape = (character: string): string =>
   character
     .split('')
     .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
     .join('');
 
-/** Quotes text for YAML. Unsafe characters are escaped, so that the text keeps its value when it is copied from a terminal. */
+/** Unsafe characters are escaped, so that the text keeps its value when it is copied from a terminal. */
 const quoted = (text: string): string => JSON.stringify(text).replace(UNSAFE_CHARACTER, unicodeEscape);
 
 const modelText = ({ model }: CalledRoute): string =>
   model.kind === 'provider' ? `${model.id}/${model.model}` : `${model.kind}:${model.id}`;
 
-/** Chooses the identity (a token in the cluster file) that the spec will use. A user who really calls the route is preferred. */
+/** A user who really calls the route is preferred. */
 function identityFor({ owner, usernames }: CalledRoute, cluster: Cluster): Identity | undefined {
   // Tokens with the scope `mcp` may not send chats.
   const identities = cluster.identities.filter(({ scope }) => scope !== 'mcp');
@@ -46,10 +43,7 @@ function unusedName(wanted: string, taken: Set<string>): string {
   return name;
 }
 
-/**
- * Returns a one-line YAML spec for each route.
- * A route that no declared identity can call becomes a comment, so that the lines always load.
- */
+/** A route that no declared identity can call becomes a comment, so that the lines always load. */
 export function specLines(routes: readonly CalledRoute[], cluster: Cluster): readonly string[] {
   const takenNames = new Set(cluster.specs?.map(({ name }) => name));
   return routes.map((route) => {

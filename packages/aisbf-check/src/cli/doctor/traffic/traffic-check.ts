@@ -12,9 +12,6 @@ import { MAX_AGE_DAYS, MAX_USAGE_ROWS, readTraffic, USAGE_REQUEST } from './read
 import { specLines } from './spec-lines.js';
 import { uncoveredRoutes } from './uncovered-routes.js';
 
-// `doctor` compares the routes that applications call (AISBF's `token_usage` table) with those that specs (user-written tests) cover.
-
-/** This is both the id of the check and the title of its output line. */
 const TITLE = 'traffic';
 const MAX_LISTED_ROUTES = 50;
 const DATA_SOURCE = `token_usage (last ${MAX_AGE_DAYS} days, at most ${MAX_USAGE_ROWS.toLocaleString('en-US')} rows)`;
@@ -28,7 +25,6 @@ function summaryOf(calledCount: number, uncoveredCount: number): string {
   return `no spec covers ${uncoveredCount} of ${plural(calledCount, 'route')} in ${DATA_SOURCE}${listed}`;
 }
 
-/** Builds the check with which `doctor` finds the routes that applications call and that no spec tests. */
 export const trafficCheck = (cluster: Cluster): Check<DoctorKind> =>
   defineCheck<DoctorKind>({
     id: TITLE,
@@ -36,15 +32,12 @@ export const trafficCheck = (cluster: Cluster): Check<DoctorKind> =>
     severity: 'warning',
     layer: 'database',
     version: 1,
-    // The check needs no permission for side effects.
     needs: () => [[]],
     notApplicable: () => (cluster.mysql === undefined ? missingSettingReason('mysql') : undefined),
-    // The check has a single test case, which `judge` evaluates.
     cells: () => [{ check: TITLE }],
     worstCase: () => ({ requests: 5, completions: 0 }),
     *judge() {
       const traffic = yield* readTraffic();
-      // If the table could not be read, `traffic` is the failed test result.
       if ('status' in traffic) return traffic;
       const testUser = cluster.identities.find(({ harness: isTestUser }) => isTestUser);
       const called = calledRoutes(traffic, testUser?.username);

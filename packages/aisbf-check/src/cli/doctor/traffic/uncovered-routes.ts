@@ -5,7 +5,6 @@ import { modelName } from '../../../engine/probes/chat.js';
 import type { SpecStep } from '../../../model/spec.js';
 import type { CalledRoute } from './called-routes.js';
 
-/** A chat that a run sends, either for a spec (a user-written test) or for an item under `routes` in the cluster file. */
 interface TestedChat {
   readonly model: string;
   readonly identities: readonly string[];
@@ -14,7 +13,6 @@ interface TestedChat {
 /** Matches a path such as `/api/rotations/chat/completions`, and captures `rotations`. There, the model `fast` means `rotations/fast`. */
 const PATH_WITH_KIND = /^\/api\/(?!v1\/|u\/)([^/]+)\/chat\/completions/;
 
-/** Returns the model that a step sends a chat to, or undefined if the step sends no chat. */
 function modelOf({ action }: SpecStep): string | undefined {
   if (action.kind === 'chat') return action.model;
   if (action.kind !== 'request' || action.body?.kind !== 'json') return undefined;
@@ -26,7 +24,7 @@ function modelOf({ action }: SpecStep): string | undefined {
   return kind === undefined ? model : `${kind}/${model}`;
 }
 
-/** Lists the tested chats. Skipped specs are left out, and so are steps that expect a refusal, which do not show that a route works. */
+/** Skipped specs are left out, and so are steps that expect a refusal, which do not show that a route works. */
 function testedChats({ routes, specs = [] }: Cluster): readonly TestedChat[] {
   const specChats = specs
     .filter(({ skip }) => skip === undefined)
@@ -35,17 +33,15 @@ function testedChats({ routes, specs = [] }: Cluster): readonly TestedChat[] {
         if (step.expect.some(({ kind }) => kind === 'refused')) return [];
         const model = modelOf(step);
         if (model === undefined) return [];
-        // With `as`, a step overrides the identities of its spec.
         return [{ model, identities: step.as === undefined ? identities : [step.as] }];
       }),
     );
   return [...routes, ...specChats];
 }
 
-/** Identifies a route by its name and the user who owns it. A global route has no owner. */
 const routeKey = (name: string, owner?: string): string => JSON.stringify([name, owner]);
 
-/** Returns the keys of the routes that a chat may reach. For a user, `rotation:ID` also means that user's own rotation with this id. */
+/** For a user, `rotation:ID` also means that user's own rotation with this id. */
 function keysOf(model: ModelRef, identity: Identity | undefined): readonly string[] {
   const name = modelName(model);
   const owner = identity?.username;
@@ -55,7 +51,6 @@ function keysOf(model: ModelRef, identity: Identity | undefined): readonly strin
   return [globalKey, routeKey(`user-${name}`, owner)];
 }
 
-/** Returns the routes with real traffic that no spec and no `routes` entry of the cluster file sends a chat to. */
 export function uncoveredRoutes(called: readonly CalledRoute[], cluster: Cluster): readonly CalledRoute[] {
   const identityById = new Map(cluster.identities.map((identity) => [identity.id, identity]));
   const covered = new Set(

@@ -14,23 +14,19 @@ import { readUserListing, tryGlobalToken, tryUserToken } from './tokens.js';
 export interface ClusterDiscovery {
   /** The TLS settings that `nodes` and `balancer` have found so far, by address. */
   readonly tls: Readonly<Record<string, TlsAnswer>>;
-  /** Reads the public page of each node. */
   nodes(urls: readonly string[]): Promise<readonly DiscoveredNode[]>;
   /** Sends enough requests through the load balancer to reach every node. */
   balancer(url: string, nodes: readonly string[]): Promise<readonly BalancerResponse[]>;
-  /** Tries a global token on each node, and returns the models that the node lists. */
   globalToken(variable: string, urls: readonly string[]): Promise<readonly TokenResult[]>;
   /** Tries a user's token on each node, with a request that does not read the user's configuration. */
   userToken(user: UserAnswer, urls: readonly string[]): Promise<readonly TokenResult[]>;
   /** Reads a user's routes from one node. As a side effect, the node ignores later changes to that user until it restarts. */
   listings(user: UserAnswer, url: string): Promise<UserListing>;
-  /** Lists the names of AISBF's keys in Redis. `variable` holds the Redis URL. */
   redisKeys(variable: string): Promise<RedisScan>;
 }
 
 const withNumberedIds = (urls: readonly string[]) => urls.map((url, index) => ({ id: `n${index + 1}`, url }));
 
-/** Resolves the host of a URL, and returns each IP address with the port. */
 async function addressesOf(url: string): Promise<readonly string[]> {
   const { hostname, port, protocol } = new URL(url);
   const hostWithoutIpv6Brackets = hostname.replace(/^\[(.*)\]$/, '$1');
@@ -41,21 +37,16 @@ async function addressesOf(url: string): Promise<readonly string[]> {
 }
 
 export interface DiscoveryOptions {
-  /** The path of the cluster file that will be written. */
   readonly file: string;
-  /** The proxy as the cluster file will declare it. */
   readonly proxy?: string;
-  /** The files of `--ca`, as the cluster file will name them. */
   readonly caFiles: readonly string[];
 }
 
-/** The answers known so far. Sending a request needs a cluster object, so `draftCluster` builds a temporary cluster from these answers. */
 type PartialAnswers = Parameters<typeof draftCluster>[0];
 
 /** A cluster must have a node, even if only Redis is contacted. */
 const UNUSED_NODE_URL = 'http://node.invalid';
 
-/** Creates the discovery for a real cluster. Tokens and URLs are read from `env`. */
 export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, proxy, caFiles }: DiscoveryOptions): ClusterDiscovery {
   const tls: Record<string, TlsAnswer> = {};
   const temporaryCluster = (answers: PartialAnswers) => draftCluster({ tls, ...answers, ...omitUndefined({ proxy }) }, env, file);
@@ -68,7 +59,6 @@ export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, pro
     if (trust.tls !== undefined) tls[url] = trust.tls;
     return trust.problem;
   };
-  /** Calls `probeNode` for all nodes in parallel. `extraAnswers` adds the token that the requests need. */
   const onEachNode = async <T>(
     urls: readonly string[],
     extraAnswers: Omit<PartialAnswers, 'nodes'>,
@@ -90,7 +80,6 @@ export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, pro
     balancer: async (url, nodes) => {
       const problem = await establishTrust(url);
       if (problem !== undefined) return [{ headers: {}, problem }];
-      // The cluster file calls the load balancer `entry`.
       return withHttpGet(temporaryCluster({ nodes: withNumberedIds(nodes), entry: { url } }), signal, (get) =>
         sampleBalancer(get, nodes.length),
       );

@@ -37,7 +37,7 @@ function tryParseJson(text: string): unknown {
   }
 }
 
-/** Calls `use` with a GET function for the cluster, and closes the connections afterwards. Requests have time limits and follow no redirects. */
+/** Requests have time limits and follow no redirects. */
 export async function withHttpGet<T>(cluster: Cluster, signal: AbortSignal, use: (get: HttpGet) => Promise<T>): Promise<T> {
   // With a derived signal, the listeners do not pile up on the caller's signal.
   const derivedSignal = AbortSignal.any([signal]);

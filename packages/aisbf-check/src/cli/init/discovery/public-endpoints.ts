@@ -7,7 +7,6 @@ import type { BalancerResponse, DiscoveredNode } from './observations.js';
 /** This public path redirects to the login page, and so reveals the node's own address (measured in docs/internals/aisbf 6, 7). */
 const REDIRECT_PATH = '/dashboard';
 
-/** Extracts the `host:port` from a redirect. */
 function ownAddress(result: GetResult): { readonly ownAddress?: string } {
   const location = result.ok ? result.headers['location'] : undefined;
   return location !== undefined && URL.canParse(location) ? { ownAddress: new URL(location).host } : {};
@@ -15,7 +14,6 @@ function ownAddress(result: GetResult): { readonly ownAddress?: string } {
 
 const EMPTY_LISTS = { addresses: [], providers: [], rotations: [], autoselects: [] } as const;
 
-/** Reads the public page of a node for `init`, and the redirect that shows its own address. No token is sent. */
 export async function discoverNode(get: HttpGet, id: string, url: string, addresses: readonly string[]): Promise<DiscoveredNode> {
   const root = await get({ kind: 'node', id }, '/');
   if (!root.ok) return { url, headers: {}, ...EMPTY_LISTS, addresses, problem: root.why };
@@ -37,7 +35,6 @@ function toBalancerResponse(result: GetResult): BalancerResponse {
   return { headers: result.headers, ...ownAddress(result), ...(status >= 500 ? { problem: `HTTP ${status}` } : {}) };
 }
 
-/** This many requests are sent to the balancer at once. */
 const BATCH_SIZE = 5;
 /** No new batch starts after this time. The limit is needed because a node behind the balancer may hang. */
 const TIME_LIMIT_MS = 15_000;

@@ -13,10 +13,8 @@ export async function scanRedisKeys(cluster: Cluster): Promise<RedisScan> {
     let truncated = false;
     for (const pattern of PATTERNS) {
       const op = { name: 'scan', pattern } as const;
-      // `key` is the id of this request, not a Redis key. `factors` are labels that only a diagnosis needs.
       const outcome = await probe.send({ kind: 'redis', key: pattern, effect: 'read', factors: {}, op });
       if (outcome.kind === 'unanswered') return { keys, truncated, problem: outcome.message };
-      // `withheld` means that the command was not sent.
       if (outcome.kind === 'withheld') return { keys, truncated, problem: outcome.detail };
       if (outcome.answer.kind !== 'redis') continue;
       keys.push(...(outcome.answer.keys ?? []));

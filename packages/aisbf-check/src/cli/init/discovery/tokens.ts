@@ -8,7 +8,6 @@ import type { GetResult, HttpGet } from './http-get.js';
 import type { TokenResult, UserListing } from './observations.js';
 import { readEmptyRoutes } from './routes.js';
 
-// `init` uses these functions to try the tokens on the nodes.
 // Only `readUserListing` has a side effect: the node loads the user's configuration, and ignores later changes to it until a restart.
 
 const REFUSAL_MESSAGES: Readonly<Partial<Record<Refusal, string>>> = {
@@ -27,7 +26,6 @@ function failureReason(result: GetResult): string {
   return message ?? `HTTP ${result.answer.status}`;
 }
 
-/** Tries a global token on a node, and reads the models that the node lists. */
 export async function tryGlobalToken(get: HttpGet, nodeId: string, url: string): Promise<TokenResult> {
   // `ops` is the id of the global token in the temporary cluster that `init` builds.
   const bearer = { kind: 'identity', id: 'ops' } as const;
@@ -40,7 +38,6 @@ export async function tryGlobalToken(get: HttpGet, nodeId: string, url: string):
   return { url, accepted: true, models: modelIdsOf(modelsResult.answer.json), emptyRoutes };
 }
 
-/** Tries a user's token on a node, with a request that does not read the user's configuration. */
 export async function tryUserToken(get: HttpGet, nodeId: string, url: string, { username }: UserAnswer): Promise<TokenResult> {
   const { path, accepted: acceptedStatus } = userAccessProbe(username);
   const result = await get({ kind: 'node', id: nodeId }, path, { kind: 'identity', id: username });
@@ -49,7 +46,6 @@ export async function tryUserToken(get: HttpGet, nodeId: string, url: string, { 
 }
 
 const membersSchema = z.array(z.unknown()).optional().catch(undefined);
-/** A listing maps route ids to details. A rotation (a group of models) lists its members in `providers`, an autoselect in `available_models`. */
 const entriesSchema = z.record(
   z.string(),
   z.looseObject({ source: z.string().optional().catch(undefined), providers: membersSchema, available_models: membersSchema }),
@@ -60,7 +56,6 @@ const LISTINGS = [
   { listing: 'autoselects', kind: 'autoselect' },
 ] as const;
 
-/** Builds the path of a listing. For example, `.../chat/completions` of the user becomes `.../rotations`. */
 const listingPath = (username: string, listing: string): string => chatPath(username).replace(/chat\/completions$/, listing);
 
 /** Reads a user's routes from one node, and infers the role: only admins see global routes (measured in docs/internals/aisbf 1.4). */

@@ -6,15 +6,14 @@ import type { Position } from '../test-outcome.js';
 import type { Reply } from './protocol.js';
 
 /**
- * Returns the position of the first mistake, if it is in a spec file (a YAML file with the user's tests). Vitest prints the line at that position.
- * A mistake in the cluster file has no `file`, and gets no position, because its line may hold a pasted secret.
+ * Returns the position of the first mistake, if it is in a spec file. Vitest prints the line at that position. A mistake in the cluster
+ * file has no `file`, and gets no position, because its line may hold a pasted secret.
  */
 function firstSpecMistake(error: unknown): Position | undefined {
   const problem = error instanceof ClusterFileError ? error.problems[0] : undefined;
   return problem?.file === undefined ? undefined : { file: resolve(problem.file), line: problem.line, column: problem.column };
 }
 
-/** Wraps an error of the process that probes the cluster in a reply. A Vitest worker shows that reply as a failed test file. */
 export const errorReply = (error: unknown): Reply => ({
   type: 'error',
   error: { state: 'broken', message: terminalText(messageOf(error)), position: firstSpecMistake(error) },

@@ -29,10 +29,7 @@ function addPositions(writer: JUnitWriter): void {
   };
 }
 
-/**
- * Adds the attributes `file` and `line` to the JUnit test cases of specs, which are tests that the user wrote in YAML. It patches Vitest's JUnit
- * reporter, which has no option or hook for a line.
- */
+/** Patches Vitest's JUnit reporter, which has no option or hook for a line. */
 export function addJUnitPositions(vitest: Vitest): void {
   const reporters: unknown = Reflect.get(vitest, 'reporters');
   if (!Array.isArray(reporters)) return;

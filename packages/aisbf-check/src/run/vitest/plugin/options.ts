@@ -3,8 +3,8 @@ import type { BuiltInCheckName } from '../check-names.js';
 import { type OptionRule, RUN_OPTION_RULES, TEXT } from '../validate-options.js';
 
 /**
- * The options of `aisbfCheck`, the Vitest plugin that runs specs (tests written in YAML). Paths are relative to the root of the Vitest project.
- * `Own` is the union of the ids of your custom checks.
+ * The options of `aisbfCheck`, the Vitest plugin that runs specs. Paths are relative to the root of the Vitest project. `Own` is the union
+ * of the ids of your custom checks.
  */
 export interface AisbfCheckOptions<Own extends string = never>
   extends Pick<RunChecksOptions, 'allow' | 'proxy' | 'record' | 'failOn' | 'timeoutMs'> {

@@ -11,14 +11,13 @@ const PLACEHOLDER_SOURCE = '0';
 
 const builtFile = (name: string): string => toForwardSlashes(join(packageFolder(), 'dist', 'vitest', name));
 
-/** Returns the JavaScript that Vitest runs in place of a spec file. */
 function testModule(file: string): string {
   const entry = builtFile('spec-file-entry.js');
   return `import { defineSpecFile } from ${JSON.stringify(entry)};\nawait defineSpecFile(${JSON.stringify(file)});\n`;
 }
 
 /**
- * A Vitest plugin that runs spec files (tests written in YAML, and named in the cluster file) as test files, alongside the project's own tests.
+ * A Vitest plugin that runs spec files that the cluster file names as test files, alongside the project's own tests.
  * `Own` is the union of the ids of your custom checks.
  *
  *     export default defineConfig({ plugins: [aisbfCheck({ allow: ['spends'] })] });

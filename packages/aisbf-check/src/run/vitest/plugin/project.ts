@@ -85,8 +85,8 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
       selectedFiles.announced = specifications;
     },
     onTestCaseReady({ id, module }) {
-      // A spec file also has a test for each finding (a diagnosed cause of failures). Our workers run those tests even if a name filter
-      // excludes them. Vitest's main process still has them marked as `skip`, so their mode is corrected here for the other reporters.
+      // A spec file also has a test for each finding. Our workers run those tests even if a name filter excludes them. Vitest's main
+      // process still has them marked as `skip`, so their mode is corrected here for the other reporters.
       const task = specFiles.all.has(module.moduleId) ? vitest.state.idMap.get(id) : undefined;
       if (task?.result !== undefined && task.result.state !== 'skip') task.mode = 'run';
     },

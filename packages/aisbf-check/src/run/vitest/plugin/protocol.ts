@@ -2,15 +2,9 @@ import type { CaseId } from '../../../model/case-id.js';
 import type { CaseTest, FindingTest, Position, TestOutcome } from '../test-outcome.js';
 import type { AisbfCheckOptions } from './options.js';
 
-/*
- * The messages between Vitest's workers, our plugin in Vitest's main process, and the runner process that probes the cluster.
- * A spec is a test that the user wrote in YAML.
- */
-
 declare module 'vitest' {
   interface ProvidedContext {
     aisbfCheck: {
-      /** The socket on which the plugin serves the requests of workers. */
       readonly socket: string;
       /** Mirrors Vitest's option of the same name. If it is false, we give tests no location, because reporters would add it to the test names. */
       readonly includeTaskLocation: boolean;
@@ -18,12 +12,10 @@ declare module 'vitest' {
   }
 
   interface TaskMeta {
-    /** The line of the spec's name in its file. */
     specLine?: number;
   }
 }
 
-/** A spec file that Vitest is about to run, and the filters that apply to it. */
 export interface SelectedFile {
   readonly file: string;
   readonly namePattern?: RegExp | undefined;
@@ -48,32 +40,27 @@ export interface RunJob extends FileSelection {
   readonly isWatching: boolean;
 }
 
-/** The tests of one spec. */
 export interface SpecSuite {
   readonly name: string;
   readonly location: Omit<Position, 'file'> | undefined;
   readonly tests: readonly CaseTest[];
 }
 
-/** The tests of one spec file. */
 export interface FileTests {
-  /** One test for each finding (a diagnosed cause of failures) that this file shows. Each finding appears in only one file. */
+  /** Each finding appears in only one file. */
   readonly findings: readonly FindingTest[];
   readonly specs: readonly SpecSuite[];
 }
 
-/** A worker requests either the tests of one file, or new outcomes for a retry. */
 export type WorkerRequest =
   | { readonly type: 'tests'; readonly file: string }
   | { readonly type: 'retry'; readonly cases: readonly CaseId[]; readonly retryNumber: number };
 
 export type RunnerRequest = WorkerRequest | { readonly type: 'run'; readonly job: RunJob };
 
-/** The reply to a request. It has the type of the request, or `error`. */
 export type Reply =
   | { readonly type: 'tests'; readonly tests: FileTests }
   | { readonly type: 'retry'; readonly outcomes: readonly TestOutcome[] }
-  /** The notices are the lines to print before the first test. */
   | { readonly type: 'run'; readonly notices: readonly string[] }
   | { readonly type: 'error'; readonly error: TestOutcome };
 

@@ -8,11 +8,9 @@ import { findByIdOrThrow } from '../suite-plan.js';
 import type { FileSelection, RunJob } from './protocol.js';
 import { type ListedSpec, selectTests } from './selected-tests.js';
 
-/** What one run of Vitest probes, after its filters and `--shard`. */
 export interface RunScope {
   readonly selected: readonly ListedSpec[];
   readonly narrowed: Selected;
-  /** These lines say what the run leaves out. */
   readonly notices: readonly string[];
 }
 

@@ -1,5 +1,5 @@
-// Our Vitest plugin starts this module as a separate process, which probes the cluster with the user's specs (tests written in YAML).
-// Vitest exits at once on a signal, but a separate process can still clean up its test data.
+// Our Vitest plugin starts this module as a separate process, which probes the cluster with the user's specs. Vitest exits at once on a
+// signal, but a separate process can still clean up its test data.
 import { errorReply } from './error-reply.js';
 import { CANCEL, type Reply, type RunnerRequest } from './protocol.js';
 import { runSpecs, type SpecRun } from './spec-run.js';

@@ -4,7 +4,6 @@ import type { FileSelection, SelectedFile } from './protocol.js';
 
 /** Tracks which spec files Vitest is about to run. A `TestSpecification` is Vitest's description of a test file, and no spec. */
 export class SelectedFiles {
-  /** The test files that Vitest has announced for the current run. */
   announced: readonly TestSpecification[] = [];
   readonly #ofOtherShards: TestSpecification[] = [];
 

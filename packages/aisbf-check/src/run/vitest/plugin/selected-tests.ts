@@ -11,9 +11,6 @@ import type { Subject } from '../../run-checks.js';
 import { specTestName } from '../test-names.js';
 import type { SelectedFile } from './protocol.js';
 
-// Lists the Vitest tests of the specs before anything is sent, and applies Vitest's filters to them. A spec is a test that the user wrote in YAML.
-
-/** A spec and its tests. It may also be a short form: a `routes` or `consistency` item of the cluster file, which is shown like a spec. */
 export interface ListedSpec {
   /** The parsed spec. A short form has none, because built-in checks run its tests. */
   readonly spec?: Spec;
@@ -24,16 +21,14 @@ export interface ListedSpec {
   readonly tests: readonly { readonly id: CaseId; readonly name: string }[];
 }
 
-/** Lists the test cases of the checks with these ids. */
 function casesOf({ cluster, checks }: Subject, checkIds: readonly string[]): readonly TestCase[] {
-  // A contract is the expected behaviour of an AISBF release. The release is not detected yet, so the first possible contract is used.
+  // The release is not detected yet, so the first possible contract is used.
   const [contract] = possibleContracts(cluster);
   if (contract === undefined) return [];
   // The seed is empty, because no probe is built here.
   const ctx = { cluster, contract, seed: '' };
   return checkIds.flatMap((id) => {
     const applicableCheck = checks.find((check) => check.id === id && check.notApplicable(ctx) === undefined);
-    // The `cells` function of a check lists its test cases.
     return applicableCheck?.cells(ctx) ?? [];
   });
 }
@@ -48,7 +43,7 @@ function testName(testCase: TestCase, identities: readonly string[]): string {
   return variant === undefined ? `${check} ${name}` : `${check} (${variant}) ${name}`;
 }
 
-/** Lists the specs with their tests. A spec without tests (its only node is drained) is omitted, because Vitest fails an empty suite. */
+/** A spec without tests (its only node is drained) is omitted, because Vitest fails an empty suite. */
 export function listSpecs(clusterAndChecks: Subject, clusterFile: string): readonly ListedSpec[] {
   const { cluster } = clusterAndChecks;
   const shortFormChecks = [...checksByShortForm(cluster).values()].flat();

@@ -1,5 +1,5 @@
-// This module runs in Vitest's workers, once for each spec file (a YAML file with the user's tests). It fetches the results from our plugin and
-// defines Vitest tests for them. The module itself never probes the cluster.
+// This module runs in Vitest's workers, once for each spec file. It fetches the results from our plugin and defines Vitest tests for them.
+// The module itself never probes the cluster.
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { beforeAll, describe, inject, test } from 'vitest';
@@ -20,7 +20,6 @@ const retry: Retry = async (cases, retryNumber) => {
   return reply.type === 'retry' ? reply.outcomes : [];
 };
 
-/** Defines a Vitest suite for one spec, and points the suite and its tests at the spec's line in the YAML file. */
 function defineSpec({ name, location, tests }: SpecSuite): ReturnType<typeof describe> {
   const specSuite = describe(name, () => {
     for (const caseTest of tests) defineCaseTest(caseTest, retry);
@@ -36,7 +35,6 @@ function defineSpec({ name, location, tests }: SpecSuite): ReturnType<typeof des
   return specSuite;
 }
 
-/** Defines the tests of a spec file: first a top-level test for each finding (a diagnosed cause of failures), then a suite for each spec. */
 export async function defineSpecFile(file: string): Promise<void> {
   const reply = await requestFromPlugin({ type: 'tests', file });
   if (reply.type !== 'tests') return;

@@ -3,18 +3,15 @@ import { relative } from 'node:path';
 import type { TestProject } from 'vitest/node';
 import { testFilesOf } from './test-files.js';
 
-/** The part of Vite's file watcher that is used here. */
 type Watcher = Pick<EventEmitter, 'on' | 'emit'> & { add(paths: string[]): unknown };
 
 const escapeGlob = (path: string): string => path.replace(/[()[\]{}*?!+@|\\]/g, '\\$&');
 
-/** Keeps the spec files of a cluster (YAML files with the user's tests) registered as test files of a Vitest project, also in watch mode. */
 export class SpecFiles {
   /** Every spec file seen so far. A file stays here after the cluster file stops naming it, because Vitest still treats it as a test file. */
   readonly all = new Set<string>();
   /** True while a mistake in one file keeps all files from running. */
   haveMistakes = false;
-  /** The spec files that the cluster file names now. */
   #current: readonly string[] = [];
 
   private constructor(
@@ -22,7 +19,6 @@ export class SpecFiles {
     readonly clusterFile: string,
   ) {}
 
-  /** Appends the spec files to the project's `include` setting. The existing patterns, including Vitest's defaults, are kept. */
   static async include(project: TestProject, clusterFile: string): Promise<SpecFiles> {
     const files = new SpecFiles(project, clusterFile);
     await files.#refresh();
@@ -48,7 +44,6 @@ export class SpecFiles {
     for (const event of ['add', 'change']) watcher.on(event, onEvent);
   }
 
-  /** Reads the list of spec files again, and returns the new ones. */
   async #refresh(): Promise<readonly string[]> {
     this.#current = await testFilesOf(this.clusterFile);
     const { config } = this.project;

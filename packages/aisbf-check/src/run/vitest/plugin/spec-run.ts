@@ -20,14 +20,7 @@ import type { FileTests, RunJob } from './protocol.js';
 import { runScopeOf } from './run-scope.js';
 import { type ListedSpec, listSpecs } from './selected-tests.js';
 
-/*
- * Runs the specs (tests that the user wrote in YAML) for our Vitest plugin, and converts the results to Vitest tests. A short form is a `routes` or
- * `consistency` item of the cluster file, which is shown like a spec.
- */
-
-/** The results of one run of Vitest, which all spec files share. */
 export interface SpecRun {
-  /** The lines to print before the first test. */
   readonly notices: readonly string[];
   readonly testsOf: (file: string) => FileTests;
   readonly retry: Retry;
@@ -44,8 +37,8 @@ const inconclusiveTests = ({ inconclusive = [] }: Document): readonly FindingTes
     }));
 
 /**
- * Picks the file that shows a finding (a diagnosed cause of failures). Normally that is the first selected file.
- * Watch mode prefers a file with an affected test, so that fixing the file clears the finding.
+ * Picks the file that shows a finding. Normally that is the first selected file. Watch mode prefers a file with an affected test, so that
+ * fixing the file clears the finding.
  */
 function fileFor({ cases }: FindingTest, selected: readonly ListedSpec[], { isWatching }: RunJob): string {
   const affectedCases = new Set(isWatching ? cases : []);
@@ -93,14 +86,12 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
       retry: async () => [],
     };
 
-  // The baseline is an earlier run, whose findings fail no test. `readBaseline` needs to know what this run covers, to compare the two runs.
   const noProbeLocation = undefined;
   const allChecks = checks;
   const currentRun = { cluster, checks, known: allChecks, narrowedTo: narrowedBy(narrowed, noProbeLocation) };
   const baseline = await readBaseline(options.baseline, currentRun, { cwd: process.cwd() });
   const runOptions = { cluster, ...narrowed, record, failOn, timeoutMs, baseline, signal };
   const result = await runInSession(sessionFolder, runOptions);
-  // With `excusesChecks`, a failed test of a check is shown as skipped if its findings are only warnings or are waived.
   const outcomes = new CaseOutcomes(result, { failOn, withAllure, excusesChecks: true });
   const selectedIds = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
   const selectedCases = result.view.cells.filter(({ id }) => selectedIds.has(id));

@@ -5,20 +5,18 @@ import { readConfigurationText } from '../../../cluster-file/read-text.js';
 import { readYaml } from '../../../cluster-file/yaml-source.js';
 import { filesOfEntry } from '../../../specs/file/find-spec-files.js';
 
-/** Accepts a list, a single value or nothing, and always returns a list. */
 const lenientList = z
   .unknown()
   .optional()
   .transform((value) => [value ?? []].flat());
-/** Reads only the keys of the cluster file that decide which files have tests, and never fails. */
 const testKeysSchema = z
   .object({ specs: lenientList, routes: lenientList, consistency: lenientList })
   .catch({ specs: [], routes: [], consistency: [] });
 
 /**
- * Returns the absolute paths of the files that hold the specs (tests written in YAML) of a cluster.
- * The function validates no spec and reads no secret, so Vitest can start even if a spec is invalid or a secret is missing.
- * The cluster file is included if it has tests itself. It is also included if no spec file exists, because an error needs a file to appear in.
+ * Returns the absolute paths of the files that hold the specs of a cluster. The function validates no spec and reads no secret, so Vitest
+ * can start even if a spec is invalid or a secret is missing. The cluster file is included if it has tests itself. It is also included if
+ * no spec file exists, because an error needs a file to appear in.
  */
 export async function testFilesOf(clusterFile: string): Promise<readonly string[]> {
   // A read error is ignored here, because the process that runs the specs reads the file again and reports the error.
