@@ -5,8 +5,6 @@ import { refusalOf } from './refusals.js';
 import type { ResponseView } from './response-view.js';
 import { errorDetailSchema, healthSchema, validationErrorSchema, versionSchema } from './schemas.js';
 
-// Describes which callers may use which endpoints of an AISBF node, and recognises the responses that grant or refuse access.
-
 /** The kind of caller, by the token that it sends. */
 export type Caller =
   /* No token. */
@@ -51,7 +49,6 @@ type ExpectedResponse = Pick<AccessRule, 'status' | 'refusal'>;
 const granted = (status: number): ExpectedResponse => ({ status });
 const refused = (status: number, refusal: Refusal): ExpectedResponse => ({ status, refusal });
 
-/** Returns one rule for each of the endpoint classes. */
 const rules = (
   caller: Caller,
   expected: ExpectedResponse,
@@ -111,7 +108,7 @@ export const releasedAccess: readonly AccessRule[] = [
   ...rules('user', refused(403, 'scope-lacks-mcp'), '2 (scopes), 12.C; auth/mcp-user-tools-scope-api', ['own-mcp'], 'api'),
 ];
 
-/** Returns the rule for a caller and an endpoint class, or undefined if none was measured. A rule for the token's scope wins over the general one. */
+/** A rule for the token's scope wins over the general one. */
 export function accessRule(
   accessRules: readonly AccessRule[],
   caller: Caller,
@@ -131,13 +128,11 @@ function isAuthorisedResponse(response: ResponseView, status: number, endpoint: 
   return typeof response.json === 'object' && response.json !== null && Object.keys(response.json).length > 0;
 }
 
-/** Whether a response is exactly what the rule expects. */
 export function meetsAccess(rule: AccessRule, response: ResponseView): boolean {
   if (rule.refusal === undefined) return isAuthorisedResponse(response, rule.status, rule.endpoint);
   return response.status === rule.status && refusalOf(response) === rule.refusal;
 }
 
-/** The status that an authorised caller gets from each endpoint class. */
 const AUTHORISED_STATUS: Readonly<Record<EndpointClass, number>> = {
   global: 200,
   'global-chat': 422,
@@ -150,6 +145,5 @@ const AUTHORISED_STATUS: Readonly<Record<EndpointClass, number>> = {
   'own-mcp': 200,
 };
 
-/** Whether the response shows that the caller was granted access. */
 export const showsAccessGranted = (endpoint: EndpointClass, response: ResponseView): boolean =>
   isAuthorisedResponse(response, AUTHORISED_STATUS[endpoint], endpoint);

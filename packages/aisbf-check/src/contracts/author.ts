@@ -26,7 +26,6 @@ export type Author =
 export const showsAuthor = (request: ProbeRequest): boolean =>
   request.kind === 'http' && request.method !== 'HEAD' && !request.path.startsWith('/dashboard');
 
-/** Whether a gateway (a balancer or a proxy) produced the response, and not a node. */
 export const isFromGateway = (request: ProbeRequest, http: HttpResponse): boolean =>
   showsAuthor(request) && isMadeByGateway(responseView(http), http.headers['server']);
 
@@ -42,7 +41,6 @@ const CODES_AFTER_PROVIDER_CALL: ReadonlySet<ChatMeaning['code']> = new Set([
 /** The Python error that a node returns when a provider's response has an unexpected shape. */
 const UNEXPECTED_SHAPE = 'object has no attribute';
 
-/** Returns the component that produced an HTTP response. */
 export function authorOfHttp(request: ProbeRequest, http: HttpResponse): Author {
   if (request.kind !== 'http' || !showsAuthor(request)) return 'unknown';
   if (isFromGateway(request, http)) return request.to.kind === 'balancer' ? 'balancer' : 'proxy';

@@ -45,7 +45,6 @@ export function tryCapture(from: Capture['from'], response: Response): z.output<
   });
 }
 
-/** Returns the value that a capture reads from a response, or null if there is none. */
 export function capturedValue(from: Capture['from'], response: Response): z.output<typeof jsonSchema> {
   const value = tryCapture(from, response);
   return value instanceof SlowPatternError ? null : value;

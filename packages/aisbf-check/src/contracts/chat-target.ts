@@ -1,18 +1,13 @@
 import type { Identity } from '../cluster-file/cluster.js';
 import type { ChatTarget, ModelRef } from './contract.js';
 
-// A chat target is the path and the model name of a chat request. This file chooses the target for a caller (`Identity`) and a model.
-// A model name can also select one of AISBF's routes: a rotation (models that take turns) or an autoselect (a choice for each request).
-// A route is either global or defined by a user.
-
 /** The chat paths for a global token and for a user's token. Measured on 0.99.87; docs/internals/aisbf 1.5. */
 const GLOBAL_CHAT = '/api/v1/chat/completions';
 const userChat = (username: string): string => `/api/u/${encodeURIComponent(username)}/chat/completions`;
 
-/** Returns the chat path of a user, or the global chat path if there is no user. */
 export const chatPath = (username?: string): string => (username === undefined ? GLOBAL_CHAT : userChat(username));
 
-/** Returns a path of a user that needs a token with the MCP scope. Measured on 0.99.87; docs/internals/aisbf 1.3, 12.C. */
+/** Measured on 0.99.87; docs/internals/aisbf 1.3, 12.C. */
 export const mcpPath = (username: string): string => `/mcp/u/${encodeURIComponent(username)}/tools`;
 
 const isUserDefined = (model: ModelRef): boolean => model.kind.startsWith('user-');
@@ -32,7 +27,6 @@ export function chatTarget(model: ModelRef, identity: Identity, separator: '/' |
 
 const USER_DEFINED_KINDS = { rotation: 'user-rotation', autoselect: 'user-autoselect' } as const;
 
-/** Returns the user-defined rotation or autoselect with the same id as a global one. */
 function asUserDefined(model: ModelRef): ModelRef | undefined {
   return model.kind === 'rotation' || model.kind === 'autoselect' ? { kind: USER_DEFINED_KINDS[model.kind], id: model.id } : undefined;
 }

@@ -10,7 +10,6 @@ export interface ToolCall {
   readonly arguments: string;
 }
 
-/** The parts of a chat completion, other than its text, that user-defined tests can check. */
 export interface CompletionDetails {
   readonly toolCalls: readonly ToolCall[];
   readonly finishReason: string | undefined;
@@ -62,7 +61,6 @@ function joinToolCalls(parts: readonly z.output<typeof toolCallPart>[]): readonl
 const estimateFirstTokenMs = (events: readonly unknown[], { arrivalsMs = [] }: HttpResponse): number | undefined =>
   arrivalsMs[events.findIndex(hasToken)] ?? arrivalsMs.at(-1);
 
-/** Reads the details of a completion, streamed or not. */
 export function completionDetails(http: HttpResponse): CompletionDetails {
   const view = responseView(http);
   const isStream = view.contentType.startsWith('text/event-stream');

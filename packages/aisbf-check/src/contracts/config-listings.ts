@@ -1,22 +1,18 @@
 import { z } from 'zod';
 import { autoselectsSchema, providersSchema, rotationsSchema } from './schemas.js';
 
-/*
- * Schemas that reduce a node's configuration listings to the fields that built-in checks read (docs/internals/aisbf 1.3, 1.4).
- * `z.object` drops all other fields. That matters because an administrator's listing includes the API keys of every provider.
- * Rotations and autoselects are AISBF's two ways to route a request to one of several models.
+/**
+ * Schemas that reduce a node's configuration listings to the fields that built-in checks read (docs/internals/aisbf 1.3, 1.4). `z.object`
+ * drops all other fields. That matters because an administrator's listing includes the API keys of every provider.
  */
 
 const provider = providersSchema.shape.providers.valueType;
 const rotation = rotationsSchema.valueType;
 const autoselect = autoselectsSchema.valueType;
 
-/** A map from ids to objects that keep only these fields. */
 const byId = (fields: z.ZodRawShape) => z.record(z.string(), z.object(fields));
-/** A list of objects that keep only the declared fields of `item`. */
 const listOf = (item: z.ZodObject) => z.array(z.object(item.shape));
 
-/** One of a user's listings. Each entry keeps only its `source`. */
 const userListing = (listName: string) => z.looseObject({ [listName]: byId({ source: z.string().optional() }) });
 
 const LISTINGS: readonly { readonly pattern: RegExp; readonly schema: z.ZodType }[] = [
@@ -31,5 +27,4 @@ const LISTINGS: readonly { readonly pattern: RegExp; readonly schema: z.ZodType 
   { pattern: /^\/api\/u\/[^/]+\/autoselects$/, schema: userListing('autoselects') },
 ];
 
-/** Returns the schema for the listing at this path, or undefined if the path is not a configuration listing. */
 export const configListingAt = (path: string): z.ZodType | undefined => LISTINGS.find(({ pattern }) => pattern.test(path))?.schema;

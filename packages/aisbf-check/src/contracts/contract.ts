@@ -7,10 +7,6 @@ import type { StreamDefect } from './event-stream.js';
 import type { ClusterQuirk, QuirkId } from './quirks.js';
 import type { ResponseView } from './response-view.js';
 
-// The types of a contract, which describes how an AISBF node of one release behaves. AISBF's own terms:
-// - A rotation spreads requests over several members, each a model of a provider. An autoselect picks a rotation for each request.
-// - A provider that fails repeatedly goes into cooldown: the nodes do not call it for a while.
-
 /** A parsed model name of a cluster file, such as `rotation/quick` or `PROVIDER/MODEL`. */
 export type ModelRef =
   | { readonly kind: 'rotation' | 'autoselect' | 'user-provider' | 'user-rotation' | 'user-autoselect'; readonly id: string }

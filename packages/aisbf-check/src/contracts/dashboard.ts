@@ -33,8 +33,6 @@ export const releasedDashboard: DashboardSurface = {
   citation: 'docs/internals/aisbf 6, 1.9, 12.D row 23',
 };
 
-// The functions below classify the dashboard's responses. Their parameter `location` is the response's Location header.
-
 export type LoginMeaning = 'logged-in' | 'refused' | 'unknown';
 export type SessionMeaning = 'honoured' | 'refused' | 'unknown';
 
@@ -43,7 +41,7 @@ function parseLocation(location: string | undefined): URL | undefined {
   return location === undefined || !URL.canParse(location, base) ? undefined : new URL(location, base);
 }
 
-/** Interprets the response to a login. Both success and failure return 303, so only the redirect target shows the result. */
+/** Both success and failure return 303, so only the redirect target shows the result. */
 export function classifyLoginResponse(response: Pick<ResponseView, 'status'>, location: string | undefined): LoginMeaning {
   const page = parseLocation(location);
   const redirectsToDashboard = response.status === 303 && page?.pathname.startsWith('/dashboard') === true;
@@ -53,7 +51,6 @@ export function classifyLoginResponse(response: Pick<ResponseView, 'status'>, lo
 
 export type LockMeaning = 'refused' | 'locked' | 'unknown';
 
-/** Returns whether a login failed because of wrong credentials or a lockout, and the origin that the node redirects to. */
 export function classifyFailedLogin(
   response: Pick<ResponseView, 'status'>,
   location: string | undefined,
@@ -80,7 +77,6 @@ export function loginRedirectUrl({ status }: Pick<ResponseView, 'status'>, locat
 
 const cacheStatsSchema = z.looseObject({ enabled: z.boolean(), backend: z.string() });
 
-/** Returns whether the node accepted the session, given its response to the `probe` page. */
 export function classifySessionResponse(response: ResponseView, location: string | undefined): SessionMeaning {
   if (response.status === 200) return cacheStatsSchema.safeParse(response.json).success ? 'honoured' : 'unknown';
   return response.status === 303 && parseLocation(location)?.pathname === releasedDashboard.login.path ? 'refused' : 'unknown';
@@ -88,7 +84,6 @@ export function classifySessionResponse(response: ResponseView, location: string
 
 const saveResultSchema = z.looseObject({ success: z.boolean() });
 
-/** Returns whether the node reports that it saved or deleted a rotation. */
 export function classifySaveResponse(response: ResponseView): 'done' | 'refused' | 'unknown' {
   const { data } = saveResultSchema.safeParse(response.json);
   if (data === undefined) return 'unknown';

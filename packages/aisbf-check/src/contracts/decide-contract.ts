@@ -4,9 +4,7 @@ import type { ContractId } from './registry.js';
 import { rootSchema } from './schemas.js';
 import { isOlderVersion, NEWEST_RELEASE, releaseOf } from './supported-releases.js';
 
-// Detects which contract (description of the expected behaviour) applies to a cluster. There are two: `aisbf-0.99` for released nodes, and
-// `playbook` for AISBF as its documentation describes it. An endpoint is "open" if it needs no token. `/health` is open in the playbook,
-// but not on a released node with authentication.
+// An endpoint is "open" if it needs no token. `/health` is open in the playbook, but not on a released node with authentication.
 
 /** What one node revealed about its version and its authentication. Fields that could not be determined are absent. */
 export interface NodeTraits {
@@ -104,7 +102,7 @@ interface VersionCount {
   readonly nodes: number;
 }
 
-/** Counts the nodes of each version, the most frequent first. Ties are sorted by version, so that the order of the nodes does not matter. */
+/** Ties are sorted by version, so that the order of the nodes does not matter. */
 function countVersions(versions: readonly string[]): readonly VersionCount[] {
   const counts = new Map<string, number>();
   for (const version of versions) counts.set(version, (counts.get(version) ?? 0) + 1);

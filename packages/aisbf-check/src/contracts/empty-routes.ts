@@ -1,15 +1,12 @@
 import { z } from 'zod';
 import type { Contract } from './contract.js';
 
-// Finds routes that have nothing to send a request to. In AISBF, a rotation spreads requests over its members (models of providers), and
-// an autoselect picks one of its rotations for each request.
-
 /** The path of a rotation's own configuration (docs/internals/aisbf 1.4). */
 export const rotationPath = (id: string): string => `/api/rotations/${encodeURIComponent(id)}`;
 
 const rotationSchema = z.looseObject({ providers: z.array(z.unknown()) });
 
-/** Whether the configuration of a rotation names no provider. Undefined if the JSON is no such configuration. */
+/** Returns undefined if the JSON is not the configuration of a rotation. */
 export function hasNoProviders(json: unknown): boolean | undefined {
   const rotation = rotationSchema.safeParse(json).data;
   return rotation === undefined ? undefined : rotation.providers.length === 0;

@@ -1,11 +1,6 @@
 import type { Endpoint, EndpointId } from './contract.js';
 import { autoselectsSchema, healthSchema, modelsSchema, providersSchema, rootSchema, rotationsSchema, versionSchema } from './schemas.js';
 
-/**
- * Describes a GET endpoint of a node.
- * @param auth `open` if it needs no token, or `global` if it needs a token from the node's configuration
- * @param citation the numbers of the sections in the project's notes that record its measured behaviour
- */
 const endpoint = (id: EndpointId, path: string, auth: Endpoint['auth'], schema: Endpoint['schema'], citation: string): Endpoint => ({
   id,
   method: 'GET',
@@ -34,7 +29,7 @@ export const releasedEndpoints: Readonly<Record<EndpointId, Endpoint>> = {
   autoselects: endpoint('autoselects', '/api/autoselect', 'global', autoselectsSchema, '1.4 (autoselect listings)'),
 };
 
-/** The endpoints as AISBF's documentation (its playbook) describes them. `/health` needs no token, so only `/version` can test a token. */
+/** In the playbook `/health` needs no token, so only `/version` can test one. */
 export const playbookEndpoints: Readonly<Record<EndpointId, Endpoint>> = {
   ...releasedEndpoints,
   health: { ...releasedEndpoints.health, auth: 'open', citation: 'the playbook: /health is open' },

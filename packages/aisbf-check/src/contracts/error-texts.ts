@@ -1,20 +1,17 @@
 import type { ChatMeaning } from './contract.js';
 import { STORE_ERROR } from './store-errors.js';
 
-/** A response with one of these statuses and a matching error text is classified as `code`. */
 interface TextRule {
   readonly statuses: readonly number[];
   readonly text: RegExp;
   readonly code: ChatMeaning['code'];
-  /** True if the node may have called a provider before it failed. */
   readonly reachedProvider: boolean;
 }
 
 /**
- * Classifies a node's error responses of the form `{"detail": TEXT}`. The first matching rule wins.
- * "Upstream" means the provider, and a cooldown is the time for which nodes avoid a provider that has failed.
- * Measured on 0.99.87 and 0.99.92. The sections of the notes are docs/internals/aisbf 1.6 (error table),
- * D4 (503), D5 (429), 8 (what counts as a provider's failure), 9 row 35 (tiktoken).
+ * Classifies a node's error responses of the form `{"detail": TEXT}`. The first matching rule wins. Measured on 0.99.87 and 0.99.92. The
+ * sections of the notes are docs/internals/aisbf 1.6 (error table), D4 (503), D5 (429), 8 (what counts as a provider's failure), 9 row 35
+ * (tiktoken).
  */
 export const DETAIL_RULES: readonly TextRule[] = [
   { statuses: [503], text: /^Provider '[^']+' is manually disabled/, code: 'manually-disabled', reachedProvider: false },
@@ -40,7 +37,6 @@ export const DETAIL_RULES: readonly TextRule[] = [
   { statuses: [508], text: /[Ll]oop detected|depth limit/, code: 'all-providers-failed', reachedProvider: true },
   // These are Python errors in the node's own code, or in its tokenizer library.
   { statuses: [500], text: /tiktoken|object has no attribute|is not defined/, code: 'internal-error', reachedProvider: true },
-  // MySQL or Redis failed.
   { statuses: [500], text: STORE_ERROR, code: 'internal-error', reachedProvider: true },
   // The node's machine failed. The errno values mean: no memory, no permission, no file descriptors (23 and 24), disk full, disk read-only.
   { statuses: [500], text: /^\[Errno (12|13|23|24|28|30)\] /, code: 'internal-error', reachedProvider: true },
@@ -63,6 +59,5 @@ export const DETAIL_RULES: readonly TextRule[] = [
   { statuses: [401], text: /^API key required$/, code: 'upstream-failed', reachedProvider: false },
 ];
 
-/** Returns the first rule that matches an error response, or undefined if none does. */
 export const meaningOfDetail = (status: number, detail: string): TextRule | undefined =>
   DETAIL_RULES.find((rule) => rule.statuses.includes(status) && rule.text.test(detail));

@@ -58,7 +58,6 @@ export function readStream(body: string): StreamView {
   return view;
 }
 
-/** Returns the state of the stream after one more event. */
 function applyEvent(view: StreamView, data: string, json: unknown): StreamView {
   const error = errorLineSchema.safeParse(json);
   if (error.success) {

@@ -27,7 +27,6 @@ export type ExchangeWithResponse<Request extends ProbeRequest = HttpRequest> = E
 export const hasResponse = <Request extends ProbeRequest>(exchange: Exchange<Request>): exchange is ExchangeWithResponse<Request> =>
   exchange.http !== undefined;
 
-/** Builds an exchange from an observation, which is a request and its outcome as the run record stores them. */
 export function exchangeOf<Request extends ProbeRequest>(request: Request, observation: Observation): Exchange<Request> {
   const { outcome, atMs, durationMs } = observation;
   const http = httpResponseOf(observation);
@@ -43,7 +42,6 @@ export function exchangeOf<Request extends ProbeRequest>(request: Request, obser
   };
 }
 
-/** Returns the exchanges of the HTTP requests that were actually sent. */
 export const httpExchanges = (observations: Iterable<Observation>): readonly Exchange[] =>
   [...observations].flatMap((observation) => {
     const { question: request, outcome } = observation;

@@ -3,8 +3,6 @@ import type { HttpResponse, Observation } from '../model/observation.js';
 import { memoizePerObject } from '../model/once.js';
 import type { ResponseView } from './response-view.js';
 
-// Helpers for reading the HTTP responses that a run has recorded.
-
 function tryParseBody(text: string): { readonly json?: unknown } {
   try {
     const json = parseJson(text);
@@ -15,13 +13,9 @@ function tryParseBody(text: string): { readonly json?: unknown } {
   }
 }
 
-/** Whether a content type allows JSON: `application/json`, `application/problem+json`, or no content type at all. */
 export const mayBeJsonContentType = (contentType: string): boolean => contentType === '' || /[/+]json\b/i.test(contentType);
 
-/**
- * Returns a response with its body parsed as JSON. A body that is incomplete or has another content type is not parsed, even if it looks
- * like JSON. `memoizePerObject` caches the result for each response.
- */
+/** A body that is incomplete or has another content type is not parsed, even if it looks like JSON. */
 export const responseView: (response: HttpResponse) => ResponseView = memoizePerObject(({ status, headers, body, incomplete }) => {
   const contentType = headers['content-type'] ?? '';
   const shouldParse = incomplete !== true && mayBeJsonContentType(contentType);
@@ -42,7 +36,7 @@ export function describeResponseBody(response: HttpResponse): string {
   return [...words, size, ...levels, ...(incomplete === true ? ['incomplete'] : [])].join(', ');
 }
 
-/** Returns the HTTP response of an observation (a recorded request with its outcome), if it has one. */
+/** Returns the HTTP response of an observation, if it has one. */
 export function httpResponseOf(observation: Observation | undefined): HttpResponse | undefined {
   const outcome = observation?.outcome;
   return outcome?.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;

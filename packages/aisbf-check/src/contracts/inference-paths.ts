@@ -1,7 +1,5 @@
 import { posix } from 'node:path';
 
-// Recognises inference requests, which are the requests that an AISBF node passes on to an AI provider.
-
 /** The path as a node routes it: without the query, percent-decoded, and without dot segments or extra slashes. */
 export function routedPath(path: string): string {
   const decoded = path

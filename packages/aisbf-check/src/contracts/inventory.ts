@@ -1,7 +1,5 @@
 import type { InventoryQuery } from './contract.js';
 
-// Describes AISBF's database in two variants: as released nodes create it, and as AISBF's playbook describes it.
-
 /** The row limit of each query. It is enough for a comparison, and harmless for a production database. */
 const MAX_ROWS = 500;
 

@@ -3,9 +3,6 @@ import type { Member } from './contract.js';
 import { parseModel } from './model-grammar.js';
 import { autoselectsSchema, modelsSchema, providersSchema, rotationsSchema } from './schemas.js';
 
-// Reads the JSON listings of a node. In AISBF, a rotation spreads requests over its members (models of providers), and an autoselect picks
-// one of its rotations for each request.
-
 /** Returns undefined for an invalid listing, which the functions below treat as empty. A separate check reports invalid listings. */
 const parseListing = <T>(schema: z.ZodType<T>, json: unknown): T | undefined => {
   const parsed = schema.safeParse(json);

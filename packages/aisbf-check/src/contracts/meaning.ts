@@ -18,15 +18,12 @@ import {
 import { failedOver, servedBy } from './served-by.js';
 import { hasUsefulContent, textOf } from './useful-completion.js';
 
-// Classifies the response to a chat request. The result is its "meaning" (`ChatMeaning`). In the codes, "upstream" is the provider, and
-// `garbage` is a response that fits no expected format. A rotation is a route that tries several providers, its members, in turn.
-
 /** The kind of route that a chat was sent to. It is needed to tell whether a plain 500 happened before any provider was called. */
 export type ChatRouting = 'direct' | 'rotation' | 'autoselect';
 
 const MAX_DETAIL_LENGTH = 300;
 
-/** The values of `reachedProvider`. `PROVIDER_CALLED` is also used if a provider may have been called. */
+/** `PROVIDER_CALLED` is also used if a provider may have been called. */
 const PROVIDER_CALLED = true;
 const NO_PROVIDER_CALLED = false;
 
@@ -37,7 +34,6 @@ const meaning = (code: ChatMeaning['code'], reachedProvider: boolean, detail: st
   ...fields,
 });
 
-/** Classifies a well-formed completion. It is useful if it has text, a tool call, or a stated reason for having neither. */
 const meaningOfValidCompletion = (isUsefulCompletion: boolean, fields: Partial<ChatMeaning>): ChatMeaning =>
   isUsefulCompletion
     ? meaning('completed', PROVIDER_CALLED, 'completed', fields)
@@ -46,7 +42,7 @@ const meaningOfValidCompletion = (isUsefulCompletion: boolean, fields: Partial<C
         isEmpty: true,
       });
 
-/** Interprets a response that has one of AISBF's formats. The result is cached, because many test cases read the same response. */
+/** The result is cached, because many test cases read the same response. */
 const meaningOfKnownFormat = memoizePerObject((response: ResponseView): ChatMeaning | undefined =>
   response.contentType.startsWith('text/event-stream')
     ? classifyStreamResponse(response)

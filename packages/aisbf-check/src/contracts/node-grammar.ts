@@ -2,13 +2,11 @@ import { z } from 'zod';
 import type { ResponseView } from './response-view.js';
 import { clientRateLimitSchema, tierErrorSchema } from './schemas.js';
 
-// Distinguishes the responses of an AISBF node from those of a gateway in front of it, by their format.
-
 /** Nodes send this `Server` header with every response (docs/internals/aisbf 4). A gateway may replace it with its own name. */
 const NODE_SERVER = /^uvicorn\b/i;
 
 const routeError = z.looseObject({ detail: z.unknown().refine((value) => value !== undefined) });
-/** A chat completion. A rotation (a route over several providers) also uses this format to report that all its providers failed. */
+/** A rotation also uses this format to report that all its providers failed. */
 const completion = z.looseObject({ choices: z.array(z.unknown()) });
 /** The error formats of a node: `{"detail": ...}` from routes, `{"error": "..."}` from middlewares, and a completion from failed rotations. */
 const nodeError = z.union([routeError, z.looseObject({ error: z.string() }), completion]);
@@ -16,7 +14,6 @@ const nodeError = z.union([routeError, z.looseObject({ error: z.string() }), com
 /** The plain-text errors that a node's HTTP server returns itself. */
 const SERVER_TEXTS: readonly string[] = ['Internal Server Error', 'Invalid HTTP request received.'];
 
-/** Whether the body of a 429 has one of the formats that a node uses. */
 const isNodeRateLimit = (json: unknown): boolean =>
   [clientRateLimitSchema, tierErrorSchema, completion, routeError].some((schema) => schema.safeParse(json).success);
 

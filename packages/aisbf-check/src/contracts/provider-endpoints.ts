@@ -2,9 +2,6 @@ import type { ModelRef } from './contract.js';
 import { routedPath } from './inference-paths.js';
 import type { QuirkId } from './quirks.js';
 
-// Describes the inference paths of a node, which are the paths whose requests it passes on to an AI provider.
-
-/** The endpoints that are broken in some AISBF releases, each with the id of that known bug (quirk). */
 const BROKEN_ENDPOINTS: readonly { readonly pattern: RegExp; readonly quirk: QuirkId }[] = [
   { pattern: /\/(embeddings|audio\/speech|images\/generations)$/, quirk: 'embeddings-fail' },
   { pattern: /(?<!\/chat)\/completions$/, quirk: 'completions-fail' },
@@ -33,7 +30,6 @@ export function quirkThatBreaks(path: string): QuirkId | undefined {
 export function inferenceKindAt(path: string): 'chat' | 'handled' | 'proxied' {
   const routed = routedPath(path);
   if (routed.endsWith('/chat/completions') || PROVIDER_CHAT_PATH.test(routed)) return 'chat';
-  // The node itself processes MCP (Model Context Protocol) calls and the paths in `BROKEN_ENDPOINTS`.
   return routed.startsWith('/mcp') || quirkThatBreaks(routed) !== undefined ? 'handled' : 'proxied';
 }
 

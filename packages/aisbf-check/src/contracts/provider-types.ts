@@ -1,7 +1,5 @@
 import type { Contract } from './contract.js';
 
-// Says which types of provider are affected by the quirks (known bugs) of an AISBF release.
-
 type Quirks = Pick<Contract, 'quirks'>;
 
 /** These types are presets of the type `openai` and share its code (aisbf/providers/preconfigured_openai.py of 0.99.87). */

@@ -46,7 +46,6 @@ export type ClusterQuirk = typeof HEALTH_OPEN;
 
 const isQuirk = (id: string): id is QuirkId => Object.hasOwn(QUIRKS, id);
 
-/** The fields of a file in `releases/` that are read here. */
 interface ReleaseQuirks {
   readonly release: string;
   readonly quirks: readonly string[];

@@ -75,7 +75,6 @@ class HttpReading implements ResponseReading {
   }
 }
 
-/** The code `garbage` stands for every outcome that fits no expected format. */
 const NO_HTTP_RESPONSE: ChatMeaning = { code: 'garbage', reachedProvider: false, detail: 'no HTTP response' };
 
 const readingWithoutHttp = (author: Author, words = '', errorNumber?: number): ResponseReading => ({
@@ -88,9 +87,8 @@ const readingWithoutHttp = (author: Author, words = '', errorNumber?: number): R
   meaning: NO_HTTP_RESPONSE,
 });
 
-/** Interprets a response from a node, the balancer or a store (MySQL or Redis). Runner, checks and diagnosis all use this, so that they agree. */
+/** Runner, checks and diagnosis all read a response through this function, so that they agree. */
 export function interpretResponse(request: ProbeRequest, outcome: Outcome): ResponseReading {
-  // A `withheld` request was never sent, and an `unanswered` one failed. The author `driver` is our own client.
   if (outcome.kind === 'withheld') return readingWithoutHttp('driver', outcome.detail);
   if (outcome.kind === 'unanswered') return readingWithoutHttp(authorOfFailure(outcome), outcome.message, outcome.errorNumber);
   const { answer } = outcome;

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import type { Refusal } from '../model/refusal.js';
 import type { ResponseView } from './response-view.js';
 
-/** The response by which one kind of rejection (`refusal`) is recognised: its status, and the text in one field of its JSON body. */
 interface Wording {
   readonly refusal: Refusal;
   readonly status: number;
@@ -25,14 +24,12 @@ const WORDINGS: readonly Wording[] = [
 
 const errorBodySchema = z.looseObject({ error: z.string().optional().catch(undefined), detail: z.string().optional().catch(undefined) });
 
-/** Returns why a node rejected the caller, if both the status and the text match a known rejection. */
 export function refusalOf(response: ResponseView): Refusal | undefined {
   const parsed = errorBodySchema.safeParse(response.json);
   if (!parsed.success) return undefined;
   return WORDINGS.find(({ status, field, text }) => status === response.status && parsed.data[field] === text)?.refusal;
 }
 
-/** Returns the node's error text for a rejection, in quotes. */
 export function refusalText(refusal: Refusal): string {
   const wording = WORDINGS.find((candidate) => candidate.refusal === refusal);
   const withoutFullStop = wording?.text.replace(/\.$/, '');

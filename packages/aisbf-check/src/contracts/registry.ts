@@ -24,10 +24,7 @@ export interface Variant {
   readonly openHealth?: boolean;
 }
 
-/**
- * Builds a contract, which describes the expected behaviour of a node. The contract `aisbf-0.99` includes the quirks (known bugs) of
- * `release`. The contract `playbook` follows AISBF's documentation: it has no quirks, and ignores `release`.
- */
+/** The contract `playbook` has no quirks, and ignores `release`. */
 export function contractFor(id: ContractId, release?: string, { openHealth = false }: Variant = {}): Contract {
   const effectiveRelease = id === 'playbook' ? AS_DESIGNED : (release ?? DEFAULT_RELEASE);
   const isNewerThanKnown = isOlderVersion(NEWEST_RELEASE, effectiveRelease);
@@ -65,7 +62,6 @@ export function contractFor(id: ContractId, release?: string, { openHealth = fal
     defaultCachePrefix: 'aisbf:',
     defaultResponsePrefix: 'aisbf:response:',
     inventoryQueries: id === 'playbook' ? playbookInventory : releasedInventory,
-    // This table identifies a MySQL schema as AISBF's.
     markTable: 'account_tiers',
     requiredColumns: id === 'playbook' ? playbookColumns : releasedColumns,
     rotationsOf,

@@ -1,9 +1,8 @@
 import { z } from 'zod';
 
-/*
- * The schemas of a node's responses. They are strict about the fields that checks evaluate, and allow other fields, because releases add some.
- * Measured on 0.99.87; docs/internals/aisbf 1.3 (status), 1.4 (listings), 1.6 (chat and its errors), 1.7 (all providers failed).
- * Rotations and autoselects are AISBF's two ways to route a request to one of several models.
+/**
+ * The schemas of a node's responses. They are strict about the fields that checks evaluate, and allow other fields, because releases add
+ * some. Measured on 0.99.87; docs/internals/aisbf 1.3 (status), 1.4 (listings), 1.6 (chat and its errors), 1.7 (all providers failed).
  */
 
 const name = z.string().min(1);

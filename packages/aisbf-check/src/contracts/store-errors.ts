@@ -6,10 +6,8 @@ const MYSQL = /^(\d{4}) \(([0-9A-Z]{5})\): /;
 const REDIS_CONNECTION = /^Error -?\d+ connecting to \S+:\d+\. /;
 const REDIS_REPLY = /^(OOM|MISCONF|NOAUTH|NOPERM|READONLY|LOADING|CLUSTERDOWN) /;
 
-/** Matches an error of either store, MySQL or Redis. */
 export const STORE_ERROR = new RegExp([MYSQL, REDIS_CONNECTION, REDIS_REPLY].map(({ source }) => source).join('|'));
 
-/** Returns the number of a MySQL error, such as 1142, or undefined for any other message. */
 export function mysqlErrorNumberIn(message: string): number | undefined {
   const [, number] = MYSQL.exec(message) ?? [];
   return number === undefined ? undefined : Number(number);

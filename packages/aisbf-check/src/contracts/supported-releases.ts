@@ -4,8 +4,6 @@ import lt from 'semver/functions/lt.js';
 import type { ResponseView } from './response-view.js';
 import { errorDetailSchema } from './schemas.js';
 
-// The range of AISBF releases that this tool supports, and helpers for comparing their versions.
-
 const supported = RELEASES.filter((release) => release.supported).map(({ release }) => release);
 
 /** Every release between these two is supported, even if `RELEASES` does not list it. */

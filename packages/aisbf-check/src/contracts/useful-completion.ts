@@ -1,8 +1,6 @@
 import { z } from 'zod';
 import type { Content } from './schemas.js';
 
-// Decides whether a chat completion has real content, or is an empty reply that only looks like a success.
-
 /** Every chat asks for at most this many tokens: enough for a short sentence. The number is part of the response cache's key. */
 export const MAX_TOKENS = 64;
 
@@ -22,7 +20,7 @@ interface Usage {
   readonly completion_tokens?: number | null | undefined;
 }
 
-/** Returns the text of a message. Parts of other types, such as thoughts, are left out. */
+/** Parts that are no text, such as thoughts, are left out. */
 export function textOf(content: Content): string {
   if (!Array.isArray(content)) return content ?? '';
   return content.map(({ type, text }) => ((type ?? 'text') === 'text' && typeof text === 'string' ? text : '')).join('');

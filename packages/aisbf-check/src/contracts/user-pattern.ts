@@ -45,7 +45,6 @@ export function withinPatternLimit<T>(subject: string, work: () => T): T {
   }
 }
 
-/** Returns the result of `work`, or the error if a pattern in it was too slow. */
 export function orSlowPattern<T>(work: () => T): T | SlowPatternError {
   try {
     return work();

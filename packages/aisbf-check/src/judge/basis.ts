@@ -15,11 +15,10 @@ export interface Basis {
   readonly of: number;
 }
 
-/** Summarizes the responses behind a result. Returns undefined if no request was sent for it. */
+/** Returns undefined if no request was sent for the result. */
 export function basisOf({ evidence: requestKeys }: TestResult, observations: Responses): Basis | undefined {
   const responses = [...new Set(requestKeys)].flatMap((key) => {
     const observation = observations.get(key);
-    // A `withheld` request was never sent.
     if (observation === undefined || observation.outcome.kind === 'withheld') return [];
     const { question: request, outcome } = observation;
     const { author, status, errorNumber } = interpretResponse(request, outcome);

@@ -18,12 +18,9 @@ import { withoutOwnDelays } from './observer/without-own-delays.js';
 import { repeatsOf, withoutRepeats, withRepeats } from './repeats.js';
 import type { JudgedCase, RunView } from './run-view.js';
 
-// This file judges a run: it computes the result (`verdict`) of each test case (`cell`) from the recorded responses.
-
-/** Returns the contract that a run was recorded with. A contract describes the API of an AISBF release, including its known quirks. */
 export type ContractOf = (id: Contract['id'], release: string, quirks?: readonly string[]) => Contract;
 
-/** Indexes the recorded responses by the key of their probe, which is the request in `question`. A later attempt replaces an earlier attempt. */
+/** A later attempt replaces an earlier attempt. */
 export function seenOf(observations: readonly Observation[]): Responses {
   const byKey = new Map(observations.map((observation) => [observation.question.key, observation]));
   return { get: (key) => byKey.get(key), all: () => byKey.values() };
@@ -52,7 +49,6 @@ function afterInterruption(result: TestResult, missingProbes: number, responses:
   };
 }
 
-/** A test case that still needs a result, with its check. */
 interface PendingCase {
   readonly check: Check;
   readonly cell: TestCase;
@@ -84,13 +80,11 @@ function resultsOf(
   return results;
 }
 
-/** Returns the properties by which the diagnosis groups a result: those of the test case, and those that its check added. */
 const factorsOf = (testCase: TestCase, result: TestResult): Factors => ({
   ...omitUndefined({ node: testCase.node, identity: testCase.identity, route: testCase.route, entry: testCase.entry }),
   ...result.factors,
 });
 
-/** Adds `basis` to a failed or inconclusive test case. It says which component sent the deciding response, and with which status. */
 export function withBasis(testCase: JudgedCase, responses: Responses): JudgedCase {
   const { verdict } = testCase;
   const basis = verdict.status === 'fail' || verdict.status === 'unknown' ? basisOf(verdict, responses) : undefined;
@@ -110,7 +104,6 @@ export function judgeRecord(
   precomputedResults: ReadonlyMap<CaseId, TestResult> = new Map(),
 ): RunView {
   const { merged } = record;
-  // A merged record consists of the records of several shards or machines, which are judged separately.
   if (merged !== undefined) {
     const partViews = merged.parts.map((part) => judgeRecord(part, checks, contractOf));
     return mergedView(record, merged, partViews);
@@ -118,9 +111,7 @@ export function judgeRecord(
   const { cluster, seed, salt } = record.started;
   const contract = contractOf(contractIdOf(record), record.decided?.release ?? cluster.release ?? '', record.decided?.quirks);
   // The checks must get the same context as during the run.
-  // If the budget was tight, only one identity called each route on each node. `soleCallers` names those identities.
   const soleCallers = record.planned === undefined ? undefined : soleCallersIn(record.planned);
-  // An older version of this tool wrote different test rows. `legacyWrites` makes the checks expect the probes of that version.
   const ctx: CheckContext = {
     cluster,
     contract,
@@ -128,7 +119,6 @@ export function judgeRecord(
     ...omitUndefined({ salt, soleCallers }),
     ...(hasLegacyWrites(record.started) ? { legacyWrites: true } : {}),
   };
-  // A run may repeat test cases. The repetitions are judged separately, and then combined with the first result.
   const allResponses = seenOf(record.observations);
   const firstResponses = withoutRepeats(record, allResponses);
   const repeatedResultsOf = repeatsOf(record, ctx, allResponses);
@@ -150,7 +140,6 @@ export function judgeRecord(
     const testCase = { id, cell, factors: factorsOf(cell, verdict), verdict };
     return check === undefined ? testCase : withRepeats(testCase, repeatedResultsOf(check, cell));
   });
-  // The observer is the machine that sent the probes. A failure is withdrawn if an overload of that machine may have caused it.
   const reliableCases = withoutOwnDelays(cases, firstResponses, record.ended?.observer);
   return {
     record,

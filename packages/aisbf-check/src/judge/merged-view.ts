@@ -6,8 +6,6 @@ import type { MergedFrom, RunRecord } from '../record/events.js';
 import { mergeInPlanOrder } from '../record/merged-plan.js';
 import type { JudgedCase, RunView, VantageView } from './run-view.js';
 
-// A merged record combines the records of several partial runs, called parts. This file combines their results into one view of the whole run.
-
 /** These timing fields differ between runs, so they are ignored when responses are compared. */
 const TIMING_FIELDS: readonly (PropertyKey | undefined)[] = ['headersMs', 'tookMs', 'connectMs', 'arrivalsMs', 'firstTokenMs', 'date'];
 
@@ -16,13 +14,10 @@ const isSameOutcome = (a: Outcome, b: Outcome): boolean =>
   isEqualWith(a, b, (_left, _right, field) => (TIMING_FIELDS.includes(field) ? true : undefined));
 
 interface Part {
-  /** The test cases with their results. */
   readonly cells: readonly JudgedCase[];
-  /** The recorded requests (`question`) with their responses (`outcome`). */
   readonly seen: Responses;
 }
 
-/** Replaces the request keys that the result (`verdict`) of a test case cites as its evidence. */
 function withNewKeys(testCase: JudgedCase, newKeys: ReadonlyMap<string, string>): JudgedCase {
   const { verdict } = testCase;
   if (!verdict.evidence.some((key) => newKeys.has(key))) return testCase;
@@ -53,7 +48,7 @@ function poolResponses<P extends Part>(parts: readonly P[]): { readonly parts: r
   return { parts: rekeyedParts, seen: { get: (key) => byKey.get(key), all: () => byKey.values() } };
 }
 
-/** Labels the test cases of a view with its vantage point (the machine that probed), so that their ids are unique in the merged run. */
+/** Test cases get the name of their vantage point, so that their ids are unique in the merged run. */
 function toVantageView(vantage: string, { cells, ...view }: RunView): VantageView {
   const labelled = cells.map((testCase): JudgedCase => {
     const cell = { ...testCase.cell, vantage };
@@ -62,14 +57,13 @@ function toVantageView(vantage: string, { cells, ...view }: RunView): VantageVie
   return { ...view, vantage, cells: labelled };
 }
 
-/** An exported record stores some results in `judged`, because they cannot be recomputed from its responses. This function applies them. */
+/** An exported record stores some results in `judged`, because they cannot be recomputed from its responses. */
 function withStoredResults(cases: readonly JudgedCase[], { judged = [] }: RunRecord): readonly JudgedCase[] {
   if (judged.length === 0) return cases;
   const resultsById = new Map(judged.map(({ cell: id, verdict }) => [id, verdict]));
   return cases.map((testCase) => ({ ...testCase, verdict: resultsById.get(testCase.id) ?? testCase.verdict }));
 }
 
-/** Combines the judged parts of a merged record into one view. The parts are either shards of one run, or runs from several vantage points. */
 export function mergedView(record: RunRecord, { by: splitBy }: MergedFrom, views: readonly RunView[]): RunView {
   const [first] = views;
   if (first === undefined) throw new Error('Failed to judge a merged record: it has no parts. Please report this.');

@@ -9,15 +9,10 @@ import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
 import type { JudgedCase } from './run-view.js';
 
-// A run can repeat test cases to expose intermittent faults. This file computes (judges) the results of the repetitions from the recorded
-// responses, and combines them with the first result, which a test case keeps in `verdict`.
-
 const isConclusive = ({ status }: TestResult): boolean => status === 'pass' || status === 'fail';
 
-/** Returns the result of the nth repetition, or an empty list if the repetition is incomplete or inconclusive. */
 function judgeRepetition(check: Check, testCase: TestCase, ctx: CheckContext, nth: number, responses: Responses): readonly TestResult[] {
   try {
-    // `replay` feeds the recorded responses to the check. `notSentPlaceholder` stands in for each response that the record lacks.
     const { value: result, missing: missingResponses } = replay(judgeAgain(check, testCase, ctx, nth), responses, notSentPlaceholder);
     if (result === undefined || missingResponses > 0) return [];
     return isConclusive(result) ? [result] : [];
@@ -27,7 +22,7 @@ function judgeRepetition(check: Check, testCase: TestCase, ctx: CheckContext, nt
   }
 }
 
-/** Returns a function that judges each repetition of a test case in a run. Incomplete and inconclusive repetitions are omitted. */
+/** Incomplete and inconclusive repetitions are omitted. */
 export function repeatsOf(
   { repeated = [] }: RunRecord,
   ctx: CheckContext,
@@ -40,7 +35,7 @@ export function repeatsOf(
       .flatMap((repetition) => judgeRepetition(check, testCase, repetition.ctx, repetition.nth, responses));
 }
 
-/** Combines a result with its repetitions. The test case passes only if every attempt passed. */
+/** The test case passes only if every attempt passed. */
 export function withRepeats(testCase: JudgedCase, repeats: readonly TestResult[]): JudgedCase {
   if (repeats.length === 0 || !isConclusive(testCase.verdict)) return testCase;
   // The repetition of a spec goes to the members of its route, so it is no further attempt.

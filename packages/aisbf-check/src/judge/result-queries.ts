@@ -8,10 +8,6 @@ import type { Json, ProbeCode, ProbeData } from '../model/test-result.js';
 import type { CheckId } from './check-ids.js';
 import type { JudgedCase, RunView } from './run-view.js';
 
-// These queries select the test cases of a finished run (`view.cells`) and read their results.
-// In a test case, `cell` says what was tested, and `verdict` is the result.
-
-/** The union of the result data of all built-in checks. */
 type Data = BuiltInKind['data'] | ProbeData;
 /** The field names of all members of a union. */
 type Names<D> = D extends unknown ? keyof D & string : never;
@@ -30,28 +26,23 @@ export type DataValue<Name extends DataField> = ValueOf<Data, Name>;
 
 export const hasDataField = (testCase: JudgedCase, name: DataField): boolean => (testCase.verdict.data[name] ?? null) !== null;
 
-/** True if the field has one of these values. */
 export const dataFieldIs = <Name extends DataField>(testCase: JudgedCase, name: Name, ...values: readonly DataValue<Name>[]): boolean =>
   values.some((value) => value === testCase.verdict.data[name]);
 
-/** Reads a string field of the result's data. */
 export const dataString = (testCase: JudgedCase, name: Field<string>): string | undefined => {
   const value = testCase.verdict.data[name];
   return typeof value === 'string' ? value : undefined;
 };
 
-/** Reads a number field of the result's data. A missing field gives 0. */
 export const dataNumber = (testCase: JudgedCase, name: Field<number>): number => {
   const value = testCase.verdict.data[name];
   return typeof value === 'number' ? value : 0;
 };
 
-/** Reads a boolean field of the result's data. A missing field gives false. */
 export const dataFlag = (testCase: JudgedCase, name: Field<boolean>): boolean => testCase.verdict.data[name] === true;
 
 export const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
 
-/** Reads a list of strings from the result's data. A missing field gives an empty list. */
 export const dataStrings = (testCase: JudgedCase, name: Field<readonly string[]>): readonly string[] => {
   const value = testCase.verdict.data[name];
   return isList(value) ? value.filter((item) => typeof item === 'string') : [];
@@ -60,7 +51,6 @@ export const dataStrings = (testCase: JudgedCase, name: Field<readonly string[]>
 export const isMap = (value: Json | undefined): value is { readonly [key: string]: Json } =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Reads an object field of the result's data. A missing field gives an empty object. */
 export const dataObject = (testCase: JudgedCase, name: Field<object>): { readonly [key: string]: Json } => {
   const value = testCase.verdict.data[name];
   return isMap(value) ? value : {};
@@ -73,12 +63,10 @@ export const numberAtKey = (value: Json | undefined, key: string): number => {
 
 export const isFailedCase = (testCase: JudgedCase): boolean => testCase.verdict.status === 'fail';
 export const isPassedCase = (testCase: JudgedCase): boolean => testCase.verdict.status === 'pass';
-/** True if the test case has a conclusive result. */
 export const isConclusive = (testCase: JudgedCase): boolean => isFailedCase(testCase) || isPassedCase(testCase);
 export const didNotPass = (testCase: JudgedCase): boolean =>
   testCase.verdict.status !== 'pass' && testCase.verdict.status !== 'not-applicable';
 
-/** True if the test case belongs to one of these built-in checks. */
 export const isOfCheck = ({ cell }: JudgedCase, ...checks: readonly CheckId[]): boolean => checks.some((check) => check === cell.check);
 
 /** Accepts any strings as codes, because users' own checks have codes too. */
@@ -90,7 +78,6 @@ export const hasCode = (testCase: JudgedCase, ...codes: readonly ResultCode[]): 
 export const failedWith = (testCase: JudgedCase, ...codes: readonly ResultCode[]): boolean =>
   isFailedCase(testCase) && hasCodeAmong(testCase, codes);
 
-/** True if `testCase` failed with the same result code as `other`. */
 export const failsWithSameCode = (testCase: JudgedCase, other: JudgedCase): boolean =>
   isFailedCase(testCase) && testCase.verdict.code === other.verdict.code;
 
@@ -105,7 +92,6 @@ export const hasErrorClass = (testCase: JudgedCase, ...classes: readonly ErrorCl
 
 export const hasRefusal = (testCase: JudgedCase, ...refusals: readonly Refusal[]): boolean => dataFieldIs(testCase, 'refusal', ...refusals);
 
-/** True if the test case failed because the node rejected the caller for one of these reasons. */
 export const wasRejectedAs = (testCase: JudgedCase, ...refusals: readonly Refusal[]): boolean =>
   failedWith(testCase, 'refused') && hasRefusal(testCase, ...refusals);
 
@@ -115,7 +101,7 @@ export const isNodesOwnError = (testCase: JudgedCase): boolean =>
   testCase.basis?.status === 500 &&
   ['node', 'store', 'unknown'].includes(testCase.basis.author);
 
-/** Groups items by key and keeps their order. Items without a key are omitted. */
+/** Items without a key are omitted. */
 export function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string | undefined): ReadonlyMap<string, readonly T[]> {
   const groups = new Map<string, T[]>();
   for (const item of items) {
@@ -164,17 +150,14 @@ export const healthCases = memoizePerObject((view: RunView): readonly JudgedCase
   casesOfCheck(view, 'node-health').filter((testCase) => testCase.cell.part === undefined),
 );
 
-/** Returns the test cases that were sent directly to the node, and not through the balancer. */
 export const directCasesOn = (view: RunView, node: string): readonly JudgedCase[] => byProbedNode(view).get(node) ?? [];
 
 /** The check `route-matrix` sends a chat to every route on every node. These checks compare the same chats with the user's limits. */
 const LIMIT_CHECKS: readonly CheckId[] = ['latency', 'cost'];
 
-/** True if the test case sends a chat of `route-matrix`, or compares such a chat with a limit. */
 export const isChat = (testCase: JudgedCase): boolean =>
   testCase.cell.route !== undefined && isOfCheck(testCase, 'route-matrix', ...LIMIT_CHECKS);
 
-/** Returns a key that identifies a chat across checks. */
 const chatKey = ({ cell: { node, identity, route, entry } }: JudgedCase): string => JSON.stringify([node, identity, route, entry]);
 
 /**
@@ -198,7 +181,6 @@ export const directChats = memoizePerObject((view: RunView) => chats(view, 'dire
 
 const directChatsByNode = memoizePerObject((view: RunView) => groupedBy(directChats(view), ({ cell }) => cell.node));
 
-/** Returns the route-matrix chats that were sent directly to the node. */
 export const directChatsOn = (view: RunView, node: string): readonly JudgedCase[] => directChatsByNode(view).get(node) ?? [];
 
 const identityAndRouteKey = ({ cell: { identity, route } }: JudgedCase): string => JSON.stringify([identity, route]);
@@ -217,15 +199,12 @@ export function balancerRequestCountsOf(view: RunView, node: string): { readonly
   return { failed: numberAtKey(nodeCounts, 'failed'), of: numberAtKey(nodeCounts, 'of') };
 }
 
-/** Returns the test cases that check whether the balancer sends requests to each node. */
 export const balancerReachCases = (view: RunView): readonly JudgedCase[] =>
   casesOfCheck(view, 'balancer-parity').filter((testCase) => testCase.cell.part === 'reach');
 
-/** Returns the test cases that check whether a node accepts an identity, whether they passed or not. */
 export const tokenAcceptanceCases = (view: RunView): readonly JudgedCase[] =>
   casesOfCheck(view, 'identities').filter((testCase) => testCase.cell.part === 'accepted');
 
-/** Returns the chats with the same identity and route that were sent directly to the nodes. */
 export const sameChatOnEachNode = (view: RunView, testCase: JudgedCase): readonly JudgedCase[] =>
   directChatsByIdentityAndRoute(view).get(identityAndRouteKey(testCase)) ?? [];
 

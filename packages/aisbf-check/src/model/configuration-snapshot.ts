@@ -1,6 +1,3 @@
-// The command `gate --against` compares the configuration of a candidate cluster with that of a reference cluster.
-// These types hold the configuration that the command read from each cluster.
-
 /** The topics that are compared, in the order of the report. Cluster files and run records store these ids. */
 export const COMPARED_TOPICS = [
   'release',

@@ -24,7 +24,6 @@ function endOfString(text: string, from: number): number {
   return text.length;
 }
 
-/** Whether brackets outside strings are nested deeper than {@link MAX_JSON_LEVELS}. */
 export function isNestedTooDeeply(text: string): boolean {
   // Each level needs an opening and a closing bracket, so shorter JSON cannot be too deep.
   if (text.length <= 2 * MAX_JSON_LEVELS) return false;

@@ -5,7 +5,6 @@ export const isJsonList = (value: Json | undefined): value is readonly Json[] =>
 export const isJsonObject = (value: Json | undefined): value is { readonly [key: string]: Json } =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Replaces each string and number of a value, at any depth. */
 export function mapScalars(value: Json, replace: (scalar: string | number) => Json): Json {
   if (typeof value === 'string' || typeof value === 'number') return replace(value);
   if (isJsonList(value)) return value.map((item) => mapScalars(item, replace));

@@ -31,7 +31,6 @@ export function destinationName(to: Destination): string {
   return to.kind === 'balancer' ? 'balancer' : `neighbour:${to.name}`;
 }
 
-/** Returns the name of a probe's target: a node, the balancer, a neighbouring cluster, `sql` or `redis`. */
 export const targetName = (request: ProbeRequest): string => ('to' in request ? destinationName(request.to) : request.kind);
 
 /** These names are part of the keys in stored records, so they must not be reworded. */

@@ -1,9 +1,6 @@
 import type { BeforeRedaction } from './before-redaction.js';
 import type { ProbeRequest } from './probe-request.js';
 
-// A probe is one request of a run, to a node, the balancer or a store (MySQL or Redis). These types describe what came back, in the form
-// in which the run record stores it.
-
 /** Why a probe got no usable response. The classes from `refused` to `unreachable` are failures of an HTTP target, and are never retried. */
 export type ErrorClass =
   | 'refused'

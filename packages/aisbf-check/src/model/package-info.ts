@@ -32,7 +32,6 @@ export function checkPages(): ReadonlyMap<string, string> {
   return new Map([...pages].sort(([a], [b]) => a.localeCompare(b)));
 }
 
-/** The fields of this package's package.json that the code reads. */
 interface Manifest {
   readonly name: string;
   readonly version: string;
@@ -45,7 +44,6 @@ interface Manifest {
 const isManifest = (json: unknown): json is Manifest =>
   typeof json === 'object' && json !== null && ['name', 'version', 'engines', 'devDependencies'].every((key) => key in json);
 
-/** Reads this package's package.json. */
 export function packageInfo(): Manifest {
   const file = join(packageFolder(), 'package.json');
   const manifest: unknown = JSON.parse(readFileSync(file, 'utf8'));

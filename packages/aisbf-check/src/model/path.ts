@@ -17,7 +17,6 @@ function componentOf(destination: Destination): Component {
 
 /** True if a node must query MySQL for this request: for a login, or for a token that is not in the node's configuration files. */
 function needsDatabase({ bearer, form = {} }: HttpRequest): boolean {
-  // A `wrong` token is invalid on purpose, and an `ephemeral` token is a test row in the database. The node must look up both.
   if (bearer.kind === 'wrong' || bearer.kind === 'ephemeral') return true;
   // Only a login form has a value that is an object: the reference to its password.
   const isLogin = Object.values(form).some((value) => typeof value === 'object');
@@ -45,10 +44,8 @@ export function pathOf(request: ProbeRequest, http?: HttpResponse): readonly Com
       return [MYSQL];
     case 'redis':
       return [REDIS];
-    // A `bracket` request has several steps: it reads a store before and after some HTTP requests.
     case 'bracket':
       return [...request.setup, ...request.before, ...request.after.map(({ read }) => read)].flatMap((step) => pathOf(step));
-    // A `convergence` request has several steps too: it makes changes and waits until the nodes show them.
     case 'convergence':
       return [...request.setup, ...request.changes.map(({ make }) => make)].flatMap((step) => pathOf(step));
   }

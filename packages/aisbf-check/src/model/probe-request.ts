@@ -3,9 +3,6 @@ import type { Refusal } from './refusal.js';
 import type { HttpMethod } from './spec.js';
 import type { StepOptions } from './step-options.js';
 
-// A probe is a request that a check wants sent, to a node, the balancer or a store (MySQL or Redis). Checks only describe probes, with the
-// types in this file. The runner sends them, and stores them with their responses in the run record.
-
 /** The properties of a probe by which the diagnosis groups results. */
 export interface Factors {
   /** The target node, or the node that served the request if the balancer names it. */
@@ -73,7 +70,6 @@ export interface ChatHarm {
   readonly variant?: string;
 }
 
-/** The fields that all kinds of probe have. */
 interface Base {
   /** Identifies the request. Requests with equal keys are sent once and share the observation. See `requestKey`. */
   readonly key: string;
@@ -81,7 +77,7 @@ interface Base {
   readonly factors: Factors;
   /** True if older versions of this tool did not send this request. A result stays valid if the record of an aborted run lacks the request. */
   readonly isOptional?: true;
-  /** Set on the requests of specs, which are the tests that the user wrote. */
+  /** Set on the requests of specs. */
   readonly step?: StepOptions;
 }
 
@@ -248,5 +244,5 @@ export interface ConvergenceRequest extends Base {
   readonly afterwards: readonly HttpRequest[];
 }
 
-/** A probe, described as plain data. Checks produce probes, and the runner sends them. */
+/** A probe: a request to a node, the balancer or a store, as plain data. Checks describe probes, and the runner sends and records them. */
 export type ProbeRequest = HttpRequest | SqlRequest | RedisRequest | TlsRequest | BracketRequest | ConvergenceRequest;

@@ -1,7 +1,5 @@
 import { basename, delimiter, dirname } from 'node:path';
 
-// Messages suggest commands such as `aisbf-check doctor`. This file adds `npx` to them where the user could not run them otherwise.
-
 /** How this process was started. */
 export interface Invocation {
   /** Path of the program: `process.argv[1]`. */

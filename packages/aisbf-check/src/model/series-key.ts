@@ -1,14 +1,9 @@
 import { digest } from './key.js';
 import type { BracketRequest, ConvergenceRequest, ProbeRequest } from './probe-request.js';
 
-// A probe is a request that a check sends, and its key identifies it in the run record. This file builds the keys of probes with several steps.
-
 const keysOf = (requests: readonly ProbeRequest[]): readonly string[] => requests.map(({ key }) => key);
 
-/**
- * Returns the key of a `bracket` probe, which reads MySQL or Redis before and after some HTTP requests (`stimuli`).
- * The probe may also read during those requests. Such reads change nothing, so they are not part of the key.
- */
+/** The reads in `meanwhile` change nothing, so they are not part of the key. */
 export function bracketKey(
   title: string,
   { setup, before, stimuli, after, teardown }: Pick<BracketRequest, 'setup' | 'before' | 'stimuli' | 'after' | 'teardown'>,
@@ -17,7 +12,6 @@ export function bracketKey(
   return `${title} #${digest(parts.map(keysOf))}`;
 }
 
-/** Returns the key of a `convergence` probe, which makes changes and polls the nodes until they show the changes. */
 export function convergenceKey(
   title: string,
   { setup, changes, teardown }: Pick<ConvergenceRequest, 'setup' | 'changes' | 'teardown'>,

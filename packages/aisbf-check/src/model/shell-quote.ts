@@ -39,7 +39,6 @@ export function shellSecret(name: string): string {
  */
 export function shellRedisUrl({ url, isUrlComposed }: { readonly url: Secret; readonly isUrlComposed?: boolean }): string {
   const isVariableOrFile = /^\w+$|[/\\]/.test(url.name);
-  // A composed URL mixes text from the cluster file with secrets.
   if (isVariableOrFile && !isUrlComposed) return shellSecret(url.name);
   return `\${REDIS_URL:?set it to redis.url of the cluster file}`;
 }

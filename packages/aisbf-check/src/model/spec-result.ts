@@ -8,7 +8,6 @@ export type UnmetExpectation = {
   readonly isLate?: true;
 };
 
-/** The result codes and result data of specs. A spec is a test that the user wrote in a spec file, as steps with expectations. */
 export interface SpecKind {
   readonly code: /* A well-formed response did not meet an expectation. */
     | 'unmet-expectation'

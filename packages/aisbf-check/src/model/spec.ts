@@ -1,13 +1,9 @@
 import type { Effect } from './effect.js';
 import type { Json } from './test-result.js';
 
-// A spec is a test that the user writes in a spec file: steps that send requests, each with expectations on the response. These types
-// describe a spec after the loader has parsed and normalized the file.
-
 /** The identity name that sends no token. */
 export const NOBODY = 'nobody';
 
-/** The id of the check that runs all specs. */
 export const SPECS_CHECK = 'specs';
 
 /** The usual names of a folder with specs, beside the cluster file. */
@@ -167,8 +163,9 @@ export interface SpecStep {
 }
 
 /**
- * A loaded spec. The loader has applied the file's `defaults` and expanded its `each` lists. A single step is also stored in `steps`.
- * Strings may still hold the variables `{{username}}`, `{{unique}}`, `{{node}}`, `{{cachePrefix}}`, `{{responsePrefix}}` and captures.
+ * A test that the user writes in a spec file: steps that send requests, each with expectations on the response. The loader has applied
+ * `defaults` and expanded `each`, and a single step is also stored in `steps`. Strings may still hold `{{username}}`, `{{unique}}`,
+ * `{{node}}`, `{{cachePrefix}}`, `{{responsePrefix}}` and captures.
  */
 export interface Spec {
   /** No two specs of a cluster have the same name. */

@@ -10,7 +10,7 @@ export interface StepSource {
   readonly variables: Readonly<Record<string, Json>>;
 }
 
-/** These options tell the runner how to send one step of a spec, which is a test that the user wrote. Built-in checks do not use them. */
+/** Tells the runner how to send one step of a spec. Built-in checks do not use these options. */
 export interface StepOptions {
   /** True if the request follows an earlier step or poll. The request then skips the queue, because the spec's time limit is already running. */
   readonly isFollowUp?: true;

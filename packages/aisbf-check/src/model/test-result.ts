@@ -13,7 +13,7 @@ export interface ResultKind {
   readonly data: ResultData;
 }
 
-/** The result codes that any check may return. They follow directly from the outcome of a probe, which is one request of a check. */
+/** The result codes that any check may return. They follow directly from the outcome of a probe. */
 export type ProbeCode =
   | 'ok'
   /* No response arrived. `data.class` is the error class. */

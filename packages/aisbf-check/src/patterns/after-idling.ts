@@ -23,7 +23,6 @@ export const detectFailuresAfterIdling: FailurePattern = (samples) => {
   const upstreamCount = new Set(samples.map(({ upstream }) => upstream)).size;
   const lags = [...COMMON_LAGS, upstreamCount];
   const thresholds = lags.flatMap((lag) => findFailureThreshold(samples, idleTimes(samples, lag)) ?? []);
-  // The threshold that is least likely to be a coincidence wins.
   const [best] = thresholds
     .filter(({ limit: idleMs, share: failureShare }) => idleMs >= MIN_IDLE_MS && failureShare >= MIN_FAILURE_SHARE)
     .toSorted((a, b) => a.logChance - b.logChance);

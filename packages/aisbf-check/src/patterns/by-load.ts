@@ -40,12 +40,10 @@ function inFlightCounts(samples: readonly Sample[]): readonly number[] {
 /** Fewer failures may be chance, or the effect of a restart. */
 const MIN_FAILURES = 3;
 
-/** Detects requests that fail above a certain concurrency. */
 export const detectFailuresByLoad: FailurePattern = (samples) => {
   if (failuresIn(samples).length < MIN_FAILURES) return undefined;
   // Two measures of load are tried. The count in flight is exact only if requests arrive in the order in which they were sent.
   const thresholds = [inFlightCounts(samples), overlapCounts(samples)].flatMap((loads) => findFailureThreshold(samples, loads) ?? []);
-  // The threshold that is least likely to be chance wins.
   const best = minBy(thresholds, ({ logChance }) => logChance);
   return best && { ...best, pattern: 'by-load', detail: `while ${best.limit} or more others were in flight` };
 };

@@ -44,10 +44,7 @@ function recentRequestCounts(samples: readonly Sample[]): readonly number[] {
   });
 }
 
-/**
- * Detects a rate limit. It tests whether a token bucket, as in nginx, Envoy and HAProxy, predicts which requests fail.
- * `logChance` is the logarithm of the probability that random failures would fit as well.
- */
+/** Tests whether a token bucket, as in nginx, Envoy and HAProxy, predicts which requests fail. */
 export const detectFailuresByRate: FailurePattern = (samples) => {
   const failures = failuresIn(samples).length;
   const rarerOutcomeCount = Math.min(failures, samples.length - failures);

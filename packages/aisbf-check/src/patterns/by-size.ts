@@ -4,7 +4,6 @@ import { findFailureThreshold, NEARLY_ALL } from './split.js';
 /** A threshold below this size is ignored, because such small bodies travel in one packet with their headers. */
 const MIN_BYTES = 1000;
 
-/** Detects requests that fail when their body reaches a certain size. */
 export const detectFailuresBySize: FailurePattern = (samples) => {
   const sizes = samples.map(({ bytes = 0 }) => bytes);
   const threshold = findFailureThreshold(samples, sizes);

@@ -19,7 +19,6 @@ export function outcomesAlternate(deviates: readonly boolean[]): boolean {
 export const detectFailuresByWorker: FailurePattern = (samples) => {
   const onNewConnections = samples.filter((sample) => sample.isNewConnection);
   if (!outcomesAlternate(onNewConnections.map(({ failed }) => failed))) return undefined;
-  // `scoreFailureSplit` measures how well one property separates the failures from the successes.
   const testedProperties = 1;
   const split = scoreFailureSplit(samples, (sample) => sample.isNewConnection === true, testedProperties);
   return split && { ...split, pattern: 'by-worker', detail: 'on some new connections, while open ones kept working' };

@@ -4,7 +4,6 @@ export interface Rate {
   readonly of: number;
 }
 
-/** Returns the binomial coefficient, n choose k. */
 export function binomial(n: number, k: number): number {
   let ways = 1;
   for (let i = 1; i <= Math.min(k, n - k); i += 1) ways = (ways * (n - i + 1)) / i;

@@ -3,7 +3,6 @@ import { pausesOf } from './pauses.js';
 import type { DetectedPattern, Sample } from './sample.js';
 import { detectConstantSlowness } from './slowness.js';
 
-/** A pattern of slow responses. */
 export interface Delay extends DetectedPattern {
   /** The responses that show the delay. */
   readonly late: readonly Sample[];

@@ -1,7 +1,7 @@
 import { type DetectedPattern, failuresIn } from './sample.js';
 import type { RequestSeries, Site } from './series.js';
 
-/** Describes where requests went, such as "to aisbf-2 through the balancer". A site is one component, or a caller and its callee. */
+/** Describes where requests went, such as "to aisbf-2 through the balancer". */
 function describeSite([caller, callee]: Site): string {
   if (callee === undefined) return caller.kind === 'balancer' ? 'to the balancer' : `to ${caller.id}`;
   return caller.kind === 'balancer' ? `to ${callee.id} through the balancer` : `to ${caller.id} that need ${callee.id}`;

@@ -2,8 +2,6 @@ import { maxBy } from 'es-toolkit';
 import { binomial } from './chance.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 
-// This file detects that exactly every n-th request fails, as behind a round-robin balancer with one bad upstream.
-
 /** The requests at the positions `first`, `first + every` and so on failed, and no others. Positions count from 1. */
 export interface Period {
   readonly every: number;

@@ -11,7 +11,7 @@ import { detectEveryNthFailing } from './every-nth.js';
 import { detectOutages, detectPermanentStop } from './outages.js';
 import { type DetectedPattern, type FailurePattern, failuresIn, type Sample } from './sample.js';
 
-/** Each function detects one pattern. The first wins a tie, so the detectors of a continuous outage come first. */
+/** The first wins a tie, so the detectors of a continuous outage come first. */
 const DETECTORS: readonly FailurePattern[] = [
   detectPermanentStop,
   detectOutages,
@@ -65,7 +65,6 @@ export function failurePatternOf(samples: readonly Sample[]): DetectedPattern | 
   const matches = DETECTORS.flatMap((detect) => detect(samples) ?? []).filter(
     ({ pattern }) => mayHaveChanged || !ORDER_PATTERNS.includes(pattern),
   );
-  // `logChance` is the logarithm of the probability that random failures would match the pattern equally well.
   const significant = matches.filter(({ logChance }) => logChance <= Math.log(SIGNIFICANCE_LEVEL));
   const plausible = isDown ? significant.filter(({ pattern }) => TIME_PATTERNS.includes(pattern)) : significant;
   const best = minBy(plausible, ({ logChance }) => logChance);

@@ -26,6 +26,5 @@ export const overlaps = (a: TimeSpan, b: TimeSpan): boolean => a.fromMs < b.toMs
 /** Requests that are sent concurrently start within this time of each other. */
 const SAME_MOMENT_MS = 250;
 
-/** Whether `other` overlaps `span`, or ended just before it. */
 export const overlapsOrJustPrecedes = (span: TimeSpan, other: TimeSpan): boolean =>
   other.fromMs <= span.toMs && other.toMs >= span.fromMs - SAME_MOMENT_MS;

@@ -1,15 +1,13 @@
 import { logChoose } from './chance.js';
 import { type FailurePattern, failuresIn, type Sample } from './sample.js';
 
-// Detects outages in the requests to one component. A sample is one request: whether it failed, and when it began and ended.
-
-/** Counts the streaks of failures. A streak is a sequence of failed requests without a success between them. */
+/** A streak is a sequence of failed requests without a success between them. */
 export const countFailureStreaks = (samples: readonly Sample[]): number =>
   samples.filter(({ failed }, index) => failed && samples[index - 1]?.failed !== true).length;
 
 /**
- * Counts the outages. Requests that are in flight during a crash may succeed or fail in any order.
- * So a success ends an outage only if that request was sent after the first failure had ended.
+ * Requests that are in flight during a crash may succeed or fail in any order. So a success ends an outage only if that request was sent
+ * after the first failure had ended.
  */
 export function countOutages(samples: readonly Sample[]): number {
   let outageCount = 0;

@@ -40,7 +40,6 @@ export const lateWhileOthersFast = <T extends TimeSpan>(
     return spanLengthMs(span) >= lateMs && peerSpans.some(isFastMeanwhile);
   });
 
-/** Counts how often a component paused while its peers did not. Each span is the time from one request to its response. */
 export function pausesOf<T extends TimeSpan>(spans: readonly T[], peerSpans: readonly TimeSpan[], { lateMs = PAUSE_MS } = {}): Pauses<T> {
   const late = lateWhileOthersFast(spans, peerSpans, lateMs);
   const ownPauses = countSeparateIncidents(late);

@@ -6,7 +6,6 @@ import type { TimeSpan } from './moments.js';
 
 /** One request to a component, reduced to what the detectors of failure patterns need. */
 export interface Sample extends TimeSpan {
-  /** The key of the probe. */
   readonly key: string;
   readonly failed: boolean;
   /** The groups that the request belongs to, as plural nouns such as `POST requests` or `writes`. */
@@ -22,7 +21,6 @@ export interface Sample extends TimeSpan {
   readonly exchange?: Exchange;
 }
 
-/** A pattern that was detected in the requests to a component. */
 export interface DetectedPattern {
   readonly pattern: PatternName;
   /** Describes the pattern. For failures, it continues the sentence "9 of 80 requests to aisbf-2 failed, ". */
@@ -52,7 +50,6 @@ function describeFailure({ lost: networkError, reading: response }: Exchange): s
   return `HTTP ${response.status} "${response.words}"`;
 }
 
-/** Reduces an HTTP request and its response to a sample. The caller decides whether it counts as failed. */
 export function sampleOf(exchange: Exchange, failed: boolean): Sample {
   const { request, http, fromMs, toMs } = exchange;
   return {

@@ -6,9 +6,6 @@ import type { HttpRequest } from '../model/probe-request.js';
 import { type Sample, sampleOf } from './sample.js';
 import { storeSamples } from './store-samples.js';
 
-// Attributes each request of a run to the components that it passed through, so that failures can be counted for each component.
-// An `Exchange` is an HTTP request with its response or network error. A `Sample` says when a request ran and whether it failed.
-
 /** Where requests can fail: at a component, or on the link between two. A link lists the calling component first. */
 export type Site = readonly [Component] | readonly [Component, Component];
 
@@ -53,7 +50,6 @@ interface Dependency {
   readonly failed: boolean;
 }
 
-/** Returns the dependencies that the node used for an exchange, each with whether it failed. */
 function dependenciesUsed(exchange: Exchange, cluster: Cluster): readonly Dependency[] {
   const { request, reading: response, lost: networkError } = exchange;
   const [providerId] = request.chat?.kind === 'direct' ? (request.chat.providers ?? []) : [];
@@ -72,7 +68,6 @@ function dependenciesUsed(exchange: Exchange, cluster: Cluster): readonly Depend
   return dependencies;
 }
 
-/** Returns one sample for each site that the exchange passed through. */
 function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSample[] {
   const { request, path, reading: response } = exchange;
   // An error on a dashboard page does not reveal which component produced it, so it cannot be attributed to a site.
@@ -99,7 +94,7 @@ function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSampl
   return [...balancerSamples, { site: [node], sample: nodeSample }, ...dependencySamples];
 }
 
-/** Groups the requests of a run by component and by link. A request appears in the series of every site that it passed through. */
+/** A request appears in the series of every site that it passed through. */
 export function groupRequestsBySite(observations: readonly Observation[], cluster: Cluster): readonly RequestSeries[] {
   const siteSamples = [
     ...httpExchanges(observations).flatMap((exchange) => samplesBySite(exchange, cluster)),

@@ -2,18 +2,14 @@ import { partition } from 'es-toolkit';
 import { failuresIn, type Sample } from './sample.js';
 import type { RequestSeries } from './series.js';
 
-// Locates the origin of failures. Each `RequestSeries` holds the requests (`samples`) that reached one `site`.
-// A site is a component, such as a node or the balancer, or the link between two components.
-
 /** Fewer failures may be chance, wherever they occur. */
 const MIN_FAILURES = 3;
 /** A site is an outlier if it has this many times the failures of all its peers together. */
 const OUTLIER_FACTOR = 10;
 
 const everyRequest = (): boolean => true;
-/** Whether the request went straight to a node, and not through the balancer. */
 const isDirect = ({ exchange }: Sample): boolean => exchange?.request.to.kind === 'node';
-/** Whether the request is not a chat. Chats do not count against a node, because their provider may be at fault. */
+/** Chats do not count against a node, because their provider may be at fault. */
 const isNotChat = ({ exchange }: Sample): boolean => exchange?.request.chat === undefined;
 
 const countFailures = (seriesList: readonly RequestSeries[], isCounted: (sample: Sample) => boolean): number =>

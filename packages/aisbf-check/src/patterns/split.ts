@@ -2,8 +2,6 @@ import { minBy } from 'es-toolkit';
 import { logChoose } from './chance.js';
 import { failuresIn, type Sample } from './sample.js';
 
-// Tests whether a property of requests, such as a large body, explains which requests failed. A sample is one request.
-
 /** At most this share of the failures may lack the property. Exceptions are allowed because a run does not record every request. */
 const MAX_UNEXPLAINED_SHARE = 0.1;
 /** At most this share of the requests without the property may fail. */

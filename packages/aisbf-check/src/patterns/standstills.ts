@@ -2,13 +2,10 @@ import type { Exchange } from '../contracts/exchange.js';
 import type { Observation } from '../model/observation.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from './slow-thresholds.js';
 
-// When a chat is slow, the runner sends a trivial request, the side probe, to the same node. If the side probe has to wait too, the whole
-// node is blocked: a standstill. If the side probe returns at once, only the chat is slow.
+// If the side probe of a slow chat has to wait too, the whole node is blocked: a standstill.
 
-/** The side probe is sent when a chat has waited this long. */
 export const SLOW_CHAT_MS = SLOW_THRESHOLDS_MS.chat;
 
-/** True if the side probe of this chat had to wait. */
 export const showsStandstill = ({ sideProbe }: Observation): boolean => isSlow(sideProbe?.waitedMs ?? 0, 'chat');
 
 /** The chat must go on for this long after its side probe was sent. Otherwise the node may have responded only because the chat ended. */
@@ -22,7 +19,6 @@ export function showsResponsiveNode({ sideProbe, atMs: chatStartMs, durationMs }
 
 /** True if more than one node had a standstill, which no fault of a single node explains. */
 export function severalNodesStoodStill(observations: readonly Observation[]): boolean {
-  // `factors` labels a request with its node, identity and route.
   const blockedNodes = observations.filter(showsStandstill).map(({ question: request }) => request.factors.node);
   return new Set(blockedNodes).size > 1;
 }

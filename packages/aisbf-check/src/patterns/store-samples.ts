@@ -2,15 +2,12 @@ import type { ErrorClass, Observation, Outcome, StoreWatch } from '../model/obse
 import type { ProbeRequest, ReadRequest } from '../model/probe-request.js';
 import type { Sample } from './sample.js';
 
-// Turns the commands that a run sent to MySQL and Redis into samples: one record for each command, with its times and whether it failed.
-// "The watch" is a background task that polls Redis throughout the run.
-
 export type StoreSample = Sample & { readonly store: 'mysql' | 'redis' };
 
 /** These errors are caused by the account in the cluster file or by this machine (`observer`), and not by the store. */
 const CLIENT_SIDE_ERRORS: readonly ErrorClass[] = ['store-rejected', 'store-denied', 'store-tls', 'store-unknown-database', 'observer'];
 
-/** Returns whether the command counts among the reads or the writes. Commands that touch no data count as neither. */
+/** Commands that touch no data count as neither. */
 function kindsOf(request: ReadRequest): readonly string[] {
   if (request.kind === 'redis') return request.op.name === 'time' || request.op.name === 'watch' ? [] : ['reads'];
   if (/^\s*SHOW/.test(request.sql)) return [];
@@ -34,11 +31,6 @@ interface Step {
   readonly isLast?: true;
 }
 
-/**
- * Returns the steps of a probe, which is one request of a check. Most probes have a single step. There are 2 exceptions:
- * - A `convergence` probe makes several changes. `make` is the request for a change, and `made` is its outcome.
- * - A `bracket` probe writes test data first (`setup`), and reads the store at its end (`after`).
- */
 export function stepsOf({ question: request, outcome }: Observation): readonly Step[] {
   const response = outcome.kind === 'answered' ? outcome.answer : undefined;
   if (request.kind === 'convergence') {
@@ -73,7 +65,6 @@ function samplesOf(observation: Observation): readonly StoreSample[] {
 export const watchIn = ({ outcome }: Observation): StoreWatch | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch : undefined;
 
-/** Returns one sample for each poll of the watch. */
 function watchSamples(observation: Observation | undefined): readonly StoreSample[] {
   const watch = observation && watchIn(observation);
   if (observation === undefined || watch === undefined) return [];
@@ -96,7 +87,6 @@ function watchSamples(observation: Observation | undefined): readonly StoreSampl
   });
 }
 
-/** Returns the commands that a run sent directly to MySQL and Redis, as samples for the detection of failure patterns. */
 export const storeSamples = (observations: readonly Observation[]): readonly StoreSample[] => [
   ...observations.flatMap(samplesOf),
   ...watchSamples(observations.findLast(watchIn)),

@@ -57,7 +57,7 @@ export function evaluateOrRecall(expected: ExpectedOfResponse, observed: Observe
   }
 }
 
-/** Returns what a step captures from a response. A missing value is null. */
+/** A missing value is null. */
 export const capturesOf = ({ captures }: SpecStep, response: Response, recorded?: BeforeRedaction): Variables => ({
   ...Object.fromEntries(captures.map(({ name, from }) => [name, capturedValue(from, response)])),
   ...recorded?.captures,

@@ -8,10 +8,7 @@ import type { TestResult } from '../model/test-result.js';
 import type { Evaluation, Mismatch, Undecided } from './expect/mismatch.js';
 import type { Variables } from './variables.js';
 
-/**
- * The result codes and data that a spec (a test that the user wrote in YAML) can produce. They include those of the built-in chat checks, because a
- * spec's chat can fail in the same ways. For `too-slow`, `ms` is the measured time and `max` is the limit.
- */
+/** A spec's chat can fail in the same ways as that of a built-in check. For `too-slow`, `ms` is the measured time and `max` the limit. */
 export interface SpecResultKind {
   readonly code: SpecKind['code'] | ChatKind['code'] | 'too-slow';
   readonly data: SpecKind['data'] & ChatKind['data'] & { readonly ms: number; readonly max: number };
@@ -29,7 +26,6 @@ export interface CallResult {
   readonly time?: { readonly sentMs: number; readonly endMs: number } | undefined;
 }
 
-/** Adds the position in the spec file that a result refers to. */
 export const locatedAt = (result: SpecResult, { file }: Spec, { line, column, text }: SourceLocation): SpecResult => ({
   ...result,
   data: { ...result.data, file, line, column, sourceLine: text },
@@ -46,7 +42,6 @@ export function withWarnings(result: SpecResult, added: readonly SpecWarning[]):
 
 const MAX_DIFF_CHARS = 20_000;
 
-/** Returns both sides of a mismatch as JSON for a diff, unless they are too long together. */
 function diffOf({ diff }: Mismatch): SpecResult['data'] {
   if (diff === undefined) return {};
   const [expectedJson, receivedJson] = [JSON.stringify(diff.expected), JSON.stringify(diff.received)];
@@ -70,7 +65,6 @@ export function withEvaluation(
       reason: evaluation.why,
       data: { ...base.data, because: evaluation.because },
     };
-  // `late` is set if the mismatch is a missed time limit.
   const { expected, received, late } = evaluation;
   return {
     ...base,

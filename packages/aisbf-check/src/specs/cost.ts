@@ -15,18 +15,12 @@ import type { SpecTest } from './step-call.js';
 import { stepTargets } from './targets.js';
 import { isSingleStepReadSpec } from './test-run.js';
 
-/*
- * Estimates how many requests and completions a spec (a test that the user wrote in YAML) sends, for dry runs and budgets.
- * The estimate is a list of `CostPart` items, which the caller adds up. Items with the same `sharedAs` key are counted only once in a run.
- */
-
 /** A chat may be sent twice, under 2 route names: as a global route, and as the user's own route. */
 const MAX_ROUTE_NAMES = 2;
 
 /**
- * Returns the maximum number of control chats that one node receives before this step. A control chat goes directly to one provider, to prove
- * that the provider works. A route that chooses among providers needs a control chat for each provider, up to `MAX_MEMBERS`.
- * A route with a single provider needs a control chat only before a stream.
+ * A route that chooses among providers needs a control chat for each provider, up to `MAX_MEMBERS`. A route with a single provider needs a
+ * control chat only before a stream.
  */
 function maxControlChats({ ctx }: SpecTest, { action }: SpecStep): number {
   if (action.kind !== 'chat') return MAX_MEMBERS;
@@ -47,7 +41,7 @@ function routeKey({ identity }: SpecTest, { action, as }: SpecStep): string | un
   return JSON.stringify([as ?? identity, action.model, action.fields['stream'] === true]);
 }
 
-/** Returns the cost of preparing each node that a step's chat may reach. Preparing a node means listing its routes and sending control chats. */
+/** Preparing a node means listing its routes and sending control chats. */
 function preparationCost(test: SpecTest, step: SpecStep, targets: readonly Destination[]): readonly CostPart[] {
   const { ctx } = test;
   const controlChats = maxControlChats(test, step);
@@ -61,7 +55,7 @@ function preparationCost(test: SpecTest, step: SpecStep, targets: readonly Desti
   return targets.flatMap((to) => nodesReachedThrough(ctx, to)).map((node) => costOnNodes(`node ${node}`, 1));
 }
 
-/** Returns the maximum cost of one step. Queries to MySQL or Redis are not counted. */
+/** Queries to MySQL or Redis are not counted. */
 function maxCostOfStep(test: SpecTest, step: SpecStep, index: number): readonly CostPart[] {
   const { ctx, spec, identity, origin } = test;
   if (isStoreAction(step.action)) return [];
@@ -86,7 +80,6 @@ function maxCostOfStep(test: SpecTest, step: SpecStep, index: number): readonly 
   ];
 }
 
-/** Returns the maximum cost of a test. */
 export function maxCostParts(test: SpecTest): readonly CostPart[] {
   // After each attempt of a test that changes the cluster, the affected nodes reload their configuration. Each node also needs 1 login in total.
   const reloadedNodes = planReloadAfter(test)?.nodes.length ?? 0;

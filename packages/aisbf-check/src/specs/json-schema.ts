@@ -3,9 +3,6 @@ import type { Options, ValidateFunction } from 'ajv';
 import { patternSource, withinPatternLimit } from '../contracts/user-pattern.js';
 import type { JsonSchema } from '../model/spec.js';
 
-// Validates values against the JSON Schemas that users write in their tests, with the library Ajv.
-
-/** One place at which a value does not fit its schema. */
 export interface SchemaViolation {
   /** A JSON pointer into the value, such as `/items/0/id`. It is empty for the value as a whole. */
   readonly path: string;
@@ -13,7 +10,6 @@ export interface SchemaViolation {
   readonly message: string;
 }
 
-/** Returns the violations of a value, or an empty list if it fits. */
 export type SchemaValidator = (value: unknown) => readonly SchemaViolation[];
 
 /** Ajv is loaded on first use, because most runs have no schema. The callers are synchronous, so `import()` is not an option. */
@@ -54,7 +50,6 @@ function draftOf(schemaUri: unknown, schemaText: string): Draft {
   throw new Error('$schema must name draft 07, 2019-09 or 2020-12');
 }
 
-/** @param text the schema as JSON text */
 function compile(schema: JsonSchema, text: string, isStrict: boolean): ValidateFunction {
   if (typeof schema === 'boolean') return compilerFor('2020-12').compile(schema);
   // `$async` is dropped, because an asynchronous validator returns a promise, which would count as a pass.

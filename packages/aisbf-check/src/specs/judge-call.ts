@@ -24,9 +24,6 @@ import { isStoreAction } from './send/store-request.js';
 import type { SentStep, StepCall } from './step-call.js';
 import { withUnmetExpectations } from './unmet-expectations.js';
 
-// Evaluates a call: one step of a spec (a test that the user wrote in YAML), sent to one node or to the balancer.
-// A function that returns `Judging` is a generator. It yields requests and is resumed with their outcomes, so read `yield*` like `await`.
-
 /** A passed result has no reason to report. `withEvaluation` adds one if it turns the result into a failure. */
 const NO_REASON = '';
 
@@ -39,7 +36,6 @@ function describeMissingResponse({ ctx }: StepCall, request: ProbeRequest, { out
   return `none in time (timeoutMs of the spec: ${limit.ms})`;
 }
 
-/** Returns the result of a request that got no response. */
 function resultWithoutResponse(call: StepCall, request: ProbeRequest, observation: Observation): SpecResult | undefined {
   const result = withoutResponse(request, observation.outcome);
   const { outcome } = observation;
@@ -63,7 +59,6 @@ function* resultOfLogin(call: StepCall): Judging<SpecResult | undefined> {
   return resultWithoutResponse(call, failedLogin, observation) ?? withEvaluation(pass(NO_REASON, [failedLogin.key]), rejected, 'refused');
 }
 
-/** Returns the label of a request that names its provider, or else its possible providers. The diagnosis groups results by these labels (`factors`). */
 function providersIn({ factors: { provider, candidates } }: ProbeRequest): Pick<SpecResult, 'factors'> {
   if (provider !== undefined) return { factors: { provider } };
   return candidates === undefined ? {} : { factors: { candidates } };
@@ -76,7 +71,6 @@ function failedProvidersOf(request: HttpRequest, observation: Observation): Spec
   const { code, reachedProvider, isEmpty } = parsedResponse.meaning;
   const failedAtProvider = reachedProvider && code !== 'completed' && isEmpty !== true;
   const hasFailed = connectionFailure === undefined ? failedAtProvider : isTimeout(connectionFailure);
-  // If the providers are unknown, `sentinel` stands in for them. It names the group that the chat belongs to.
   const group = chat?.sentinel === undefined ? [] : [chat.sentinel];
   const providers = chat?.providers ?? group;
   return hasFailed && providers.length > 0 ? { failedProviders: uniq(providers) } : {};
@@ -151,7 +145,6 @@ export function* judgeCall(call: StepCall): Judging<CallResult> {
   const notSent = (result: SpecResult): CallResult => ({ to, result: locatedAt(result, spec, step.at) });
   const loginFailure = yield* resultOfLogin(call);
   if (loginFailure !== undefined) return notSent(loginFailure);
-  // `sendStep` ends early, with a result (`verdict`), if the step cannot be sent safely. `attempt` catches that.
   const sending = yield* attempt(sendStep(call));
   if (sending.kind === 'ended') return notSent(sending.verdict);
   const { request } = sending.value;

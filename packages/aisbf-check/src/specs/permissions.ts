@@ -8,9 +8,6 @@ import type { Spec, SpecStep } from '../model/spec.js';
 import type { SpecResult } from './call-result.js';
 import { dashboardAccountOf } from './send/login.js';
 
-// Decides whether a spec (a test that the user wrote) may run. Each step has an effect: `read`, `mutates` (changes the cluster) or
-// `spends` (calls a paid provider). The last two need the user's permission.
-
 export const allStepsOf = ({ steps, cleanup }: Spec): readonly SpecStep[] => [...steps, ...cleanup];
 
 export const changesCluster = (spec: Spec): boolean => allStepsOf(spec).some(({ effect }) => effect === 'mutates');
@@ -26,7 +23,7 @@ function writesAsAnotherUser(ctx: CheckContext, spec: Spec, identity: string): b
   );
 }
 
-/** Returns the result for a spec test that is skipped or lacks a permission (`--allow`). Returns undefined if the test may run. */
+/** Returns undefined if the test may run. */
 export function whyNotRun(ctx: CheckContext, spec: Spec, identity: string): SpecResult | undefined {
   if (spec.skip !== undefined) return notEvaluated('skipped-by-spec', `skipped: ${spec.skip}`);
   // Reverse alphabetical order lists `spends` before `mutates`.
@@ -34,7 +31,6 @@ export function whyNotRun(ctx: CheckContext, spec: Spec, identity: string): Spec
     .filter((effect) => !isEffectAllowed(ctx, effect))
     .toSorted()
     .toReversed();
-  // The code `withheld` means that a safety rule kept the requests from being sent.
   const noEvidence: readonly string[] = [];
   if (missing.length > 0)
     return notEvaluated('withheld', `skipped: it needs --allow ${missing.join(',')}`, noEvidence, {

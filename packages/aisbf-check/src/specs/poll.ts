@@ -4,21 +4,17 @@ import type { SpecStep } from '../model/spec.js';
 import { type CallResult, withEvaluation } from './call-result.js';
 import { undecided } from './expect/mismatch.js';
 
-// A step of a spec (a test that the user wrote) may have a deadline, such as `within: 2s`. The step is then polled until it passes.
-
-/** The limits on repeats. A step that calls a paid provider has the effect `spends`. All other steps are cheap. */
 const MAX_POLLS = { cheap: 50, spends: 10 } as const;
 
 /** A busy machine may send a poll late. If a poll is later than the deadline plus this tolerance, its pass is inconclusive. */
 const SENDING_TOLERANCE_MS = 500;
 
-/** Returns the pause in milliseconds before a poll. The pause is long enough to keep the number of polls within `MAX_POLLS`. */
+/** The pause is long enough to keep the number of polls within `MAX_POLLS`. */
 function pauseBefore(pollNumber: number, { effect, withinMs = 0 }: SpecStep): number {
   if (effect === 'spends') return Math.ceil(withinMs / MAX_POLLS.spends);
   return Math.max(pauseMsAfterPolls(pollNumber), Math.ceil(withinMs / MAX_POLLS.cheap));
 }
 
-/** Returns the maximum number of times that a step is sent to one target. */
 export function maxPolls(step: SpecStep): number {
   let polls = 1;
   let waitedMs = 0;
@@ -42,7 +38,6 @@ const final = (result: CallResult): PollAttempt<CallResult> => ({ result, isFina
  */
 function assessPoll(step: SpecStep, polled: CallResult, count: number, deadlineStartMs: number | undefined): PollAttempt<CallResult> {
   const { withinMs } = step;
-  // `time` is undefined if the request was not sent.
   if (withinMs === undefined || polled.time === undefined || deadlineStartMs === undefined) return final(polled);
   const { sentMs, endMs } = polled.time;
   const withTotalTime = { ...polled, time: { sentMs: deadlineStartMs, endMs } };
@@ -58,8 +53,7 @@ function assessPoll(step: SpecStep, polled: CallResult, count: number, deadlineS
 }
 
 /**
- * Repeats a step until it passes or its deadline expires. The `time` of the result covers the whole wait.
- * This is a generator (`Judging`) that yields requests to the runner, so `yield*` reads like `await`.
+ * The `time` of the result covers the whole wait.
  * @param sinceMs when the previous step ended. The deadline counts from that time, or else from this step's first request.
  * @param send sends the step once. Its `pollNumber` starts at 0.
  */
@@ -72,7 +66,7 @@ export function poll(
   let previous: CallResult | undefined;
   return pollUntilFinal(function* (count, pauseMs): Judging<PollAttempt<CallResult>> {
     const polled = yield* send(count - 1, pauseMs);
-    // A node disables a provider that fails repeatedly (cooldown). If the runner skips a poll to prevent that, the previous failure stands.
+    // If the runner skips a poll to prevent a cooldown, the previous failure stands.
     if (previous !== undefined && polled.result.data.because === 'would-trip-cooldown') return final(previous);
     deadlineStartMs ??= polled.time?.sentMs;
     const attempt = assessPoll(step, polled, count, deadlineStartMs);

@@ -9,10 +9,6 @@ import type { SpecTest } from './step-call.js';
 import { TestRun } from './test-run.js';
 import { unmetExpectationsOf } from './unmet-expectations.js';
 
-// Runs one test: a spec (steps that the user wrote) for one identity on one target, which is a node or the balancer.
-// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
-
-/** The results of one step, with one call for each target of the step. */
 interface StepResult {
   readonly step: SpecStep;
   readonly calls: readonly CallResult[];
@@ -41,14 +37,12 @@ function convergenceTimes(steps: readonly StepResult[]): SpecResult['data'] {
   return times.length === 0 ? {} : { convergedAfterMs: Object.fromEntries(fastestFirst) };
 }
 
-/** Returns the worst result of a step, with the targets on which it failed. */
 function resultOfStep({ origin }: SpecTest, { step, calls }: StepResult): SpecResult | undefined {
   const result = worst(calls.map((call) => call.result));
   if (result?.status !== 'fail') return result;
   const targetsWith = (status: SpecResult['status']): readonly string[] =>
     isStoreAction(step.action) ? [] : calls.filter((call) => call.result.status === status).map(({ to }) => destinationName(to));
   const [failedOn, passedOn] = [targetsWith('fail'), targetsWith('pass')];
-  // The reason names the failed targets only if they differ from the test's own target (`origin`).
   const failedOnOtherTarget = failedOn.some((name) => name !== destinationName(origin));
   return {
     ...result,
@@ -57,11 +51,10 @@ function resultOfStep({ origin }: SpecTest, { step, calls }: StepResult): SpecRe
   };
 }
 
-/** Combines the results of all steps into the result of one attempt. */
 function summarize(test: SpecTest, steps: readonly StepResult[]): SpecResult {
   const stepResults = steps.flatMap((step) => resultOfStep(test, step) ?? []);
   const callResults = steps.flatMap((step) => step.calls.map(({ result }) => result));
-  // The first problem decides the result. Without a problem, the last chat decides, because its labels (`factors`) name the provider.
+  // Without a problem, the last chat decides, because its factors name the provider.
   const firstProblem = stepResults.find(({ status }) => status !== 'pass');
   const lastChat = stepResults.findLast(({ factors }) => factors !== undefined);
   const decisive = firstProblem ?? lastChat ?? stepResults[0];
@@ -109,7 +102,7 @@ function* runAttempt(test: SpecTest, attempt: number): Judging<SpecResult> {
   return withWarnings(summarize(test, steps), warnings);
 }
 
-/** Runs a test. A spec with `passes: 2 of 3` is attempted up to 3 times, until it is certain whether 2 attempts pass. */
+/** A spec with `passes: 2 of 3` is attempted up to 3 times, until it is certain whether 2 attempts pass. */
 export function* runTest(test: SpecTest): Judging<SpecResult> {
   const { needed, attempts } = test.spec.passes ?? { needed: 1, attempts: 1 };
   const passed: SpecResult[] = [];
@@ -117,7 +110,7 @@ export function* runTest(test: SpecTest): Judging<SpecResult> {
   for (let attempt = 1; ; attempt++) {
     const result = yield* runAttempt(test, attempt);
     const lastFailure = failed.at(-1);
-    // A node disables a provider that fails repeatedly (cooldown). If the runner skips an attempt to prevent that, the last failure stands.
+    // If the runner skips an attempt to prevent a cooldown, the last failure stands.
     if (result.data.because === 'would-trip-cooldown' && lastFailure !== undefined) return lastFailure;
     const isConclusive = result.status === 'pass' || result.status === 'fail';
     if (attempts === 1 || !isConclusive) return result;

@@ -20,19 +20,13 @@ import { comparedNodes } from './targets.js';
 import { withUnmetExpectations } from './unmet-expectations.js';
 import { fillExpression } from './variables.js';
 
-// Evaluates `sameOnAllNodes`, an expectation in a spec (a test that the user wrote): a value in the response must be equal on all nodes.
-// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
-
-/** Builds the call (one step, sent to one node or to the balancer) for the given target. */
 export type CallFor = (to: Destination) => StepCall;
 
-/** The maximum number of nodes or values that a message lists. */
 const MAX_LISTED = 3;
 
 const listNodes = (nodes: readonly string[]): string =>
   nodes.length <= MAX_LISTED ? nodes.join(', ') : `${nodes.slice(0, MAX_LISTED).join(', ')} and ${nodes.length - MAX_LISTED} more`;
 
-/** Applies a JMESPath expression to the response. Returns null if that gives no value. */
 function valueIn({ response, captured }: CallResult, expression: string): Json {
   const beforeRedaction = captured?.[comparedValueName(expression)];
   if (beforeRedaction !== undefined) return beforeRedaction;
@@ -46,7 +40,7 @@ interface ComparedStep {
   readonly expression: string;
 }
 
-/** Sends the step to every node and groups the nodes by value. Each node has a test of its own, and all these tests share one comparison. */
+/** Each node has a test of its own, and all these tests share one comparison. */
 const comparisonOf = sharedAcrossCases(
   ({ call, expression }: ComparedStep) => JSON.stringify([call.id, call.identity, expression]),
   function* (ctx: CheckContext, { call, callFor, expression }): Judging<Comparison> {
@@ -73,11 +67,9 @@ function evaluateSharedValue(value: Json, expression: string, { response }: Call
   );
 }
 
-/** Compares one target's value with the value of most nodes. */
 function evaluateAgreement(callResult: CallResult, expression: string, comparison: Comparison): Evaluation {
   const value = valueIn(callResult, expression);
   const { asked: nodeCount, answered: valueCount, groups } = comparison;
-  // Each group holds the nodes that returned one value. The largest group comes first.
   const [largestGroup] = groups;
   const lacksSecondValue = valueCount < 2 && nodeCount > 1;
   if (largestGroup === undefined || lacksSecondValue)
@@ -110,7 +102,6 @@ function* judgeAgreement(callResult: CallResult, call: StepCall, callFor: CallFo
   return withUnmetExpectations(result.status === 'fail' ? result : (problems[0] ?? result), call.spec, call.step, problems);
 }
 
-/** Sends a step of a spec to one target and evaluates it. For `sameOnAllNodes`, the target must return the value that most nodes return. */
 export function* judgeOnTarget(to: Destination, callFor: CallFor): Judging<CallResult> {
   const call = callFor(to);
   const callResult = yield* judgeCall(call);

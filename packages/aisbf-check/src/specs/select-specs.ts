@@ -3,7 +3,6 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import { SPECS_CHECK, type Spec } from '../model/spec.js';
 import { checksByShortForm } from './short-forms.js';
 
-/** Selects specs (the user's own tests) by name, by tag, or by both. */
 export interface SpecFilter {
   readonly specs?: readonly string[] | undefined;
   readonly tags?: readonly string[] | undefined;
@@ -16,11 +15,6 @@ export function selectedSpecs(allSpecs: readonly Spec[] | undefined, { specs, ta
   return specs === undefined ? tagged : tagged.filter((name) => specs.includes(name));
 }
 
-/**
- * Returns the ids of the checks that run the named tests. One check, `SPECS_CHECK`, runs all specs.
- * A name such as `route chat` refers to a short form instead: a test that is written as an item of `routes` or `consistency` in the
- * cluster file. Other checks run the short forms.
- */
 export function checksOfSpecs(cluster: Cluster | undefined, names: readonly string[]): readonly string[] {
   const checksOfName = (name: string): readonly string[] => {
     const shortFormChecks = cluster && checksByShortForm(cluster).get(name);

@@ -3,15 +3,10 @@ import { memoizePerObject } from '../model/once.js';
 import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 
-/*
- * A spec is a test that the user writes. Common tests also have a short form: an item of `routes` or `consistency` in the cluster file.
- * Built-in checks run a short form, but the user selects it and sees it in reports like a spec. This file maps short forms to their checks.
- */
-
 const CONSISTENCY_CHECK = 'consistency';
 const CHAT_CHECK = 'route-matrix';
 
-/** Maps a check to the key that it tests in a route's `expect`. For example, `latency` tests `maxLatencyMs`. `CHAT_CHECK` tests all other keys. */
+/** `CHAT_CHECK` tests all other keys of a route's `expect`. */
 const EXPECT_KEY_BY_CHECK: ReadonlyMap<string, keyof Route['expect']> = new Map([
   ['latency', 'maxLatencyMs'],
   ['cost', 'maxTokens'],
@@ -27,7 +22,6 @@ function checksOfRoute({ expect }: Route): readonly string[] {
   return [CHAT_CHECK, ...declaredChecks];
 }
 
-/** Maps the name of each short form to the ids of the checks that test it. The map is computed once for each cluster. */
 export const checksByShortForm = memoizePerObject(
   ({ routes, consistency }: Cluster): ReadonlyMap<string, readonly string[]> =>
     new Map([

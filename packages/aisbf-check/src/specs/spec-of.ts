@@ -5,7 +5,6 @@ import type { TestCase } from '../model/test-case.js';
 
 const specsByName = memoizePerObject(({ specs = [] }: Cluster) => new Map(specs.map((spec) => [spec.name, spec])));
 
-/** Returns the spec (a test that the user wrote) that a test case runs, or undefined for a test case of a built-in check. */
 export const specOf = (cluster: Cluster, { check, part: specName = '' }: TestCase): Spec | undefined =>
   check === SPECS_CHECK ? specsByName(cluster).get(specName) : undefined;
 

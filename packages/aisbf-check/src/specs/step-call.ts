@@ -4,7 +4,7 @@ import type { Spec, SpecStep } from '../model/spec.js';
 import type { StepOptions } from '../model/step-options.js';
 import type { Variables } from './variables.js';
 
-/** One test: a spec (a list of steps that the user wrote) for one identity on one target (a node or the balancer). */
+/** One test: a spec for one identity on one target. */
 export interface SpecTest {
   readonly ctx: CheckContext;
   readonly spec: Spec;
@@ -26,7 +26,6 @@ export interface StepCall {
   /** Identifies the call within the run. Calls that differ only in their target have the same id. */
   readonly id: string;
   readonly options: StepOptions;
-  /** How long the runner waits before it sends the request. */
   readonly pauseMs?: number | undefined;
 }
 

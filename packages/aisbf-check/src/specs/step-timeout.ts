@@ -2,7 +2,6 @@ import type { Limits } from '../cluster-file/cluster.js';
 import { chatTimeouts, LATENCY_MARGIN_MS, nonChatTimeouts } from '../cluster-file/timeouts.js';
 import type { SpecStep } from '../model/spec.js';
 
-/** Returns the latency limits, in milliseconds, that a step of a spec (a test that the user wrote) expects. */
 export function timeLimitsOf({ expect }: SpecStep): readonly number[] {
   const limitsMs: number[] = [];
   for (const expected of expect) {

@@ -6,30 +6,26 @@ import { NOBODY, SPECS_CHECK, type Spec, type SpecStep } from '../model/spec.js'
 import type { TestCase } from '../model/test-case.js';
 import { isStoreAction } from './send/store-request.js';
 
-// Resolves the key `on` of a spec (a test that the user wrote) and of its steps to targets: nodes, or the load balancer.
-
 const BALANCER: Destination = { kind: 'balancer' };
 
-/** The cluster's `entry` is the address of its load balancer. */
 const hasBalancer = ({ cluster }: CheckContext): boolean => cluster.entry !== undefined;
 
 const nodeIds = ({ cluster }: CheckContext): readonly string[] => probedNodes(cluster).map(({ id }) => id);
 
-/** Resolves node ids and `balancer` to targets. Draining nodes are excluded. */
+/** Draining nodes are excluded. */
 function targetsNamed(ctx: CheckContext, names: readonly string[]): readonly Destination[] {
   const nodes = nodeIds(ctx).filter((id) => names.includes(id));
   const includesBalancer = names.includes('balancer') && hasBalancer(ctx);
   return [...nodes.map(toNode), ...(includesBalancer ? [BALANCER] : [])];
 }
 
-/** Returns the targets on which a spec is tested. `on` is a list of names or a keyword. Only the keyword `all` includes the balancer. */
 function specTargets(ctx: CheckContext, { on }: Spec): readonly Destination[] {
   if (typeof on !== 'string') return targetsNamed(ctx, on);
   const nodes = nodeIds(ctx).map(toNode);
   return on === 'all' && hasBalancer(ctx) ? [...nodes, BALANCER] : nodes;
 }
 
-/** Returns the targets of a step in the test whose first step went to `origin`. An SQL or Redis step runs only once. */
+/** An SQL or Redis step runs only once. */
 export function stepTargets(ctx: CheckContext, { on, action }: SpecStep, origin: Destination): readonly Destination[] {
   if (on === 'same' || isStoreAction(action)) return [origin];
   if (typeof on !== 'string') return targetsNamed(ctx, on);
@@ -46,9 +42,8 @@ export function comparedNodes(ctx: CheckContext, spec: Spec): readonly string[] 
   return nodes.length > 1 ? nodes : nodeIds(ctx);
 }
 
-/** Returns the test cases of a spec: one for each identity and target. A spec with only SQL and Redis steps gets one for each identity. */
+/** A spec with only SQL and Redis steps gets one for each identity. */
 export function testCasesOf(ctx: CheckContext, spec: Spec): readonly TestCase[] {
-  // In a test case, `part` holds the name of the spec, and `entry` says whether requests go to a node directly or through the balancer.
   const casesPerIdentity = spec.identities.map((identity) => ({
     check: SPECS_CHECK,
     ...(identity !== NOBODY && { identity }),

@@ -23,10 +23,7 @@ import { timeLimitsOf, timeoutOf } from './step-timeout.js';
 import { stepTargets } from './targets.js';
 import { type Variables, variablesIn } from './variables.js';
 
-// A spec is a list of steps that the user wrote. A test runs a spec for one identity, starting on one node or the balancer (its `origin`).
-// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
-
-/** Returns the names of the `{{variables}}` that a step uses. An assertion's `at` quotes the spec file, so that field is not searched. */
+/** An assertion's `at` quotes the spec file, so that field is not searched. */
 const variablesOf = memoizePerObject(({ action, expect }: SpecStep) =>
   variablesIn([action, expect.map((assertion) => omit(assertion, ['at']))]),
 );
@@ -42,7 +39,6 @@ export const isSingleStepReadSpec = memoizePerObject(
     !spec.steps.flatMap(variablesOf).some((name) => name === 'unique' || name === 'node'),
 );
 
-/** Runs the steps of one attempt of a spec test. It keeps the values that the steps capture, and the time when the last step ended. */
 export class TestRun {
   readonly #test: SpecTest;
   readonly #id: string;
@@ -66,7 +62,6 @@ export class TestRun {
     this.#variables = { ...this.#initialVariables };
   }
 
-  /** True once a step has sent a request. */
   get hasSent(): boolean {
     return this.#lastEndMs !== undefined;
   }
@@ -83,7 +78,6 @@ export class TestRun {
     yield* together([...logins, ...reloadLogins]);
   }
 
-  /** Makes the nodes reload the test user's configuration, so that their caches forget what the test created and deleted. */
   *reloadTestUser(): Judging<void> {
     const reload = planReloadAfter(this.#test);
     if (reload !== undefined && this.hasSent) yield* sendReload(this.#test.ctx, reload, this.#id);
@@ -95,10 +89,8 @@ export class TestRun {
     return variablesOf(step).every((name) => Object.hasOwn(variables, name));
   }
 
-  /** Runs a step on all of its targets at once. */
   *run(step: SpecStep): Judging<readonly CallResult[]> {
     const { ctx, origin } = this.#test;
-    // `judgeOnTarget` sends and evaluates the step once. `poll` repeats that until the step passes or its deadline expires.
     const pollTarget = (to: Destination): Judging<CallResult> =>
       poll(step, this.#lastEndMs, (pollCount, pauseMs) => {
         const callFor = (target: Destination): StepCall => this.#call(step, target, pollCount, pauseMs);
@@ -131,7 +123,6 @@ export class TestRun {
     return { ...source, ctx, to, pauseMs, identity: step.as ?? identity, options: { ...this.#options(step, to, pollCount), source } };
   }
 
-  /** Returns the options that tell the runner how to schedule the step's request, and which test data the request creates or removes. */
   #options(step: SpecStep, to: Destination, pollCount: number): StepOptions {
     const { ctx, spec, origin } = this.#test;
     const timeoutMs = timeoutOf(ctx.cluster.limits, step);
@@ -141,7 +132,6 @@ export class TestRun {
     const writes = removingSteps.flatMap((removal) => stepTargets(ctx, removal, origin).map((target) => this.#removedBy(removal, target)));
     const acceptedStatuses = step.expect.filter((expected) => expected.kind === 'status').flatMap(({ accepted }) => accepted);
     const isFollowUp = this.hasSent || pollCount > 0;
-    // The effect `spends` means that the step calls a paid provider. The effect `mutates` means that it changes the cluster.
     const callsProvider = step.effect === 'spends';
     const createsTestData = step.effect === 'mutates' && !isCleanup;
     return {

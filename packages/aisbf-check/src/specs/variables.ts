@@ -3,10 +3,8 @@ import { isJsonList, isJsonObject } from '../model/json-value.js';
 import type { Matcher } from '../model/spec.js';
 import type { Json } from '../model/test-result.js';
 
-// Fills in the `{{variables}}` of a user's test when it runs. To prevent injection, each function escapes the values for their context:
-// a path, a header, a JMESPath expression, SQL and so on.
+// To prevent injection, each function escapes the values for their context: a path, a header, a JMESPath expression, SQL and so on.
 
-/** The values of the variables, by name. */
 export type Variables = Readonly<Record<string, Json>>;
 
 export const VARIABLE = /\{\{\s*([A-Za-z_]\w*)\s*\}\}/g;
@@ -17,11 +15,10 @@ export const valueIn = (variables: Variables, name: string): Json | undefined =>
 
 export const asText = (value: Json): string => (typeof value === 'string' ? value.toWellFormed() : JSON.stringify(value));
 
-/** Returns the names of the variables in any string of a value. */
 export const variablesIn = (value: unknown): readonly string[] =>
   [...JSON.stringify(value).matchAll(VARIABLE)].map(([, name = '']) => name);
 
-/** Fills in the variables of a text. An unknown variable stays as it is. */
+/** An unknown variable stays as it is. */
 export function fillText(
   template: string,
   variables: Variables,
@@ -33,7 +30,7 @@ export function fillText(
   });
 }
 
-/** Fills in a JSON value. A string that consists of one variable takes the type of its value, so a captured number stays a number. */
+/** A string that consists of one variable takes the type of its value, so a captured number stays a number. */
 export function fillJson(template: Json, variables: Variables): Json {
   if (typeof template === 'string') {
     const name = ONLY_A_VARIABLE.exec(template)?.[1] ?? '';
@@ -48,11 +45,11 @@ export function fillJson(template: Json, variables: Variables): Json {
 /** Encodes a value as one segment of a path. `.` and `..` are encoded too, because they would move the request to another path. */
 const pathSegment = (text: string): string => (/^\.\.?$/.test(text) ? text.replaceAll('.', '%2E') : encodeURIComponent(text));
 
-/** Fills in a URL path. Spaces, non-ASCII characters and `#` in the path's own text are percent-encoded too. */
+/** Spaces, non-ASCII characters and `#` in the path's own text are percent-encoded too. */
 export const fillPath = (template: string, variables: Variables): string =>
   fillText(template.toWellFormed(), variables, pathSegment).replace(/[^\x21-\x7e]|#/gu, encodeURIComponent);
 
-/** Fills in a header value. Everything but printable ASCII is percent-encoded, because a line break would begin another header. */
+/** Everything but printable ASCII is percent-encoded, because a line break would begin another header. */
 export const fillHeader = (template: string, variables: Variables): string =>
   fillText(template.toWellFormed(), variables).replace(/[^\x20-\x7e]/gu, encodeURIComponent);
 
@@ -79,7 +76,6 @@ export function fillExpression(template: string, variables: Variables): string {
   });
 }
 
-/** Fills in the conditions that an expected value must meet. */
 export function fillMatcher(matcher: Matcher, variables: Variables): Matcher {
   const { equals, matches, contains, oneOf, length, not } = matcher;
   return {

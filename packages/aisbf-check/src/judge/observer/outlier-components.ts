@@ -18,7 +18,6 @@ const MIN_FAILURES_IF_ALWAYS_LATE = 3;
 
 const NODE_PREFIX = 'node ';
 
-/** Returns the components that a test case involves. */
 function componentsOf(testCase: JudgedCase, responses: Responses): readonly string[] {
   const { cell, factors, verdict } = testCase;
   const provider = factors.provider ?? verdict.factors?.provider;
@@ -81,7 +80,6 @@ function isSlow(name: string, responses: Responses): boolean {
   return detectConstantSlowness(slowerHalf(fromComponent), slowerHalf(fromOtherTargets), limits) !== undefined;
 }
 
-/** The test cases that failed by being late, and those that passed in time. */
 interface TimedCases {
   readonly late: readonly JudgedCase[];
   readonly inTime: readonly JudgedCase[];
@@ -130,6 +128,5 @@ export function outlierComponents(late: readonly JudgedCase[], inTime: readonly 
   return outliers;
 }
 
-/** True if the test case involves any of the named components. */
 export const involvesAnyComponent = (testCase: JudgedCase, names: ReadonlySet<string>, responses: Responses): boolean =>
   componentsOf(testCase, responses).some((name) => names.has(name));

@@ -4,16 +4,12 @@ import type { Observation } from '../../model/observation.js';
 import { dataObject, failedWith, hasCode, type ResultCode } from '../result-queries.js';
 import type { JudgedCase } from '../run-view.js';
 
-// This file recognizes failures that depend on timing. A test case has its result in `verdict`, whose `evidence` lists request keys.
-
 /** Checks report these codes when responses arrive too late or too close together, as measured on this machine. */
 const TIMING_CODES: readonly ResultCode[] = ['too-slow', 'buffered', 'slow', 'pauses', 'delayed'];
 
-/** Returns the observations that a test case was judged on. */
 export const observationsOf = ({ verdict }: JudgedCase, observationsByKey: Responses): readonly Observation[] =>
   verdict.evidence.flatMap((key) => observationsByKey.get(key) ?? []);
 
-/** True if the test case got its responses and failed only because of their timing. */
 export const failedOnlyByTiming = (testCase: JudgedCase): boolean => failedWith(testCase, ...TIMING_CODES);
 
 /**
@@ -22,7 +18,6 @@ export const failedOnlyByTiming = (testCase: JudgedCase): boolean => failedWith(
  */
 export function isTimingFailure(testCase: JudgedCase): boolean {
   const { status, data } = testCase.verdict;
-  // `data.class` is the kind of network error.
   if (hasCode(testCase, 'store-unreachable')) return data['class'] === 'store-timeout';
   if (status !== 'fail') return false;
   if (failedOnlyByTiming(testCase)) return true;

@@ -8,7 +8,6 @@ const MIN_IGNORED_REQUESTS = 2;
 /** This many responses from other targets prove that the machine running this tool can receive responses. */
 const MIN_TOTAL_RESPONSES = 10;
 
-/** Returns the target of a request, such as `node n1`, `balancer`, `sql` or `redis`. */
 function targetOf({ question: request }: Observation): string | undefined {
   if (request.kind === 'sql' || request.kind === 'redis') return request.kind;
   if (request.kind !== 'http') return undefined;

@@ -9,15 +9,11 @@ import type { JudgedCase } from '../run-view.js';
 import { involvesAnyComponent, outlierComponents } from './outlier-components.js';
 import { failedOnlyByTiming, isTimingFailure, observationsOf } from './timing-failures.js';
 
-// The observer is the machine that runs this tool. When it is overloaded, this process pauses, and responses seem late.
-// This file withdraws the failures that such an overload may have caused.
-
 /** A pause that is this close to a request still counts as delaying it. */
 const MARGIN_MS = 1000;
 /** Other processes on this machine wait too, so a pause may delay a response by up to this multiple of its length. */
 const MAX_DELAY_FACTOR = 5;
 
-/** True if the pauses of this process are long enough to explain the duration of the request. */
 const pausesExplain = (pauses: ObserverHealth['starved'], { atMs, durationMs }: Observation): boolean => {
   const since = atMs - MARGIN_MS;
   const until = atMs + durationMs + MARGIN_MS;
@@ -47,7 +43,6 @@ function isSurelyBuffered(testCase: JudgedCase, responses: Responses, { starved:
   return undisturbed.length >= MIN_STREAMS;
 }
 
-/** The result code `slow` means that MySQL was slow to accept a login or to run a statement. */
 const isSlowMysql = (testCase: JudgedCase): boolean => hasCode(testCase, 'slow');
 
 /**
@@ -61,11 +56,9 @@ function isExplainedByLoad(testCase: JudgedCase, { waitingShare = 0 }: ObserverH
   const fastestMs = Math.min(dataNumber(testCase, 'ms'), dataNumber(testCase, 'againMs') || Number.POSITIVE_INFINITY);
   const correctedMs = fastestMs * (1 - waitingShare);
   if (isSlowMysql(testCase)) return !isSlow(correctedMs, 'mysqlLogin');
-  // The code `too-slow` means that a response exceeded its latency limit (`max`).
   return hasCode(testCase, 'too-slow') && correctedMs <= dataNumber(testCase, 'max');
 }
 
-/** Replaces a failure with a result that blames this machine. */
 const withdrawFailure = (testCase: JudgedCase, observer: ObserverHealth): JudgedCase => {
   const { reason, evidence, factors } = testCase.verdict;
   // A test case that only measures speed becomes not applicable, because other test cases judge the rest of the response.

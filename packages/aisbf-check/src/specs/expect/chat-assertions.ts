@@ -10,16 +10,13 @@ import { evaluateSchema } from './schema-assertion.js';
 import { evaluateAgainstTool, evaluateArguments } from './tool-calls.js';
 import { parsedOrUndefined, quote } from './values.js';
 
-/** A chat that completed. */
 export interface Completion {
   readonly request: HttpRequest;
   readonly http: HttpResponse;
-  /** What was parsed from the response: the text, the provider that served it, and the token count. */
   readonly meaning: ChatMeaning;
   readonly durationMs: number;
   /** The providers that the route may send the prompt to, as the node lists them. It is undefined if the node does not list them. */
   readonly members?: readonly string[] | undefined;
-  /** The values of the spec's `{{variables}}`, which the `fill` functions insert. */
   readonly variables: Variables;
 }
 

@@ -11,7 +11,6 @@ import { evaluateBody, evaluateHeader } from './response-assertions.js';
 import { alignWithRows } from './sql-literals.js';
 import { evaluateStatusOf } from './status.js';
 
-/** Everything that an expectation may read. */
 export interface Observed {
   readonly request: ProbeRequest;
   readonly response: Response;

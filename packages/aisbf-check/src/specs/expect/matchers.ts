@@ -178,7 +178,6 @@ function testConditions(matcher: Matcher, outer: Context): Tested {
 export const testMatcher = (matcher: Matcher, subject: Subject): Tested =>
   testConditions(matcher, { ...subject, ignoreCase: false, isNegated: false });
 
-/** Returns a matcher and those below its `not`. */
 export const levelsOf = (matcher: Matcher): readonly Matcher[] => [matcher, ...(matcher.not ? levelsOf(matcher.not) : [])];
 
 /** Returns true if a matcher compares with numbers. The caller then converts the text of an HTTP header to a number. */

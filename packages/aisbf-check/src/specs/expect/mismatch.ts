@@ -31,7 +31,6 @@ export interface Undecided {
   readonly why: string;
 }
 
-/** An expectation is met, is not met, or cannot be evaluated. */
 export type Evaluation = Met | Mismatch | Undecided;
 
 export const MET: Met = { kind: 'met' };

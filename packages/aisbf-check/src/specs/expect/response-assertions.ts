@@ -70,7 +70,6 @@ function evaluateTtl(value: Json, matcher: Matcher): Evaluation {
   return !exists && matcher.not !== undefined ? metWithWarning(`the ttl tests nothing, because there is ${received}`) : evaluation;
 }
 
-/** Validates the body against a schema that aisbf-check ships for the tested AISBF release. */
 function evaluateShippedSchema({ schemas, response }: ResponseToEvaluate, name: string): Evaluation {
   const schema = schemas[name];
   if (schema === undefined) return undecided(`this release has no schema ${name}`);

@@ -22,7 +22,6 @@ function evaluateOnNothing(label: string, matcher: Matcher, absence: Absence): E
   return metWithWarning(`${label} finds ${text}, so it tests nothing. If absence is meant, write exists: false`);
 }
 
-/** Applies a JMESPath expression, and tests the selected value. */
 export function evaluateSelected(label: string, expression: string, json: PlainJson, matcher: Matcher): Evaluation {
   const projection = applyExpression(expression, json);
   const absence = absenceOf(expression, json);

@@ -17,14 +17,12 @@ export interface StatusMismatch {
 const describeResponse = ({ http, reading: { words: errorText } }: HttpExchange): string =>
   errorText === '' ? String(http.status) : `${http.status}: ${errorText}`;
 
-/** Returns the result code for a response whose status was not expected. */
 function resultCodeOf({ http: { status }, reading }: HttpExchange): SpecResult['code'] {
   if (reading.refusal !== undefined) return 'refused';
   if (status === 429) return 'rate-limited';
   return status >= 500 || reading.isFromGateway ? 'unexpected-status' : 'unmet-expectation';
 }
 
-/** Whether the request was refused. That means status 401 or 403, or a rejection by AISBF itself and not by a gateway. */
 function isRefusal({ http: { status }, reading }: HttpExchange): boolean {
   if (status === 401 || status === 403) return true;
   const isErrorFromNode = status >= 400 && !reading.isFromGateway;
@@ -49,7 +47,7 @@ function incompleteResponse({ http, request, reading: { meaning } }: HttpExchang
   return request.chat.stream === true && !isStream ? mismatch('a stream', describeResponseBody(http)) : undefined;
 }
 
-/** Evaluates the `status` and `refused` expectations of a spec's step. A step with neither must return 2xx. Returns undefined if they are met. */
+/** A step with neither must return 2xx. */
 export function evaluateStatus(step: SpecStep, exchange: HttpExchange): StatusMismatch | undefined {
   const declared = step.expect.filter((expected) => expected.kind === 'status' || expected.kind === 'refused');
   const assertions: typeof declared = declared.length > 0 ? declared : [{ kind: 'status', accepted: ['2xx'], at: step.at }];
@@ -58,7 +56,6 @@ export function evaluateStatus(step: SpecStep, exchange: HttpExchange): StatusMi
     if (found.kind === 'mismatch') return { mismatch: found, code: resultCodeOf(exchange), at: assertion.at };
   }
   const incomplete = incompleteResponse(exchange);
-  // `garbage` is the result code for a truncated or malformed response.
   return incomplete && { mismatch: incomplete, code: 'garbage', at: step.at };
 }
 

@@ -17,7 +17,6 @@ const offerSchema = z.object({ tools: z.array(toolSchema) });
 
 const argumentsOf = (call: ToolCall) => parsedOrUndefined(call.arguments === '' ? '{}' : call.arguments);
 
-/** Tests a call against the tool that the request offered. */
 export function evaluateAgainstTool(call: ToolCall, { body }: HttpRequest): Evaluation {
   const values = argumentsOf(call);
   if (values === undefined) return mismatch(`a call of ${call.name} with JSON arguments`, quote(call.arguments));

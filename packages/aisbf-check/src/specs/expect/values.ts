@@ -9,7 +9,6 @@ const MAX_QUOTE_LENGTH = 200;
 
 export const isQuotedInFull = (value: Json): boolean => JSON.stringify(value).length <= MAX_QUOTE_LENGTH;
 
-/** Returns a value as JSON on one line, truncated if it is long. */
 export function quote(value: Json): string {
   const text = JSON.stringify(value);
   return text.length > MAX_QUOTE_LENGTH ? `${text.slice(0, MAX_QUOTE_LENGTH).toWellFormed()}…` : text;

@@ -4,7 +4,6 @@ import { usernameOf } from './cluster-names.js';
 import type { Field } from './field.js';
 import { RUN_VARIABLES, variablesIn } from './variables.js';
 
-/** What the `{{variables}}` in one step of a spec can refer to. A spec is a test that the user wrote in YAML. */
 export interface VariableScope {
   readonly cluster: Cluster;
   /** The names of the tokens that the step runs with. */
@@ -17,7 +16,6 @@ export interface VariableScope {
   readonly eachNames: readonly string[];
 }
 
-/** Returns why a variable cannot be used in this step, or undefined if it can. */
 function variableProblem(name: string, { cluster, identities, captured, allCaptures, eachNames }: VariableScope): string | undefined {
   if (captured.has(name)) return undefined;
   if (allCaptures.has(name)) return `{{${name}}} is used before it is set: only a later step can use a capture`;
@@ -35,7 +33,6 @@ function variableProblem(name: string, { cluster, identities, captured, allCaptu
   return `unknown variable {{${name}}}${didYouMean(name, availableNames) || `; use one of ${availableNames.join(', ')}, or write {{lbraces}}${name}}} for that text`}`;
 }
 
-/** Reports every variable that will have no value in the run. `field` is a YAML value, whose keys and nested values are checked too. */
 export function checkVariables(field: Field, scope: VariableScope): void {
   const problemsIn = (text: string): readonly string[] => variablesIn(text).flatMap((name) => variableProblem(name, scope) ?? []);
   if (typeof field.value === 'string') {

@@ -3,19 +3,14 @@ import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { NOBODY, type SpecTargets, type StepTargets } from '../../model/spec.js';
 import type { Field } from './field.js';
 
-// A spec is a test that the user writes in YAML. Its key `as` names who sends the requests (identities), and its key `on` names where they
-// go (targets). This file reads both keys, and reports names that the cluster file does not declare.
-
 const BALANCER = 'balancer';
 const MAX_LISTED_NAMES = 10;
 
-/** Suggests the most similar name, or else lists the first few names. */
 function suggest(written: string, names: readonly string[]): string {
   const listed = names.slice(0, MAX_LISTED_NAMES).join(', ');
   return didYouMean(written, names) || `; use one of ${listed}${names.length > MAX_LISTED_NAMES ? ', ...' : ''}`;
 }
 
-/** Reads a field that holds one name or a list of names, and returns the valid names. Duplicates, and names that `problemOf` rejects, are reported. */
 function readNames(field: Field, problemOf: (name: string) => string | undefined): readonly string[] {
   const names = new Set<string>();
   for (const item of field.items) {
@@ -58,14 +53,12 @@ function readTargets(field: Field, cluster: Cluster, keywords: readonly string[]
   return [...new Set(expanded)];
 }
 
-/** Reads the `on` key of a spec. The default is `all`: every node and the balancer. */
 export function readSpecTargets(field: Field, cluster: Cluster): SpecTargets {
   const names = readTargets(field, cluster, ['all']);
   const [first = 'all'] = names;
   return first === 'all' || first === 'nodes' ? first : names;
 }
 
-/** Reads the `on` key of a later step. `same` (the default) is the target of the first step, and `others` is every other node. */
 export function readStepTargets(field: Field, cluster: Cluster): StepTargets {
   const names = readTargets(field, cluster, ['same', 'others', 'all']);
   const [first = 'same'] = names;

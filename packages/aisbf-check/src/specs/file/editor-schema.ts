@@ -11,8 +11,6 @@ import {
 } from './spec-schema.js';
 import { isMap } from './variables.js';
 
-// Builds the JSON Schema of spec files, the YAML files in which users write their own tests (specs).
-
 type Schema = Readonly<Record<string, unknown>>;
 
 const reference = (name: string): Schema => ({ $ref: `#/definitions/${name}` });
@@ -58,7 +56,7 @@ export const specDefinitions = (): Schema => ({
   },
 });
 
-/** Returns the JSON Schema of a spec file, which editors use to complete and explain keys. The loader checks more than a schema can express. */
+/** The loader checks more than a schema can express. */
 export const specFileJsonSchema = (): Schema => ({
   // A file is either a list of specs or a map with the key `specs`. An item of the list may also hold only YAML anchors.
   anyOf: [

@@ -10,11 +10,7 @@ function checkVariableNames(field: Field): void {
   }
 }
 
-/**
- * Expands the `each` key of a parameterized spec (a user's test) into one set of variables per generated spec. `each` is either a list of
- * such sets, or a map such as `{ a: [1, 2], b: [3, 4] }`, which stands for all combinations of the values.
- * Returns one empty set if there is no `each`, and an empty list if `each` is invalid.
- */
+/** Returns one empty set of variables if there is no `each`, and an empty list if `each` is invalid. */
 export function combinationsOf(each: Field): readonly Bindings[] {
   if (!each.exists) return [new Map()];
   const written = each.read(eachSchema);

@@ -13,8 +13,7 @@ function childOf(parent: unknown, key: string | number): unknown {
 }
 
 /**
- * A value in a spec file (a YAML file with the user's own tests), with its position. Parsers report an error on the field and continue,
- * so that the user sees all errors at once.
+ * A value in a spec file, with its position. Parsers report an error on the field and continue, so that the user sees all errors at once.
  */
 export class Field {
   /**
@@ -48,7 +47,6 @@ export class Field {
     return this.exists ? [this] : [];
   }
 
-  /** Returns the child with this key or index. The child may not exist. */
   get(key: string | number): Field {
     const writtenKey = this.keyAsWritten(key);
     return new Field(this.source, [...this.path, writtenKey], childOf(this.value, key), childOf(this.written, writtenKey), this.bindings);
@@ -61,12 +59,10 @@ export class Field {
     return Object.keys(this.written).find((name) => fillText(name, this.bindings) === key) ?? key;
   }
 
-  /** Returns this field if it exists, otherwise the fallback. */
   or(fallback: Field): Field {
     return this.exists || !fallback.exists ? this : fallback;
   }
 
-  /** Returns the same map without some of its keys. */
   without(isDropped: (key: string) => boolean): Field {
     if (!isMap(this.value)) return this;
     const kept = Object.fromEntries(Object.entries(this.value).filter(([key]) => !isDropped(key)));
@@ -74,7 +70,6 @@ export class Field {
     return new Field(this.source, this.path, kept, written, this.bindings);
   }
 
-  /** Returns the same field with its `{{variables}}` replaced by these values. */
   filledWith(bindings: Bindings): Field {
     return bindings.size === 0 ? this : new Field(this.source, this.path, fillValue(this.written, bindings), this.written, bindings);
   }
@@ -89,7 +84,6 @@ export class Field {
     this.source.errors.push({ path: this.path, at: 'value', message });
   }
 
-  /** Reports that the key has no value. `advice` tells the user what to write. */
   failAsMissing(advice: string): undefined {
     this.source.errors.push(missingValueError(this.path, advice));
   }

@@ -2,8 +2,6 @@ import { statSync } from 'node:fs';
 import { relative, resolve, sep } from 'node:path';
 import { globSync, isDynamicPattern } from 'tinyglobby';
 
-// Finds the spec files (YAML or JSON files with the user's own tests) that a cluster file lists.
-
 /** A folder may hold JSON Schemas and uploads beside the specs, so only its YAML files count. */
 const YAML_FILES = '**/*.{yaml,yml,YAML,YML}';
 

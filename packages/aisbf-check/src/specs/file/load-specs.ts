@@ -12,10 +12,7 @@ import { SpecSource } from './spec-source.js';
 
 type Warn = ((problem: Problem) => void) | undefined;
 
-/**
- * Returns the collected specs (the user's own tests), and passes the warnings to `warn`.
- * @throws {ClusterFileError} with the mistakes of all files
- */
+/** @throws {ClusterFileError} with the mistakes of all files */
 function specsOrThrow(collector: SpecCollector, file: string, warn: Warn): readonly Spec[] {
   const problems = collector.sources.flatMap((source) => source.problems('errors'));
   if (problems.length > 0) {
@@ -26,13 +23,9 @@ function specsOrThrow(collector: SpecCollector, file: string, warn: Warn): reado
   return collector.specs;
 }
 
-/** An entry such as `!specs/old.yaml` excludes the files that it matches. */
 const isExclusion = (entry: unknown): entry is string => typeof entry === 'string' && entry.startsWith('!');
 
-/**
- * Loads the specs (the user's own tests) that the `specs` key of a cluster file lists: folders, files, globs and inline specs.
- * @throws {ClusterFileError} with the mistakes of all files
- */
+/** @throws {ClusterFileError} with the mistakes of all files */
 export async function loadSpecs(clusterFile: string, yaml: YamlSource, cluster: Cluster, warn: Warn): Promise<readonly Spec[]> {
   const folder = resolve(dirname(clusterFile));
   const source = new SpecSource(displayPath(clusterFile), yaml);
@@ -48,7 +41,6 @@ export async function loadSpecs(clusterFile: string, yaml: YamlSource, cluster: 
   const filesToSkip = new Set([resolve(clusterFile), ...excludedFiles]);
   for (const entry of entries) {
     if (typeof entry.value !== 'string') {
-      // The entry is an inline spec.
       collector.add(entry, noDefaults);
       continue;
     }
@@ -66,10 +58,7 @@ export async function loadSpecs(clusterFile: string, yaml: YamlSource, cluster: 
   return specsOrThrow(collector, clusterFile, warn);
 }
 
-/**
- * Reads the text of one spec file, for a cluster that is already loaded.
- * @throws {ClusterFileError} with all mistakes
- */
+/** @throws {ClusterFileError} with all mistakes */
 export function specsOf(text: string, cluster: Cluster, file = 'specs/example.yaml', warn?: Warn): readonly Spec[] {
   const collector = new SpecCollector(cluster);
   collector.addFile(file, text);

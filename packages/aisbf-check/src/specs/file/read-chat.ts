@@ -54,7 +54,6 @@ function readContent(field: Field, content: Json, scope: VariableScope): Json {
   return String(text.value);
 }
 
-/** Reads the `chat` key of a step in a spec (a user's YAML test), and reports errors on the field. Returns undefined without a valid model. */
 export function readChat(chat: Field, scope: VariableScope): ChatAction | undefined {
   const written = chat.readValidKeys(chatSchema);
   if (written === undefined) return undefined;

@@ -4,7 +4,6 @@ import { readAssertions } from './read-expect.js';
 import { readHeaders } from './read-request.js';
 import { defaultsSchema } from './spec-schema.js';
 
-/** The `defaults` key of a spec file. It is read once and applies to all specs (the user's own tests) in the file. */
 export interface Defaults {
   readonly field: Field;
   readonly values: z.output<typeof defaultsSchema>;

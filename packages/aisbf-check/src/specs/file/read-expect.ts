@@ -8,9 +8,6 @@ import { checkExpression, readExpressionMatchers, readListMatcher, readMatcher }
 import { readJsonSchema } from './referenced-files.js';
 import { expectSchema } from './spec-schema.js';
 
-// Reads the `expect` key of a step in a spec (a test that the user writes in YAML), and turns it into assertions.
-
-/** The kinds of steps in a spec. Each kind allows different keys under `expect`. */
 export type StepKind = 'chat' | 'request' | 'sql' | 'redis scan' | 'redis ttl';
 
 const HTTP_KEYS = ['status', 'headers', 'json', 'body', 'schema', 'maxLatencyMs', 'sameOnAllNodes'];
@@ -33,13 +30,9 @@ function listOf<T>(value: T | T[] | undefined): readonly T[] {
   return Array.isArray(value) ? value : [value];
 }
 
-/** The JMESPath expression that selects the whole document. */
 const WHOLE_BODY = '@';
 
-/**
- * Reads the conditions (a matcher) for a header, body or completion. Those values are always text, so expected numbers and booleans become
- * text too: `content: 4` expects "4".
- */
+/** A header, body or completion is always text, so expected numbers and booleans become text too: `content: 4` expects "4". */
 function readTextMatcher(field: Field): Matcher {
   const asText = (value: Json): Json => {
     if (Array.isArray(value)) return value.map(asText);
@@ -56,7 +49,6 @@ function readTextMatcher(field: Field): Matcher {
   return convert(readMatcher(field, 'string'));
 }
 
-/** Reads all keys of one `expect`. Each assertion comes with the key that it was written under. */
 export function readAssertions(expect: Field): readonly { readonly key: string; readonly assertion: Assertion }[] {
   const written = expect.exists ? expect.readValidKeys(expectSchema) : undefined;
   if (written === undefined) return [];
@@ -113,7 +105,6 @@ export function readAssertions(expect: Field): readonly { readonly key: string; 
   return assertions.sort((a, b) => a.assertion.at.line - b.assertion.at.line || a.assertion.at.column - b.assertion.at.column);
 }
 
-/** Reads the expectations of a step, and adds those of the file's defaults that fit the step. */
 export function readExpect(step: Field, kind: StepKind | undefined, defaults: Field | undefined): readonly Assertion[] {
   const expect = step.get('expect');
   const stepAssertions = readAssertions(expect);

@@ -9,8 +9,6 @@ import type { Field } from './field.js';
 import { conditionsSchema } from './spec-schema.js';
 import { isMap, withVariablePlaceholders } from './variables.js';
 
-// Reads the expected values in a user's YAML test. The result is a matcher: a set of conditions, such as `{ equals: 3 }` or `{ min: 1 }`.
-
 const CONDITIONS = Object.keys(conditionsSchema.shape);
 
 /** Patterns for the conditions of other test tools, such as `$gt`, `startsWith` or `toEqual`. They are reported as unknown conditions. */
@@ -35,7 +33,6 @@ const looksLikeCondition = (key: string): boolean =>
 const anyJsonSchema = z.json();
 const reasonOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** Reports a JMESPath expression that does not compile. */
 export function checkExpression(expression: string, report: (message: string) => void): void {
   // A `{{variable}}` may stand for a name or for an index, so the placeholders `x` and `0` are both tried. One of them must compile.
   const errors = ['x', '0'].map((standIn) => {
@@ -63,11 +60,7 @@ export function checkPattern(field: Field, pattern: string): void {
   }
 }
 
-/**
- * Reads an expected value in a spec file: either a plain value, or a map of conditions such as `{ min: 1 }`.
- * @param valueType the type of the tested value, if it is known. With a known type, a map is always read as conditions.
- * With an unknown type, a map is read as a plain value, unless one of its keys looks like a condition.
- */
+/** With a known `valueType`, a map is always read as conditions. Otherwise it is a plain value, unless a key looks like a condition. */
 export function readMatcher(field: Field, valueType?: JsonType): Matcher {
   const isConditions = isMap(field.value) && (valueType !== undefined || field.keys.some(looksLikeCondition));
   if (!isConditions) return { equals: field.read(anyJsonSchema) ?? null };
@@ -117,7 +110,6 @@ export function readListMatcher(field: Field): Matcher {
   return moveNumbersToLength(readMatcher(field, 'array'));
 }
 
-/** Reads a map from JMESPath expressions to matchers. */
 export function readExpressionMatchers(
   field: Field,
 ): readonly { readonly expression: string; readonly matcher: Matcher; readonly field: Field }[] {

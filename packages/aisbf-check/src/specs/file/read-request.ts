@@ -9,9 +9,6 @@ import { readReferencedFile } from './referenced-files.js';
 import type { stepSchema } from './spec-schema.js';
 import { withVariablePlaceholders } from './variables.js';
 
-// Reads a step that sends an HTTP request, in a spec (a test that the user writes in YAML).
-
-/** The validated keys of a step, without its identity (`as`) and its targets (`on`). */
 export type WrittenStep = Omit<z.output<typeof stepSchema>, 'as' | 'on'>;
 
 const METHODS: readonly HttpMethod[] = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
@@ -82,7 +79,6 @@ function readBody(step: Field, { json, form, multipart, body }: WrittenStep): Re
   return body === undefined ? undefined : { kind: 'text', text: body };
 }
 
-/** Reads a line such as `GET /health`. */
 function readRequestLine(field: Field, line: string): Pick<RequestAction, 'method' | 'path'> | undefined {
   const [, writtenMethod = '', path = ''] = /^(\S+)\s+(\S.*)$/.exec(line.trim()) ?? [];
   if (/^\w+:\/\//.test(path)) return field.fail('a spec holds no address: write METHOD /path, and choose nodes with on');
@@ -95,7 +91,6 @@ function readRequestLine(field: Field, line: string): Pick<RequestAction, 'metho
   return { method, path };
 }
 
-/** Reads a `request` step of a spec with its headers, query and body, and reports errors on the fields. */
 export function readRequest(
   step: Field,
   written: WrittenStep,

@@ -6,16 +6,12 @@ import { Field } from './field.js';
 import { displayPath } from './find-spec-files.js';
 import { SpecSource } from './spec-source.js';
 
-// A spec is a test that the user writes. A short form is an item of `routes` or `consistency` in the cluster file: a shorter way to write
-// a common test. Reports show short forms like specs, with their position in the file.
-
 /** @param expectations the map whose keys state what the item expects. A failure points at the position of one of these keys. */
 function shortFormOf(name: string, item: Field, expectations: Field): ShortForm {
   const keys = Object.fromEntries(expectations.keys.map((key) => [key, expectations.get(key).location]));
   return { name, file: item.source.file, at: item.location, tags: [], severity: 'error', keys };
 }
 
-/** Returns the name and the position of each short form in the cluster file. */
 export function readShortForms(clusterFile: string, yaml: YamlSource, { routes, consistency }: Cluster): readonly ShortForm[] {
   const root = new Field(new SpecSource(displayPath(clusterFile), yaml), [], yaml.value);
   return [

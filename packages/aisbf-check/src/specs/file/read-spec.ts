@@ -9,9 +9,6 @@ import { readStep } from './read-step.js';
 import { expectSchema, specSchema, stepSchema } from './spec-schema.js';
 import { variablesIn } from './variables.js';
 
-// A spec is a test that the user writes in YAML. It has a list of `steps`, or the keys of a single step at its top level.
-// The key `as` names who sends a step (identities), and the key `on` names where the step goes (targets).
-
 const MAX_ATTEMPTS = 100;
 const MAX_NAME_LENGTH = 300;
 
@@ -27,7 +24,6 @@ function withoutMisplacedKeys(step: Field): Field {
   return step.without((key) => misplaced.includes(key));
 }
 
-/** Reads a text such as `2 of 3`: the spec passes if 2 of its 3 attempts pass. */
 function readPasses(field: Field): Spec['passes'] {
   const match = /^(\d+)\s*(?:of|out of|\/)\s*(\d+)$/.exec(String(field.value));
   const [needed = 0, attempts = 0] = match?.slice(1).map(Number) ?? [];
@@ -70,10 +66,7 @@ function targetFieldOf(spec: Field, firstStep: Field, defaults: Defaults): Field
   return specTargets.or(stepTargets);
 }
 
-/**
- * Reads and validates one spec. Errors are reported on the fields. Returns undefined if they make the spec unusable.
- * @param eachNames the variables of a parameterized spec (key `each`). Their values are already filled in.
- */
+/** Errors are reported on the fields. The values of `eachNames` are already filled in. */
 export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, eachNames: readonly string[]): Spec | undefined {
   const written = withoutMisplacedKeys(spec).readValidKeys(specSchema);
   if (written === undefined) return undefined;
@@ -96,7 +89,6 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
   const hasOnlySqlOrRedisSteps = stepFields.length > 0 && !stepAndCleanupFields.some(isHttpStep);
   if (hasOnlySqlOrRedisSteps && spec.get('on').exists) spec.get('on').failKey('does not apply: sql and redis steps go to no node');
 
-  // A step can capture values from its response as variables for later steps. This set grows as the steps are read.
   const captured = new Set<string>();
   const inheritedBySteps = {
     cluster,
@@ -108,7 +100,6 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
     allowsCache: options.cache === 'allow',
     defaults,
   };
-  /** Returns a list with the parsed step, or an empty list if the step is invalid. `step === spec` holds for a spec without `steps`. */
   const readListedStep = (step: Field, { isCleanup }: { isCleanup: boolean }): readonly SpecStep[] => {
     const writtenStep = step === spec ? written : withoutMisplacedKeys(step).readValidKeys(stepSchema);
     if (writtenStep === undefined) return [];

@@ -12,11 +12,8 @@ import { BODY_KEYS, readRequest, type WrittenStep } from './read-request.js';
 import { checkFreezesUserConfig, checkMutation, checkStatementReads, effectOf } from './side-effects.js';
 import { RUN_VARIABLES, VARIABLE_NAME, variablesIn } from './variables.js';
 
-// Reads one step of a spec (a test that the user writes in YAML). A step has one action: a chat, an HTTP request, an SQL query or a Redis read.
-
 /** The settings that a step inherits from its spec and from the defaults of its file. */
 export interface StepScope extends VariableScope {
-  /** True if the spec may list a real user's models or routes. An AISBF node then caches that user's configuration and misses later changes. */
   readonly mayFreezeConfig: boolean;
   readonly timeoutMs: number | undefined;
   readonly allowsCache: boolean;
@@ -37,7 +34,6 @@ const KEYS_BY_ACTION: Readonly<Record<Action['kind'], readonly string[]>> = {
 const ACTION_OPTIONS = [...new Set(Object.values(KEYS_BY_ACTION).flat())];
 
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, min: 60_000 };
-/** The limit for `within`, the time for which a step is repeated until it passes. */
 const MAX_WITHIN_MINUTES = 10;
 
 function readDurationMs(field: Field): number | undefined {
@@ -87,10 +83,6 @@ function readAction(step: Field, kind: Action['kind'], written: WrittenStep, sco
   }
 }
 
-/**
- * Reads `capture`: the values that the step takes from its response, as variables for later steps.
- * @param eachNames the variables of the spec's `each` table. A capture must not reuse their names.
- */
 function readCaptures(
   field: Field,
   written: WrittenStep['capture'],
@@ -129,7 +121,6 @@ function stepKindOf(step: Field, kind: Action['kind'] | undefined): StepKind | u
   return step.get('redis').get('ttl').exists ? 'redis ttl' : undefined;
 }
 
-/** Reads what one step of a spec sends, expects and captures, and reports errors on the fields. The caller adds the identity and the targets. */
 export function readStep(step: Field, written: WrittenStep, scope: StepScope): Omit<SpecStep, 'as' | 'on'> | undefined {
   const kind = readActionKind(step);
   const action = kind === undefined ? undefined : readAction(step, kind, written, scope);

@@ -9,7 +9,7 @@ import { compileJsonSchema } from '../json-schema.js';
 import type { Field } from './field.js';
 import { withReferencedSchemas } from './schema-references.js';
 
-/** Reads a file that a spec (a user's YAML test) refers to. The path is relative to the folder of the spec file. */
+/** The path is relative to the folder of the spec file. */
 export function readReferencedFile(field: Field, path: string): Buffer | undefined {
   try {
     return readAttachmentBytes(resolve(dirname(field.source.file), path.replaceAll('\\', '/')));
@@ -68,7 +68,6 @@ export function readJsonSchema(field: Field, written: string | JsonSchema, built
     const choices = builtInNames.length === 0 ? '' : `, or one of ${builtInNames.join(', ')}`;
     return field.fail(`unknown schema${didYouMean(written, builtInNames)}: write a JSON Schema, the path of a file${choices}`);
   }
-  // A file is named by its path, or by `{ file: PATH }`.
   const reference = typeof written === 'object' && typeof written['file'] === 'string' ? written['file'] : written;
   const schema = typeof reference === 'string' ? readSchemaFile(field, reference) : reference;
   if (schema === undefined) return undefined;

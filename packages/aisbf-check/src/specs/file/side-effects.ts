@@ -7,9 +7,6 @@ import { usernameOf } from './cluster-names.js';
 import type { Field } from './field.js';
 import { fillText, withVariablePlaceholders } from './variables.js';
 
-// Finds the side effects of the steps in a spec (a test that the user writes in YAML), and reports steps that are unsafe to run.
-
-/** Returns whether the action makes a node call an AI provider. */
 export function reachesProvider(action: Action): boolean {
   if (action.kind !== 'request') return action.kind === 'chat';
   const { method, path, body } = action;
@@ -18,10 +15,6 @@ export function reachesProvider(action: Action): boolean {
   return isInferenceRequest(method, path, JSON.stringify(jsonBody));
 }
 
-/**
- * Returns the side effect of a spec's step: `read`, `mutates` (changes the cluster) or `spends` (calls a provider).
- * Unless the step declares it, it is inferred from the method and path.
- */
 export function effectOf(step: Field, action: Action, declared: Effect | undefined): Effect {
   if (reachesProvider(action)) {
     if ((declared ?? 'spends') !== 'spends') step.get('effect').fail('this step reaches a provider, so its effect is always spends');
@@ -39,7 +32,6 @@ export function checkStatementReads(sql: Field, statement: string): void {
   if (keyword !== undefined) sql.fail(`must only read: remove ${keyword.toUpperCase()}`);
 }
 
-/** Returns the dedicated test user, which the cluster file marks with `harness: true`. */
 const testUserOf = ({ identities }: Cluster) => identities.find(({ harness, kind }) => harness === true && kind === 'user');
 
 /** A dashboard account with the username of the test user also counts as that user. */
@@ -76,7 +68,6 @@ export function checkFreezesUserConfig(request: Field, { method, path }: Request
   const username = usernameOf(identity, cluster);
   if (method !== 'GET' || username === undefined) return;
   if (username === testUserOf(cluster)?.username) return;
-  // `routedPath` normalizes a path to the form that the node's router sees.
   const routed = routedPath(fillText(path, new Map([['username', username]])));
   const userPrefix = [username, encodeURIComponent(username)]
     .map((name) => `${routedPath(`/api/u/${name}`)}/`)

@@ -18,7 +18,6 @@ const NO_SPECS = 'the file holds no spec: add one, or remove the file';
 /** Keys that begin with `x-` are ignored, so that users can define YAML anchors below them. */
 const isAnchorKey = (key: string): boolean => key.startsWith('x-');
 
-/** Collects the specs (the user's own tests) from all files of one cluster. It checks that their names are unique and that they stay within the limits. */
 export class SpecCollector {
   readonly sources: SpecSource[] = [];
   private readonly byName = new Map<string, Spec>();
@@ -47,7 +46,6 @@ export class SpecCollector {
     for (const spec of specs) this.add(spec, defaults);
   }
 
-  /** Adds one item of a list of specs. A parameterized item (key `each`) generates one spec for each combination of its variables. */
   add(written: Field, defaults: Defaults): void {
     if (this.limits.exceeded !== undefined) return;
     const template = written.without((key) => isAnchorKey(key) || key === 'each');
@@ -63,7 +61,6 @@ export class SpecCollector {
     if (this.limits.exceeded !== undefined) written.fail(this.limits.exceeded);
   }
 
-  /** Stores the spec, or reports that its name is taken. `eachNames` are the variables of a parameterized spec. */
   private register(spec: Spec, nameField: Field, eachNames: readonly string[]): void {
     this.limits.countLoaded(spec);
     // Reports show the items of `routes` and `consistency` in the cluster file like specs, so their names are taken too.

@@ -2,10 +2,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Spec } from '../../model/spec.js';
 import { type Bindings, variablesIn } from './variables.js';
 
-/**
- * A spec is a test definition that the user writes in YAML. With the key `each`, one written spec expands to many.
- * The limits apply to all specs of one cluster together, after that expansion.
- */
+/** The limits apply to all specs of one cluster together, after `each` is expanded. */
 export const MAX_SPECS = 20_000;
 const MAX_TESTS = 200_000;
 const MAX_CHARACTERS = 50_000_000;
@@ -23,7 +20,6 @@ function sizeOf(value: unknown, variableSizes?: ReadonlyMap<string, number>): nu
   return Object.entries(value).reduce((size, [key, item]) => size + sizeOf(key, variableSizes) + sizeOf(item, variableSizes), 1);
 }
 
-/** A spec runs as one test for each of its identities on each of its targets (nodes and the load balancer). */
 function countTests({ identities, on: targets }: Spec, { nodes, entry: balancer }: Cluster): number {
   if (targets === 'all') return identities.length * (nodes.length + (balancer === undefined ? 0 : 1));
   const targetCount = targets === 'nodes' ? nodes.length : targets.length;
@@ -39,7 +35,6 @@ export class SpecLimits {
 
   constructor(private readonly cluster: Cluster) {}
 
-  /** Counts a spec before it is parsed. `bindings` are the values of the `{{variables}}` in the template. */
   countWritten(template: unknown, bindings: Bindings): void {
     this.specs += 1;
     const variableSizes = new Map([...bindings].map(([name, value]) => [name, sizeOf(value)]));
@@ -52,7 +47,6 @@ export class SpecLimits {
     this.loadedCharacters += sizeOf(spec);
   }
 
-  /** The error message for the exceeded limit, if there is one. */
   get exceeded(): string | undefined {
     if (this.specs > MAX_SPECS) return `there are more than the limit of ${MAX_SPECS} specs, with each written out`;
     if (this.tests > MAX_TESTS) return `the specs make more than the limit of ${MAX_TESTS} tests (specs x identities x nodes)`;

@@ -3,10 +3,9 @@ import { survivesSchema } from '../../cluster-file/survives-schema.js';
 import { idSchema, nonEmptyString, positiveInteger, sqlSelectSchema } from '../../cluster-file/value-schemas.js';
 import { judgedSchemaNames } from '../../contracts/schemas.js';
 
-/*
- * The keys of a spec file, a YAML file in which users write their own tests (specs).
- * The loader validates with these schemas, and the build makes the JSON Schema for editors from them.
- * Every key is optional here: the `read-*.ts` files report missing or conflicting keys.
+/**
+ * The loader validates with these schemas, and the build makes the JSON Schema for editors from them. Every key is optional here: the
+ * `read-*.ts` files report missing or conflicting keys.
  */
 
 const optional = z.exactOptional;
@@ -16,7 +15,6 @@ const textFields = z.record(z.string(), scalar);
 
 /** Marks a value that is validated separately. The JSON Schema refers to the definition of that name. */
 const definedElsewhere = (name: string) => z.unknown().meta({ allOf: [{ $ref: `#/definitions/${name}` }] });
-/** An expected value: either a plain value, or a map of the conditions in `conditionsSchema`. */
 const matcher = definedElsewhere('matcher');
 const matchers = z.record(z.string(), matcher);
 

@@ -7,7 +7,6 @@ import type { JsonSchema, SourceLocation, SpecWarning } from '../../model/spec.j
 /** The run record stores the source line of every expectation. It is truncated, because a minified file is one long line. */
 const MAX_LINE_LENGTH = 500;
 
-/** One YAML file that holds specs (the user's own tests), with the mistakes that were found in it so far. */
 export class SpecSource {
   readonly errors: ValidationError[] = [];
   readonly warnings: ValidationError[] = [];
@@ -29,7 +28,6 @@ export class SpecSource {
     return { line, column, text: this.yaml.lineText(line).slice(0, MAX_LINE_LENGTH) };
   }
 
-  /** Returns the errors or the warnings, each with its position in the file. */
   problems(kind: 'errors' | 'warnings'): readonly Problem[] {
     // `locateProblems` adds the syntax errors of the YAML, which must not appear among the warnings.
     const yaml = kind === 'errors' ? this.yaml : { ...this.yaml, problems: [] };

@@ -6,15 +6,12 @@ import { SPEC_FOLDERS } from '../../model/spec.js';
 import { displayPath, filesOfEntry } from './find-spec-files.js';
 import { isMap } from './variables.js';
 
-// Finds spec files (YAML files with the user's own tests) that the user may have forgotten to list in the cluster file.
-
 const IN_SPEC_FOLDERS = `{${SPEC_FOLDERS.join()}}/**/*.{yaml,yml,YAML,YML,json}`;
 /** The cluster file may lie in a large repository, so the search is shallow and reads a bounded number of files. */
 const NEARBY_FILES = [IN_SPEC_FOLDERS, '*.{yaml,yml}', '*/*.{yaml,yml}'];
 const MAX_FILES_READ = 200;
 const MAX_FILES_SHOWN = 5;
 
-/** Returns the items under the key `specs` of a parsed file, or the file's own items if it is a list. */
 const specItemsOf = (file: unknown): readonly unknown[] => [isMap(file) ? file['specs'] : file].flat();
 
 /** A step of a spec has one of these keys. The keys distinguish specs from CI workflows, which have names and steps too. */
@@ -57,7 +54,6 @@ export async function unnamedSpecFiles(clusterFile: string, patterns = NEARBY_FI
   return unnamed.sort();
 }
 
-/** Returns a warning if a folder for specs beside the cluster file holds specs that no run reads. */
 export async function unnamedSpecsWarning(clusterFile: string): Promise<string | undefined> {
   const files = await unnamedSpecFiles(clusterFile, [IN_SPEC_FOLDERS]);
   const [first] = files;

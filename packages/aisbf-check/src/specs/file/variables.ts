@@ -1,6 +1,3 @@
-// Handles the `{{variables}}` in a spec (a test that the user writes in YAML) while the file is loaded.
-
-/** Matches `{{name}}`, with or without spaces inside the braces. */
 const VARIABLE = /\{\{\s*([A-Za-z_]\w*)\s*\}\}/g;
 const ONLY_VARIABLE = new RegExp(`^${VARIABLE.source}$`);
 
@@ -9,7 +6,6 @@ export const VARIABLE_NAME = /^[A-Za-z_]\w*$/;
 /** These built-in variables get their values only when the test runs. */
 export const RUN_VARIABLES: readonly string[] = ['username', 'unique', 'node', 'cachePrefix', 'responsePrefix'];
 
-/** The values of variables, by name. A parameterized spec (key `each`) generates one spec for each such set of values. */
 export type Bindings = ReadonlyMap<string, unknown>;
 
 export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>

@@ -5,8 +5,6 @@ import type { Json } from '../../model/test-result.js';
 import { quote } from '../expect/values.js';
 import type { StepCall } from '../step-call.js';
 
-// Adjusts the body of a chat request that a user's test sends: it gets a token limit and a unique prompt.
-
 export type JsonFields = { readonly [field: string]: Json };
 
 /** The limit for a chat that sets none. It is enough for a tool call or a short JSON response. */
@@ -16,7 +14,6 @@ const DEFAULT_MAX_TOKENS = 256;
 export const withTokenLimit = (fields: JsonFields): JsonFields =>
   'max_tokens' in fields ? fields : { ...fields, max_tokens: fields['max_completion_tokens'] ?? DEFAULT_MAX_TOKENS };
 
-/** Returns the last text of a message's content, or '' if it has none. */
 function lastTextOf(content: Json | undefined): string {
   if (typeof content === 'string') return content;
   if (isJsonList(content)) return content.map(lastTextOf).findLast(Boolean) ?? '';
@@ -31,7 +28,6 @@ function withSuffix(content: Json | undefined, suffix: string): Json {
   return index === -1 ? [...content, { type: 'text', text: `.${suffix}` }] : content.with(index, withSuffix(content[index], suffix));
 }
 
-/** Returns the last user message, or else the first message. */
 function messageToMark(messages: readonly Json[]): JsonFields | undefined {
   const objects = messages.filter(isJsonObject);
   return objects.findLast(({ role }) => role === 'user') ?? objects[0];

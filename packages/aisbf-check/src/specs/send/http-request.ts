@@ -7,15 +7,13 @@ import { type MultipartField, NOBODY, type RequestAction, type RequestBody } fro
 import type { StepCall } from '../step-call.js';
 import { fillHeader, fillJson, fillPath, fillText, fillTexts, type Variables } from '../variables.js';
 
-// Builds the HTTP request for a step of a spec (a test that the user wrote), with the step's `{{variables}}` filled in.
-
 const BOUNDARY_DIGEST_LENGTH = 24;
 const NO_VARIABLES: Variables = {};
 
 /** The parts of a request that a step defines. {@link httpRequest} adds the target and the credentials. */
 export type RequestParts = Pick<HttpRequest, 'method' | 'path' | 'headers' | 'body' | 'form' | 'rawBody'>;
 
-/** Names the cookie jar of a dashboard account. Specs have their own jars, so that a spec which logs out does not disturb built-in checks. */
+/** Specs have their own jars, so that a spec which logs out does not disturb built-in checks. */
 export const sessionName = (account: string, to: Destination): string => `${account}'s spec session on ${destinationName(to)}`;
 
 /** The HTML standard escapes only these characters in the names of a multipart body. */
@@ -63,9 +61,7 @@ export function requestParts(action: RequestAction, variables: Variables): Reque
   return { method: action.method, path: pathOf(action, variables), ...body, ...(Object.keys(headers).length > 0 && { headers }) };
 }
 
-/** Builds the HTTP request for one step of a spec, with the token or the dashboard session of its identity. */
 export function httpRequest({ ctx, step, identity, to, id, options, pauseMs }: StepCall, parts: RequestParts): HttpRequest {
-  // `identity` names a dashboard account (which uses a cookie), an API caller (which uses a token), or nobody.
   const usesSession = ctx.cluster.dashboards?.some((account) => account.id === identity) === true;
   const bearer = usesSession || identity === NOBODY ? asNobody : asIdentity(identity);
   const targetAndCredentials = { to, bearer, ...(usesSession && { jar: sessionName(identity, to) }) };
@@ -73,11 +69,9 @@ export function httpRequest({ ctx, step, identity, to, id, options, pauseMs }: S
   const { endpoints } = ctx.contract;
   return {
     kind: 'http',
-    // The key identifies the request within the run. The call's id (`nth`) stands in for the headers and the body.
+    // The call's id (`nth`) stands in for the headers and the body.
     key: requestKey({ ...targetAndCredentials, method: parts.method, path: parts.path, nth: id }),
-    // The effect says whether the request only reads, changes the cluster or calls a paid provider.
     effect: step.effect,
-    // Factors are the labels, such as node and identity, by which failures are grouped later.
     factors: { ...factorsOf(to, bearer), ...(usesSession && { identity }) },
     ...targetAndCredentials,
     ...parts,

@@ -8,20 +8,14 @@ import { requestKey } from '../../model/key.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import { sessionName } from './http-request.js';
 
-// Logs in to the AISBF dashboard for specs, the tests that the user wrote.
-
 export const dashboardAccountOf = ({ cluster }: CheckContext, id: string): DashboardAccount | undefined =>
   cluster.dashboards?.find((account) => account.id === id);
 
-/**
- * Logs a dashboard account in. Returns the login request if it failed, and undefined if it succeeded.
- * All specs share one login on each target, because 10 failed logins lock the account.
- * This is a generator (`Judging`): `yield* observe(request)` lets the runner send the request, and waits for the outcome.
- */
+/** All specs share one login on each target, because 10 failed logins lock the account. */
 export function* logInAndReturnFailure(ctx: CheckContext, account: DashboardAccount, to: Destination): Judging<HttpRequest | undefined> {
   const formRequest = to.kind === 'node' ? loginRequest(ctx, to.id, account) : balancerLoginRequest(ctx, account);
   const withCookieJar = { ...formRequest, jar: sessionName(account.id, to) };
-  // The runner sends requests with the same key only once. An empty `step` marks a spec's request that needs no special scheduling.
+  // An empty `step` marks a spec's request that needs no special scheduling.
   const request: HttpRequest = { ...withCookieJar, key: requestKey(withCookieJar), step: {} };
   const response = httpResponseOf(yield* observe(request));
   if (response === undefined) return request;

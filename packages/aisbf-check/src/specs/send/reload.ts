@@ -11,8 +11,7 @@ import type { SpecTest } from '../step-call.js';
 import { stepTargets } from '../targets.js';
 import { sessionName } from './http-request.js';
 
-// A spec (a test that the user wrote) may create configuration for the dedicated test user, and delete it in its cleanup. Nodes keep the
-// deleted configuration in their caches, and the next run would report it as stale. So the nodes are told to reload it after the test.
+// Nodes keep configuration that a cleanup deleted in their caches, and the next run would report it as stale.
 
 /** The nodes that must reload, and the test user's dashboard account, which requests the reload. */
 export interface Reload {
@@ -20,7 +19,7 @@ export interface Reload {
   readonly nodes: readonly string[];
 }
 
-/** Returns the reload that a test needs. Returns undefined if the spec changes nothing, or if the test user has no dashboard account. */
+/** Returns undefined if the spec changes nothing, or if the test user has no dashboard account. */
 export function planReloadAfter({ ctx, spec, origin }: SpecTest): Reload | undefined {
   if (!changesCluster(spec)) return undefined;
   const username = testUserOf(ctx.cluster)?.username;
@@ -30,13 +29,12 @@ export function planReloadAfter({ ctx, spec, origin }: SpecTest): Reload | undef
   return account && { account, nodes };
 }
 
-/** Yields the reload requests to the runner and waits for them. The responses are ignored, because AISBF returns 500 even after it reloads. */
+/** The responses are ignored, because AISBF returns 500 even after it reloads. */
 export function* sendReload(ctx: CheckContext, { account, nodes }: Reload, testId: string): Judging<void> {
   // These options mark the requests as the test's cleanup. The runner sends a cleanup without queueing, even after Ctrl-C.
   const step = { isFollowUp: true, exclusiveTest: testId, cleanup: { acceptedStatuses: [] } } as const;
   const requests = nodes.map((node): HttpRequest => {
     const request = { ...reloadRequest(ctx, node, account, testId), jar: sessionName(account.id, toNode(node)) };
-    // The runner sends requests with the same key only once, so the test's id is added to the key (as `nth`).
     return { ...request, key: requestKey({ ...request, nth: testId }), step };
   });
   yield* observeAll(requests);

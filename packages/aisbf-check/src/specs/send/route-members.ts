@@ -12,10 +12,6 @@ import { Secret } from '../../model/secret.js';
 import { NOBODY } from '../../model/spec.js';
 import type { StepCall } from '../step-call.js';
 
-// Finds the AI providers behind the model name (the route) of a chat in a user's test. A route may name a single provider. It may also
-// name a rotation or an autoselect, which are AISBF's ways to choose among several providers (the members).
-// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
-
 /** A placeholder for a caller without a token. It selects the URL paths for global tokens. Its empty token is never sent. */
 const WITHOUT_TOKEN: Identity = { id: NOBODY, kind: 'global', token: new Secret(NOBODY, '') };
 
@@ -25,13 +21,12 @@ const isSingleProvider = (model: ModelRef): boolean => providerRoutingKind(model
 
 /** The providers behind a route. Both lists are undefined if no node reports the route. */
 export interface RouteMembers {
-  /** The providers that a chat may reach. A node disables a provider that fails repeatedly (cooldown), so the runner protects them. */
+  /** The providers that a chat may reach, which the runner protects from cooldown. */
   readonly reachable: readonly string[] | undefined;
   /** The providers that may receive the prompt, according to the nodes' description of the route. */
   readonly listed: readonly string[] | undefined;
 }
 
-/** Returns the members of the route as one node lists them, and the providers that a chat on that node may reach. */
 function* membersOnNode(
   call: StepCall,
   node: string,
@@ -61,7 +56,6 @@ export function* routeMembers(call: StepCall, model: ModelRef, isStream: boolean
   const { ctx, to } = call;
   const attempts = yield* together(nodesReachedThrough(ctx, to).map((node) => attempt(membersOnNode(call, node, model, isStream))));
   const [first] = attempts;
-  // `attempt` returns either a value, or the result (`verdict`) with which the lookup ended early.
   const gotNoResponse = first?.kind === 'ended' && first.verdict.code === 'no-answer';
   if (to.kind === 'node' && gotNoResponse) end(first.verdict);
   const nodeResults = attempts.filter((lookup) => lookup.kind === 'value').map(({ value }) => value);

@@ -10,10 +10,6 @@ import { withTokenLimit, withUniqueMarker } from './chat-body.js';
 import { callerOf } from './route-members.js';
 import { sendInference } from './send-inference.js';
 
-// Sends the `chat` step of a spec (a test that the user wrote).
-// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
-
-/** Sends the chat with one combination of URL path and model name (a `ChatTarget`). */
 function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging<SentStep> {
   const filled = fillJson(action.fields, call.variables);
   const fields = withTokenLimit({ ...(isJsonObject(filled) ? filled : {}), model: target.model });
@@ -41,7 +37,6 @@ export function* sendChatStep(action: ChatAction, call: StepCall): Judging<SentS
   const { contract } = call.ctx;
   const modelName = fillText(action.model, call.variables);
   const model = contract.parseModel(modelName);
-  // The contract describes the API of this AISBF release. `chatWays` lists the combinations to try.
   const targets = model === undefined ? [] : contract.chatWays(model, callerOf(call));
   let firstRejected: SentStep | undefined;
   for (const target of targets) {
@@ -52,6 +47,5 @@ export function* sendChatStep(action: ChatAction, call: StepCall): Judging<SentS
     firstRejected ??= sent;
   }
   if (firstRejected !== undefined) return firstRejected;
-  // There was nothing to try, so the test ends without being evaluated.
   return end(needMissing('a model that the identity can name', `${call.identity} has no endpoint for the model ${modelName}`));
 }

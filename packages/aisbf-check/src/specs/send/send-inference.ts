@@ -13,23 +13,16 @@ import type { SentStep, StepCall } from '../step-call.js';
 import { httpRequest, type RequestParts } from './http-request.js';
 import { callerOf, routeMembers } from './route-members.js';
 
-// Sends a step of a user's test that may reach an AI provider. After repeated failures, a node disables a provider for a while (cooldown).
-// That would hurt real users too. So each request carries a `ChatHarm`, which tells the runner which providers to protect.
-// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
-
 /** A request that may reach a provider. If it fails, the node counts that towards the provider's cooldown. */
 export interface Inference {
   /** Undefined if the request names no model, or names it in an unknown format. */
   readonly model: ModelRef | undefined;
   readonly isChat: boolean;
   readonly isStream: boolean;
-  /** True sends a stream even if it may put an Ollama provider into cooldown. */
   readonly forceStream: boolean;
-  /** Builds the request for a call. Each target gets a unique marker in its prompt, which bypasses the response cache. */
   partsFor(call: StepCall): RequestParts;
 }
 
-/** Builds a request that is marked as calling a provider (`spends`). Its labels (`factors`) name the providers, for the diagnosis. */
 export function inferenceRequest(call: StepCall, parts: RequestParts, chat: ChatHarm, provider?: string): HttpRequest {
   const request = httpRequest(call, parts);
   const factors = {
@@ -56,7 +49,7 @@ function* isRejectedByAllNodes(call: StepCall, inference: Inference): Judging<bo
   return results.every(Boolean);
 }
 
-/** Returns the flags that the runner needs for a streamed chat. Ends the test if a stream is unsafe to send. */
+/** Ends the test if a stream is unsafe to send. */
 function* streamFlags(call: StepCall, model: ModelRef, { forceStream }: Inference): Judging<Pick<ChatHarm, 'stream' | 'mayEndEarly'>> {
   const { ctx, to, spec } = call;
   const chat = { identity: callerOf(call), model, stream: true } as const;
@@ -68,7 +61,6 @@ function* streamFlags(call: StepCall, model: ModelRef, { forceStream }: Inferenc
   return { ...(hasCooldown && { stream: true }), ...(mayEndEarly && { mayEndEarly }) };
 }
 
-/** Returns the possible harm of a request, and the providers (`members`) that the nodes list for its model. */
 function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm: ChatHarm; readonly members: SentStep['members'] }> {
   const { model, isStream } = inference;
   if (call.spec.isUnguarded)
@@ -76,10 +68,8 @@ function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm:
       harm: { kind: model === undefined ? 'direct' : providerRoutingKind(model), providers: [], ...(isStream && { stream: true }) },
       members: undefined,
     };
-  // Requests with unknown providers get a group name in `sentinel`. The runner sends a group's requests singly, until one fails.
   if (model === undefined)
     return { harm: { kind: 'direct', providers: undefined, sentinel: `spec ${call.spec.name}` }, members: undefined };
-  // The kind is `direct` if the model names a single provider.
   const kind = providerRoutingKind(model);
   let stream: Pick<ChatHarm, 'stream' | 'mayEndEarly'> = {};
   if (isStream) stream = yield* streamFlags(call, model, inference);

@@ -12,10 +12,6 @@ import { sendChatStep } from './send-chat.js';
 import { inferenceRequest, sendInference } from './send-inference.js';
 import { isStoreAction, storeRequest } from './store-request.js';
 
-// Turns a step of a spec (a test that the user wrote) into a request. An inference request is one that may reach an AI provider. It needs
-// care, because a node disables a provider for a while (cooldown) after repeated failures.
-// A `Judging` function is a generator that yields requests to the runner, so `yield*` reads like `await`.
-
 function bodyFieldsOf({ body }: RequestParts): JsonFields | undefined {
   const json = toJson(body);
   return isJsonObject(json) ? json : undefined;
@@ -26,7 +22,6 @@ function bodyFieldsOf({ body }: RequestParts): JsonFields | undefined {
  * The user can accept that risk with `allow: [harm]`.
  */
 function refuseBrokenEndpoint({ ctx }: StepCall, path: string): void {
-  // A quirk is a known bug. The contract lists the quirks of the cluster's release.
   const isBroken = quirkThatBreaks(path) === 'embeddings-fail' && ctx.contract.quirks.has('embeddings-fail');
   if (!isBroken || ctx.cluster.allow.includes('harm')) return;
   const defect = `on AISBF ${ctx.contract.release} ${path} always returns 500, and three such calls put the provider into cooldown for chats too`;
@@ -34,8 +29,6 @@ function refuseBrokenEndpoint({ ctx }: StepCall, path: string): void {
 }
 
 function* sendInferenceRequest(parts: RequestParts, call: StepCall): Judging<SentStep> {
-  // The node processes a `chat` or a `handled` request (such as embeddings) itself, and counts a failure against the provider.
-  // The node forwards a `proxied` request unchanged, and counts no failure.
   const kind = inferenceKindAt(parts.path);
   const fields = bodyFieldsOf(parts);
   const modelName = fields?.['model'];
@@ -74,7 +67,7 @@ function* sendRequestStep(action: RequestAction, call: StepCall): Judging<SentSt
   return { request: mayTriggerBan(call) ? { ...request, afterChats: true } : request };
 }
 
-/** Prepares one step of a spec for its target, and returns the request whose response is evaluated. Ends the test case if it is unsafe to send. */
+/** Ends the test case if the step is unsafe to send. */
 export function* sendStep(call: StepCall): Judging<SentStep> {
   const { action } = call.step;
   if (isStoreAction(action)) return { request: storeRequest(action, call) };

@@ -8,12 +8,10 @@ import type { StepCall } from '../step-call.js';
 import { fillText } from '../variables.js';
 import { bindStatement, statementForKey } from './bind-statement.js';
 
-/** The action of a step that reads a data store (MySQL or Redis), in a test that the user wrote (a spec). */
 export type StoreAction = Extract<Action, { kind: 'sql' | 'redis' }>;
 
 export const isStoreAction = (action: Action): action is StoreAction => action.kind === 'sql' || action.kind === 'redis';
 
-/** Builds the read with the step's `{{variables}}` filled in. The runner sends equal requests only once, so `id` (`nth`) makes it unique. */
 export function buildReadRequest(action: StoreAction, { spec, variables, id }: StepSource): ReadRequest {
   if (action.kind === 'sql')
     return sqlRequest({
@@ -27,7 +25,7 @@ export function buildReadRequest(action: StoreAction, { spec, variables, id }: S
   return redisRequest({ name: 'scan', pattern: fillText(action.key, variables, globLiteral) }, id);
 }
 
-/** Builds the request of an SQL or Redis step. The runner sends SQL in a read-only transaction. */
+/** The runner sends SQL in a read-only transaction. */
 export function storeRequest(action: StoreAction, call: StepCall): ReadRequest {
   const { options, pauseMs } = call;
   return { ...buildReadRequest(action, call), step: options, ...omitUndefined({ pauseMs }) };
