@@ -61,7 +61,7 @@ function scriptFor({ script = [] }: LabOptions, spec: LabSpec): readonly ScriptR
 }
 
 async function chooseNodeKind(options: LabOptions, spec: LabSpec, faults: readonly Fault[]): Promise<NodeKind> {
-  const kindOptions = { repair: options.repair ?? false };
+  const kindOptions = { repair: options.repair ?? false, retryDelays: spec.retryDelays ?? true };
   const kind = options.nodeKind === 'real' ? realNodeKind(kindOptions) : fakeNodeKind(kindOptions);
   for (const fault of faults) assertFaultSupportsNodeKind(fault, kind.name);
   const available = await kind.available(spec);

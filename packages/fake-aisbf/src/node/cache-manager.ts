@@ -31,14 +31,18 @@ function localCache(): CacheManager {
 }
 
 /** Real AISBF connects at first use; the fake connects at startup, with the same outcome. */
-export async function openCacheManager(settings: AisbfConfig['cache'], log: (line: string) => void): Promise<CacheManager> {
+export async function openCacheManager(
+  settings: AisbfConfig['cache'],
+  log: (line: string) => void,
+  retryDelays = true,
+): Promise<CacheManager> {
   if (settings.type !== 'redis') {
     log(`Cache manager initialized with ${settings.type} backend`);
     return localCache();
   }
   const prefix = settings.redis_key_prefix;
   try {
-    const redis = await openRedis(settings);
+    const redis = await openRedis(settings, retryDelays);
     log('Cache manager initialized with redis backend');
     return {
       backend: 'redis',

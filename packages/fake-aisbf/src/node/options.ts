@@ -12,6 +12,7 @@ export interface FakeNodeOptions {
   readonly quirk: readonly QuirkOrFaultId[];
   /** Quirks of the release that are switched off. */
   readonly noQuirk: readonly QuirkOrFaultId[];
+  readonly retryDelays?: boolean;
 }
 
 function toPort(text: string): number {
@@ -41,6 +42,7 @@ export function readOptions(argv: readonly string[]): FakeNodeOptions {
     .option('--release <version>', 'release to behave like', DEFAULT_RELEASE)
     .option('--quirk <id>', 'switch a quirk or a fault on (repeatable)', oneOf(allIds), [])
     .option('--without-quirk <id>', 'switch a quirk of the release off (repeatable)', oneOf(allIds.filter(canBeSwitchedOff)), [])
+    .option('--no-retry-delays', 'retry a provider or Redis without waiting')
     .parse([...argv]);
   const parsed = command.opts<{
     port: number;
@@ -48,6 +50,14 @@ export function readOptions(argv: readonly string[]): FakeNodeOptions {
     release: string;
     quirk: readonly QuirkOrFaultId[];
     withoutQuirk: readonly QuirkOrFaultId[];
+    retryDelays: boolean;
   }>();
-  return { port: parsed.port, contract: parsed.contract, release: parsed.release, quirk: parsed.quirk, noQuirk: parsed.withoutQuirk };
+  return {
+    port: parsed.port,
+    contract: parsed.contract,
+    release: parsed.release,
+    quirk: parsed.quirk,
+    noQuirk: parsed.withoutQuirk,
+    retryDelays: parsed.retryDelays,
+  };
 }

@@ -10,7 +10,7 @@ export interface RedisStore {
 type RedisSettings = Pick<AisbfConfig['cache'], 'redis_host' | 'redis_port' | 'redis_db' | 'redis_password'>;
 
 /** @throws if Redis does not respond; the caller then falls back to memory until the process ends */
-export async function openRedis(settings: RedisSettings): Promise<RedisStore> {
+export async function openRedis(settings: RedisSettings, retryDelays: boolean): Promise<RedisStore> {
   const { Redis } = await import('ioredis');
   const redis = new Redis({
     host: settings.redis_host,
@@ -19,9 +19,9 @@ export async function openRedis(settings: RedisSettings): Promise<RedisStore> {
     ...(settings.redis_password ? { password: settings.redis_password } : {}),
     lazyConnect: true,
     connectTimeout: 5_000,
-    maxRetriesPerRequest: 2,
+    maxRetriesPerRequest: retryDelays ? 2 : 0,
     // During an outage each cache call is slow, but the client keeps reconnecting and recovers by itself.
-    retryStrategy: (times) => Math.min(times * 200, 1_000),
+    retryStrategy: (times) => (retryDelays ? Math.min(times * 200, 1_000) : 20),
   });
   // Each failed command rejects anyway. Without a listener, ioredis would also print the error.
   redis.on('error', () => {});

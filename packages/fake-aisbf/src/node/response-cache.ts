@@ -24,11 +24,15 @@ function inMemory(settings: AisbfConfig['response_cache']): ResponseCache {
 }
 
 /** If Redis is unavailable now, the node uses memory until the process ends. */
-export async function openResponseCache(settings: AisbfConfig['response_cache'], log: (line: string) => void): Promise<ResponseCache> {
+export async function openResponseCache(
+  settings: AisbfConfig['response_cache'],
+  log: (line: string) => void,
+  retryDelays = true,
+): Promise<ResponseCache> {
   if (!settings.enabled) return disabledCache;
   if (settings.backend === 'redis') {
     try {
-      const redis = await openRedis(settings);
+      const redis = await openRedis(settings, retryDelays);
       log('Response cache initialized with Redis backend');
       return {
         backend: 'redis',

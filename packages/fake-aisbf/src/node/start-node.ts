@@ -34,9 +34,9 @@ export async function startNode({ options, quirks, home, log }: StartOptions): P
   const config = readNodeConfig(home, log);
   const [plainDatabase, cache, responses] = await Promise.all([
     openDatabase({ config, contract: options.contract, neverOpensMysql: quirks.has('mysql-unusable'), log }),
-    openCacheManager(config.aisbf.cache, log),
-    openResponseCache(config.aisbf.response_cache, log),
+    openCacheManager(config.aisbf.cache, log, options.retryDelays),
+    openResponseCache(config.aisbf.response_cache, log, options.retryDelays),
   ]);
   const database = quirks.has('keeps-tokens') ? keepingTokens(plainDatabase) : plainDatabase;
-  return makeNode({ options, config, quirks, database, cache, responses, upstream: upstreamClient(), log });
+  return makeNode({ options, config, quirks, database, cache, responses, upstream: upstreamClient(options.retryDelays), log });
 }

@@ -48,7 +48,7 @@ async function loadUndici() {
 }
 
 /** With HTTP_PROXY or http_proxy, plain requests go to that proxy, without a CONNECT tunnel. */
-export function upstreamClient(): UpstreamClient {
+export function upstreamClient(retryDelays = true): UpstreamClient {
   let undici: ReturnType<typeof loadUndici> | undefined;
   const open = async (call: UpstreamCall): Promise<UpstreamStream> => {
     undici ??= loadUndici();
@@ -79,7 +79,7 @@ export function upstreamClient(): UpstreamClient {
         throw new UpstreamError('peer closed connection without sending complete message body', undefined, { cause });
       }
     },
-    pause: (ms) => sleep(ms),
+    pause: (ms) => sleep(retryDelays ? ms : 0),
     close: async () => (await undici)?.dispatcher.close(),
   };
 }

@@ -7,6 +7,8 @@ export const behaviourSchema = z.discriminatedUnion('kind', [
   /** Returns the same text for every prompt, like a model that ignores its instructions. */
   z.strictObject({ kind: z.literal('same-text'), text: z.string().optional() }),
   z.strictObject({ kind: z.literal('status'), status: z.int().min(200).max(599), retryAfter: z.number().optional() }),
+  /** Returns 404 for chats with these models. */
+  z.strictObject({ kind: z.literal('lacks-models'), models: z.array(z.string()) }),
   z.strictObject({ kind: z.literal('slow'), ms: z.number().nonnegative() }),
   z.strictObject({ kind: z.literal('hang') }),
   z.strictObject({ kind: z.literal('broken-json') }),

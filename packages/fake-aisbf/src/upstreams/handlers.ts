@@ -36,6 +36,9 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
   const completionNumber = state.nextNumber();
   const errorResponse = await delayOrReject(state, request);
   if (errorResponse !== undefined) return errorResponse;
+  if (state.behaviour.kind === 'lacks-models' && state.behaviour.models.includes(model)) {
+    return HttpResponse.json({ error: { message: `${state.name} has no model ${model}`, code: 'model_not_found' } }, { status: 404 });
+  }
   // AISBF's own prompt that asks for a choice of model always gets a plain reply. An operator would pick a model whose replies AISBF can read.
   const isSelectionPrompt = firstModelOfferedInPrompt(text) !== undefined;
   const dialect = isSelectionPrompt ? 'plain' : (state.dialect ?? 'plain');

@@ -3,7 +3,7 @@ import { parseModel } from 'aisbf-check/runs';
 import { uniq } from 'es-toolkit';
 import type { LabSpec } from '../spec/spec.js';
 import { modelsOf, type Spec } from './drill-specs.js';
-import { filesOf, membersBehind, membersOf } from './reach.js';
+import { filesOf, memberName, membersBehind, membersOf } from './reach.js';
 import type { Outage, Outcome } from './report.js';
 
 function autoselectAdvice(lab: LabSpec, node: string, id: string, lost: string): string | undefined {
@@ -20,8 +20,11 @@ function autoselectAdvice(lab: LabSpec, node: string, id: string, lost: string):
 }
 
 function providerAdvice(lab: LabSpec, node: string, spec: Spec, { kind, target }: Outage, outcome: Outcome): string | undefined {
-  const { failure, streamed, reason, chat } = outcome;
-  if (failure === 'unlisted-model') return `${reason}. Correct the name, or add it to the provider's "models".`;
+  const { failure, streamed, unlisted, chat } = outcome;
+  if (unlisted !== undefined) {
+    const names = unlisted.map(memberName).join(', ');
+    return `providers.json does not list its spare ${names}, so the fake provider returned 404. Correct the name, or add it to the provider's "models".`;
+  }
   if (failure === 'expectation') return undefined;
   if (kind === 'provider-hang') return 'the node keeps waiting and tries no spare. Put a proxy with a time-out in front of the provider.';
   const route = parseModel(chat?.model ?? modelsOf(spec)[0] ?? '');

@@ -13,13 +13,12 @@ import { isStreamed, type Spec } from './drill-specs.js';
 import { type DrillPlan, isProviderOutage } from './plan.js';
 import { filesOf, membersOf } from './reach.js';
 import { type Outcome, worstOf } from './report.js';
-import { type Outcomes, runSpecs } from './run-specs.js';
+import { type Outcomes, runSpecs, untimed } from './run-specs.js';
 
 const SYMPTOM_COUNT = 4;
 const PIN = 'drill';
 const limitersSchema = z.record(z.string(), z.looseObject({ total_429_count: z.number().optional() }));
 
-/** The running lab of a drill. */
 export class DrillLab {
   readonly #cookies = new Map<LabNode, string>();
   #steps = 0;
@@ -45,9 +44,18 @@ export class DrillLab {
     await this.lab.inject(fault, { on: target || undefined });
   }
 
-  run(specs: readonly Spec[]): Promise<Outcomes> {
+  hasFault(name: string): boolean {
+    return [...this.lab.internals.activeFaults].some(({ id, place }) => `${id}:${place}` === name);
+  }
+
+  async run(specs: readonly Spec[]): Promise<Outcomes> {
     const running = this.cluster.nodes.filter(({ id }) => this.lab.node(id).running());
-    return runSpecs(running.length === 0 ? this.cluster : { ...this.cluster, nodes: running }, specs, this.plan.options.signal);
+    const outcomes = await runSpecs(
+      running.length === 0 ? this.cluster : { ...this.cluster, nodes: running },
+      specs,
+      this.plan.options.signal,
+    );
+    return this.lab.nodeKind === 'real' ? outcomes : untimed(outcomes);
   }
 
   async runOne(spec: Spec): Promise<Outcome> {

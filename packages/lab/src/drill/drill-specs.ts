@@ -1,4 +1,3 @@
-/** Turns a team's routes and specs into the specs that a drill sends. */
 import type { Cluster, Route } from 'aisbf-check';
 import { parseModel } from 'aisbf-check/runs';
 import { uniq } from 'es-toolkit';

@@ -53,7 +53,6 @@ export interface DrillPlan {
 }
 
 const DEFAULT_CLUSTER_FILE = 'aisbf-check.yaml';
-const REDIS_NOTE = 'Fake nodes skip the wait for a lost Redis, which costs a released node about a minute in each chat.';
 const PROVIDER_OUTAGES = [
   ['provider', 'down'],
   ['provider-429', '429'],
@@ -63,7 +62,7 @@ const PARTS: readonly (OutageKind | 'symptoms')[] = [...PROVIDER_OUTAGES.map(([k
 
 export const isProviderOutage = (outage: Outage): boolean => PROVIDER_OUTAGES.some(([kind]) => kind === outage.kind);
 
-function outagesOf(lab: LabSpec, nodes: readonly string[], specs: readonly Spec[], isReleased: boolean): readonly Outage[] {
+function outagesOf(lab: LabSpec, nodes: readonly string[], specs: readonly Spec[]): readonly Outage[] {
   const members = nodes.flatMap((node) => specs.flatMap((spec) => membersOf(lab, node, spec)));
   const ofProviders = Object.entries(groupBy(members, ({ upstream }) => upstream)).flatMap(([target, sharing]) => {
     const ids = uniq(sharing.map(({ provider }) => provider));
@@ -82,7 +81,7 @@ function outagesOf(lab: LabSpec, nodes: readonly string[], specs: readonly Spec[
         fault: `outage-node:${target}`,
       }),
     ),
-    { name: 'Redis down', kind: 'redis', target: '', fault: isReleased ? 'redis-down' : 'outage-redis' },
+    { name: 'Redis down', kind: 'redis', target: '', fault: 'redis-down' },
     { name: 'MySQL down', kind: 'mysql', target: '', fault: 'mysql-down' },
   ];
 }
@@ -143,25 +142,23 @@ export async function planDrill(options: DrillOptions): Promise<DrillPlan> {
     throw new LabUsageError(`Failed to plan the drill: there is no route and no chat spec in ${path ?? 'these files'}. Please add one.`);
   }
   const nodes = uniqBy(lab.nodes, ({ id }) => JSON.stringify(filesOf(lab, id))).map(({ id }) => id);
-  const isReleased = options.nodeKind === 'real';
   const untested = uniq(drilled.flatMap(({ survives = [] }) => survives)).filter((kind) => !only.includes(kind));
   return {
     options,
     labOptions: {
       ...pick(options, ['engine', 'nodeKind', 'repair', 'log']),
-      shape: { spec: lab },
+      shape: { spec: { ...lab, retryDelays: false } },
       script: [...(options.script ?? []), ...(planned?.options.script ?? [])],
     },
     lab,
     userFile,
     nodes,
     rows,
-    outages: outagesOf(lab, nodes, drilled, isReleased).filter(({ kind }) => only.includes(kind)),
+    outages: outagesOf(lab, nodes, drilled).filter(({ kind }) => only.includes(kind)),
     hasSymptoms: only.includes('symptoms'),
     notes: [
       ...(lab.config?.notes ?? []),
       ...(planned?.madeUp ?? []).map((note) => `Unlike your cluster: ${note}.`),
-      ...(!isReleased && only.includes('redis') ? [REDIS_NOTE] : []),
       ...(untested.length === 0 ? [] : [`Required, but excluded by --only: ${untested.join(', ')}.`]),
     ],
   };

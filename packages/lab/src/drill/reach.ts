@@ -1,7 +1,7 @@
 /** Reads from the files which providers a route may call. That chooses the outages and words the advice; it decides no cell. */
 import { parseModel } from 'aisbf-check/runs';
 import { uniq } from 'es-toolkit';
-import { delegationKind, rotationMembers } from '../config/route-members.js';
+import { delegationKind, rotationMembers, unlistedModels } from '../config/route-members.js';
 import type { TeamFiles } from '../files/node-files.js';
 import type { LabSpec } from '../spec/spec.js';
 import { modelsOf, type Spec } from './drill-specs.js';
@@ -13,7 +13,6 @@ export interface Member {
   readonly upstream: string;
   /** Whether it only chooses for an autoselect. */
   readonly selects: boolean;
-  /** Whether providers.json lists models of the provider, but not this one. */
   readonly isUnlisted: boolean;
   /** The number of chats after which members of equal weight have all had their turn. */
   readonly turns: number;
@@ -47,7 +46,7 @@ export function membersBehind(lab: LabSpec, node: string, name: string, path: re
   const provider = Object.hasOwn(files.providers, head) ? files.providers[head] : undefined;
   if (provider === undefined) return [];
   const upstream = lab.providers.find(({ host }) => host === new URL(provider.endpoint).host)?.id ?? head;
-  const isUnlisted = rest !== '' && provider.models.length > 0 && !provider.models.some((model) => model.name === rest);
+  const isUnlisted = unlistedModels(lab, upstream).includes(rest);
   return [{ provider: head, model: rest, upstream, selects: false, isUnlisted, turns: 1 }];
 }
 
@@ -66,4 +65,4 @@ export const upstreamsOf = (members: readonly Member[]): readonly string[] => un
 
 export const turnsOf = (members: readonly Member[]): number => Math.max(1, ...members.map(({ turns }) => turns));
 
-export const memberName = ({ provider, model }: Member): string => `${provider}/${model}`;
+export const memberName = ({ provider, model }: Pick<Member, 'provider' | 'model'>): string => `${provider}/${model}`;

@@ -1,11 +1,11 @@
-import { chunk, difference, groupBy, omit, uniq, uniqBy } from 'es-toolkit';
+import { chunk, difference, groupBy, union, uniq, uniqBy } from 'es-toolkit';
 import type { DrillLab } from './drill-lab.js';
 import { isStreamed, routeKeyOf, type Spec } from './drill-specs.js';
 import { isProviderOutage } from './plan.js';
-import { runInProviderOutage } from './provider-outage.js';
+import { providersWithTypos, runInProviderOutage, unlistedFault } from './provider-outage.js';
 import { membersOf, upstreamsOf } from './reach.js';
 import { type Outage, type Outcome, worstOf } from './report.js';
-import type { Outcomes } from './run-specs.js';
+import { type Outcomes, untimed } from './run-specs.js';
 
 type Run = (specs: readonly Spec[]) => Promise<Outcomes>;
 
@@ -16,18 +16,28 @@ async function inBothModes(specs: readonly Spec[], run: Run): Promise<Outcomes> 
   return new Map(specs.map(({ name }) => [name, worstOf([plain, streamed].flatMap((outcomes) => outcomes.get(name) ?? []))]));
 }
 
-/** Chats that are sent together wait for each other, so their times mean nothing. */
-const untimed = (outcomes: Outcomes): Outcomes => new Map([...outcomes].map(([name, outcome]) => [name, omit(outcome, ['latencyMs'])]));
-
-/** A chat blocks a released node without Redis for about a minute, so each route gets one chat, and each node one at a time. */
-async function runOncePerRoute(drill: DrillLab, specs: readonly Spec[]): Promise<Outcomes> {
-  const byRoute = new Map<string, Outcome>();
-  for (const wave of chunk(uniqBy(specs, routeKeyOf), drill.lab.nodes.length)) {
-    await Promise.all(
-      wave.map(async (spec) => byRoute.set(routeKeyOf(spec), await drill.runOne({ ...spec, identities: spec.identities.slice(0, 1) }))),
-    );
+/**
+ * A chat blocks a released node without Redis for about a minute. So only as many specs as nodes run at a time,
+ * and a spec that does not require Redis's outage is not sent once another one of its route has passed.
+ */
+async function runWithoutRedis(drill: DrillLab, specs: readonly Spec[]): Promise<Outcomes> {
+  if (drill.lab.nodeKind === 'fake') return drill.run(specs);
+  const outcomes = new Map<string, Outcome>();
+  const send = async (some: readonly Spec[]): Promise<void> => {
+    for (const wave of chunk(some, drill.lab.nodes.length)) {
+      await Promise.all(wave.map(async (spec) => outcomes.set(spec.name, await drill.runOne(spec))));
+    }
+  };
+  const required = specs.filter(({ survives }) => survives?.includes('redis'));
+  const sent = union(required, uniqBy([...required, ...specs], routeKeyOf));
+  await send(sent);
+  for (const spec of difference(specs, sent)) {
+    const passed = sent.find((other) => routeKeyOf(other) === routeKeyOf(spec) && outcomes.get(other.name)?.status === 'pass');
+    if (passed !== undefined)
+      outcomes.set(spec.name, { status: 'pass', reason: `not sent; "${passed.name}" passed`, measuredWith: passed.name });
   }
-  return new Map(specs.map((spec) => [spec.name, byRoute.get(routeKeyOf(spec)) ?? worstOf([])]));
+  await send(specs.filter(({ name }) => !outcomes.has(name)));
+  return outcomes;
 }
 
 /**
@@ -62,9 +72,11 @@ async function* providerOutages(drill: DrillLab, specs: readonly Spec[], node: s
   const { outages, nodes } = drill.plan;
   using _pinned = drill.pin(node);
   const unneeded = await unneededProviders(drill, specs, node);
+  const withTypos = await providersWithTypos(drill, specs, node);
   for (const outage of outages.filter(isProviderOutage)) {
     drill.announce(nodes.length === 1 ? outage.name : `${outage.name}, on ${node}`);
     await drill.inject(outage.fault);
+    for (const upstream of difference(withTypos, [outage.target])) await drill.inject(unlistedFault(upstream));
     const affected = specs.filter(({ name }) => unneeded.get(name)?.includes(outage.target) !== true);
     const outcomes = await inBothModes(affected, (some) => runInProviderOutage(drill, some, node, outage));
     await drill.lab.revert();
@@ -83,8 +95,9 @@ export async function* rehearse(drill: DrillLab, specs: readonly Spec[]): AsyncI
   for (const outage of drill.plan.outages.filter((planned) => !isProviderOutage(planned))) {
     drill.announce(outage.name);
     await drill.inject(outage.fault);
-    const run: Run = (some) => (outage.kind === 'redis' ? runOncePerRoute(drill, some) : drill.runApart(some).then(untimed));
-    const outcomes = await inBothModes(specs, run);
+    const outcomes = await inBothModes(specs, (some) =>
+      outage.kind === 'redis' ? runWithoutRedis(drill, some) : drill.runApart(some).then(untimed),
+    );
     await drill.lab.revert();
     if (worstOf([...outcomes.values()]).status !== 'pass') await drill.reset();
     else await drill.resetAfterCooldown();

@@ -2,7 +2,7 @@ import { markdownText, terminalText } from 'aisbf-check/commands';
 import { newJUnit, plainTable } from 'aisbf-check/runs';
 import { chunk, range } from 'es-toolkit';
 import { type DrillReport, failureText, testsOf } from './report.js';
-import { cellText, commandLines, failureSentences, labSentence, symptomSentences, verdictSentence } from './sentences.js';
+import { cellText, commandLines, failureSentences, labSentence, limitSentences, symptomSentences, verdictSentence } from './sentences.js';
 
 const DEFAULT_WIDTH = 140;
 const COLUMNS_PER_PROVIDER = 3;
@@ -46,6 +46,7 @@ export function renderText(report: DrillReport, width = DEFAULT_WIDTH): string {
     paragraphs([
       commands.length === 0 ? [] : ['To see a failure for yourself:', ...commands],
       ...tables(report, width).map((table) => [table]),
+      limitSentences(report),
       failureSentences(report),
       symptomSentences(report),
       report.notes,
@@ -65,6 +66,7 @@ export function renderMarkdown(report: DrillReport): string {
     ['## Drill'],
     [markdownText(verdictSentence(report))],
     rows.length === 0 ? [] : [tableRow(headings), `|${'---|'.repeat(headings.length)}`, ...rows],
+    limitSentences(report).map((line) => markdownText(line)),
     list(failureSentences(report)),
     symptoms.slice(0, 1),
     list(symptoms.slice(1)),
@@ -81,6 +83,7 @@ export function renderJUnit(report: DrillReport): string {
     const suite = builder.testSuite().name(row.label).property('lab', labSentence(report));
     for (const test of testsOf(row)) {
       const testCase = suite.testCase().className(row.label).name(test.outage);
+      if (test.measuredWith !== undefined) testCase.skipped().standardOutput(test.reason);
       if (test.status === 'pass') continue;
       testCase.standardOutput(failureText(test));
       if (!test.required) testCase.skipped();

@@ -24,13 +24,18 @@ export interface SentChat {
 
 export interface Outcome {
   readonly status: 'pass' | 'fail' | 'unknown';
-  readonly failure?: 'no-answer' | 'error' | 'expectation' | 'unlisted-model';
+  readonly failure?: 'no-answer' | 'error' | 'expectation';
   readonly reason: string;
   readonly httpStatus?: number;
   readonly streamed?: boolean;
   /** The members that answered, as `provider/model`. Only a provider's outage has them. */
   readonly servedBy?: readonly string[];
+  /** Only released nodes have it, and only for a chat that was sent alone. */
   readonly latencyMs?: number;
+  /** The spares that were called and returned 404, because providers.json does not list their model. */
+  readonly unlisted?: readonly { readonly provider: string; readonly model: string; readonly fault: string }[];
+  /** Set if this spec was not sent: the spec of the same route whose pass stands for it. */
+  readonly measuredWith?: string;
   /** The node behind the balancer, if the nodes have different files. */
   readonly node?: string;
   readonly chat?: SentChat;

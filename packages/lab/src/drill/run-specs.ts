@@ -8,6 +8,10 @@ import { type Outcome, type SentChat, worstOf } from './report.js';
 /** The outcome of each spec, by its name. */
 export type Outcomes = ReadonlyMap<string, Outcome>;
 
+/** Chats that are sent together wait for each other, so their times mean nothing. */
+export const untimed = (outcomes: Outcomes): Outcomes =>
+  new Map([...outcomes].map(([name, outcome]) => [name, omit(outcome, ['latencyMs'])]));
+
 const chatBody = z.object({ model: z.string(), messages: z.array(z.unknown()) });
 const numberIn = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined);
 

@@ -1,4 +1,3 @@
-/** The words of a drill's report, which the terminal and Markdown share. */
 import { durationText, plural } from 'aisbf-check/commands';
 import { groupBy, uniq } from 'es-toolkit';
 import { type DrillCell, type DrillReport, testsOf } from './report.js';
@@ -8,7 +7,6 @@ const MAX_SPECS_NAMED = 3;
 const FAILURE_WORDS = {
   'no-answer': 'no answer',
   expectation: 'wrong answer',
-  'unlisted-model': 'unlisted model',
   error: 'error',
 } as const;
 
@@ -20,12 +18,35 @@ export function cellText({
   servedBy = [],
   latencyMs = 0,
   required,
+  measuredWith,
 }: DrillCell): string {
+  if (measuredWith !== undefined) return '(✓)';
   if (status === 'unknown') return '? no result';
   if (status === 'fail')
     return `✗${required ? '!' : ''} ${streamed ? 'streams ' : ''}${httpStatus >= 400 ? httpStatus : FAILURE_WORDS[failure]}`;
   const providers = uniq(servedBy.map((member) => member.split('/')[0])).join(',');
   return ['✓', providers, latencyMs < MIN_SHOWN_MS ? '' : `${Math.round(latencyMs / 1000)} s`].filter(Boolean).join(' ');
+}
+
+/** Says what the ticks of the table do not show. */
+export function limitSentences({ rows, lab }: DrillReport): readonly string[] {
+  const cells = rows.flatMap((row) => row.cells);
+  const servers = uniq(cells.flatMap(({ servedBy = [] }) => servedBy)).sort();
+  const sentences: string[] = [];
+  if (servers.length > 0) {
+    sentences.push(
+      `Not measured: whether your real ${servers.join(', ')} would answer. The lab's fake ones did, so a spare that is dead today gets a ✓.`,
+    );
+  }
+  if (cells.some(({ measuredWith }) => measuredWith !== undefined)) {
+    sentences.push('(✓) was not sent: another spec of its route passed. Add redis to its survives to send it, which takes minutes.');
+  }
+  if (lab.nodeKind === 'fake' && cells.length > 0) {
+    sentences.push(
+      'Not measured: times. Released nodes need seconds to fail over, and up to a minute for a chat without Redis (--node-kind real).',
+    );
+  }
+  return sentences;
 }
 
 /** One sentence for each cause, with those that fail the drill first. */

@@ -1,4 +1,5 @@
 import { runnable } from 'aisbf-check/commands';
+import { uniq } from 'es-toolkit';
 import { routeName, type Spec } from './drill-specs.js';
 import type { DrillPlan } from './plan.js';
 import { membersOf, turnsOf } from './reach.js';
@@ -28,7 +29,6 @@ function curlOf(
   return ['sh', '-c', count === 1 ? `${curl} "$1"` : `for chat; do ${curl} "$chat"; done`, chat.path, ...bodies];
 }
 
-/** Returns the `lab` command that shows a failure. */
 export function showCommand(plan: DrillPlan, spec: Spec, outcome: Outcome, outage?: Outage): string {
   const { config, engine, nodeKind, release, repair } = plan.options;
   const route = plan.lab.routes.find((candidate) => routeName(candidate) === spec.name);
@@ -41,6 +41,7 @@ export function showCommand(plan: DrillPlan, spec: Spec, outcome: Outcome, outag
     ...option('--release', release),
     ...(repair === true ? ['--repair'] : []),
     ...option('--fault', outage?.fault),
+    ...uniq(outcome.unlisted?.map(({ fault }) => fault) ?? []).flatMap((fault) => option('--fault', fault)),
     '--',
     ...((outage && curlOf(plan, spec, outcome, outage)) ?? ['gate', '--allow', 'harm', ...selection]),
   ];

@@ -1,5 +1,6 @@
 /** The outages of a drill. Unlike `provider-down` and its kin, they leave the nodes' routes as they are. */
 import { uniq } from 'es-toolkit';
+import { unlistedModels } from '../config/route-members.js';
 import {
   type Behaviour,
   defineFault,
@@ -62,23 +63,23 @@ const nodeOutage = defineFault({
     expectedFinding({ faultyLayer: 'node', fixCategory: 'infrastructure', suspects: [suspect.node(labSpec, target)] }),
 });
 
-/** A node retries a stopped Redis for about a minute in each chat. Fake nodes get the same errors without that wait. */
-const redisOutage = defineFault({
-  id: 'outage-redis',
-  title: 'Redis fails every read and write at once',
+const modelOutage = defineFault({
+  id: 'outage-unlisted-models',
+  title: 'a provider lacks the models of rotations that providers.json does not list (needs --config)',
   worksOnRealNodes: true,
-  targetKind: 'none',
-  async injectAfterNodesStart({ lab }) {
-    await lab.redis.command('ACL', 'SETUSER', 'default', '-@read', '-@write');
+  targetKind: 'provider',
+  possibleTargets: (labSpec) => labSpec.providers.map(({ id }) => id).filter((id) => unlistedModels(labSpec, id).length > 0),
+  injectAfterNodesStart: ({ lab, target }) =>
+    setProviderBehaviour(lab, target, { kind: 'lacks-models', models: [...unlistedModels(lab.spec, target)] }),
+  revert: ({ lab, target }) => restoreProvider(lab, target),
+  async proveActive({ lab, target }) {
+    const { host, port } = providerEndpoint(lab, target);
+    const [model] = unlistedModels(lab.spec, target);
+    const { status } = await send(`http://${host}:${port}/v1/chat/completions`, { json: { model, messages: [] } });
+    return { isActive: status === 404, observed: `${target} itself returns ${status} for ${model}` };
   },
-  async revert({ lab }) {
-    await lab.redis.command('ACL', 'SETUSER', 'default', '+@all');
-  },
-  async proveActive({ lab }) {
-    const [{ status }] = await Promise.allSettled([lab.redis.command('GET', 'any')]);
-    return { isActive: status === 'rejected', observed: `a read is ${status}` };
-  },
-  expectedDiagnosis: () => expectedFinding({ faultyLayer: 'cache', fixCategory: 'infrastructure', suspects: [suspect.store('redis')] }),
+  expectedDiagnosis: (_labSpec, target) =>
+    expectedFinding({ faultyLayer: 'provider', fixCategory: 'route-policy', suspects: [suspect.provider(target)] }),
 });
 
 export const outageFaults: readonly Fault[] = [
@@ -86,5 +87,5 @@ export const outageFaults: readonly Fault[] = [
   providerOutage('outage-provider-429', 'a provider returns 429', { kind: 'status', status: 429 }),
   providerOutage('outage-provider-hang', 'a provider never responds', { kind: 'hang' }),
   nodeOutage,
-  redisOutage,
+  modelOutage,
 ];

@@ -5,7 +5,12 @@ import { packageMounts } from '../process/package-mounts.js';
 import { send } from '../send.js';
 import type { ContainerNodeStart, NodeKind } from './node-kind.js';
 
-function scriptAndArgs(node: ContainerNodeStart, repair: boolean): readonly string[] {
+interface FakeKindOptions {
+  readonly repair: boolean;
+  readonly retryDelays?: boolean;
+}
+
+function scriptAndArgs(node: ContainerNodeStart, { repair, retryDelays }: FakeKindOptions): readonly string[] {
   return [
     fakeAisbfScriptPath('node/main.js'),
     '--port',
@@ -16,11 +21,12 @@ function scriptAndArgs(node: ContainerNodeStart, repair: boolean): readonly stri
     node.release,
     ...node.quirks.flatMap((quirk) => ['--quirk', quirk]),
     ...(repair ? ['--without-quirk', 'mysql-unusable'] : []),
+    ...(retryDelays === false ? ['--no-retry-delays'] : []),
   ];
 }
 
 /** `repair` turns off the imitated bug that keeps some releases from connecting to MySQL. */
-export function fakeNodeKind({ repair }: { readonly repair: boolean } = { repair: false }): NodeKind {
+export function fakeNodeKind(options: FakeKindOptions = { repair: false }): NodeKind {
   return {
     name: 'fake',
     available: async () => true,
@@ -29,7 +35,7 @@ export function fakeNodeKind({ repair }: { readonly repair: boolean } = { repair
       startChild({
         name: node.id,
         command: process.execPath,
-        args: scriptAndArgs(node, repair),
+        args: scriptAndArgs(node, options),
         // The process inherits no other variables, just like a real node. An inherited NODE_EXTRA_CA_CERTS would cost 0.15 s of CPU time.
         env: {
           PATH: process.env['PATH'],
@@ -44,7 +50,7 @@ export function fakeNodeKind({ repair }: { readonly repair: boolean } = { repair
       }),
     imageRole: 'node',
     contained: async (node) => ({
-      command: ['node', ...scriptAndArgs(node, repair)],
+      command: ['node', ...scriptAndArgs(node, options)],
       env: {},
       mounts: packageMounts(),
       readyTimeoutMs: 60_000,

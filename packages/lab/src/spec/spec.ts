@@ -109,6 +109,8 @@ export interface LabSpec {
   readonly providers: readonly SpecProvider[];
   readonly rotations: readonly SpecRotation[];
   readonly autoselects: readonly SpecAutoselect[];
+  /** With false, fake nodes retry a provider or Redis without waiting. */
+  readonly retryDelays?: boolean;
   /** A team's own files. The nodes then run these, and the 3 lists above only summarize them. */
   readonly config?: {
     readonly shared: TeamFiles;

@@ -26,6 +26,7 @@ export async function drillTests(options: DrillOptions): Promise<void> {
         test.for([NO_OUTAGE, ...(isDrilled ? plan.outages.map(({ name }) => name) : [])])('%s', (outage, { skip }) => {
           const tests = report.rows.filter(({ name }) => name === spec.name).flatMap(testsOf);
           const cell = tests.find((candidate) => candidate.outage === outage) ?? skip('it does not pass without an outage');
+          skip(cell.measuredWith !== undefined, cell.reason);
           if (cell.status === 'pass') return;
           if (cell.required) throw new Error(failureText(cell));
           skip(`fails, but is not required: ${cell.advice ?? cell.reason}`);
