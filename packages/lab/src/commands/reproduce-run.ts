@@ -14,7 +14,6 @@ import { searchFaults } from '../reproduce/search.js';
 import { findingsOfChecks } from '../reproduce/trial.js';
 import { writeReproduction } from '../reproduce/write-reproduction.js';
 
-/** The options of `aisbf-check reproduce` as commander reads them. */
 export interface ReproduceCommandOptions {
   readonly out?: string;
   readonly engine: EngineName;
@@ -32,23 +31,15 @@ export interface ReproduceCommandOptions {
 const defaultFolder = (recordPath: string, cwd: string): string =>
   join(cwd, 'reports', `reproduce-${basename(recordPath).replace(/\.ndjson$/, '')}`);
 
-/**
- * Evaluates the record. A record may merge runs from several network locations (vantages). A lab can imitate only one location, so the
- * run with the most failed test cases is used.
- */
+/** A lab can imitate only one vantage, so the one with the most failed test cases is used. */
 function assessWorstVantage(record: RunRecord): Assessment {
   const vantageRecords = record.merged?.by === 'vantage' ? record.merged.parts : [record];
   const assessments = vantageRecords.map((vantageRecord) => assess(vantageRecord, allChecks, { now: new Date() }));
-  const countFailures = ({ view: { cells: testCases } }: Assessment): number =>
-    testCases.filter(({ verdict }) => verdict.status === 'fail').length;
+  const countFailures = ({ view }: Assessment): number => view.cells.filter(({ verdict }) => verdict.status === 'fail').length;
   return assessments.reduce((worst, next) => (countFailures(next) > countFailures(worst) ? next : worst));
 }
 
-/**
- * Implements `aisbf-check reproduce`: rebuilds the cluster of a run record as a lab, searches for the fault that makes it fail in the
- * same way, and writes a folder with a test.
- * @returns 0 if the lab leads to the same finding, otherwise 1
- */
+/** @returns 0 if the lab leads to the same finding, otherwise 1 */
 export async function reproduce(path: string, options: ReproduceCommandOptions, { stdout, stderr }: Io): Promise<number> {
   const log = (line: string): void => void stderr.write(`reproduce: ${line}\n`);
   const assessment = assessWorstVantage(await readNamedRecord(path, process.cwd()));

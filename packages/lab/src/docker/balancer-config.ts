@@ -1,14 +1,11 @@
 import type { BalancerUpstream } from '../net/balancer.js';
 import { readDockerFolderFile } from './settings.js';
 
-/** The settings from which the configuration file of nginx or HAProxy is rendered. */
 export interface BalancerState {
   readonly upstreams: readonly BalancerUpstream[];
   /** The response header that names the upstream. */
   readonly header?: string;
-  /** The request headers that the balancer removes. */
   readonly dropped: readonly string[];
-  /** Whether responses are buffered until they are complete. */
   readonly buffering: boolean;
   /** Whether an upstream is ejected for 1 hour after a single failure. */
   readonly ejecting: boolean;
@@ -18,18 +15,15 @@ export interface BalancerState {
   readonly ownPort: number;
 }
 
-/** Describes how to configure and run nginx or HAProxy in a container. */
 export interface BalancerProgram {
   /** The configuration folder inside the container. */
   readonly folder: string;
   readonly file: string;
   readonly command: readonly string[];
-  /** The signal that reloads the configuration. */
   readonly reload: string;
   render(state: BalancerState): string;
 }
 
-/** Replaces each `@KEY@` in a template, removes the template's header comment, and collapses blank lines. */
 function fillTemplate(template: string, values: Readonly<Record<string, string>>): string {
   let text = template.replace(/^# Filled in by the lab.*\n/m, '');
   for (const [key, value] of Object.entries(values)) text = text.replaceAll(`@${key}@`, value);

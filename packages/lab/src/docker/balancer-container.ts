@@ -20,9 +20,7 @@ export interface BalancerContainerOptions {
 
 export interface BalancerContainer extends LabBalancer {
   readonly container: LabContainer;
-  /** Sets whether an upstream is ejected for 1 hour after a single failure. */
   eject(on: boolean): void;
-  /** Sets whether a request is retried on the next upstream if one is unreachable. */
   retry(on: boolean): void;
   close(): Promise<void>;
 }
@@ -40,9 +38,8 @@ const FIRST_GENERATION = 1;
  */
 export async function startBalancerContainer(context: ContainerContext, options: BalancerContainerOptions): Promise<BalancerContainer> {
   const program = balancerPrograms[options.image.role];
-  // The warden is the lab's watchdog process, which owns the temporary folder.
-  const { dir: labFolder } = context.warden;
-  const { front: sharedNetwork } = context;
+  const labFolder = context.warden.dir;
+  const sharedNetwork = context.front;
   const folder = path.join(labFolder, 'balancer');
   const file = path.join(folder, program.file);
   let state: BalancerState = {
@@ -93,14 +90,12 @@ export async function startBalancerContainer(context: ContainerContext, options:
       await sleep(10);
     }
   }
-  /** Changes the configuration and queues a reload. The proxy forwards nothing until all queued reloads have finished. */
   function change(changes: Partial<BalancerState>): void {
     generation += 1;
     const newGeneration = generation;
     state = { ...state, ...changes, ownPort: portOf(newGeneration) };
     const text = program.render(state);
     pendingReloads += 1;
-    // The proxy holds all traffic until `revert` is called.
     proxy.blackhole();
     // Open connections belong to the old configuration and are reset. New ones wait for the reload.
     proxy.retarget(currentEndpoint());
@@ -114,7 +109,6 @@ export async function startBalancerContainer(context: ContainerContext, options:
     reloadQueue = reloadQueue.finally(() => {
       pendingReloads -= 1;
       if (pendingReloads > 0) return;
-      // The proxy resumes forwarding.
       void proxy.revert();
       if (reloadFailed) proxy.reset();
     });

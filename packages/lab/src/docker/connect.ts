@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import process from 'node:process';
 import type { ContainerRuntimeClient } from 'testcontainers';
 
-/** The client for the Docker API. */
 export type Docker = ContainerRuntimeClient['container']['dockerode'];
 
 /** Loads Testcontainers on first use, because that takes over 0.5 s. */
@@ -15,10 +14,7 @@ export async function runtimeClient(): Promise<ContainerRuntimeClient> {
 
 const SOCKETS = ['/var/run/docker.sock', '~/.docker/run/docker.sock', '~/.docker/desktop/docker.sock'];
 
-/**
- * Returns true if this machine has any variable or file through which Testcontainers could find a container engine.
- * If there is none, the slow import of Testcontainers is avoided.
- */
+/** Without any variable or file that leads to an engine, the slow import of Testcontainers is avoided. */
 function mayHaveEngine(): boolean {
   const { DOCKER_HOST, TESTCONTAINERS_HOST_OVERRIDE, XDG_RUNTIME_DIR, USERPROFILE } = process.env;
   if (DOCKER_HOST !== undefined || TESTCONTAINERS_HOST_OVERRIDE !== undefined || USERPROFILE !== undefined) return true;
@@ -27,7 +23,6 @@ function mayHaveEngine(): boolean {
   return files.some((file) => existsSync(file.replace(/^~/, homedir())));
 }
 
-/** Connects to the container engine, and throws if none responds. */
 export async function connectDocker(): Promise<Docker> {
   if (!mayHaveEngine()) throw new Error('there is no socket of one, and DOCKER_HOST is not set');
   return (await runtimeClient()).container.dockerode;

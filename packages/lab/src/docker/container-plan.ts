@@ -1,7 +1,6 @@
 import type { LabNetwork } from './networks.js';
 import type { ReadyCheck } from './ready-when.js';
 
-/** Describes a container to start. */
 export interface ContainerPlan {
   /** The component's name, which is unique in its lab: for example `mysql` or a node's id. */
   readonly part: string;

@@ -19,7 +19,6 @@ export interface LabContainer {
   addressIn(network: LabNetwork): string;
   /** Returns false if the container exited before its address could be read. */
   hasAddressIn(network: LabNetwork): boolean;
-  /** Returns the loopback port on which a port of the container is published. */
   published(port: number): number;
   /** Sends SIGKILL and waits until the container has exited. */
   kill(): Promise<void>;
@@ -30,13 +29,11 @@ export interface LabContainer {
   stop(): Promise<void>;
   /** Starts the stopped container again with its files intact, and waits until it is ready. */
   start(): Promise<void>;
-  /** Returns the names of the networks that Docker currently reports for the container. */
   networks(): Promise<readonly string[]>;
   /** Disconnects the container from a network. Open connections hang, and its published ports may change. */
   leave(network: LabNetwork): Promise<void>;
   /** Reconnects the container to a network. It keeps its names, but its address may change. */
   join(network: LabNetwork): Promise<void>;
-  /** Reloads the addresses and published ports from Docker. */
   refresh(): Promise<void>;
   remove(): Promise<void>;
   writeFile(path: string, text: string): Promise<void>;
@@ -47,14 +44,9 @@ const GRACE_SECONDS = 5;
 const UNKNOWN_EXIT_CODE = -1;
 const MB_PER_GB = 1024;
 
-/** Returns the DNS names of the container in each of its networks. */
 const aliasesOf = ({ part, hostname }: ContainerPlan): string[] => (hostname === undefined ? [part] : [part, hostname]);
 
-/**
- * Starts a container through Testcontainers and waits until it is ready.
- * @param folder the lab's folder, from which the container's name and labels are derived
- * @throws if the container exits or is not ready in time. The error quotes the end of the log, and the container is removed.
- */
+/** @throws if the container exits or is not ready in time. The error quotes the end of the log, and the container is removed. */
 export async function startContainer(folder: string, plan: ContainerPlan): Promise<LabContainer> {
   const [client, { GenericContainer }] = await Promise.all([runtimeClient(), import('testcontainers')]);
   const docker = client.container.dockerode;
@@ -64,7 +56,6 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   const ports = plan.ends === true ? [] : plan.ports;
   const state = { alive: true, addresses: new Map<string, string>(), ports: new Map<number, number>() };
 
-  /** Reads the container's current addresses and published ports into `state`. */
   async function refresh(id: string): Promise<void> {
     const { NetworkSettings } = await docker.getContainer(id).inspect();
     for (const [name, { IPAddress }] of Object.entries(NetworkSettings.Networks))

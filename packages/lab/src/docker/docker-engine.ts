@@ -22,16 +22,11 @@ import { hasRemoteBridge, isRemoteHost } from './remote-engine.js';
 import { setUpDockerNode } from './set-up-docker-node.js';
 
 /**
- * The name of the network that the balancer, MySQL, Redis and the nodes share. Each node also has a private network, named after the node.
  * Docker publishes a container's ports through the network whose name sorts first. A node's private network sorts before this name, so
  * a fault can disconnect the node from the shared network without affecting its published port.
  */
 const SHARED_NETWORK = 'front';
 
-/**
- * Creates the networks and starts MySQL, Redis, the fake providers (`upstreams`), the nodes' TCP proxies and the balancer.
- * @param warden the watchdog that cleans up after the lab; its `dir` is the lab's temporary folder
- */
 async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden: LabWatchdog): Promise<RunningLab> {
   const { secrets } = plan;
   const nodeSpecs = [plan.spec.staging, ...plan.spec.nodes];
@@ -86,7 +81,6 @@ async function buildLab(plan: LabPlan, docker: Docker, images: LabImages, warden
       await link.close();
       await removeLabContainers(docker, dir);
     },
-    // A fault can start another database for one node, which reaches it through a TCP proxy.
     async secondMysql(node, name) {
       const network = nodeNetworks[nodeSpecs.findIndex(({ id }) => id === node.spec.id)];
       if (network === undefined) throw new Error(`Failed to start ${name}: ${node.spec.id} has no network. Please report this.`);

@@ -13,13 +13,11 @@ import { type LabContainer, startContainer } from './container.js';
 import type { ContainerContext } from './container-context.js';
 import type { LabNetwork } from './networks.js';
 
-/** Where a node listens in its container. */
 export const NODE_PORT = 8080;
 
 /** A closed port. It stands in for the address of a node whose container has no address. */
 const CLOSED_ENDPOINT: Endpoint = { host: LOOPBACK, port: 1 };
 
-/** `wires` are the node's TCP proxies, through which faults disturb its connections. `egress` is its proxy for outbound HTTP. */
 export interface DockerNodeOptions extends Pick<LabNode, 'home' | 'wires' | 'egress'> {
   readonly lab: LabSpec;
   readonly kind: NodeKind;
@@ -27,16 +25,12 @@ export interface DockerNodeOptions extends Pick<LabNode, 'home' | 'wires' | 'egr
   readonly image: string;
   /** The URL at which the container reaches `egress`. */
   readonly proxyUrl: string;
-  /** The node's private network, which carries its traffic to MySQL and Redis and from clients. */
   readonly network: LabNetwork;
-  /** The network that the node shares with the balancer. It is undefined for a node that is not behind the balancer. */
   readonly front: LabNetwork | undefined;
-  /** The configuration that is written to the node's home directory. */
   readonly setup: Parameters<typeof writeHome>[1];
   readonly sessionSecret: string;
 }
 
-/** Gives faults access to a node's container. */
 export interface NodeContainer {
   /** The node's private network, which carries its traffic to MySQL and Redis and from clients. */
   readonly network: LabNetwork;
@@ -55,7 +49,6 @@ export interface NodeExtras {
   tmpfs?: Readonly<Record<string, string>>;
   /** The memory limit in megabytes, above which the kernel kills a process of the container. */
   memory?: number;
-  /** Mounts the node's home directory read-only. */
   readOnlyHome?: boolean;
   /** Whether the node is expected to exit during startup. */
   ends?: boolean;
@@ -69,7 +62,7 @@ export function dockerNodeHomeDir(folder: string, node: SpecNode): string {
   return path.join(folder, 'nodes', node.id);
 }
 
-/** Returns `UID:GID` of this process. The container runs as that user, so that the lab can delete the files it writes. */
+/** The container runs as this process's user, so that the lab can delete the files it writes. */
 function currentUser(): string | undefined {
   const [user, group] = [process.getuid?.(), process.getgid?.()];
   return user === undefined || group === undefined ? undefined : `${user}:${group}`;
@@ -80,7 +73,6 @@ function proxyVariables(url: string): Readonly<Record<string, string>> {
   return { HTTP_PROXY: url, http_proxy: url, HTTPS_PROXY: url, https_proxy: url };
 }
 
-/** Creates a lab node that runs in its own container. It does not start the node. */
 export function createDockerNode(context: ContainerContext, options: DockerNodeOptions): DockerNode {
   const { spec, home, wires, egress, network, front } = options;
   const setup = createEditableValue(options.setup);
@@ -106,7 +98,6 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
   const node: DockerNode = {
     spec,
     home,
-    // The node's direct address, which bypasses the proxies.
     get own() {
       return endpointIn(network);
     },
@@ -117,19 +108,16 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
     async start() {
       const currentSetup = setup.current();
       await writeHome(home, currentSetup, options.sessionSecret);
-      // The kind of node (fake or real) supplies the command, environment and mounts of the container.
       const launch = await options.kind.contained({
         id: spec.id,
         home,
         port: NODE_PORT,
-        // The contract is the variant of AISBF's API to implement. The quirks are the known bugs to imitate.
         contract: options.lab.contract,
         release: currentSetup.release ?? options.lab.release,
         quirks: currentSetup.quirks,
       });
       await container?.remove();
-      // The warden is the lab's watchdog process, which owns the temporary folder.
-      const { dir: labFolder } = context.warden;
+      const labFolder = context.warden.dir;
       container = await startContainer(labFolder, {
         part: spec.id,
         hostname: `${spec.id}.internal`,

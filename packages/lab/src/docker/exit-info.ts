@@ -2,7 +2,6 @@ import type { Docker } from './connect.js';
 
 const LAST_LINES = 20;
 const FRAME_HEADER_BYTES = 8;
-/** The position of the payload's length within a frame's header. */
 const FRAME_LENGTH_OFFSET = 4;
 
 /** Reads the exit reason and last log lines of a container that failed before its log was followed. Returns undefined if it is gone. */
@@ -16,7 +15,7 @@ export async function readExitInfo(docker: Docker, id: string): Promise<{ readon
   }
 }
 
-/** Returns the text of a Docker log. Docker sends it in frames, each with a header that holds the stream type and the payload's length. */
+/** Docker sends a log in frames, each with a header that holds the stream type and the payload's length. */
 function decodeLog(log: Buffer): string {
   const pieces: string[] = [];
   let frameStart = 0;

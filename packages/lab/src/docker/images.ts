@@ -6,7 +6,6 @@ import type { Docker } from './connect.js';
 export const ROLES = ['mysql', 'mariadb', 'redis', 'valkey', 'nginx', 'haproxy', 'node', 'aisbf'] as const;
 export type ImageRole = (typeof ROLES)[number];
 
-/** The default image for each role. */
 export const PUBLIC_IMAGES: Readonly<Record<ImageRole, string>> = {
   mysql: 'mysql:8.4',
   mariadb: 'mariadb:11',
@@ -36,7 +35,6 @@ export interface LabImages {
 /** An image is neither present nor can be pulled. The message has no final full stop, so that callers can embed it. */
 export class ImageMissing extends Error {}
 
-/** Returns the name of the environment variable that overrides a role's image. */
 export function imageVariable(role: ImageRole): string {
   return `AISBF_CHECK_IMAGE_${role.toUpperCase()}`;
 }
@@ -45,7 +43,6 @@ function withDefaultTag(tag: string): string {
   return tag.includes(':') ? tag : `${tag}:latest`;
 }
 
-/** Returns the image that an option or an environment variable sets for a role, if any. */
 function configuredImage(role: ImageRole, choices: ContainerChoices): string | undefined {
   const image = choices.images?.[role] ?? process.env[imageVariable(role)];
   return image === '' ? undefined : image;

@@ -6,12 +6,11 @@ export const LAB_LABEL = 'dev.aisbf-check.lab';
 /** This label names the part of the lab, such as `mysql`, for people who list containers. */
 export const PART_LABEL = 'dev.aisbf-check.part';
 
-/** Returns the labels of a container or network. `part` is its name within the lab, such as `mysql`. */
 export function dockerLabelsFor(folder: string, part: string): Record<string, string> {
   return { [LAB_LABEL]: folder, [PART_LABEL]: part };
 }
 
-/** Returns the Docker name of a container or network. Names are global to the machine, so they include the lab's folder name. */
+/** Names are global to the machine, so they include the lab's folder name. */
 export function dockerNameFor(folder: string, part: string): string {
   return `${path.basename(folder)}-${part}`;
 }

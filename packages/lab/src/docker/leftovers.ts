@@ -16,7 +16,6 @@ export async function markLabAsUsingDocker(folder: string): Promise<void> {
   await writeFile(markerPath(folder), '');
 }
 
-/** Removes the containers and networks of a lab that this process started. */
 export async function removeLabContainers(docker: Docker, folder: string): Promise<void> {
   await removeDockerResourcesOfLab(docker, folder);
   await rm(markerPath(folder), { force: true });
@@ -36,7 +35,6 @@ export async function removeContainersOfDeadLab(folder: string): Promise<void> {
   await removeLeftovers(docker, folder);
 }
 
-/** Removes the containers and networks of all labs whose process has died. Running labs are not touched. */
 export async function removeContainersOfAllDeadLabs(docker: Docker): Promise<void> {
   const folders = (await listLabFoldersInDocker(docker)).filter(isAbandoned);
   await Promise.all(folders.map((folder) => removeLeftovers(docker, folder)));

@@ -8,7 +8,6 @@ export class LogTailBuffer {
   #partialLine = '';
   #streamsEnded: Promise<void> = Promise.resolve();
 
-  /** Collects the stream's lines until it ends. */
   follow(stream: NodeJS.ReadableStream): void {
     stream.on('data', (chunk: Buffer | string) => this.#add(chunk.toString()));
     // Docker breaks the connection when a container is removed. The lines read so far are kept.

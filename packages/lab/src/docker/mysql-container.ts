@@ -8,7 +8,7 @@ import { DATABASE_PORT } from './store-ports.js';
 /** The public MySQL image initialises its data folder on the first start, which is slow. */
 const READY_TIMEOUT_MS = 90_000;
 
-/** Starts MySQL or MariaDB in a container. The root account accepts the given password from any address in the lab. */
+/** The root account accepts the password from any address in the lab. */
 export async function startMysqlContainer(
   context: ContainerContext,
   component: ContainerComponent,
@@ -22,7 +22,6 @@ export async function startMysqlContainer(
     readyTimeoutMs: READY_TIMEOUT_MS,
     ready: (endpoint) => queryAsRoot(component.name, () => ({ ...endpoint, password })).ping(),
   });
-  // `root` runs one query and `script` runs several statements, both as the root account.
   const { root, script } = queryAsRoot(component.name, () => ({ ...store.endpoint, password }));
   return { ...store, root, script };
 }

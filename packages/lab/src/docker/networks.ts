@@ -8,7 +8,7 @@ export interface LabNetwork {
   readonly gateway: string;
 }
 
-/** Creates a bridge network whose containers publish ports on loopback only. `folder` identifies the lab, and `shortName` the network in it. */
+/** Containers of this network publish their ports on loopback only. */
 export async function makeNetwork(docker: Docker, folder: string, shortName: string): Promise<LabNetwork> {
   const name = dockerNameFor(folder, shortName);
   const network = await docker.createNetwork({

@@ -8,7 +8,6 @@ import { REDIS_PORT } from './store-ports.js';
 const READY_TIMEOUT_MS = 30_000;
 const DEFAULT_DATABASE = 0;
 
-/** Starts Redis or Valkey in a container, without persistence. */
 export async function startRedisContainer(context: ContainerContext, component: ContainerComponent): Promise<RedisServer & StoreContainer> {
   const store = await startStoreContainer(context, component, {
     port: REDIS_PORT,
@@ -19,7 +18,6 @@ export async function startRedisContainer(context: ContainerContext, component: 
       return (await sendCommand(DEFAULT_DATABASE, 'PING')) === 'PONG';
     },
   });
-  // `commandIn` sends a command to the Redis database whose number is its first argument.
   const commandIn = sendRedis(component.name, () => store.endpoint);
   return { ...store, commandIn, command: (...args) => commandIn(DEFAULT_DATABASE, ...args) };
 }

@@ -1,8 +1,6 @@
 import { canBind } from 'fake-aisbf/net';
 import type { Docker } from './connect.js';
 
-// A lab cannot use a Docker engine on another machine. An address counts as local if this process can bind to it.
-
 /** Returns whether a value of DOCKER_HOST names another machine. No request is sent, because a host that is down would make the lab wait. */
 export async function isRemoteHost(dockerHost: string | undefined): Promise<boolean> {
   if (dockerHost === undefined || !URL.canParse(dockerHost)) return false;

@@ -2,8 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Docker } from './connect.js';
 import { LAB_LABEL } from './labels.js';
 
-// Every container and network of a lab has a Docker label whose value is the lab's folder. These functions select by that label.
-
 /** A busy Docker engine can be slow, and giving up early would leave containers behind. */
 const TIMEOUT_MS = 120_000;
 
@@ -37,10 +35,7 @@ async function removeOnce(docker: Docker, folder: string): Promise<FoundCounts> 
   return { containers: containers.length, networks: networks.length };
 }
 
-/**
- * Removes the containers, their volumes and the networks of a lab.
- * @throws if any of them still exists after 2 minutes
- */
+/** @throws if a container or network still exists after 2 minutes */
 export async function removeDockerResourcesOfLab(docker: Docker, folder: string): Promise<void> {
   const deadline = Date.now() + TIMEOUT_MS;
   // Repeat until nothing is found, because Docker may still have been creating a container during the previous attempt.

@@ -13,21 +13,18 @@ import { createDockerNode, type DockerNode, dockerNodeHomeDir, NODE_PORT } from 
 import type { LabNetwork } from './networks.js';
 import type { StoreContainer } from './store-container.js';
 
-/** The components that all nodes of a lab in containers share. */
 export interface DockerShared {
   readonly context: ContainerContext;
   readonly plan: LabPlan;
   readonly image: string;
   readonly mysql: StoreContainer;
   readonly redis: StoreContainer;
-  /** The fake AI providers. */
   readonly upstreams: Upstreams;
 }
 
 /** A closed port, which is a proxy's target until its node has an address. */
 const CLOSED_ENDPOINT: Endpoint = { host: LOOPBACK, port: 1 };
 
-/** Creates a node that runs in a container with the private `network`. The node's proxies run in this process. */
 export async function setUpDockerNode(node: SpecNode, network: LabNetwork, shared: DockerShared): Promise<DockerNode> {
   const { context, plan } = shared;
   const { link } = context;
@@ -46,7 +43,7 @@ export async function setUpDockerNode(node: SpecNode, network: LabNetwork, share
   ]);
   const outboundPort = Number(new URL(outboundProxy.url).port);
   await Promise.all([link.expose(balancerProxy.port), link.expose(outboundPort)]);
-  const { dir: labFolder } = context.warden;
+  const labFolder = context.warden.dir;
   const home = dockerNodeHomeDir(labFolder, node);
   const setup = buildSetup(plan.spec, node, {
     folder: `${home}/.aisbf`,

@@ -2,12 +2,10 @@ import { readFileSync } from 'node:fs';
 import { pathInDockerFolder } from '../process/package-files.js';
 import type { ImageRole } from './images.js';
 
-/** Reads a file from the package's `docker` folder. */
 export function readDockerFolderFile(name: string): string {
   return readFileSync(pathInDockerFolder(name), 'utf8');
 }
 
-/** The server program of each database or cache image, and the file that holds its arguments. */
 const SERVERS: Partial<Record<ImageRole, { readonly program: string; readonly argsFile: string }>> = {
   mysql: { program: 'mysqld', argsFile: 'mysql.args' },
   mariadb: { program: 'mariadbd', argsFile: 'mysql.args' },

@@ -12,7 +12,6 @@ export interface StoreContainer {
   /** The loopback address for clients. */
   readonly endpoint: Endpoint;
   endpointIn(network: LabNetwork): Endpoint;
-  /** Registers a listener that is called when the store's addresses may have changed. */
   onMoved(listener: () => void): void;
   /** Starts a node's proxy to the store. It connects within the node's network, so that the store can tell the nodes apart. */
   startProxyFor(nodeId: string, network: LabNetwork): Promise<StartedTcpFaultProxy>;
@@ -20,7 +19,6 @@ export interface StoreContainer {
   moved(): Promise<void>;
   stop(): Promise<void>;
   start(): Promise<void>;
-  /** Pauses the container until `thaw` is called. */
   freeze(): Promise<void>;
   thaw(): Promise<void>;
   /** Closes the proxy. The lab removes the container separately. */
@@ -29,18 +27,16 @@ export interface StoreContainer {
 
 export interface StorePlan extends Pick<ContainerPlan, 'command' | 'env' | 'tmpfs' | 'readyTimeoutMs'> {
   readonly port: number;
-  /** Whether the store responds at that address. */
   ready(endpoint: Endpoint): Promise<boolean>;
 }
 
-/** Starts a store that clients can reach on loopback, and nodes through their own networks. */
 export async function startStoreContainer(
   context: ContainerContext,
   component: ContainerComponent,
   plan: StorePlan,
 ): Promise<StoreContainer> {
   const { port, ready, ...containerOptions } = plan;
-  const { dir: labFolder } = context.warden;
+  const labFolder = context.warden.dir;
   const { link } = context;
   const sharedNetwork = context.front;
   const container = await startContainer(labFolder, {
@@ -85,7 +81,6 @@ export async function startStoreContainer(
       if (container.alive()) return;
       await container.start();
       await retargetProxies();
-      // The proxy has refused connections since `stop`. This makes it forward them again.
       await proxy.revert();
     },
     freeze: () => container.pause(),

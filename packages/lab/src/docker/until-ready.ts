@@ -3,12 +3,7 @@ import type { ReadyCheck } from './ready-when.js';
 
 const POLL_INTERVAL_MS = 25;
 
-/**
- * Polls the readiness test `ready` until it passes for a container.
- * @param container is passed to the readiness test
- * @param exitCode resolves when the container exits
- * @throws if the container exits, or is not ready within `readyTimeoutMs`
- */
+/** @throws if the container exits, or is not ready within `readyTimeoutMs` */
 export async function untilReady(
   { ready, readyTimeoutMs }: { readonly ready: ReadyCheck; readonly readyTimeoutMs: number },
   container: Parameters<ReadyCheck>[0],

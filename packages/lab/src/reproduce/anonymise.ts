@@ -1,4 +1,3 @@
-/** Removes the user's names from a reproduction. A `LabSpec` describes the lab that imitates the user's cluster. */
 import { type Assessment, caseId, type TestCase } from 'aisbf-check';
 import { mapTexts } from 'aisbf-check/runs';
 import { scriptSchema } from 'fake-aisbf/upstreams';
@@ -10,7 +9,6 @@ import type { RecordedShape } from './recorded-shape.js';
 /** The keys of a lab spec whose values are never renamed, because they are enum values or come from the lab itself. */
 const UNCHANGED_KEYS = new Set(['kind', 'type', 'role', 'scope', 'contract', 'release', 'environment', 'schema', 'account']);
 
-/** Pairs the names with the pseudonyms `WORD-1`, `WORD-2` and so on. */
 const numbered = (word: string, names: readonly string[]): readonly (readonly [string, string])[] =>
   names.map((name, index) => [name, `${word}-${index + 1}`] as const);
 
@@ -19,7 +17,6 @@ const COMMON_PREFIX_PARTS = ['aisbf', 'response', 'cache'];
 
 const idsOf = (items: readonly { readonly id: string }[]): readonly string[] => items.map(({ id }) => id);
 
-/** Maps every name in a cluster to a neutral one, such as `node-1`. */
 function pseudonymsOf(spec: LabSpec): ReadonlyMap<string, string> {
   const { production, staging } = spec.environments;
   const prefixParts = [production, staging].flatMap(({ cachePrefix, responsePrefix }) =>
@@ -27,7 +24,7 @@ function pseudonymsOf(spec: LabSpec): ReadonlyMap<string, string> {
   );
   const customPrefixParts = [...new Set(prefixParts)].filter((part) => part !== '' && !COMMON_PREFIX_PARTS.includes(part));
   const userNames = [...spec.identities, ...(spec.dashboards ?? [])].flatMap(({ id, username }) => [id, username ?? id]);
-  const privateProviders = spec.identities.map(({ own: privateProvider }) => privateProvider).filter((provider) => provider !== undefined);
+  const privateProviders = spec.identities.flatMap(({ own }) => own ?? []);
   return new Map([
     ...numbered('prefix', customPrefixParts),
     ...numbered('user', [...new Set(userNames)]),
@@ -43,7 +40,7 @@ function pseudonymsOf(spec: LabSpec): ReadonlyMap<string, string> {
   ]);
 }
 
-/** Creates a function that replaces whole names in a text. `ops` does not match inside `ops-2`. */
+/** Only whole names are replaced: `ops` does not match inside `ops-2`. */
 function createRenamer(pseudonyms: ReadonlyMap<string, string>): (text: string) => string {
   const longestFirst = [...pseudonyms.keys()].toSorted((a, b) => b.length - a.length);
   const escapedNames = longestFirst.map((name) => name.replace(/[^\w]/g, '\\$&'));
@@ -51,7 +48,6 @@ function createRenamer(pseudonyms: ReadonlyMap<string, string>): (text: string) 
   return (text) => text.replace(namePattern, (found) => pseudonyms.get(found) ?? found);
 }
 
-/** Renames the node, identity and route of a test case. Its `part` is a label within the check, and may contain such a name too. */
 function renameCase(testCase: TestCase, rename: (text: string) => string): TestCase {
   const renamed = { ...testCase };
   for (const field of ['node', 'identity', 'route', 'part'] as const) {
@@ -61,27 +57,19 @@ function renameCase(testCase: TestCase, rename: (text: string) => string): TestC
   return renamed;
 }
 
-/**
- * Replaces the recorded cluster's names with pseudonyms.
- * @param recorded the results and findings of the recorded run
- * @param shape the lab that should reproduce the run
- */
 export function anonymise(recorded: Assessment, shape: RecordedShape, leftOut: readonly string[] = []): ReproductionPlan {
   const rename = createRenamer(pseudonymsOf(shape.spec));
   const spec = mapTexts(shape.spec, (text, key) => (UNCHANGED_KEYS.has(key) ? text : rename(text)));
-  // `view.cells` holds the result of each test case, and `document` holds the findings.
   const { view, document } = recorded;
-  const { madeUp: notesForUser } = shape;
-  const testResults = view.cells.map(({ cell: testCase, ...result }) => ({
+  const testResults = view.cells.map((result) => ({
     ...result,
-    cell: testCase,
-    id: caseId(renameCase(testCase, rename)),
+    id: caseId(renameCase(result.cell, rename)),
   }));
   return {
     shape: {
       ...shape,
       spec: labSpecSchema.parse(spec),
-      madeUp: notesForUser.map(rename),
+      madeUp: shape.madeUp.map(rename),
       script: scriptSchema.parse(mapTexts(shape.script ?? [], rename)),
     },
     leftOut: leftOut.map(rename),
@@ -94,7 +82,6 @@ export function anonymise(recorded: Assessment, shape: RecordedShape, leftOut: r
           ...finding,
           title: rename(finding.title),
           firstCheck: rename(finding.firstCheck),
-          // `culprits` are the suspected components. Each has a kind (`factor`, such as `node`) and a name (`level`).
           culprits: finding.culprits.map(({ factor, level }) => ({ factor, level: rename(level) })),
         })),
       },

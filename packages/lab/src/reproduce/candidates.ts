@@ -1,4 +1,3 @@
-/** Ranks the lab's faults by how well they could explain a recorded run. `spec` describes the lab's cluster. */
 import { type Finding, type Suspect, suspectsName } from 'aisbf-check';
 import type { Fault } from '../faults/define-fault.js';
 import { knownFaults } from '../faults/registry.js';
@@ -7,17 +6,14 @@ import type { LabSpec } from '../spec/spec.js';
 import { faultTraces } from './fault-traces.js';
 import { SPECS_CHECK } from './spec-failures.js';
 
-/** The symptoms of a recorded run, which a fault should explain. */
 export interface RecordedSymptoms {
   /** If omitted, faults are matched only by what failed and where. */
   readonly findings?: readonly Finding[];
-  /** The groups of components that the run suspected. */
   readonly suspects: readonly (readonly Suspect[])[];
   /** Each failing test case, as the check's id, a space and the code of the failure's reason. */
   readonly failures: readonly string[];
 }
 
-/** A fault and target that might reproduce the recorded run. */
 export interface CandidateFault {
   readonly fault: Fault;
   /** It is empty if the fault takes no target. */
@@ -26,7 +22,6 @@ export interface CandidateFault {
   readonly isLikely: boolean;
 }
 
-/** Returns the Jaccard index of 2 sets: from 0 for disjoint sets to 1 for equal ones. */
 function jaccardIndex(left: readonly string[], right: readonly string[]): number {
   const all = new Set([...left, ...right]);
   const common = [...new Set(left)].filter((item) => right.includes(item));
@@ -39,12 +34,10 @@ const codesOf = (failures: readonly string[]): readonly string[] => failures.map
 /** A matching finding and matching suspects count more than similar failures. */
 const WEIGHTS = { finding: 2, suspects: 2, failures: 1 } as const;
 
-/** Rates how well a fault explains the symptoms. */
 function weightOf(fault: Fault, target: string, spec: LabSpec, { findings = [], suspects, failures }: RecordedSymptoms): number {
   const knownEffects = faultTraces[fault.id] ?? { findings: [], failures: [] };
   const matchesFinding = findings.some((finding) => knownEffects.findings.includes(finding.id));
-  const { culprits: expectedSuspects } = fault.expect(spec, target);
-  const expectedName = suspectsName(expectedSuspects);
+  const expectedName = suspectsName(fault.expect(spec, target).culprits);
   const matchesSuspects = suspects.some((recorded) => suspectsName(recorded) === expectedName);
   const findingWeight = matchesFinding ? WEIGHTS.finding : 0;
   const suspectsWeight = matchesSuspects ? WEIGHTS.suspects : 0;
@@ -57,10 +50,7 @@ function weightOf(fault: Fault, target: string, spec: LabSpec, { findings = [], 
   return findingWeight + suspectsWeight + WEIGHTS.failures * jaccardIndex(knownEffects.failures, failures);
 }
 
-/**
- * Compares the finding that a fault should cause with each recorded finding, in 3 fields. Returns the best share of equal fields, from 0
- * to 1. This helps to rank a fault that has no entry in `faultTraces`.
- */
+/** Ranks a fault that has no entry in `faultTraces`, from 0 to 1. */
 function expectationSimilarity(fault: Fault, target: string, spec: LabSpec, { findings = [] }: RecordedSymptoms): number {
   const expected = fault.expect(spec, target);
   const comparisons = findings.map(({ symptom, layer, fix }) => [
@@ -78,13 +68,11 @@ const LIKELY_WEIGHT = WEIGHTS.suspects + WEIGHTS.failures / 2;
 
 const NO_TARGET = '';
 
-/** Returns the targets at which the fault can be injected in this cluster. A fault that takes no target gets `NO_TARGET`. */
 function possibleTargets(fault: Fault, spec: LabSpec): readonly string[] {
   if (!fault.isPossible(spec)) return [];
   const targets = fault.targets(spec);
   if (targets.length > 0) return targets;
-  const { at: targetKind } = fault;
-  return targetKind === 'none' ? [NO_TARGET] : [];
+  return fault.at === 'none' ? [NO_TARGET] : [];
 }
 
 type PlacedFault = Pick<CandidateFault, 'fault' | 'target'>;

@@ -10,26 +10,20 @@ import { labSpecSchema } from '../spec/lab-spec-schema.js';
 import type { WrittenSpec } from '../spec/spec.js';
 import { labShapeFromRun } from './recorded-shape.js';
 
-/** The name of the file in which `aisbf-check reproduce` stores a lab and its faults. */
 export const LAB_FILE = 'lab.json';
 
 const labFileSchema = z.strictObject({
   version: z.literal(1),
   /** Each fault has the form `ID[:TARGET]`. */
   faults: z.array(z.string()),
-  /** Whether the balancer adds a response header with the node that responded. */
   upstreamHeader: z.boolean(),
-  /** The components that the lab omits from its cluster file. `entry` is the balancer, and `neighbours` is the staging environment. */
   undeclared: z.array(z.enum(['entry', 'mysql', 'redis', 'neighbours'])),
-  /** The cluster's nodes, identities, providers and routes. */
   spec: labSpecSchema,
   script: scriptSchema.exactOptional(),
 });
 
-/** The content of a `lab.json`. */
 export type LabFile = z.infer<typeof labFileSchema>;
 
-/** Converts a `lab.json` to the options of `startLab`. */
 export const optionsOf = ({ spec, undeclared, upstreamHeader, faults, script }: LabFile, specs = spec.specs): LabOptions => ({
   shape: { spec: { ...spec, ...(specs && { specs }) }, undeclared },
   ...(script && { script }),
@@ -57,9 +51,8 @@ export async function labFrom(path: string, specs?: readonly WrittenSpec[]): Pro
   const isRunRecord = !file.endsWith('.json');
   if (isRunRecord) {
     const record = await readNamedRecord(file, process.cwd());
-    const { view: evaluatedRun } = assess(record, allChecks, { now: new Date() });
-    // The lab imitates the cluster that the run tested.
-    const { spec, undeclared, upstreamHeader } = labShapeFromRun(evaluatedRun);
+    const { view } = assess(record, allChecks, { now: new Date() });
+    const { spec, undeclared, upstreamHeader } = labShapeFromRun(view);
     return { shape: { spec, undeclared }, upstreamHeader };
   }
   try {

@@ -1,18 +1,14 @@
-/** Measures how closely a lab reproduces the failures of a recorded run. */
 import type { CaseId, RunView } from 'aisbf-check';
 import { specFailureOf } from './spec-failures.js';
 
-/** A test case that failed or was inconclusive (`unknown`). */
 export interface Difference {
   readonly id: CaseId;
   readonly status: 'fail' | 'unknown';
-  /** A short identifier of the reason. */
   readonly code: string;
   /** The expectation and the HTTP status at which a spec failed. Unrelated failures of specs share a code. */
   readonly detail: string | undefined;
 }
 
-/** Returns the test cases of a run that failed or were inconclusive. */
 export function failedOrInconclusiveCases(view: RunView): readonly Difference[] {
   return view.cells.flatMap((testCase) => {
     const { status, code, data } = testCase.verdict;
@@ -22,7 +18,6 @@ export function failedOrInconclusiveCases(view: RunView): readonly Difference[] 
   });
 }
 
-/** How closely a lab's failures match those of a recorded cluster. */
 export interface FailureSimilarity {
   /** The number of recorded failures that the lab reproduces, in the same test case and with the same code. */
   readonly same: number;
@@ -34,12 +29,9 @@ export interface FailureSimilarity {
   readonly share: number;
 }
 
-/** Compares a lab's run with a recorded run. */
 export function compareFailures(recorded: RunView, lab: RunView): FailureSimilarity {
-  const { cells: labCases } = lab;
-  const { cells: recordedCases } = recorded;
-  const evaluatedInLab = new Set(labCases.filter(({ verdict }) => verdict.status !== 'not-evaluated').map(({ id }) => id));
-  const passedInRecord = new Set(recordedCases.filter(({ verdict }) => verdict.status === 'pass').map(({ id }) => id));
+  const evaluatedInLab = new Set(lab.cells.filter(({ verdict }) => verdict.status !== 'not-evaluated').map(({ id }) => id));
+  const passedInRecord = new Set(recorded.cells.filter(({ verdict }) => verdict.status === 'pass').map(({ id }) => id));
   // An inconclusive test case counts as a failure too, but only if the lab evaluated that test case.
   const recordedFailures = failedOrInconclusiveCases(recorded).filter(({ id, status }) => status === 'fail' || evaluatedInLab.has(id));
   const labFailures = new Map(failedOrInconclusiveCases(lab).map((failure) => [failure.id, failure]));

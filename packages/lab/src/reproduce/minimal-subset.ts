@@ -1,4 +1,3 @@
-/** Like `Array.find`, with an async predicate that is called sequentially. */
 async function findAsync<T>(candidates: readonly T[], predicate: (candidate: T) => Promise<boolean>): Promise<T | undefined> {
   for (const candidate of candidates) if (await predicate(candidate)) return candidate;
   return undefined;

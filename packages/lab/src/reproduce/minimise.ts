@@ -7,11 +7,8 @@ import { minimalSubset } from './minimal-subset.js';
 import type { RecordedShape } from './recorded-shape.js';
 import type { SearchOptions } from './search.js';
 
-/** The smallest lab and set of checks that still lead to a finding. */
 export interface Minimised {
-  /** The description of the lab's cluster. */
   readonly spec: LabSpec;
-  /** The ids of the checks. */
   readonly checks: readonly string[];
 }
 
@@ -20,14 +17,7 @@ const idsOf = (items: readonly { readonly id: string }[]): readonly string[] => 
 const filterByIds = <T extends { readonly id: string }>(items: readonly T[], ids: readonly string[]): readonly T[] =>
   items.filter(({ id }) => ids.includes(id));
 
-/**
- * Shrinks a reproduction by removing checks, routes, identities and nodes while the same finding still appears. Each attempt starts a new
- * lab. When the time limit is reached, the smallest result so far is returned.
- *
- * @param faults each in the form `ID[:TARGET]`
- * @param sufficientChecks the ids of checks that together are known to produce the finding
- * @param onStep is called after each step that removed something
- */
+/** Each attempt starts a new lab. At the time limit, the smallest result so far is returned. */
 export async function minimiseReproduction(
   { spec, undeclared, upstreamHeader, script = [] }: RecordedShape,
   faults: readonly string[],
@@ -56,7 +46,6 @@ export async function minimiseReproduction(
   };
 
   const checks = await reduce('checks', sufficientChecks, (subset) => reproduces(() => spec, subset));
-  // `narrowLabSpec` returns the cluster with only the given routes or identities.
   const routes = await reduce('routes', idsOf(spec.routes), (subset) => reproduces(() => narrowLabSpec(spec, { routes: subset }), checks));
   const withRoutes = narrowLabSpec(spec, { routes });
   const identities = await reduce('identities', idsOf(spec.identities), (subset) =>

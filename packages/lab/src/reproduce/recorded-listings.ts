@@ -6,7 +6,6 @@ export interface RecordedListings {
   readonly providers: ReturnType<Contract['providersOf']>;
   readonly rotations: ReturnType<Contract['rotationsOf']>;
   readonly autoselects: ReturnType<Contract['autoselectsOf']>;
-  /** The fallback of each autoselect. */
   readonly fallbacks?: ReadonlyMap<string, string | null | undefined>;
   /** The members of rotations on any node, also on one that differs from the others. */
   readonly members?: readonly { readonly provider: string; readonly model: string }[];

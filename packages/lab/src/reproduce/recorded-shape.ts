@@ -1,7 +1,3 @@
-/**
- * Derives a lab from a user's cluster. Each route of the cluster names a model, which is served by a provider, by a rotation (a weighted
- * list of providers) or by an autoselect (a model that picks a rotation). The lab invents whatever the nodes did not list.
- */
 import type { Cluster, Contract, Identity, Route, RunView } from 'aisbf-check';
 import { DEFAULT_RELEASE, RELEASES, releaseLike } from 'fake-aisbf/releases';
 import type { ScriptRule } from 'fake-aisbf/upstreams';
@@ -13,7 +9,6 @@ import { type RecordedListings, recordedListings } from './recorded-listings.js'
 
 /** A lab that imitates a user's cluster, derived from a run record or a cluster file. */
 export interface RecordedShape {
-  /** The description of the lab's cluster. */
   readonly spec: LabSpec;
   /** The components that the user's cluster file omits. The lab's cluster file omits them too. */
   readonly undeclared: readonly Undeclared[];
@@ -28,13 +23,10 @@ export interface RecordedShape {
 
 const DEFAULT_MODEL = 'chat-model';
 const DEFAULT_PROVIDER_ID = 'alpha';
-/** Stands for a provider type that the nodes did not list. */
 const UNKNOWN_TYPE = undefined;
 
-/** The provider, rotation or autoselect that a route calls. */
 type Target = NonNullable<ReturnType<Contract['parseModel']>>;
 
-/** Parses the model name of a route. */
 type TargetOf = (route: Route) => Target;
 
 const createTargetParser =
@@ -50,7 +42,7 @@ export function createLabProvider(id: string, type: string | undefined, model: s
     : { id, type: 'kilo', host, endpoint: `http://${host}/v1`, model };
 }
 
-/** Returns every provider that appears in a route or a listing. A provider that appears with several models gets the first. */
+/** A provider that appears with several models gets the first. */
 function providersOf(
   { routes }: Cluster,
   targetOf: TargetOf,
@@ -67,7 +59,6 @@ function providersOf(
   return [...models].map(([id, model]) => createLabProvider(id, providers.get(id)?.type, model));
 }
 
-/** Returns the lab's rotations. If a route calls a rotation that no node listed, the lab invents the rotation's members. */
 function rotationsOf({ routes }: Cluster, targetOf: TargetOf, { rotations }: RecordedListings, providers: readonly SpecProvider[]) {
   const listed = [...rotations]
     .filter(([, members]) => members.length > 0)
@@ -83,19 +74,13 @@ function rotationsOf({ routes }: Cluster, targetOf: TargetOf, { rotations }: Rec
   return { inventedIds, all: needsFallback ? [inventRotation(FALLBACK_ROTATION_ID, providers)] : all };
 }
 
-/** The id of the rotation that is invented for autoselects if no rotation is known. */
 const FALLBACK_ROTATION_ID = 'only-choice';
 
-/** Invents a rotation of the first 2 providers. The first provider gets the higher weight. */
 const inventRotation = (id: string, providers: readonly SpecProvider[]): SpecRotation => ({
   id,
-  members: providers.slice(0, 2).map(({ id: provider, model }, index) => ({ provider, model, weight: index === 0 ? 10 : 5 })),
+  members: providers.slice(0, 2).map((provider, index) => ({ provider: provider.id, model: provider.model, weight: index === 0 ? 10 : 5 })),
 });
 
-/**
- * Returns the lab's autoselects. If no node listed the choices of an autoselect, the lab gives it the first 2 rotations.
- * @param selector the provider whose model makes the choice
- */
 function autoselectsOf(
   { routes }: Cluster,
   targetOf: TargetOf,
@@ -118,7 +103,6 @@ function autoselectsOf(
   return { inventedIds, all };
 }
 
-/** Converts an identity (a holder of an API token) for the lab. `own` is a user's private provider, if a route of that user calls one. */
 function identityOf({ id, kind, username, role, scope, harness }: Identity, routes: readonly Route[], targetOf: TargetOf): SpecIdentity {
   if (kind === 'global') return { id, name: id, kind };
   const userProviderRoute = routes.find((route) => route.identities.includes(id) && targetOf(route).kind === 'user-provider');
@@ -134,27 +118,23 @@ function identityOf({ id, kind, username, role, scope, harness }: Identity, rout
   };
 }
 
-/**
- * Returns the cluster's identities. aisbf-check writes rows to MySQL only for the dedicated test user (`harness: true`).
- * Old versions wrote rows for any user. For a run of an old version, the first user becomes the test user, so that the lab gets rows too.
- */
-function withTestUser({ ctx: { cluster, legacyWrites: isOldVersion } }: RunView): readonly Identity[] {
+/** Old versions wrote rows for any user. For their runs, the first user becomes the test user, so that the lab gets rows too. */
+function withTestUser({ ctx: { cluster, legacyWrites } }: RunView): readonly Identity[] {
   const { identities, allow, mysql } = cluster;
-  const wroteRows = isOldVersion === true && allow.includes('mutates') && mysql?.writeUrl !== undefined;
+  const wroteRows = legacyWrites === true && allow.includes('mutates') && mysql?.writeUrl !== undefined;
   if (!wroteRows || identities.some(({ harness }) => harness === true)) return identities;
   const user = identities.find(({ kind }) => kind === 'user');
   return identities.map((identity) => (identity === user ? { ...identity, harness: true } : identity));
 }
 
-/** Whether the lab can serve a route. In the lab, a user has at most 1 private provider, and no private rotation or autoselect. */
+/** In the lab, a user has at most 1 private provider, and no private rotation or autoselect. */
 function canServe(route: Route, { kind, id }: Target, identities: readonly SpecIdentity[]): boolean {
   if (kind === 'user-rotation' || kind === 'user-autoselect') return false;
   if (kind !== 'user-provider') return true;
   const callers = identities.filter((identity) => route.identities.includes(identity.id));
-  return callers.every(({ own: privateProvider }) => privateProvider?.id === id);
+  return callers.every(({ own }) => own?.id === id);
 }
 
-/** Lists the components that the cluster file omits. `entry` is the balancer, and `neighbours` are other environments. */
 const undeclaredIn = (cluster: Cluster): readonly Undeclared[] => [
   ...(['entry', 'mysql', 'redis'] as const).filter((part) => cluster[part] === undefined),
   ...(cluster.neighbours.length === 0 ? (['neighbours'] as const) : []),
@@ -173,7 +153,6 @@ function environmentsOf({ environment, redis, neighbours: [neighbour] }: Cluster
   };
 }
 
-/** Returns a note that lists the ids, or no note if there are none. */
 const noteOn = (label: string, items: readonly string[], suffix = ''): readonly string[] =>
   items.length === 0 ? [] : [`${label} ${items.join(', ')}${suffix}`];
 
@@ -188,9 +167,7 @@ export function recordedCluster(view: RunView): Cluster {
 export const labShapeFromRun = (view: RunView): RecordedShape =>
   labShapeFromListings(recordedCluster(view), recordedListings(view), view.ctx.contract.parseModel);
 
-/** Derives a lab from a cluster and from the providers, rotations and autoselects that its nodes list. */
 export function labShapeFromListings(cluster: Cluster, listings: RecordedListings, parseModel: Contract['parseModel']): RecordedShape {
-  // The lab's nodes behave either as AISBF is documented (`playbook`) or as it was released (`aisbf-0.99`).
   const contract = cluster.contract === 'playbook' ? 'playbook' : 'aisbf-0.99';
   const declaredRelease = cluster.release;
   const canImitateRelease = declaredRelease !== undefined && releaseLike(declaredRelease, RELEASES) !== undefined;
@@ -206,11 +183,10 @@ export function labShapeFromListings(cluster: Cluster, listings: RecordedListing
   const isSupported = (route: Route): boolean => canServe(route, targetOf(route), identities);
   const routes = cluster.routes
     .filter(isSupported)
-    .map(({ id, model, identities: callers }): SpecRoute => ({ id, name: id, model, identities: callers }));
+    .map((route): SpecRoute => ({ id: route.id, name: route.id, model: route.model, identities: route.identities }));
   const unsupportedRoutes = cluster.routes.filter((route) => !isSupported(route)).map(({ id }) => id);
   const drainingNodes = cluster.nodes.filter(({ drain }) => drain !== undefined).map(({ id }) => id);
   const maxResponseTtl = cluster.redis?.maxTtlSeconds ?? defaults.maxResponseTtl;
-  // The lab's default nodes take the ids of the cluster's nodes.
   const labNodes = defaults.nodes.slice(0, nodes.length).map((defaultNode, index) => {
     const { id } = nodes[index] ?? defaultNode;
     return { ...defaultNode, id, name: id };

@@ -1,4 +1,3 @@
-/** Searches for what makes a lab fail as a user's cluster did in a recorded run. */
 import type { Assessment } from 'aisbf-check';
 import { isEqual, omit, uniq } from 'es-toolkit';
 import { routeFiles } from '../files/build-setup.js';
@@ -25,7 +24,6 @@ export interface Search {
   readonly best: ReproductionTrial | undefined;
   /** The lab into which the faults of `best` are injected. */
   readonly spec: LabSpec;
-  /** All trials, in the order in which they ran. */
   readonly trials: readonly ReproductionTrial[];
   /** How many faults were still to be tried when the time ran out. */
   readonly untried: number;

@@ -12,10 +12,8 @@ import { trialName } from './result-text.js';
 import { SPECS_CHECK } from './spec-failures.js';
 import type { ReproductionTrial } from './trial.js';
 
-/** Returns a value as a literal for generated TypeScript or YAML. */
 const literal = (value: unknown): string => JSON.stringify(value);
 
-/** Generates a Vitest test that expects the finding. It runs in a project that has aisbf-check, its lab and Vitest installed. */
 function renderTest(finding: Finding, trial: ReproductionTrial, { specs }: LabSpec, checks: readonly string[] = []): string {
   const { id, title, suspects } = withSuspects(finding);
   // The recorded run may have included custom checks of the user. The lab has only the built-in checks.
@@ -65,7 +63,6 @@ services:
 `;
 }
 
-/** Generates the README, which says how to run the reproduction and what the lab had to invent (`madeUp`). */
 function renderReadme({ title, firstCheck }: Finding, trial: ReproductionTrial, { madeUp }: RecordedShape): string {
   const { likeness } = trial;
   return `# ${title}
@@ -83,14 +80,7 @@ First check on the real cluster: ${firstCheck}
 ${madeUp.length === 0 ? '' : `\nNot in the record, so the lab's own: ${madeUp.join('; ')}.\n`}`;
 }
 
-/**
- * Writes the output folder of `aisbf-check reproduce`: a test, `lab.json`, a Compose file and a README. None of them contains an address or
- * a secret of the recorded cluster.
- *
- * @param shape the lab that imitates the recorded cluster
- * @param trial the faults that reproduced the failure, and how well they matched
- * @param checks the checks that the test runs; by default it runs all
- */
+/** No written file contains an address or a secret of the recorded cluster. Without `checks`, the test runs all. */
 export async function writeReproduction(
   folder: string,
   shape: RecordedShape,

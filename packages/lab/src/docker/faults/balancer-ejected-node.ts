@@ -9,10 +9,6 @@ import {
   suspect,
 } from '../../faults/toolkit.js';
 
-/**
- * Fault: the balancer ejected a node after one failure and never took it back. The lab causes that failure by briefly closing the TCP proxy
- * from the balancer to the node (`wires.balancer`). `proveActive` shows that the node is up but gets no connection from the balancer.
- */
 export const balancerEjectedNode = defineFault({
   id: 'balancer-ejected-node',
   title: 'the balancer ejected a node that is healthy again',
@@ -21,7 +17,6 @@ export const balancerEjectedNode = defineFault({
   targetKind: 'node',
   possibleTargets: allNodesIfAtLeast(2),
   async injectAfterNodesStart({ lab, target }) {
-    // From now on, the balancer ejects a node that fails.
     labContainers(lab).balancer.eject(true);
     const proxyToNode = lab.node(target).wires.balancer;
     await proxyToNode.refuse();

@@ -10,10 +10,6 @@ import {
   symptoms,
 } from '../../faults/toolkit.js';
 
-/**
- * Fault: a node is dead, but the balancer retries on the next one, so clients notice nothing. `proveActive` shows that the node's port is
- * closed and that no request through the balancer fails.
- */
 export const balancerHidesDeadNode = defineFault({
   id: 'balancer-hides-dead-node',
   title: 'a node is down, and the balancer hides it by retrying the next one',
@@ -25,7 +21,7 @@ export const balancerHidesDeadNode = defineFault({
     labContainers(lab).balancer.retry(true);
     const node = lab.node(target);
     await node.kill();
-    // Clients and the balancer reach the node through TCP proxies (`wires`). These must refuse connections too, as a dead node would.
+    // The node's proxies must refuse connections too, as a dead node would.
     await Promise.all([node.wires.client.refuse(), node.wires.balancer.refuse()]);
   },
   async revert({ lab, target }) {

@@ -10,13 +10,8 @@ import {
   symptoms,
 } from '../../faults/toolkit.js';
 
-/** Names this fault's edit of the balancer's upstreams. `put` applies the edit under this key, and `drop` undoes it. */
 const editKeyFor = (target: string): string => `balancer-stale-list:${target}`;
 
-/**
- * Fault: the balancer was reloaded with an outdated list of upstreams. It sends one node's share of the requests to a closed port.
- * `proveActive` finds that address in the balancer's configuration, and shows that requests fail although the node is up.
- */
 export const balancerStaleList = defineFault({
   id: 'balancer-stale-list',
   title: "the balancer was reloaded with a node's old address",
@@ -37,9 +32,9 @@ export const balancerStaleList = defineFault({
     const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;
     const isListening = await acceptsConnections(directEndpoint(lab.node(target)));
-    const { output: balancerConfig } = await labContainers(lab).balancer.container.exec(['sh', '-c', 'cat /etc/aisbf-balancer/*']);
+    const { output } = await labContainers(lab).balancer.container.exec(['sh', '-c', 'cat /etc/aisbf-balancer/*']);
     // The balancer is nginx or HAProxy, so there is one pattern for each configuration format.
-    const hasOldAddress = balancerConfig.includes('server 127.0.0.1:1 ') || / 127\.0\.0\.1:1$/m.test(balancerConfig);
+    const hasOldAddress = output.includes('server 127.0.0.1:1 ') || / 127\.0\.0\.1:1$/m.test(output);
     return {
       isActive: isListening && hasOldAddress && failed > 0,
       observed: `${target} ${isListening ? 'listens' : 'does not listen'}; the balancer's list ${hasOldAddress ? 'has an old address' : 'is right'}, ${failed} of ${statuses.length} requests fail`,

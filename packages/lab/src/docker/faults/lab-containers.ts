@@ -3,7 +3,6 @@ import type { Lab } from '../../lab.js';
 import type { NodeContainer } from '../docker-node.js';
 import type { DockerHandles } from '../handles.js';
 
-/** Returns the lab's containers, for faults that need the docker engine. Other labs reject those faults before they start. */
 export function labContainers(lab: Lab): DockerHandles {
   if (lab.internals.docker === undefined)
     throw new Error('Failed to reach the containers of the lab: it has none. Please use --engine docker.');
@@ -18,10 +17,8 @@ export function assertDirectLink(lab: Lab, faultId: string, need: string): void 
   );
 }
 
-/** Returns the controls for a node's container: the container itself, its networks and its settings. */
 export const nodeContainerControls = (lab: Lab, nodeId: string): NodeContainer => labContainers(lab).node(nodeId).docker;
 
-/** Returns the state and the networks that Docker reports for a node's container. */
 export async function inspectNodeContainer(lab: Lab, nodeId: string) {
   const { docker } = labContainers(lab);
   const containerId = nodeContainerControls(lab, nodeId).container().id;

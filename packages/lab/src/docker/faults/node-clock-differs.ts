@@ -15,17 +15,13 @@ const FAKETIME_LIBRARY = '/usr/$LIB/faketime/libfaketime.so.1';
 const DAYS_AHEAD = 2;
 const DAY_MS = 86_400_000;
 
-/** Returns the time in a node's container in milliseconds, as its `date` command reports it. */
 async function readContainerTimeMs(lab: Lab, target: string): Promise<number> {
   const { output } = await nodeContainerControls(lab, target).container().exec(['date', '+%s']);
   const unixSeconds = Number(/\d{9,}/.exec(output)?.[0]);
   return unixSeconds * 1000;
 }
 
-/**
- * Fault: the wall clock of a node's machine is 2 days ahead, while its timers run normally. The lab restarts the node with libfaketime in
- * its container's environment (`extras.env`). `proveActive` reads the container's clock and shows that the node still responds.
- */
+/** Only the wall clock is shifted. The node's timers run normally. */
 export const nodeClockDiffers = defineFault({
   id: 'node-clock-differs',
   title: "a node's clock is two days ahead",

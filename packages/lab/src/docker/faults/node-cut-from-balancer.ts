@@ -24,7 +24,6 @@ async function waitUntilUnreachable(endpoint: Endpoint): Promise<void> {
   while (portState !== 'closed' && Date.now() < deadline) portState = await probeTcpPort(endpoint, CONNECT_TIMEOUT_MS);
 }
 
-/** Fault: a node has left the network that it shares with the balancer. It serves direct requests, but those through the balancer fail. */
 export const nodeCutFromBalancer = defineFault({
   id: 'node-cut-from-balancer',
   title: 'the balancer lost its link to one node, which responds to direct requests',
@@ -33,21 +32,21 @@ export const nodeCutFromBalancer = defineFault({
   targetKind: 'node',
   async injectAfterNodesStart({ lab, target }) {
     assertDirectLink(lab, 'node-cut-from-balancer', "a route to the node's container");
-    const { front: balancerNetwork, container } = nodeContainerControls(lab, target);
-    if (balancerNetwork === undefined) return;
-    const endpoint = { host: container().addressIn(balancerNetwork), port: NODE_PORT };
-    await container().leave(balancerNetwork);
+    const { front, container } = nodeContainerControls(lab, target);
+    if (front === undefined) return;
+    const endpoint = { host: container().addressIn(front), port: NODE_PORT };
+    await container().leave(front);
     await waitUntilUnreachable(endpoint);
   },
   async revert({ lab, target }) {
-    const { front: balancerNetwork, container, follow: updateProxyAddresses } = nodeContainerControls(lab, target);
-    if (balancerNetwork !== undefined) await container().join(balancerNetwork);
+    const { front, container, follow } = nodeContainerControls(lab, target);
+    if (front !== undefined) await container().join(front);
     // Rejoining has changed the container's addresses, and the lab's TCP proxies must use the new ones.
-    updateProxyAddresses();
+    follow();
   },
   async proveActive({ lab, target }) {
-    const { front: balancerNetwork, container } = nodeContainerControls(lab, target);
-    const isInNetwork = balancerNetwork !== undefined && (await container().networks()).includes(balancerNetwork.name);
+    const { front, container } = nodeContainerControls(lab, target);
+    const isInNetwork = front !== undefined && (await container().networks()).includes(front.name);
     const isListening = await acceptsConnections(directEndpoint(lab.node(target)));
     const statuses = await sampleBalancerStatuses(lab);
     const failed = statuses.filter((status) => status >= 500).length;

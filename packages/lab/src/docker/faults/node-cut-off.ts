@@ -9,7 +9,7 @@ import {
   symptoms,
 } from '../../faults/toolkit.js';
 
-/** Fault: a node's container still runs but has lost its networks. Connections hang in both directions and are not reset. */
+/** Connections hang in both directions and are not reset. */
 export const nodeCutOff = defineFault({
   id: 'node-cut-off',
   title: "a node's container was taken off its networks",
@@ -17,14 +17,14 @@ export const nodeCutOff = defineFault({
   requiresLabEngine: 'docker',
   targetKind: 'node',
   async injectAfterNodesStart({ lab, target }) {
-    const { network: privateNetwork, front: balancerNetwork, container } = nodeContainerControls(lab, target);
-    for (const labNetwork of [privateNetwork, balancerNetwork]) if (labNetwork !== undefined) await container().leave(labNetwork);
+    const { network, front, container } = nodeContainerControls(lab, target);
+    for (const labNetwork of [network, front]) if (labNetwork !== undefined) await container().leave(labNetwork);
   },
   async revert({ lab, target }) {
-    const { network: privateNetwork, front: balancerNetwork, container, follow: updateProxyAddresses } = nodeContainerControls(lab, target);
-    for (const labNetwork of [privateNetwork, balancerNetwork]) if (labNetwork !== undefined) await container().join(labNetwork);
+    const { network, front, container, follow } = nodeContainerControls(lab, target);
+    for (const labNetwork of [network, front]) if (labNetwork !== undefined) await container().join(labNetwork);
     // Rejoining has changed the container's addresses and its published port, and the lab's TCP proxies must use the new ones.
-    updateProxyAddresses();
+    follow();
   },
   async proveActive({ lab, target }) {
     const { Running, networks } = await inspectNodeContainer(lab, target);

@@ -17,16 +17,11 @@ import {
 interface UnwritableHomeFault {
   readonly id: string;
   readonly title: string;
-  /** Returns the container settings that cause the fault. */
   containerSettings(node: LabNode): NodeExtras;
-  /** Matches the operating system's error message in the node's log. */
   readonly errorPattern: RegExp;
 }
 
-/**
- * Defines a fault in which a node is restarted and cannot write to its home directory. A running node would carry on, because its state is
- * in MySQL. A starting node opens its log files first, and exits if it cannot.
- */
+/** A running node would carry on, because its state is in MySQL. A starting node opens its log files first, and exits if it cannot. */
 function defineUnwritableHomeFault({ id, title, containerSettings, errorPattern }: UnwritableHomeFault): Fault {
   return defineFault({
     id,
@@ -37,7 +32,6 @@ function defineUnwritableHomeFault({ id, title, containerSettings, errorPattern 
     async injectAfterNodesStart({ lab, target }) {
       assertDirectLink(lab, id, 'a mounted home folder');
       const node = lab.node(target);
-      // `extras` are the settings for the container's next start. `ends` tells the lab that the node is expected to exit while starting.
       Object.assign(nodeContainerControls(lab, target).extras, containerSettings(node), { ends: true });
       await node.restart();
     },

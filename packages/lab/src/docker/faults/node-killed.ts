@@ -8,7 +8,6 @@ import {
   symptoms,
 } from '../../faults/toolkit.js';
 
-/** Fault: a node's container was killed. The balancer has not noticed, and still sends requests to it. */
 export const nodeKilled = defineFault({
   id: 'node-killed',
   title: "a node's container was killed",

@@ -16,10 +16,6 @@ const POLL_INTERVAL_MS = 20;
 /** This script is preloaded into the node's process, and leaks 8 MiB every 5 ms once it gets SIGUSR2. */
 const LEAK_SCRIPT = `process.on('SIGUSR2',()=>{const kept=[];setInterval(()=>kept.push(Buffer.alloc(2**23,1)),5)})`;
 
-/**
- * Fault: a node leaks memory beyond its container's limit, and the kernel kills it. The lab restarts the container with a memory limit and
- * the leak script in its settings (`extras`), and then triggers the leak. `proveActive` reads the cause of the exit from Docker.
- */
 export const nodeOutOfMemory = defineFault({
   id: 'node-out-of-memory',
   title: 'a node outgrew the memory limit of its container and was killed',

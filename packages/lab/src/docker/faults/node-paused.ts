@@ -11,7 +11,6 @@ import {
 
 const TIMEOUT_MS = 1500;
 
-/** Fault: a node's container is paused. The kernel still accepts connections for it, but no response comes. */
 export const nodePaused = defineFault({
   id: 'node-paused',
   title: "a node's container is paused: it accepts connections and never responds",

@@ -10,36 +10,30 @@ import {
 
 const MAX_RESTARTS = 5;
 
-/**
- * Fault: a node's container was restarted and got a new published port, so clients that use the old port cannot connect.
- * Clients and the balancer reach the node through TCP proxies (`wires`), so the fault points these proxies at the old port.
- */
 export const nodePortMoved = defineFault<number>({
   id: 'node-port-moved',
   title: "a node's published port changed when its container was restarted",
   worksOnRealNodes: true,
   requiresLabEngine: 'docker',
   targetKind: 'node',
-  // The later steps receive the result as `oldPort`.
   async injectBeforeNodesStart({ lab, target }) {
     return nodeContainerControls(lab, target).container().published(NODE_PORT);
   },
   async injectAfterNodesStart({ lab, target }, oldPort) {
-    const { container, follow: updateProxyAddresses } = nodeContainerControls(lab, target);
+    const { container, follow } = nodeContainerControls(lab, target);
     const node = lab.node(target);
     // Docker may assign the same port again, which would be no fault.
     for (let attempt = 0; attempt < MAX_RESTARTS && container().published(NODE_PORT) === oldPort; attempt += 1) {
       await container().stop();
       await container().start();
     }
-    // Point all of the node's proxies at its new addresses. Then point the client's and the balancer's proxy back at the old port.
-    updateProxyAddresses();
+    follow();
     if (oldPort !== undefined)
       for (const proxy of [node.wires.client, node.wires.balancer]) proxy.retarget({ host: '127.0.0.1', port: oldPort });
   },
   async revert({ lab, target }) {
-    const { follow: updateProxyAddresses } = nodeContainerControls(lab, target);
-    updateProxyAddresses();
+    const { follow } = nodeContainerControls(lab, target);
+    follow();
   },
   async proveActive({ lab, target }, oldPort) {
     const newPort = nodeContainerControls(lab, target).container().published(NODE_PORT);

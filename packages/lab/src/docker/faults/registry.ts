@@ -12,7 +12,6 @@ import { nodePaused } from './node-paused.js';
 import { nodePortMoved } from './node-port-moved.js';
 import { nodeCutFromMysql, nodeCutFromRedis } from './store-cut.js';
 
-/** The faults that need the docker engine. */
 export const containerFaults: readonly Fault[] = [
   nodeKilled,
   nodePaused,

@@ -14,10 +14,7 @@ interface CutOptions {
   readonly title: string;
 }
 
-/**
- * Defines a fault in which a store (MySQL or Redis) leaves one node's private Docker network. That node's connections to the store hang,
- * while the other nodes still reach the store.
- */
+/** The node's connections to the store hang, while the other nodes still reach it. */
 function defineStoreCutFault({ store, title }: CutOptions): Fault {
   return defineFault({
     id: `node-cut-from-${store}`,
@@ -34,7 +31,7 @@ function defineStoreCutFault({ store, title }: CutOptions): Fault {
       const containers = labContainers(lab);
       const { network } = containers.node(target).docker;
       await containers[store].container.join(network);
-      // Rejoining has changed the store's addresses. `moved` points the lab's TCP proxies at the new ones.
+      // Rejoining has changed the store's addresses.
       await containers[store].moved();
       await lab.node(target).restart();
     },
