@@ -25,7 +25,7 @@ export function specFailureOf({ ctx }: RunView, testCase: JudgedCase): SpecFailu
   return { testCase, spec, step, assertion: step?.expect.find(hasFailed) };
 }
 
-const MODEL_OUTPUT: readonly Assertion['kind'][] = ['content', 'contentSchema', 'toolCall', 'finishReason', 'maxTokens'];
+const MODEL_OUTPUT: readonly Assertion['kind'][] = ['content', 'contentSchema', 'toolCall', 'noToolCall', 'finishReason', 'maxTokens'];
 
 /** Whether the node delivered a completion, and the spec rejected what the model had written. */
 export const failsOnWords = ({ testCase, assertion }: SpecFailure): boolean =>
