@@ -9,6 +9,10 @@ const ROOT = join(import.meta.dirname, '../..');
 const BIN = join(ROOT, 'packages/aisbf-check/bin/aisbf-check.js');
 const TIMEOUT_MS = 900_000;
 const DELETED = '- { name: deleted, as: ops, severity: warning, chat: { model: "rotation:deleted", prompt: hi } }';
+const TYPO = '- { name: typo, as: ops, chat: { model: "rotation:typo", prompt: hi } }';
+const ONLY_ALPHA =
+  '- { name: only alpha, as: ops, chat: { model: "rotation:support", prompt: who }, expect: { content: { contains: alpha } } }';
+const SCRIPT = '- { when: { provider: beta, contains: who }, text: beta }';
 
 let folder: string;
 let result: { exitCode?: number | undefined; stdout: string; stderr: string };
@@ -23,8 +27,15 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "the team's "));
   await cp(join(ROOT, 'examples/pull-request'), folder, { recursive: true });
   await writeFile(join(folder, 'aisbf-check.yaml'), (await read('aisbf-check.yaml')).replace('survives: [node]', 'survives: [provider]'));
-  await writeFile(join(folder, 'specs/deleted.yaml'), DELETED);
-  const words = ['drill', '--config', join(folder, 'aisbf'), '--engine', 'native', '--hang', '1s'];
+  await writeFile(join(folder, 'specs/with-flaws.yaml'), [DELETED, TYPO, ONLY_ALPHA].join('\n'));
+  await writeFile(join(folder, 'script.yaml'), SCRIPT);
+  const { rotations } = JSON.parse(await read('aisbf/rotations.json'));
+  const providers = [rotations.support.providers[0], { provider_id: 'beta', models: [{ name: 'retired', weight: 1 }] }];
+  await writeFile(
+    join(folder, 'aisbf/rotations.json'),
+    JSON.stringify({ rotations: { ...rotations, typo: { model_name: 'typo', providers } } }),
+  );
+  const words = ['drill', '--config', join(folder, 'aisbf'), '--engine', 'native', '--hang', '1s', '--script', 'script.yaml'];
   result = await execa(process.execPath, [BIN, ...words], { cwd: folder, reject: false });
   expect(result.stderr).toContain('Wrote');
   report = JSON.parse(await read('reports/drill.json'));
@@ -38,6 +49,16 @@ test('measures each route and spec in each outage', () => {
   expect(notSurvived('route chat-default')).toEqual(['gamma down', 'gamma 429', 'gamma hangs']);
   expect(cell('route support', 'alpha down')).toMatchObject({ required: true, servedBy: ['beta/chat'] });
   expect(cell('route support', 'alpha 429')).toMatchObject({ required: false, streamed: true, httpStatus: 429 });
+});
+
+test('a spec has a result of its own, whatever its route gets', () => {
+  expect(cell('only alpha', 'alpha down')).toMatchObject({ status: 'fail', failure: 'expectation' });
+  expect(cell('only alpha', 'alpha down')?.command).toContain('--script script.yaml');
+});
+
+test('a spare rejects a model that providers.json does not list', () => {
+  expect(cell('typo', 'alpha down')).toMatchObject({ httpStatus: 429, advice: expect.stringContaining('beta/retired') });
+  expect(cell('typo', 'alpha down')?.command).toContain('--fault outage-unlisted-models:beta');
 });
 
 test('a spec for a rotation that no file has fails without an outage', () => {

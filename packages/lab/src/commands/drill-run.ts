@@ -29,7 +29,13 @@ export async function drill({ script, tag, hang, out, json, ...options }: DrillC
   using interrupt = onInterrupt(io.stderr);
   const { signal } = interrupt;
   const rules = script === undefined ? [] : await readDataFile(script, 'script', scriptSchema);
-  const plan = await planDrill({ ...options, ...omitUndefined({ tags: tag, hangMs: hang }), script: rules, log, signal });
+  const plan = await planDrill({
+    ...options,
+    ...omitUndefined({ tags: tag, hangMs: hang, scriptFile: script }),
+    script: rules,
+    log,
+    signal,
+  });
   const files = Object.entries(FILES).map(([name, render]) => ({ path: join(out, name), render }));
   for (const { path } of files) checkWritable('report', '--out DIR', path);
   try {

@@ -27,6 +27,8 @@ export interface DrillOptions extends Pick<LabOptions, 'engine' | 'nodeKind' | '
   readonly tags?: readonly string[];
   /** How long a node may wait for a hanging provider before the chat counts as unanswered. The default is 3 s. */
   readonly hangMs?: number;
+  /** The file that `script` came from, for the commands of failed cells. */
+  readonly scriptFile?: string;
   readonly signal?: AbortSignal;
 }
 

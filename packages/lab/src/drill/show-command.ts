@@ -30,7 +30,7 @@ function curlOf(
 }
 
 export function showCommand(plan: DrillPlan, spec: Spec, outcome: Outcome, outage?: Outage): string {
-  const { config, engine, nodeKind, release, repair } = plan.options;
+  const { config, engine, nodeKind, release, repair, scriptFile } = plan.options;
   const route = plan.lab.routes.find((candidate) => routeName(candidate) === spec.name);
   const selection = route === undefined ? ['--spec', spec.name] : ['--check', 'route-matrix', '--route', route.id];
   const words = [
@@ -38,6 +38,7 @@ export function showCommand(plan: DrillPlan, spec: Spec, outcome: Outcome, outag
     ...option('--cluster', plan.userFile?.path),
     ...option('--engine', engine === 'auto' ? undefined : engine),
     ...option('--node-kind', nodeKind === 'fake' ? undefined : nodeKind),
+    ...option('--script', scriptFile),
     ...option('--release', release),
     ...(repair === true ? ['--repair'] : []),
     ...option('--fault', outage?.fault),
