@@ -75,6 +75,5 @@ test('gives a node its recorded route, which no fault of the lab has', async () 
 
   await using written = await startLab({ ...(await labFrom(join(workspace.folder, 'repro'))), engine: 'native' });
   const { findings } = await written.diagnose({ checks: ['specs'] });
-  const onNode = findings.filter(({ suspects }) => suspects.node?.includes('aisbf-2'));
-  expect(onNode.flatMap(({ specs = [] }) => specs)).toContain('data stays with us');
+  expect(findings).toMatchObject([{ suspects: { node: ['aisbf-2'] }, specs: ['data stays with us', 'alpha greets'] }]);
 });

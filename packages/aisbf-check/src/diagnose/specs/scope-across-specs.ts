@@ -1,10 +1,11 @@
 import { partition } from 'es-toolkit';
 import { dataStrings, groupedBy, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { balancerSuspect, providerSuspect, wholeClusterSuspect } from '../facts/suspects.js';
+import { balancerSuspect, nodeSuspect, providerSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { cachedResponseOf } from './cached-responses.js';
 import { providersAtFault } from './equal-requests.js';
 import { type FailureScope, type ScopedFailures, scopesOf } from './failure-scope.js';
+import { nodesWithOtherMembers } from './route-drift.js';
 
 function cacheScope(failures: readonly JudgedCase[], tests: readonly JudgedCase[]): FailureScope {
   const isOnlyThroughBalancer =
@@ -19,7 +20,9 @@ function cacheScope(failures: readonly JudgedCase[], tests: readonly JudgedCase[
 const mayFollowProvider = (scope: FailureScope | undefined): boolean =>
   scope === undefined || scope.kind === 'may-vary' || scope.kind === 'balancer';
 
-function byProvider(view: RunView, { failures, scope }: ScopedFailures): readonly ScopedFailures[] {
+function byMembers(view: RunView, { failures, scope }: ScopedFailures, tests: readonly JudgedCase[]): readonly ScopedFailures[] {
+  const drifted = nodesWithOtherMembers(view, failures, tests);
+  if (drifted.length > 0) return [{ failures, scope: { kind: 'node', suspects: drifted.map(nodeSuspect) } }];
   if (!mayFollowProvider(scope)) return [{ failures, scope }];
   return [...groupedBy(failures, (failure) => providersAtFault(view, failure).join()).values()].map((group) => {
     const providers = group[0] === undefined ? [] : providersAtFault(view, group[0]);
@@ -35,6 +38,6 @@ export function scopesAcrossSpecs(view: RunView, failures: readonly JudgedCase[]
   const [cached, fresh] = partition(failures, (failure) => cachedResponseOf(view, failure) !== undefined);
   return [
     ...(cached.length === 0 ? [] : [{ failures: cached, scope: cacheScope(cached, tests) }]),
-    ...scopesOf(fresh, tests).flatMap((scoped) => byProvider(view, scoped)),
+    ...scopesOf(fresh, tests).flatMap((scoped) => byMembers(view, scoped, tests)),
   ];
 }
