@@ -7,9 +7,9 @@ import { allTopics } from './topics/registry.js';
 
 const PROPER_NAMES: Readonly<Record<string, string>> = { 'store mysql': 'MySQL', 'store redis': 'Redis', 'entry balancer': 'the balancer' };
 
-const keyOf = ({ factor: kind, level: id }: Suspect): string => `${kind} ${id}`;
+const keyOf = ({ factor, level }: Suspect): string => `${factor} ${level}`;
 
-const isNode = ({ factor: kind }: Suspect): boolean => kind === 'node';
+const isNode = ({ factor }: Suspect): boolean => factor === 'node';
 
 /** The subject is always singular, so that the same verb fits any number of nodes. */
 function subjectOf(components: readonly Suspect[], { nodes }: ClusterState): string {
@@ -67,9 +67,9 @@ const affectedComponents = (group: readonly DatedDifference[]): readonly Suspect
 
 /** Topics use the ids of AISBF, but findings use those of the cluster file. */
 function toDeclaredRoutes(component: Suspect, { routes }: ClusterState): readonly Suspect[] {
-  const { factor: kind, level: aisbfId } = component;
-  if (kind !== 'route') return [component];
-  return routes.filter(({ calls }) => calls === aisbfId).map(({ id }) => routeComponent(id));
+  const { factor, level } = component;
+  if (factor !== 'route') return [component];
+  return routes.filter(({ calls }) => calls === level).map(({ id }) => routeComponent(id));
 }
 
 /**

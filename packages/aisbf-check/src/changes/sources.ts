@@ -16,8 +16,8 @@ export function targetOf(request: ProbeRequest): Suspect | undefined {
 }
 
 /** True for a request of this tool's background monitor of Redis. Such a request has a result even if Redis does not respond. */
-export const isRedisMonitor = ({ question: request }: Observation): boolean =>
-  request.kind === 'redis' && ['watch', 'watched'].includes(request.op.name);
+export const isRedisMonitor = ({ question }: Observation): boolean =>
+  question.kind === 'redis' && ['watch', 'watched'].includes(question.op.name);
 
 export const exchangesOf = memoizePerObject((view: RunView) => httpExchanges(view.record.observations));
 
@@ -27,8 +27,8 @@ export function groupProbesByComponent(view: RunView, componentOf: (request: Pro
     const component = componentOf(probe.question);
     const wasSkipped = probe.outcome.kind === 'withheld';
     if (component === undefined || wasSkipped) continue;
-    const { factor: kind, level: id } = component;
-    const key = `${kind} ${id}`;
+    const { factor, level } = component;
+    const key = `${factor} ${level}`;
     const group = groups.get(key) ?? { component, probes: [] };
     groups.set(key, group);
     group.probes.push(probe);
@@ -52,7 +52,7 @@ export const rowsOf = (probe: Observation | undefined): readonly Row[] | undefin
 /** Returns the rows of an inventory query, such as that for users. Returns undefined if it was not run, or if it reached its LIMIT. */
 export function inventoryRowsOf({ ctx, record }: RunView, id: string): readonly Row[] | undefined {
   const sql = ctx.contract.inventoryQueries.find((query) => query.id === id)?.sql;
-  const rows = rowsOf(record.observations.find(({ question: request }) => request.kind === 'sql' && request.sql === sql));
+  const rows = rowsOf(record.observations.find(({ question }) => question.kind === 'sql' && question.sql === sql));
   const mayBeTruncated = sql?.endsWith(`LIMIT ${rows?.length}`);
   return mayBeTruncated ? undefined : rows;
 }

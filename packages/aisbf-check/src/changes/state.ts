@@ -39,9 +39,7 @@ export function stateOf(view: RunView): ClusterState {
       topic.read(machineView).map((sighting): Fact => ({ ...withoutSecretDigests(sighting), topic: topic.id, at })),
     ),
   );
-  const groups = groupBy(allFacts, ({ topic, component: { factor: kind, level: id }, name = '' }) =>
-    JSON.stringify([topic, kind, id, name]),
-  );
+  const groups = groupBy(allFacts, ({ topic, component: { factor, level }, name = '' }) => JSON.stringify([topic, factor, level, name]));
   // A fact that varies within one run (by worker or probing machine) is dropped, because it has no single value to compare.
   const steady = Object.entries(groups).flatMap(([key, [first, ...others]]) => {
     const isSteady = first !== undefined && others.every(({ values }) => isEqual(values, first.values));
@@ -56,7 +54,7 @@ export function stateOf(view: RunView): ClusterState {
 
 /** Adds a run to the known state. Facts that the run did not see are kept, so a node that comes back is compared with its state before the outage. */
 export function updatedState(known: ClusterState | undefined, latest: ClusterState): ClusterState {
-  const isOfRemovedNode = ({ component: { factor: kind, level: id } }: Fact): boolean => kind === 'node' && !latest.nodes.includes(id);
+  const isOfRemovedNode = ({ component: { factor, level } }: Fact): boolean => factor === 'node' && !latest.nodes.includes(level);
   const facts = new Map(Object.entries(known?.facts ?? {}).filter(([, fact]) => !isOfRemovedNode(fact)));
   for (const [key, fact] of Object.entries(latest.facts)) {
     const knownAt = facts.get(key)?.at;

@@ -32,8 +32,8 @@ const addressWithHost = ({ url, host }: DeclaredAddress): string =>
 const isRealAddress = (address: string): boolean => !/^[^/]*\.invalid:/.test(address);
 
 /** Returns the addresses of the balancer and the nodes, the balancer first. The list is empty for an anonymised run record. */
-export function addressesOf({ entry: balancer, nodes }: Pick<ClusterPlaces, 'entry' | 'nodes'>): readonly string[] {
-  const targets: readonly DeclaredAddress[] = balancer === undefined ? nodes : [balancer, ...nodes];
+export function addressesOf({ entry, nodes }: Pick<ClusterPlaces, 'entry' | 'nodes'>): readonly string[] {
+  const targets: readonly DeclaredAddress[] = entry === undefined ? nodes : [entry, ...nodes];
   const distinctAddresses = new Set(targets.map(addressWithHost));
   return [...distinctAddresses].filter(isRealAddress);
 }

@@ -151,7 +151,7 @@ function checkSingleResponseCache({ mysql, redis }: Outline): readonly Validatio
 
 function checkSingleTestUser({ identities }: Outline): readonly ValidationError[] {
   // A global identity that is marked as the test user is accepted here. A run detects that mistake when it queries the nodes.
-  const [firstIndex, ...laterIndexes] = identities.flatMap(({ harness: isTestUser }, index) => (isTestUser === true ? [index] : []));
+  const [firstIndex, ...laterIndexes] = identities.flatMap(({ harness }, index) => (harness === true ? [index] : []));
   return laterIndexes.map((index) => ({
     path: ['identities', index, 'harness'],
     at: 'value',
@@ -181,8 +181,8 @@ function checkIdentityReferences({ identities, routes, consistency }: Outline): 
   ];
 }
 
-function checkConsistencyItems({ consistency: items, identities }: Outline): readonly ValidationError[] {
-  return items.flatMap((item, index): readonly ValidationError[] => {
+function checkConsistencyItems({ consistency, identities }: Outline): readonly ValidationError[] {
+  return consistency.flatMap((item, index): readonly ValidationError[] => {
     const pathOf = (key: string) => ['consistency', index, key];
     const problemAt = (key: string, message: string): readonly ValidationError[] => [{ path: pathOf(key), at: 'value', message }];
     const sender = identities.find(({ id }) => id === item.as);

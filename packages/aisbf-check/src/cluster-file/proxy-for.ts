@@ -23,12 +23,12 @@ export interface ProxyUse {
   readonly proxy: string | undefined;
 }
 
-export function proxyUses({ nodes, entry: balancer, neighbours, proxy }: Cluster): readonly ProxyUse[] {
+export function proxyUses({ nodes, entry, neighbours, proxy }: Cluster): readonly ProxyUse[] {
   const proxyUse = (targetName: string, url: string): ProxyUse => ({ place: targetName, proxy: proxyFor(url, proxy)?.url });
   const probedNodes = nodes.filter(({ drain }) => drain === undefined);
   return [
     ...probedNodes.map(({ id, url }) => proxyUse(id, url)),
-    ...(balancer === undefined ? [] : [proxyUse('balancer', balancer.url)]),
+    ...(entry === undefined ? [] : [proxyUse('balancer', entry.url)]),
     ...neighbours.flatMap(({ name, probe }) => (probe === undefined ? [] : [proxyUse(`neighbour:${name}`, probe.url)])),
   ];
 }

@@ -60,8 +60,8 @@ export const redactResult = (result: TestResult, redactor: Pick<Redactor, 'text'
 export function redactStoredEvent(event: RunEvent, redactor: Redactor): RunEvent {
   switch (event.type) {
     case 'observed': {
-      const { question: request, outcome } = event.observation;
-      const redacted = { question: redactRequest(request, redactor), outcome: redactOutcome(outcome, redactor) };
+      const { question, outcome } = event.observation;
+      const redacted = { question: redactRequest(question, redactor), outcome: redactOutcome(outcome, redactor) };
       return { ...event, observation: { ...event.observation, ...redacted } };
     }
     case 'judged':

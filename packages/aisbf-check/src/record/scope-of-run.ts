@@ -30,11 +30,11 @@ function specOptions(names: readonly string[]): readonly string[] {
 export function scopeOf({ selection, quick, shard, vantage, replayOf }: Narrowed, checks: readonly { readonly id: string }[]): string {
   // The original record determines the test cases of a replay, so its name is enough.
   if (replayOf !== undefined) return `replay of ${replayOf}`;
-  const { check: selectedChecks, spec: selectedSpecs, ...otherFilters } = selection ?? {};
+  const { check, spec, ...otherFilters } = selection ?? {};
   const checkIds = checks.map(({ id }) => id);
   const options: string[] = [];
-  if (selectedSpecs !== undefined) options.push(...specOptions(selectedSpecs));
-  else if (selectedChecks !== undefined) options.push(...checkOptions(selectedChecks, checkIds));
+  if (spec !== undefined) options.push(...specOptions(spec));
+  else if (check !== undefined) options.push(...checkOptions(check, checkIds));
   for (const [name, ids] of Object.entries(otherFilters)) options.push(`--${name} ${ids.toSorted().join()}`);
   if (quick === true) options.push('--quick');
   if (vantage !== undefined) options.push(`--vantage ${vantage}`);

@@ -14,8 +14,8 @@ interface SentRequest {
 /** Commands to MySQL and Redis cost nothing and are not counted. */
 function sentRequests({ observations }: Pick<RunRecord, 'observations'>): readonly SentRequest[] {
   const sent: SentRequest[] = [];
-  for (const { question: request, outcome } of observations) {
-    if (request.kind === 'http' && outcome.kind !== 'withheld') sent.push({ request, outcome });
+  for (const { question, outcome } of observations) {
+    if (question.kind === 'http' && outcome.kind !== 'withheld') sent.push({ request: question, outcome });
   }
   return sent;
 }

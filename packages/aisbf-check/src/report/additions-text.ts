@@ -28,7 +28,7 @@ export function additionLines(additions: readonly Addition[], maxLines: number, 
     names: hidden.map(({ label }) => label.replace(/:$/, '')),
   };
   const rows = [
-    ...shown.map(({ label, checks: names }) => ({ label, adds: `adds ${plural(names.length, 'check')}:`, names })),
+    ...shown.map(({ label, checks }) => ({ label, adds: `adds ${plural(checks.length, 'check')}:`, names: checks })),
     ...(hidden.length === 0 ? [] : [summaryRow]),
   ];
   const labelWidth = Math.max(0, ...rows.map(({ label }) => label.length));

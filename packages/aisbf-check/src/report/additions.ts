@@ -56,12 +56,12 @@ function settingNeeded(check: string, requested: DeclarationName | undefined, vi
   return [{ check, label: declarationLabel(name), example: DECLARATIONS[name].example }];
 }
 
-function permissionNeeded(skipped: JudgedCase, { ctx, seen: observationsByKey, checks }: RunView): readonly Need[] {
+function permissionNeeded(skipped: JudgedCase, { ctx, seen, checks }: RunView): readonly Need[] {
   const { check } = skipped.cell;
   // The result may list alternatives in `data.allow`. The first alternative is suggested.
   const allow = dataString(skipped, 'allow');
   const [firstAlternative] = allow === undefined ? [] : decodePermissionSets(allow);
-  const effectsOfRequests = () => skipped.verdict.evidence.map((key) => observationsByKey.get(key)?.question.effect);
+  const effectsOfRequests = () => skipped.verdict.evidence.map((key) => seen.get(key)?.question.effect);
   const effectsOfCheck = () => checks?.find(({ id }) => id === check)?.needs(ctx)[0] ?? [];
   const effects = firstAlternative ?? [...effectsOfRequests(), ...effectsOfCheck()];
   const missing = (['spends', 'mutates'] as const).filter((effect) => effects.includes(effect) && !ctx.cluster.allow.includes(effect));

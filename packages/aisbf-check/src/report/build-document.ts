@@ -46,9 +46,7 @@ function withPermissionHint(summary: CheckSummary, view: RunView, checks: readon
   if (hasPermissions) return summary;
   const alternatives = permissionSetsOf(check, view.ctx);
   // If the cluster file also lacks a setting for the check, a permission alone would not help.
-  const lacksSetting = view.cells.some(
-    ({ cell: testCase, verdict: result }) => testCase.check === check.id && isSkippedForMissingSetting(result),
-  );
+  const lacksSetting = view.cells.some(({ cell, verdict }) => cell.check === check.id && isSkippedForMissingSetting(verdict));
   if (alternatives.length === 0 || lacksSetting) return summary;
   const sideEffects = alternatives.map((set) => set.map((effect) => SIDE_EFFECTS[effect] ?? effect).join(' and ')).join(' or ');
   return { ...summary, reason: `${sideEffects}: add ${allowOptions(alternatives)}`, hasRemedy: true };
@@ -56,12 +54,12 @@ function withPermissionHint(summary: CheckSummary, view: RunView, checks: readon
 
 export function buildDocument(view: RunView, diagnosis: Diagnosis, options: DocumentOptions): Document {
   const { findings, explained } = diagnosis;
-  const { checks, record: recordPath, failOn = 'error', comparison } = options;
+  const { checks, failOn = 'error', comparison } = options;
   const exitCodeOfChecks = exitCodeOf({ view, findings, explained, checks, failOn });
   const notCompared = inconclusiveComparison(comparison);
   // A run that would pass is inconclusive (exit code 2) if a required part of the comparison could not be made.
   const exitCode = exitCodeOfChecks === 0 && notCompared.length > 0 ? 2 : exitCodeOfChecks;
-  const { started, decided: contractDecision, ended } = view.record;
+  const { started, decided, ended } = view.record;
   const convergence = convergenceOf(view);
   const summaries = summarizeChecks(view, checks);
   const specs = summarizeSpecs(view);
@@ -72,7 +70,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
   return {
     version: 1,
     cluster: started.cluster.name,
-    contract: contractDecision?.contract ?? view.ctx.contract.id,
+    contract: decided?.contract ?? view.ctx.contract.id,
     verdict: overallVerdict(exitCode, diagnosis),
     exitCode,
     findings,
@@ -91,6 +89,6 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
     ...(missingShards.length === 0 ? {} : { missingShards }),
     ...(ended === undefined ? { truncated: true } : {}),
     ...(started.cluster.madeUpRoutes === true ? { madeUpRoutes: true } : {}),
-    record: recordPath,
+    record: options.record,
   };
 }

@@ -31,8 +31,8 @@ const hasResult = ({ verdict }: JudgedCase): boolean => verdict.status === 'pass
 function missingSettingOf(area: string, cases: readonly JudgedCase[]): readonly NotCovered[] {
   if (cases.some(hasResult)) return [];
   // Several settings may share the key in `data.declare`.
-  const { declare: key, missingSetting } = cases.find(({ verdict }) => typeof verdict.data['declare'] === 'string')?.verdict.data ?? {};
-  const name = isDeclarationName(missingSetting) ? missingSetting : declarationWithKey(String(key));
+  const { declare, missingSetting } = cases.find(({ verdict }) => typeof verdict.data['declare'] === 'string')?.verdict.data ?? {};
+  const name = isDeclarationName(missingSetting) ? missingSetting : declarationWithKey(String(declare));
   return name === undefined ? [] : [needsSetting(area, name)];
 }
 
@@ -82,10 +82,9 @@ export function stageCoverage({ record }: RunView): readonly NotCovered[] {
 }
 
 export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): Coverage {
-  const { cells: testCases } = view;
   const { cluster } = view.ctx;
-  const casesOfCheck = (check: string): readonly JudgedCase[] => testCases.filter(({ cell }) => cell.check === check);
-  const hasReason = (why: string): boolean => testCases.some(({ verdict }) => verdict.data['because'] === why);
+  const casesOfCheck = (check: string): readonly JudgedCase[] => view.cells.filter(({ cell }) => cell.check === check);
+  const hasReason = (why: string): boolean => view.cells.some(({ verdict }) => verdict.data['because'] === why);
   const nodeViaBalancerCases = casesOfCheck('balancer-parity').filter(({ cell }) => cell.node !== undefined);
   const hasBalancer = cluster.entry !== undefined;
   const hasGlobalToken = cluster.identities.some(({ kind }) => kind === 'global');
@@ -99,7 +98,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
   const wasRateLimited = view.record.observations.some(({ admission }) => admission?.limited !== undefined);
   const onlyIf = (condition: boolean, area: NotCovered): readonly NotCovered[] => (condition ? [area] : []);
   return {
-    evaluated: summaries.filter(({ cells: counts }) => counts.pass + counts.fail > 0).length,
+    evaluated: summaries.filter(({ cells }) => cells.pass + cells.fail > 0).length,
     of: summaries.length,
     notCovered: [
       ...stageCoverage(view),

@@ -8,9 +8,9 @@ export interface CriticalPathStep {
 
 const endOf = ({ atMs, durationMs }: Observation): number => atMs + durationMs;
 
-function isSentRequest({ question: request, outcome }: Observation): boolean {
+function isSentRequest({ question, outcome }: Observation): boolean {
   // These two kinds only group other probes, which are recorded separately.
-  const isGroup = request.kind === 'bracket' || request.kind === 'convergence';
+  const isGroup = question.kind === 'bracket' || question.kind === 'convergence';
   const wasSent = outcome.kind !== 'withheld';
   return !isGroup && wasSent;
 }

@@ -14,7 +14,7 @@ export interface CasesOptions {
 export interface CaseGroup {
   readonly first: JudgedCase;
   /** All test cases of the group, including `first`. */
-  readonly cells: readonly JudgedCase[];
+  readonly members: readonly JudgedCase[];
 }
 
 export function groupSimilarCases(cases: readonly JudgedCase[], all: boolean): readonly CaseGroup[] {
@@ -22,11 +22,11 @@ export function groupSimilarCases(cases: readonly JudgedCase[], all: boolean): r
     if (all) return id;
     return JSON.stringify([cell.check, cell.node, cell.entry, cell.vantage, verdict.status, verdict.code]);
   });
-  return [...groups.values()].flatMap((members) => (members[0] === undefined ? [] : [{ first: members[0], cells: members }]));
+  return [...groups.values()].flatMap((members) => (members[0] === undefined ? [] : [{ first: members[0], members }]));
 }
 
-function groupLines({ first, cells }: CaseGroup, { style, width }: CasesOptions): readonly string[] {
-  const more = cells.length === 1 ? '' : style.dim(` and ${cells.length - 1} more like it`);
+function groupLines({ first, members }: CaseGroup, { style, width }: CasesOptions): readonly string[] {
+  const more = members.length === 1 ? '' : style.dim(` and ${members.length - 1} more like it`);
   const paint = first.verdict.status === 'fail' ? style.red : style.yellow;
   const indent = '    ';
   return [`  ${paint(MARKS[first.verdict.status])} ${first.id}${more}`, `${indent}${wrap(first.verdict.reason, width, indent.length)}`];
@@ -34,8 +34,7 @@ function groupLines({ first, cells }: CaseGroup, { style, width }: CasesOptions)
 
 function commandLines(testCase: JudgedCase, view: RunView, style: Style): readonly string[] {
   const command = repeatCommand(testCase, view);
-  const { seen: observationsByKey } = view;
-  const observations = testCase.verdict.evidence.map((key) => observationsByKey.get(key));
+  const observations = testCase.verdict.evidence.map((key) => view.seen.get(key));
   const tracedRequest = observations.find((observation) => observation?.traceparent !== undefined);
   return [
     // The command is never wrapped, so that it can be copied.

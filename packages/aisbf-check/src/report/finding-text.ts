@@ -25,12 +25,11 @@ export function findingHeadline(finding: Finding, style: Style, width: number): 
 }
 
 export function evidenceLines(finding: Finding): readonly string[] {
-  const { inside: casesOfSuspects, facts, quote } = finding.evidence;
-  const { of: testCaseCount } = casesOfSuspects;
+  const { inside, facts, quote } = finding.evidence;
   const counts = formatFailureCounts(finding);
   const shownFacts = facts.slice(0, MAX_FACTS);
   const factsBeginWithCounts = facts[0] === counts;
-  const lines = testCaseCount === 0 || factsBeginWithCounts ? shownFacts : [counts, ...shownFacts];
+  const lines = inside.of === 0 || factsBeginWithCounts ? shownFacts : [counts, ...shownFacts];
   return quote === undefined ? lines : [quote, ...lines.filter((line) => line !== quote)];
 }
 

@@ -61,7 +61,7 @@ function specAnnotations({ view, document, causes }: Assessment, folder: string)
     return findings.every((finding) => waivedFingerprints.has(fingerprintOf(finding)));
   };
   return specFailures(view)
-    .filter(({ first: firstCase, cases }) => firstCase.verdict.status === 'fail' && !cases.every(isWaived))
+    .filter(({ first, cases }) => first.verdict.status === 'fail' && !cases.every(isWaived))
     .slice(0, MAX_SPEC_ANNOTATIONS)
     .map((failure) => {
       const details = failureDetails(failure, view);

@@ -23,8 +23,8 @@ function remedyOf({ remedy, declare, example }: NotCovered): string | null {
 function notTestedText({ coverage }: Document, brief: boolean): string {
   const areas = coverage.notCovered.map((gap) => {
     const remedy = remedyOf(gap);
-    const { area, declare: reason } = gap;
-    if (remedy === null) return `${area} (${reason})`;
+    const { area, declare } = gap;
+    if (remedy === null) return `${area} (${declare})`;
     return brief ? area : `${area} (add ${remedy})`;
   });
   return areas.length === 0 ? '' : ` Not tested: ${areas.join(', ')}.`;
@@ -32,7 +32,7 @@ function notTestedText({ coverage }: Document, brief: boolean): string {
 
 function coveredText(document: Document, brief = false): string {
   const { coverage, checks } = document;
-  const passed = checks.reduce((sum, { cells: counts }) => sum + counts.pass, 0);
+  const passed = checks.reduce((sum, { cells }) => sum + cells.pass, 0);
   const skippedSpecsText = lackingPermissionText(document.specs);
   const madeUp = document.madeUpRoutes ? ', on routes that the lab made up (add --config DIR to test yours)' : '';
   const counts = `${plural(passed, 'test')} passed in ${coverage.evaluated} of ${plural(coverage.of, 'check')}${madeUp}.`;
@@ -43,16 +43,15 @@ function incompleteChecksText({ checks }: Document): string {
   const lacksSettingOrPermission = ({ reason, hasRemedy }: CheckSummary): boolean =>
     hasRemedy ?? (reason !== null && readLegacyReason(reason).hasRemedy);
   const incomplete = checks
-    .filter(({ cells: counts, verdict }) => counts.unknown > 0 || counts.notEvaluated > 0 || verdict === 'not-evaluated')
+    .filter(({ cells, verdict }) => cells.unknown > 0 || cells.notEvaluated > 0 || verdict === 'not-evaluated')
     .filter((summary) => !lacksSettingOrPermission(summary))
     .map(({ id }) => id);
   return incomplete.length === 0 ? '' : ` Incomplete: ${incomplete.join(', ')}.`;
 }
 
-function missingShardsText({ missing, of: shardCount, vantage: location, testCases }: Gap): string {
-  const shardsAndVerb =
-    missing.length === 1 ? `Shard ${missing[0]} of ${shardCount} is` : `Shards ${missing.join(', ')} of ${shardCount} are`;
-  const fromLocation = location === undefined ? '' : ` from ${location}`;
+function missingShardsText({ missing, of, vantage, testCases }: Gap): string {
+  const shardsAndVerb = missing.length === 1 ? `Shard ${missing[0]} of ${of} is` : `Shards ${missing.join(', ')} of ${of} are`;
+  const fromLocation = vantage === undefined ? '' : ` from ${vantage}`;
   const verb = testCases === 1 ? 'has' : 'have';
   return `${shardsAndVerb} missing${fromLocation}: ${plural(testCases, 'test case')} ${verb} no result.`;
 }

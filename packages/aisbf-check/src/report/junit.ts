@@ -74,10 +74,9 @@ function setPosition(testCase: TestCase, file: string, { line }: SourceLocation)
 
 function fillCheckTest(testCase: TestCase, judged: JudgedCase, view: RunView): void {
   const { verdict } = judged;
-  const { seen: observationsByKey } = view;
   // The first evidence is the request that decided the result.
   const [decisiveKey] = verdict.evidence;
-  const decisive = decisiveKey === undefined ? undefined : observationsByKey.get(decisiveKey);
+  const decisive = decisiveKey === undefined ? undefined : view.seen.get(decisiveKey);
   testCase.className(judged.cell.check).name(judged.id);
   testCase.time((decisive?.durationMs ?? 0) / 1000);
   fillResult(testCase, verdict, verdict.reason);

@@ -100,20 +100,19 @@ function renderUntestedChecks({ checks }: Document): string {
 }
 
 function renderFailedCases(view: RunView): string {
-  const { cells: testCases } = view;
   // Specs have a section of their own.
-  const cases = testCases.filter((testCase) => !isSpecCase(testCase));
+  const cases = view.cells.filter((testCase) => !isSpecCase(testCase));
   const failed = cases.filter(({ verdict }) => verdict.status === 'fail');
   const unknown = cases.filter(({ verdict }) => verdict.status === 'unknown');
   const groups = groupSimilarCases([...failed, ...unknown], /* all */ false);
   if (groups.length === 0) return '';
-  const groupTexts = groups.slice(0, MAX_GROUPS).map(({ first, cells: members }) => {
+  const groupTexts = groups.slice(0, MAX_GROUPS).map(({ first, members }) => {
     const more = members.length === 1 ? '' : ` and ${members.length - 1} more like it`;
     const command = repeatCommand(first, view);
     const head = `${MARKS[first.verdict.status]} \`${first.id}\`${more}: ${markdownText(first.verdict.reason)}`;
     return command === undefined ? head : `${head}\n\n${markdownCode(command, 'sh')}`;
   });
-  const hiddenCaseCount = groups.slice(MAX_GROUPS).reduce((sum, { cells: members }) => sum + members.length, 0);
+  const hiddenCaseCount = groups.slice(MAX_GROUPS).reduce((sum, { members }) => sum + members.length, 0);
   const overflowNote = hiddenCaseCount === 0 ? [] : [`… and ${plural(hiddenCaseCount, 'test case')} more`];
   const counts = `${plural(failed.length, 'test case')} failed${unknown.length === 0 ? '' : `, ${unknown.length} inconclusive`}`;
   return collapsible(counts, [...groupTexts, ...overflowNote]);

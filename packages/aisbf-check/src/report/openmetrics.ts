@@ -52,7 +52,7 @@ function registerFindings({ document }: Assessment, registers: Registers): void 
     registers,
   });
   for (const { id, title, severity, layer, fix, culprits, firstCheck, waived } of document.findings) {
-    const suspects = culprits.map(({ factor: kind, level: name }) => `${kind}:${name}`).join(',');
+    const suspects = culprits.map(({ factor, level }) => `${factor}:${level}`).join(',');
     const { cluster } = document;
     const labels = { cluster, finding: id, title, severity, layer: layer ?? '', fix: fix ?? '', suspects, first_check: firstCheck };
     finding.set(labels, waived === null ? 1 : 0);
@@ -74,7 +74,7 @@ function registerTestCaseCounts({ document: { cluster }, view }: Assessment, reg
 }
 
 function registerTestCases({ document, view }: Assessment, registers: Registers): void {
-  const { cells: testCases, seen: observationsByKey } = view;
+  const { cells, seen } = view;
   const options = { labelNames: CASE_LABELS, registers };
   const passed = new Gauge({
     name: 'aisbf_check_test_case_passed',
@@ -86,14 +86,14 @@ function registerTestCases({ document, view }: Assessment, registers: Registers)
     help: 'Duration of the probe that decided a test case.',
     ...options,
   });
-  for (const testCase of testCases) {
+  for (const testCase of cells) {
     const { status, evidence } = testCase.verdict;
     if (status !== 'pass' && status !== 'fail') continue;
     const labels = caseLabels(document.cluster, testCase);
     passed.set(labels, status === 'pass' ? 1 : 0);
     // The first evidence is the probe that decided the result.
     const [decisiveKey] = evidence;
-    const decisive = decisiveKey === undefined ? undefined : observationsByKey.get(decisiveKey);
+    const decisive = decisiveKey === undefined ? undefined : seen.get(decisiveKey);
     if (decisive !== undefined) seconds.set(labels, decisive.durationMs / 1000);
   }
 }

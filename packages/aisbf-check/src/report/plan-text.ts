@@ -38,15 +38,15 @@ function costText(cases: PlannedCases): string {
   return `${plural(cases.length, 'test case').padEnd(CASE_COUNT_WIDTH)} ${boundText}`;
 }
 
-function checkLines({ cells: testCases }: PlanDocument): readonly string[] {
-  const byCheck = [...groupedBy(testCases, ({ check }) => check)];
+function checkLines({ cells }: PlanDocument): readonly string[] {
+  const byCheck = [...groupedBy(cells, ({ check }) => check)];
   const width = Math.max(0, ...byCheck.map(([id]) => id.length));
   return byCheck.map(([id, cases]) => `  ${id.padEnd(width)}  ${costText(cases)}`);
 }
 
 /** The name comes last in each line, because it may be long. */
-function specLines({ cells: testCases }: PlanDocument, showAll: boolean): readonly string[] {
-  const specCases = testCases.filter(({ spec }) => spec !== undefined);
+function specLines({ cells }: PlanDocument, showAll: boolean): readonly string[] {
+  const specCases = cells.filter(({ spec }) => spec !== undefined);
   const specs = [...groupedBy(specCases, ({ spec = '' }) => spec)].map(([name, cases]) => ({ name, cost: costText(cases) }));
   if (specs.length === 0) return [];
   const shown = showAll ? specs : specs.slice(0, MAX_LISTED_SPECS);
@@ -59,18 +59,16 @@ function specLines({ cells: testCases }: PlanDocument, showAll: boolean): readon
   ];
 }
 
-const caseLines = ({ cells: testCases }: PlanDocument): readonly string[] =>
-  testCases.map(({ id, requests, completions }) => {
+const caseLines = ({ cells }: PlanDocument): readonly string[] =>
+  cells.map(({ id, requests, completions }) => {
     const completionsText = completions === 0 ? '' : ` + ${plural(completions, 'completion')}`;
     return `  ${id}  ${requests}${completionsText}`;
   });
 
-function unknownProvidersLine({ sentinelFirst: unknownProviders }: PlanDocument): readonly string[] {
-  const { routes, failoverShows: canDetectFailover } = unknownProviders;
+function unknownProvidersLine({ sentinelFirst }: PlanDocument): readonly string[] {
+  const { routes, failoverShows } = sentinelFirst;
   if (routes.length === 0) return [];
-  const failoverNote = canDetectFailover
-    ? 'A failover is detected in Redis, and stops further calls.'
-    : 'Add redis: to detect a failover too.';
+  const failoverNote = failoverShows ? 'A failover is detected in Redis, and stops further calls.' : 'Add redis: to detect a failover too.';
   return [
     `Without a global token the providers behind ${routes.join(', ')} are unknown. To avoid cooldowns, each route is called on one node at a time, until the first provider failure. ${failoverNote}`,
   ];
@@ -101,11 +99,11 @@ const identityBudgetLine = ({ completionsForAll }: PlanDocument): readonly strin
 export function renderPlan(document: PlanDocument, options: TerminalOptions): string {
   const style = styleOf(options.color);
   const width = Math.min(MAX_WIDTH, Math.max(MIN_WIDTH, options.width ?? DEFAULT_WIDTH));
-  const { worstCase, cells: testCases } = document;
+  const { worstCase, cells } = document;
   const cost = worstCase.cost === undefined ? '' : `, cost ${formatMoney(worstCase.cost)}`;
   const usual = `about ${plural(document.usual.requests, 'request')}, ${plural(document.usual.completions, 'completion')}`;
   const bound = `at most ${plural(worstCase.requests, 'request')}, ${plural(worstCase.completions, 'completion')}, ${plural(worstCase.tokens, 'token')}${cost}`;
-  const total = `${plural(testCases.length, 'test case')}\n  healthy run  ${usual}\n  upper bound  ${bound}`;
+  const total = `${plural(cells.length, 'test case')}\n  healthy run  ${usual}\n  upper bound  ${bound}`;
   const contractLine = document.assumed
     ? `The AISBF release is detected when the run starts; planned as ${document.contract}.`
     : `contract ${document.contract}`;

@@ -39,18 +39,18 @@ function listNames(names: readonly string[]): string {
 }
 
 function earlyFindingText({ title, severity, evidence }: Finding): string {
-  const { failed, of: total } = evidence.inside;
-  const counts = failed === 0 ? '' : `, ${failed} of ${plural(total, 'test')} failed`;
+  const { failed } = evidence.inside;
+  const counts = failed === 0 ? '' : `, ${failed} of ${plural(evidence.inside.of, 'test')} failed`;
   return `so far: ${severity === 'warning' ? 'warning: ' : ''}${title}${counts}`;
 }
 
 /** Returns the store that refused a probe's connection, if any. The refusal is announced at once, because the finding may come only after nodes time out. */
-function refusingStoreOf({ question: request, outcome }: Observation): string | undefined {
+function refusingStoreOf({ question, outcome }: Observation): string | undefined {
   if (outcome.kind !== 'unanswered') return undefined;
   const wasRefused = outcome.message.includes('ECONNREFUSED') && outcome.class === 'store-refused';
   if (!wasRefused) return undefined;
-  if (request.kind === 'redis') return 'Redis';
-  return request.kind === 'sql' ? 'MySQL' : undefined;
+  if (question.kind === 'redis') return 'Redis';
+  return question.kind === 'sql' ? 'MySQL' : undefined;
 }
 
 export interface StatusLine {
@@ -101,12 +101,12 @@ export function createProgress(out: ProgressStream): Progress {
       announcedStores.add(store);
       announce(`seen: ${store} refused a connection`);
     }
-    const { question: request, outcome } = observation;
+    const { question, outcome } = observation;
     if (outcome.kind === 'withheld' || out.isTTY !== true) return;
     sent += 1;
-    if (request.kind === 'http' && request.chat !== undefined) completions += 1;
-    const { node, entry } = request.factors;
-    lastTarget = node ?? entry ?? request.kind;
+    if (question.kind === 'http' && question.chat !== undefined) completions += 1;
+    const { node, entry } = question.factors;
+    lastTarget = node ?? entry ?? question.kind;
     showStatus();
   };
   return {
@@ -131,10 +131,9 @@ export function createProgress(out: ProgressStream): Progress {
       if (event.type === 'planned' && isPlanned) note('the first stage left a doubt, so audit and watch follow');
       else if (event.type === 'planned') {
         isPlanned = true;
-        const { cells: testCases } = event;
-        const { requests, completions: maxCompletions } = event.worstCase;
+        const { cells, worstCase } = event;
         note(
-          `${plural(testCases.length, 'test case')}, at most ${plural(requests, 'request')} and ${plural(maxCompletions, 'completion')}`,
+          `${plural(cells.length, 'test case')}, at most ${plural(worstCase.requests, 'request')} and ${plural(worstCase.completions, 'completion')}`,
         );
       } else if (event.type === 'contract-decided') {
         note(event.why);

@@ -16,7 +16,7 @@ export function proxyDocument(cluster: Cluster): ProxyDocument | undefined {
   return {
     declaredBy: by === 'file' ? 'cluster file' : '--proxy',
     source,
-    places: Object.fromEntries(proxyUses(cluster).map(({ place: target, proxy }) => [target, proxy ?? null])),
+    places: Object.fromEntries(proxyUses(cluster).map(({ place, proxy }) => [place, proxy ?? null])),
   };
 }
 
@@ -27,10 +27,10 @@ function listTargets(targets: readonly string[]): string {
   return `${targets.slice(0, MAX_LISTED_TARGETS).join(', ')} and ${targets.length - MAX_LISTED_TARGETS} more`;
 }
 
-export function proxyText({ declaredBy, source, places: proxyByTarget }: ProxyDocument): string {
-  const entries = Object.entries(proxyByTarget);
+export function proxyText({ declaredBy, source, places }: ProxyDocument): string {
+  const entries = Object.entries(places);
   const targetsOf = (proxyUrl: string | null): string[] => entries.filter(([, url]) => url === proxyUrl).map(([target]) => target);
-  const urls = [...new Set(Object.values(proxyByTarget).filter((url) => url !== null))];
+  const urls = [...new Set(Object.values(places).filter((url) => url !== null))];
   const direct = targetsOf(null);
   const envSuffix = declaredBy === '--proxy' ? ' env' : ', env';
   const origin = `${declaredBy}${source === 'env' ? envSuffix : ''}`;

@@ -11,15 +11,15 @@ import { plural } from './words.js';
 
 const MAX_KINDS = 2;
 
-function describeFailure({ question: request, outcome }: Observation): string {
-  const { author, status, words } = interpretResponse(request, outcome);
+function describeFailure({ question, outcome }: Observation): string {
+  const { author, status, words } = interpretResponse(question, outcome);
   const result = outcome.kind === 'unanswered' ? outcome.class : `HTTP ${status}`;
   // Only requests to the stores have no destination.
-  if (!('to' in request)) return `${author === 'store' ? `"${words}"` : result} from ${request.kind === 'redis' ? 'Redis' : 'MySQL'}`;
-  const target = destinationName(request.to);
-  if (request.kind === 'tls') return `${result} for a TLS handshake with ${target}`;
-  const { provider } = request.factors;
-  if (request.chat === undefined) return `${result} for ${request.method} ${request.path.split('?')[0]} on ${target}`;
+  if (!('to' in question)) return `${author === 'store' ? `"${words}"` : result} from ${question.kind === 'redis' ? 'Redis' : 'MySQL'}`;
+  const target = destinationName(question.to);
+  if (question.kind === 'tls') return `${result} for a TLS handshake with ${target}`;
+  const { provider } = question.factors;
+  if (question.chat === undefined) return `${result} for ${question.method} ${question.path.split('?')[0]} on ${target}`;
   return `${result} for a chat${provider === undefined ? '' : ` over ${provider}`} on ${target}`;
 }
 
@@ -34,7 +34,7 @@ function remarkOnFailures(failures: readonly Observation[]): readonly string[] {
 
 function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): readonly string[] {
   const suspects = findings.flatMap(({ culprits }) => culprits);
-  const suspectedProviders = suspects.filter(({ factor: kind }) => kind === 'provider').map(({ level: name }) => name);
+  const suspectedProviders = suspects.filter(({ factor }) => factor === 'provider').map(({ level }) => level);
   return blockingProviders(view)
     .filter(({ provider }) => !suspectedProviders.includes(provider))
     .map(({ provider, calls }) => {

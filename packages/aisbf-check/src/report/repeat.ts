@@ -7,8 +7,8 @@ import { opensslCommandOf } from './openssl-command.js';
 import { isSpecCase } from './specs/spec-cases.js';
 
 /** In a run merged from several machines, each machine (`vantage`) has its own addresses. */
-function clusterOf({ cell: testCase }: JudgedCase, view: RunView): Cluster {
-  const viewOfVantage = view.vantages?.find(({ vantage }) => vantage === testCase.vantage);
+function clusterOf({ cell }: JudgedCase, view: RunView): Cluster {
+  const viewOfVantage = view.vantages?.find(({ vantage }) => vantage === cell.vantage);
   return (viewOfVantage ?? view).ctx.cluster;
 }
 
@@ -29,16 +29,16 @@ function commandOf(request: ProbeRequest, judged: JudgedCase, view: RunView): st
     }
     case 'convergence': {
       const watchers = request.changes.flatMap((change) => change.watchers);
-      const httpPolls = watchers.map(({ ask: poll }) => poll).filter((poll) => poll.kind === 'http');
+      const httpPolls = watchers.map(({ ask }) => ask).filter((poll) => poll.kind === 'http');
       const pollOfTarget = httpPolls.find((poll) => goesToTargetOf(poll, judged));
       return pollOfTarget === undefined ? undefined : curlCommandFor(pollOfTarget, cluster);
     }
   }
 }
 
-function goesToTargetOf({ to }: HttpRequest | TlsRequest, { cell: testCase }: JudgedCase): boolean {
-  if (testCase.entry === 'balancer') return to.kind === 'balancer';
-  return to.kind === 'node' && to.id === testCase.node;
+function goesToTargetOf({ to }: HttpRequest | TlsRequest, { cell }: JudgedCase): boolean {
+  if (cell.entry === 'balancer') return to.kind === 'balancer';
+  return to.kind === 'node' && to.id === cell.node;
 }
 
 /** A request with a lower rank is preferred. */
@@ -51,9 +51,8 @@ const rank = (request: ProbeRequest, judged: JudgedCase): number => {
 
 /** Returns undefined if the test case sent nothing. */
 export function repeatCommand(judged: JudgedCase, view: RunView): string | undefined {
-  const { seen: observationsByKey } = view;
-  const observations = judged.verdict.evidence.map((key) => observationsByKey.get(key)).filter((observation) => observation !== undefined);
-  const requests = observations.map(({ question: request }) => request);
+  const observations = judged.verdict.evidence.map((key) => view.seen.get(key)).filter((observation) => observation !== undefined);
+  const requests = observations.map(({ question }) => question);
   // The evidence begins with the request that decided the result. The sort is stable, so that request stays first among those of equal
   // rank. The requests of a spec are not sorted. Its failed step may have gone to any node, and must stay first.
   const ordered = isSpecCase(judged) ? requests : requests.toSorted((a, b) => rank(a, judged) - rank(b, judged));

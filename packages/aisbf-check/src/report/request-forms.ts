@@ -38,7 +38,7 @@ const routesWithPrompt = ({ ctx }: RunView): readonly string[] =>
 function testedCustomPrompt({ view, entry }: Traffic): boolean {
   const routes = new Set<string | undefined>(routesWithPrompt(view));
   const casesWithResult = casesOfCheck(view, 'route-matrix').filter((testCase) => isConclusive(testCase));
-  return casesWithResult.some(({ cell: testCase }) => testCase.entry === entry && routes.has(testCase.route));
+  return casesWithResult.some(({ cell }) => cell.entry === entry && routes.has(cell.route));
 }
 
 const testedSpecPrompt = ({ view, entry }: Traffic): boolean =>
@@ -47,11 +47,11 @@ const testedSpecPrompt = ({ view, entry }: Traffic): boolean =>
   );
 
 const countsUsage = ({ view, entry }: Traffic): boolean =>
-  view.record.observations.some(({ question: request, outcome }) => {
+  view.record.observations.some(({ question, outcome }) => {
     if (outcome.kind !== 'answered') return false;
     // A lone query counts the rows of direct chats.
-    const isThroughBalancer = request.kind === 'bracket' && request.stimuli.some(({ to }) => to.kind === 'balancer');
-    const reads = request.kind === 'bracket' ? request.before : [request];
+    const isThroughBalancer = question.kind === 'bracket' && question.stimuli.some(({ to }) => to.kind === 'balancer');
+    const reads = question.kind === 'bracket' ? question.before : [question];
     const isCount = reads.some((read) => read.kind === 'sql' && isUsageCount(read));
     const countedEntry = isThroughBalancer ? 'balancer' : 'direct';
     return isCount && countedEntry === entry;
@@ -61,7 +61,7 @@ const REQUEST_FORMS: readonly RequestForm[] = [
   {
     name: 'large requests',
     isTested: anySent(({ bodyBytes }) => bodyBytes !== undefined),
-    applies: ({ view }) => casesOfCheck(view, 'request-size').some(({ verdict: result }) => !isSkippedForMissingSetting(result)),
+    applies: ({ view }) => casesOfCheck(view, 'request-size').some(({ verdict }) => !isSkippedForMissingSetting(verdict)),
   },
   {
     name: 'long responses',
@@ -94,9 +94,9 @@ const REQUEST_FORMS: readonly RequestForm[] = [
 const ENTRY_LABELS = { direct: 'on the nodes', balancer: 'through the balancer' } as const;
 
 function trafficOf(view: RunView, entry: Traffic['entry']): Traffic {
-  const requests = view.record.observations.filter(({ outcome }) => outcome.kind !== 'withheld').map(({ question: request }) => request);
+  const requests = view.record.observations.filter(({ outcome }) => outcome.kind !== 'withheld').map(({ question }) => question);
   const httpRequests = requests.filter((request) => request.kind === 'http');
-  const sent = httpRequests.filter(({ factors: labels }) => labels.entry === entry);
+  const sent = httpRequests.filter(({ factors }) => factors.entry === entry);
   return { view, entry, sent };
 }
 

@@ -29,11 +29,11 @@ function findingLines(finding: Document['findings'][number]): readonly string[] 
   ];
 }
 
-function versionsLine({ record: { started, decided: detected } }: RunView, document: Document): string {
+function versionsLine({ record: { started, decided } }: RunView, document: Document): string {
   const parts = [
     `aisbf-check ${started.tool}`,
     `contract ${document.contract}`,
-    `release ${detected?.release ?? 'unknown'}`,
+    `release ${decided?.release ?? 'unknown'}`,
     started.at,
     ...(document.proxy === undefined ? [] : [`proxy ${proxyText(document.proxy)}`]),
     `exit code ${document.exitCode}`,

@@ -9,9 +9,9 @@ const MIN_RESPONSES_PER_VALUE = 2;
 
 /** Finds a response header whose value changes between a few server names. Such a header reveals that the supposed node is a balancer. Chats are ignored. */
 function findUpstreamHeader({ record }: RunView): string | undefined {
-  const nodeProbes = record.observations.filter(({ question: request }) => {
-    const isToNode = request.kind === 'http' && request.to.kind === 'node';
-    return isToNode && request.chat === undefined;
+  const nodeProbes = record.observations.filter(({ question }) => {
+    const isToNode = question.kind === 'http' && question.to.kind === 'node';
+    return isToNode && question.chat === undefined;
   });
   const responses = nodeProbes.map((probe) => httpResponseOf(probe)).filter((response) => response !== undefined);
   const names = new Set(responses.flatMap(({ headers }) => Object.keys(headers)));

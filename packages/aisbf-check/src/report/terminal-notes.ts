@@ -25,14 +25,13 @@ function renderNote(label: string, text: string, style: Style, width: number): s
 /** The note is omitted for a failed run, because the failure causes most of its skips. */
 export function renderSkipped(view: RunView, { verdict, inconclusive }: Document, style: Style, width: number): string {
   if (verdict === 'fail') return '';
-  const { cells: testCases } = view;
-  const skipped = testCases.filter(({ verdict: result }) => result.status === 'not-evaluated');
+  const skipped = view.cells.filter(({ verdict }) => verdict.status === 'not-evaluated');
   // Other sections already list 3 kinds of skip: those for a missing setting or permission, specs, and inconclusive
   // checks.
   const unreported = skipped
     .filter((testCase) => !lacksSettingOrPermission(testCase) && !isSpecCase(testCase))
-    .filter(({ cell: testCase }) => !inconclusive.some(({ check }) => check === testCase.check));
-  const [firstCheck, ...otherChecks] = groupedBy(unreported, ({ cell: testCase }) => testCase.check).keys();
+    .filter(({ cell }) => !inconclusive.some(({ check }) => check === cell.check));
+  const [firstCheck, ...otherChecks] = groupedBy(unreported, ({ cell }) => cell.check).keys();
   if (firstCheck === undefined) return '';
   const more = otherChecks.length === 0 ? '' : ` (also tests of ${otherChecks.join(', ')})`;
   return renderNote('skipped', `${firstCheck}: ${unreported[0]?.verdict.reason}${more}`, style, width);
@@ -54,8 +53,7 @@ export function renderConvergence(view: RunView, style: Style): string {
 
 /** Mentions the test cases that passed only on a retry. They produce no finding, but the user should know about them. */
 export function renderFlaky(view: RunView, style: Style, width: number): string {
-  const { cells: testCases } = view;
-  const flaky = testCases.filter(({ verdict: result }) => result.flaky === true);
+  const flaky = view.cells.filter(({ verdict }) => verdict.flaky === true);
   const [first] = flaky;
   if (first === undefined) return '';
   const more = flaky.length === 1 ? '' : ` (and ${flaky.length - 1} more like it)`;
@@ -77,8 +75,8 @@ export function renderDrained(view: RunView): string {
 export function renderIdentityGap({ verdict, coverage }: Document, style: Style, width: number): string {
   const gap = coverage.notCovered.find(({ area }) => area === EVERY_IDENTITY);
   if (verdict !== 'fail' || gap === undefined) return '';
-  const { area, declare: reason, example: setting } = gap;
-  return renderNote('not tested', `${area}: ${reason}; to test all, set ${setting}`, style, width);
+  const { area, declare, example } = gap;
+  return renderNote('not tested', `${area}: ${declare}; to test all, set ${example}`, style, width);
 }
 
 /** A failed run has no headline that could say what `--quick` left out. */

@@ -47,9 +47,9 @@ export function timelineOf({ record, ctx }: RunView): readonly TimelineRow[] {
   const rows = new Map<string, Span[]>(ctx.cluster.nodes.map(({ id }) => [id, []]));
   for (const observation of record.observations) {
     if (observation.outcome.kind === 'withheld') continue;
-    const { question: request, atMs, durationMs } = observation;
-    const span = { key: request.key, fromMs: atMs, toMs: atMs + durationMs, state: stateOf(observation) };
-    for (const name of rowNamesOf(request)) {
+    const { question, atMs, durationMs } = observation;
+    const span = { key: question.key, fromMs: atMs, toMs: atMs + durationMs, state: stateOf(observation) };
+    for (const name of rowNamesOf(question)) {
       const row = rows.get(name);
       if (row === undefined) rows.set(name, [span]);
       else row.push(span);

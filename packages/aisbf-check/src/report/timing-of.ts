@@ -15,8 +15,8 @@ export interface Timing {
   readonly betweenMs: number;
 }
 
-function pauseOf({ observation: { question: request }, gapMs }: CriticalPathStep): number {
-  const requiredPauseMs = request.kind === 'http' ? request.pauseMs : undefined;
+function pauseOf({ observation: { question }, gapMs }: CriticalPathStep): number {
+  const requiredPauseMs = question.kind === 'http' ? question.pauseMs : undefined;
   return Math.min(gapMs, requiredPauseMs ?? 0);
 }
 

@@ -14,7 +14,7 @@ const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`.padStart(T
 
 const isUnanswered = ({ outcome }: Observation): boolean => outcome.kind === 'unanswered';
 
-const nameOf = ({ question: request }: Observation): string => request.key.replace(/ #[0-9a-f]+\b.*$/, '');
+const nameOf = ({ question }: Observation): string => question.key.replace(/ #[0-9a-f]+\b.*$/, '');
 
 const WAIT_REASONS = [
   ['phaseMs', 'for earlier phases'],
@@ -44,11 +44,9 @@ function probeLine(observation: Observation): string {
 }
 
 export function renderTiming({ record }: RunView, document: Document): string {
-  const { path: criticalPath, ...timing } = timingOf(record);
+  const { path, ...timing } = timingOf(record);
   const title = document.findings[0]?.title ?? headlineOf(document)?.text ?? '';
-  const slowestSteps = new Set(
-    criticalPath.toSorted((a, b) => b.observation.durationMs - a.observation.durationMs).slice(0, MAX_LISTED_PROBES),
-  );
+  const slowestSteps = new Set(path.toSorted((a, b) => b.observation.durationMs - a.observation.durationMs).slice(0, MAX_LISTED_PROBES));
   const nonZeroTimes = breakdownOf(timing).filter(({ ms }) => ms !== 0);
   const cpuMs = record.ended?.observer?.cpuMs;
   return [
@@ -56,8 +54,8 @@ export function renderTiming({ record }: RunView, document: Document): string {
     ...nonZeroTimes.map(({ ms, label }) => `${seconds(ms)}  ${label}`),
     ...(cpuMs === undefined ? [] : [`${seconds(cpuMs)}  processor time of aisbf-check`]),
     '',
-    `The critical path has ${criticalPath.length} probes, each sent after the one before it ended. The longest, in order:`,
-    ...criticalPath.filter((step) => slowestSteps.has(step)).map(({ observation }) => probeLine(observation)),
+    `The critical path has ${path.length} probes, each sent after the one before it ended. The longest, in order:`,
+    ...path.filter((step) => slowestSteps.has(step)).map(({ observation }) => probeLine(observation)),
     '',
   ].join('\n');
 }

@@ -32,19 +32,19 @@ export const LEGEND = `${MARKS.pass} passed, ${MARKS.fail} failed, ${MARKS.unkno
 export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 export function suspectWords(suspects: Finding['culprits']): string {
-  const words = suspects.map(({ factor: kind, level: name }) => (kind === 'everything' ? 'everything' : `${kind} ${name}`));
+  const words = suspects.map(({ factor, level }) => (factor === 'everything' ? 'everything' : `${factor} ${level}`));
   return words.length === 0 ? 'none' : words.join(' and ');
 }
 
 /** The whole cluster is omitted, because it could explain any failure. */
-export function formatOtherSuspects({ rivals: alternatives }: Finding): string {
-  const specific = alternatives.filter((suspects) => suspects.some(({ factor: kind }) => kind !== 'everything'));
+export function formatOtherSuspects({ rivals }: Finding): string {
+  const specific = rivals.filter((suspects) => suspects.some(({ factor }) => factor !== 'everything'));
   return describeAlternatives(specific, suspectWords);
 }
 
-export function formatFailureCounts({ culprits: suspects, evidence }: Finding): string {
+export function formatFailureCounts({ culprits, evidence }: Finding): string {
   const [firstFact] = evidence.facts;
   // The diagnosis may already have written this sentence as the first fact.
-  if (firstFact !== undefined && leadsWithCounts(evidence, suspects)) return firstFact;
-  return countsSentence(evidence, suspects);
+  if (firstFact !== undefined && leadsWithCounts(evidence, culprits)) return firstFact;
+  return countsSentence(evidence, culprits);
 }

@@ -37,8 +37,8 @@ export interface AssessOptions {
 
 function findingsByCase(causes: readonly Cause[]): ReadonlyMap<CaseId, readonly Finding[]> {
   const map = new Map<CaseId, readonly Finding[]>();
-  for (const { finding, cells: caseIds } of causes) {
-    for (const id of caseIds) map.set(id, [...(map.get(id) ?? []), finding]);
+  for (const { finding, cells } of causes) {
+    for (const id of cells) map.set(id, [...(map.get(id) ?? []), finding]);
   }
   return map;
 }
@@ -82,8 +82,8 @@ export function assessWith(
   const { baseline } = options;
   const diagnosis =
     baseline === undefined ? withSpecs : { ...withSpecs, findings: applyBaseline(withSpecs.findings, baseline, options.now) };
-  const { compared: comparedConfigurations, cluster } = record.started;
-  const comparison = comparedConfigurations === undefined ? undefined : compareClusters(comparedConfigurations, cluster);
+  const { compared, cluster } = record.started;
+  const comparison = compared === undefined ? undefined : compareClusters(compared, cluster);
   const findings = withComparisonFindings(diagnosis.findings, comparison, record.started);
   const document = buildDocument(
     view,

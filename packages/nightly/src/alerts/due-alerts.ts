@@ -63,13 +63,13 @@ export function dueAlerts(
 ): readonly Alert[] {
   const latestEpisodes = uniqBy(episodes, ({ fingerprint }) => fingerprint);
   return latestEpisodes.flatMap((episode): readonly Alert[] => {
-    const { fingerprint, title, severity, from: since, runs } = episode;
+    const { fingerprint, title, severity, runs } = episode;
     const lastAlert = sent.find((one) => one.fingerprint === fingerprint);
     const kind = dueAlertKind(episode, lastAlert, now, remindAfterHours);
     if (kind === undefined) return [];
     const finding = kind === 'resolved' ? undefined : findings.get(fingerprint);
     const advice = finding === undefined ? {} : { firstCheck: finding.firstCheck, next: finding.next };
     const changed = finding?.changes === undefined ? {} : { changed: [...changeLines(finding.changes)] };
-    return [{ kind, cluster, fingerprint, title, severity, since, runs, ...changed, ...advice }];
+    return [{ kind, cluster, fingerprint, title, severity, since: episode.from, runs, ...changed, ...advice }];
   });
 }

@@ -19,13 +19,13 @@ export interface LatestRun {
 const findingIdOfExpiredWaiver = (fingerprint: string): string | undefined => /^waiver-expired: (\S+)/.exec(fingerprint)?.[1];
 
 export async function notifyOfChanges(run: LatestRun, store: HistoryStore, io: Io, limit?: TimeLimit): Promise<void> {
-  const { cluster, subject: clusterAndFilter, found: currentFindings, failOn } = run;
+  const { cluster, failOn } = run;
   const { notify } = cluster;
   if (notify === undefined) return;
   // The history keeps a separate series of runs for each filter (such as `--node`), so a filtered run has its own alerts.
-  const { id: seriesId } = store.seriesOf(clusterAndFilter);
-  const findingsByFingerprint = new Map(currentFindings.map((finding) => [fingerprintOf(finding), finding]));
-  const unwaivedIds = new Set(currentFindings.filter(({ waived }) => waived === null).map(({ id }) => id));
+  const { id: seriesId } = store.seriesOf(run.subject);
+  const findingsByFingerprint = new Map(run.found.map((finding) => [fingerprintOf(finding), finding]));
+  const unwaivedIds = new Set(run.found.filter(({ waived }) => waived === null).map(({ id }) => id));
   // An expired waiver needs no alert if the formerly waived finding gets its own alert.
   const duplicatesAnotherAlert = (fingerprint: string): boolean => {
     const formerlyWaivedId = findingIdOfExpiredWaiver(fingerprint);

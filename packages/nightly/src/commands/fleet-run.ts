@@ -26,10 +26,10 @@ const REPORTS_FOLDER = 'reports';
 async function saveAndNotify(fleetRun: FleetRun, { failOn, upload }: FleetOptions, bucket: S3Bucket | undefined, io: Io): Promise<void> {
   const folder = resolve(io.cwd, REPORTS_FOLDER);
   using store = new HistoryStore(join(folder, 'history.sqlite'));
-  const savedRuns = fleetRun.outcomes.flatMap(({ run: clusterRun }) => {
-    if (clusterRun === undefined) return [];
-    const recordPath = clusterRun.document.record;
-    return recordPath === null ? [] : [{ file: basename(recordPath), summary: clusterRun.summary }];
+  const savedRuns = fleetRun.outcomes.flatMap(({ run }) => {
+    if (run === undefined) return [];
+    const recordPath = run.document.record;
+    return recordPath === null ? [] : [{ file: basename(recordPath), summary: run.summary }];
   });
   // A history from an earlier version lacks the addresses that distinguish clusters with the same name.
   await backfillAddresses(store, folder);
@@ -70,7 +70,7 @@ async function outcomesOf(fleet: Fleet | undefined, options: FleetOptions, io: I
 }
 
 export async function fleet(file: string | undefined, options: FleetOptions, io: Io): Promise<void> {
-  const reports = (options.report ?? []).map(({ format, file: path }) => ({ format, path: resolve(io.cwd, path) }));
+  const reports = (options.report ?? []).map(({ format, file }) => ({ format, path: resolve(io.cwd, file) }));
   for (const { format, path } of reports) checkWritable('report', `--report ${format}=FILE`, path);
   // The bucket is opened first, so that a missing AWS SDK is reported before the clusters are run.
   using bucket = options.upload === undefined ? undefined : await openBucket(options.upload, 'fleet --upload', io.env);

@@ -54,9 +54,9 @@ async function addToHistory({ recordFile, checks, result }: FinishedRun, options
   using store = new HistoryStore(historyFile(recordFile));
   await addRecords(store, dirname(recordFile), await checksHere(options.cluster, io));
   const since = daysBefore(io.now(), HISTORY_DAYS);
-  const { id: seriesId } = store.seriesOf(clusterAndFilterOf(result.view.record, checks));
-  const flaky = store.failedCases(seriesId, since).filter(isFlaky);
-  return [await historySection(store.runs(seriesId, since), flaky, HISTORY_DAYS)];
+  const { id } = store.seriesOf(clusterAndFilterOf(result.view.record, checks));
+  const flaky = store.failedCases(id, since).filter(isFlaky);
+  return [await historySection(store.runs(id, since), flaky, HISTORY_DAYS)];
 }
 
 async function runAndNotify({ upload, ...options }: NightlyOptions, io: Io): Promise<void> {

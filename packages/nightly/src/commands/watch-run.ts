@@ -29,8 +29,8 @@ interface FinishedRun {
   readonly clusterState: ClusterState;
 }
 
-const removeRecord = async ({ recordPath: path }: RunChecksResult): Promise<void> => {
-  if (path !== undefined) await rm(path, { force: true });
+const removeRecord = async ({ recordPath }: RunChecksResult): Promise<void> => {
+  if (recordPath !== undefined) await rm(recordPath, { force: true });
 };
 
 /**

@@ -19,7 +19,7 @@ const isUnwaived = ({ finding }: ClusterFinding): boolean => finding.waived === 
 function couldHaveDetected({ checks }: Document, checkIds: ReadonlySet<string>): boolean {
   // A finding without checks concerns the cluster file, which every run examines.
   if (checkIds.size === 0) return true;
-  return checks.some(({ id, cells: testCaseCounts }) => checkIds.has(id) && testCaseCounts.pass + testCaseCounts.fail > 0);
+  return checks.some(({ id, cells }) => checkIds.has(id) && cells.pass + cells.fail > 0);
 }
 
 function causeOf(key: string, clusterFindings: readonly ClusterFinding[], outcomes: readonly ClusterOutcome[]): FleetCause {

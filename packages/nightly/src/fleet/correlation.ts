@@ -23,17 +23,17 @@ export function correlationsOf(clusters: readonly EvaluatedCluster[]): readonly 
     failed: isAffected ? 1 : 0,
     of: 1,
   }));
-  return locate(observations, { factors }).flatMap(({ kind, cause: suspectedLabels, rivals }): readonly Correlation[] => {
+  return locate(observations, { factors }).flatMap(({ kind, cause, rivals }): readonly Correlation[] => {
     const isCertain = kind === 'attributed';
     const rivalsMarkSameClusters = kind === 'aliased';
     const isOnlyCandidate = kind === 'ambiguous' && rivals.length === 0;
     const isWorthReporting = isCertain || rivalsMarkSameClusters || isOnlyCandidate;
-    if (!isWorthReporting || suspectedLabels.length === 0) return [];
-    const hasLabels = ({ labels }: EvaluatedCluster): boolean => suspectedLabels.every(({ factor, level }) => labels[factor] === level);
+    if (!isWorthReporting || cause.length === 0) return [];
+    const hasLabels = ({ labels }: EvaluatedCluster): boolean => cause.every(({ factor, level }) => labels[factor] === level);
     const inside = countsOf(clusters.filter(hasLabels));
     const outside = countsOf(clusters.filter((cluster) => !hasLabels(cluster)));
     const allClustersHaveLabels = outside.of === 0;
     if (allClustersHaveLabels) return [];
-    return [{ labels: formatLabels(suspectedLabels), alternatives: rivals.map(formatLabels), inside, outside }];
+    return [{ labels: formatLabels(cause), alternatives: rivals.map(formatLabels), inside, outside }];
   });
 }

@@ -60,8 +60,8 @@ export function formatCorrelation({ labels, alternatives, inside, outside }: Cor
 export function formatAffectedClusters({ clusters, evaluated }: FleetCause, maxNames = MAX_CLUSTERS): string {
   // If the affected nodes have the same names everywhere, the title already names them.
   const nodesDiffer = new Set(clusters.map(({ nodes }) => nodes.join())).size > 1;
-  const names = clusters.map(({ cluster, nodes, isWaived: waived }) => {
-    const notes = [...(nodesDiffer ? nodes : []), ...(waived ? ['waived'] : [])];
+  const names = clusters.map(({ cluster, nodes, isWaived }) => {
+    const notes = [...(nodesDiffer ? nodes : []), ...(isWaived ? ['waived'] : [])];
     return notes.length === 0 ? cluster : `${cluster} (${notes.join(', ')})`;
   });
   const hiddenCount = names.length - maxNames;

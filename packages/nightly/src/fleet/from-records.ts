@@ -10,26 +10,26 @@ import type { FleetMember } from './load-fleet.js';
 type ClusterToEvaluate = Pick<FleetMember, 'name' | 'labels'> & Partial<Pick<FleetMember, 'file' | 'addresses'>>;
 
 async function outcomeOf(
-  { name: cluster, labels, file, addresses = [] }: ClusterToEvaluate,
+  { name, labels, file, addresses = [] }: ClusterToEvaluate,
   runs: readonly StoredRun[],
   failOn: 'error' | 'warning',
   io: Io,
 ): Promise<ClusterOutcome> {
   try {
     const latest = await latestRun(runs, addresses);
-    if (latest === undefined) return { cluster, labels, failure: 'the folder has no run record of it' };
+    if (latest === undefined) return { cluster: name, labels, failure: 'the folder has no run record of it' };
     const runRecord = await readNamedRecord(latest.path, io.cwd);
     const checks = await checksHere(file, io);
     const assessment = assess(runRecord, checks, { now: io.now(), failOn, recordPath: shortPath(latest.path, io.cwd) });
     const release = runRecord.decided?.release;
     const { environment } = runRecord.started.cluster;
     return {
-      cluster,
+      cluster: name,
       labels: { ...(release === undefined ? {} : { release }), environment, ...labels },
       run: { document: assessment.document, summary: summariseRun(assessment, checks), release },
     };
   } catch (error) {
-    return { cluster, labels, failure: messageOf(error) };
+    return { cluster: name, labels, failure: messageOf(error) };
   }
 }
 

@@ -27,10 +27,10 @@ export async function notifyOfCauses(
   // All clusters ran with the same filter, so any run can supply it.
   const scope = [...historyKeysByCluster.values()].find((historyKey) => historyKey !== undefined)?.scope ?? '';
   const name = [fleet.name, scope].join(' ').trim();
-  const clusters = members.map(({ name: cluster, addresses = [] }) => {
-    const historyKey = historyKeysByCluster.get(cluster) ?? { name: cluster, addresses, scope };
+  const clusters = members.map(({ name, addresses = [] }) => {
+    const historyKey = historyKeysByCluster.get(name) ?? { name, addresses, scope };
     const { id } = store.seriesOf(historyKey);
-    return { cluster, episodes: trackFindingEpisodes(store.runs(id, ALL_TIME)) };
+    return { cluster: name, episodes: trackFindingEpisodes(store.runs(id, ALL_TIME)) };
   });
   const episodes = mergeEpisodesByCause(clusters).filter(({ severity }) => severity !== 'warning' || failOn === 'warning');
   // For a fleet, the `fingerprint` of an episode or alert is the `key` of its cause.

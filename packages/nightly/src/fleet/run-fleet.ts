@@ -26,14 +26,14 @@ function jobOf(file: string, { name, allow }: FleetMember, options: RunOptions, 
 }
 
 async function outcomeOf(member: FleetMember, options: RunOptions, interrupt: Interrupt, io: Io): Promise<ClusterOutcome> {
-  const { name: cluster, labels, file, failure } = member;
-  if (failure !== undefined) return { cluster, labels, failure };
-  if (file === undefined) return { cluster, labels, failure: 'the fleet file names no cluster file for it' };
-  if (interrupt.signal.aborted) return { cluster, labels, failure: INTERRUPTED };
+  const { name, labels, file, failure } = member;
+  if (failure !== undefined) return { cluster: name, labels, failure };
+  if (file === undefined) return { cluster: name, labels, failure: 'the fleet file names no cluster file for it' };
+  if (interrupt.signal.aborted) return { cluster: name, labels, failure: INTERRUPTED };
   const result = await runCluster(jobOf(file, member, options, io), io.env, interrupt);
-  if ('failure' in result) return { cluster, labels, failure: result.failure };
+  if ('failure' in result) return { cluster: name, labels, failure: result.failure };
   const { run } = result;
-  return { cluster, labels: { ...(run.release === undefined ? {} : { release: run.release }), ...labels }, run };
+  return { cluster: name, labels: { ...(run.release === undefined ? {} : { release: run.release }), ...labels }, run };
 }
 
 /** Runs the clusters, `options.jobs` at a time. Each keeps its own limits and budget, and one that cannot run does not stop the others. */

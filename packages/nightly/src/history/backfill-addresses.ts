@@ -4,8 +4,8 @@ import type { HistoryStore } from './store.js';
 
 /** Histories written by earlier versions lack addresses, and without them two different clusters with the same name would be treated as one. */
 export async function backfillAddresses(store: HistoryStore, folder: string): Promise<void> {
-  for (const { cluster: clusterId, file } of store.filesWithoutAddress()) {
+  for (const { cluster, file } of store.filesWithoutAddress()) {
     const start = await readStart(join(folder, file));
-    if (start !== undefined) store.addAddresses(start.cluster.name, clusterId, addressesOf(start.cluster));
+    if (start !== undefined) store.addAddresses(start.cluster.name, cluster, addressesOf(start.cluster));
   }
 }

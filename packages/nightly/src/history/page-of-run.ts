@@ -18,11 +18,11 @@ const fileName = (id: string): string => `${id.replace(/[^A-Za-z0-9._]+/g, '-')}
 export async function htmlReportPathFor(clusterAndFilter: ClusterAndFilter, historyFile: string): Promise<string> {
   using store = new HistoryStore(historyFile);
   await backfillAddresses(store, dirname(historyFile));
-  const { id: seriesId, scope: filter } = store.seriesOf(clusterAndFilter);
+  const { id, scope } = store.seriesOf(clusterAndFilter);
   // The main report belongs to the cluster with the earliest unfiltered run.
   const mainSeriesId = store.firstCluster();
-  const mainReportIsTaken = mainSeriesId !== undefined && mainSeriesId !== seriesId;
-  const isFiltered = filter !== '';
+  const mainReportIsTaken = mainSeriesId !== undefined && mainSeriesId !== id;
+  const isFiltered = scope !== '';
   const needsSeparateFile = mainReportIsTaken && (isFiltered || areAllAddressesLocal(clusterAndFilter.addresses));
-  return needsSeparateFile ? join(dirname(CLUSTER_PAGE), fileName(seriesId)) : CLUSTER_PAGE;
+  return needsSeparateFile ? join(dirname(CLUSTER_PAGE), fileName(id)) : CLUSTER_PAGE;
 }

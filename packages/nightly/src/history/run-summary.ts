@@ -42,8 +42,7 @@ export function summariseRun(run: Assessment, checks: readonly Check[]): RunSumm
   const isExplained = (id: CaseId): boolean => (causes.get(id) ?? []).some((finding) => finding.id !== 'unattributed');
   const { started, ended } = view.record;
   const isIncomplete = ended?.interrupted !== undefined || document.missingShards !== undefined;
-  const { cells: testCases } = view;
-  const results = testCases
+  const results = view.cells
     .filter(({ id, verdict: { status } }) => status === 'pass' || (status === 'fail' && !isExplained(id)))
     .map(({ id, verdict }) => ({ testCase: id, hasPassed: verdict.status === 'pass' }));
   return {

@@ -143,8 +143,8 @@ export class HistoryStore implements Disposable {
   addChanges(series: string, changes: readonly RunChange[], state: ClusterState): void {
     this.#inTransaction(() => {
       this.#database.run('INSERT OR REPLACE INTO states VALUES (?, ?)', [series, JSON.stringify(state)]);
-      for (const { since, seen, text: description, findings } of changes)
-        this.#database.run('INSERT INTO changes VALUES (?, ?, ?, ?, ?)', [series, since, seen, description, JSON.stringify(findings)]);
+      for (const { since, seen, text, findings } of changes)
+        this.#database.run('INSERT INTO changes VALUES (?, ?, ?, ?, ?)', [series, since, seen, text, JSON.stringify(findings)]);
     });
   }
 

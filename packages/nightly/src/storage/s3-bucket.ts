@@ -56,7 +56,7 @@ async function regionOr(fallback: string, readConfiguredRegion: () => Promise<st
 async function configFor(S3Client: typeof Client, env: Env): Promise<S3ClientConfig> {
   // This client exists only to read the SDK's configuration.
   const unconfigured = new S3Client({});
-  const { serviceConfiguredEndpoint, region: configuredRegion } = unconfigured.config;
+  const { serviceConfiguredEndpoint, region } = unconfigured.config;
   // Older SDKs do not expose their endpoint.
   const endpoint = (await serviceConfiguredEndpoint?.()) || env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL'];
   unconfigured.destroy();
@@ -64,7 +64,7 @@ async function configFor(S3Client: typeof Client, env: Env): Promise<S3ClientCon
   const fallbackRegion = env['AWS_DEFAULT_REGION'] || (endpoint ? 'us-east-1' : undefined);
   return {
     requestHandler: { ...TIMEOUTS, ...proxyAgents(env, { keepAlive: true }) },
-    ...(fallbackRegion === undefined ? {} : { region: await regionOr(fallbackRegion, configuredRegion) }),
+    ...(fallbackRegion === undefined ? {} : { region: await regionOr(fallbackRegion, region) }),
     ...(endpoint ? { forcePathStyle: true, requestChecksumCalculation: 'WHEN_REQUIRED' } : {}),
   };
 }

@@ -84,11 +84,10 @@ function readDisabledProviders(view: RunView): RawReading {
 
 function readSchema(view: RunView): RawReading {
   // The `migration-level` check has one test case for each table, named in `part`. The case neither passes nor fails if MySQL hides the columns.
-  const { cells: judgedCases } = view;
-  const hiddenTables = judgedCases
-    .filter(({ cell: testCase }) => testCase.check === 'migration-level')
-    .filter(({ verdict: result }) => result.status !== 'pass' && result.status !== 'fail')
-    .map(({ cell: testCase }) => testCase.part);
+  const hiddenTables = view.cells
+    .filter(({ cell }) => cell.check === 'migration-level')
+    .filter(({ verdict }) => verdict.status !== 'pass' && verdict.status !== 'fail')
+    .map(({ cell }) => cell.part);
   return fromSightings(
     sightingsOf(view, 'schema')
       .filter(({ name }) => !hiddenTables.includes(name))
@@ -122,7 +121,7 @@ const readUsers =
     const users = view.ctx.cluster.identities.filter(({ kind }) => kind === 'user');
     return fromSightings(
       users.flatMap(({ id, username = id }) => {
-        const values = valuesOf(sightings.filter(({ component: { level: identityId } }) => identityId === id));
+        const values = valuesOf(sightings.filter(({ component: { level } }) => level === id));
         const hasSeveralTokens = users.filter((user) => user.username === username).length > 1;
         return values === undefined ? [] : { component: MYSQL, name: hasSeveralTokens ? `${username} (${id})` : username, values };
       }),

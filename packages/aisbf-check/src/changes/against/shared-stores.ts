@@ -21,7 +21,7 @@ function ranSideBySide(snapshots: readonly ConfigurationSnapshot[]): boolean {
   const [firstStartSeconds, secondStartSeconds] = snapshots.map(({ database }) => database?.startedAt);
   if (firstStartSeconds === undefined || secondStartSeconds === undefined) return false;
   if (Math.abs(firstStartSeconds - secondStartSeconds) <= MAX_DRIFT_SECONDS) return false;
-  return snapshots.every(({ at: takenAt }) => Math.max(firstStartSeconds, secondStartSeconds) < Date.parse(takenAt) / 1000);
+  return snapshots.every(({ at }) => Math.max(firstStartSeconds, secondStartSeconds) < Date.parse(at) / 1000);
 }
 
 function databaseSharing(clusters: ComparedClusters, labels: ClusterLabels): StoreSharing {

@@ -25,7 +25,7 @@ function mergeEqualItems({ sources, sightings }: RawReading): TopicReading {
   const items = Object.values(groups).map((group) => ({
     name: group[0]?.name ?? '',
     values: group[0]?.values ?? {},
-    sources: uniq(group.map(({ component: { level: sourceId } }) => sourceId)).toSorted(),
+    sources: uniq(group.map(({ component: { level } }) => level)).toSorted(),
   }));
   return { sources: uniq(sources).toSorted(), items: orderBy(items, ['name'], ['asc']) };
 }
@@ -41,8 +41,7 @@ function readingsOf(view: RunView, readers: typeof NAME_READERS): Partial<Record
 
 function databaseOf(view: RunView): DatabaseIdentity | undefined {
   const { hostname, port, server_uuid, server_uid } = variablesOf(view, settingsRequest);
-  const { seen: observationsByKey } = view;
-  const [firstColumn] = rowsOf(observationsByKey.get(columnsRequest(view.ctx).key)) ?? [];
+  const [firstColumn] = rowsOf(view.seen.get(columnsRequest(view.ctx).key)) ?? [];
   // The query for the columns selects the name of the database as `s`.
   const schema = firstColumn?.['s'];
   if (hostname === undefined || port === undefined || typeof schema !== 'string') return undefined;

@@ -19,8 +19,7 @@ const tokenOwners: Topic = {
   id: 'identity',
   read: (view) =>
     view.ctx.cluster.identities.flatMap((declared) => {
-      const { seen: observationsByKey } = view;
-      const ownerRows = rowsOf(observationsByKey.get(tokenOwnerRequest(view.ctx, declared).key));
+      const ownerRows = rowsOf(view.seen.get(tokenOwnerRequest(view.ctx, declared).key));
       if (ownerRows === undefined) return [];
       const component = identityComponent(declared.id);
       const [row] = ownerRows;

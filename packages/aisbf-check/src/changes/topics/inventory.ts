@@ -35,11 +35,11 @@ const names: Topic = {
       { name: 'autoselect', rootField: 'autoselect', endpoint: 'autoselects', parseListing: autoselectsOf },
     ] as const;
     const roots = listingsOf(view, 'root').map(({ component, json }) => ({ component, root: rootSchema.parse(json) }));
-    const nodesWithRoot = new Set(roots.map(({ component: { level: nodeId } }) => nodeId));
+    const nodesWithRoot = new Set(roots.map(({ component: { level } }) => level));
     return kinds.flatMap(({ name, rootField, endpoint, parseListing }) => {
       const fromRoots = roots.map(({ component, root }) => ({ component, name, values: namesAsValues(root[rootField]) }));
       const fromListings = listingsOf(view, endpoint)
-        .filter(({ component: { level: nodeId } }) => !nodesWithRoot.has(nodeId))
+        .filter(({ component: { level } }) => !nodesWithRoot.has(level))
         .map(({ component, json }) => ({ component, name, values: namesAsValues([...parseListing(json).keys()]) }));
       return [...fromRoots, ...fromListings];
     });
@@ -148,12 +148,11 @@ const TEXT_BY_CHAT_RESULT: Readonly<Record<string, string>> = {
 const providerUse: Topic = {
   id: 'provider-use',
   read: (view) =>
-    exchangesOf(view).flatMap(({ request, reading: interpretation }) => {
+    exchangesOf(view).flatMap(({ request, reading }) => {
       const { to, chat } = request;
       const providerId = request.factors.provider;
       if (to.kind !== 'node' || chat?.kind !== 'direct' || providerId === undefined) return [];
-      const { code: chatResult } = interpretation.meaning;
-      return chatResult in TEXT_BY_CHAT_RESULT ? singleSighting(nodeComponent(to.id), chatResult, providerId) : [];
+      return reading.meaning.code in TEXT_BY_CHAT_RESULT ? singleSighting(nodeComponent(to.id), reading.meaning.code, providerId) : [];
     }),
   compare: compareSingleValue((now, _, name) => ({
     says: TEXT_BY_CHAT_RESULT[now] ?? now,

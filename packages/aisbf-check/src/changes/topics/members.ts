@@ -132,8 +132,8 @@ const certificates: Topic = {
   id: 'certificate',
   read: ({ record, ctx }) => [
     ...withoutTls(ctx.cluster),
-    ...record.observations.flatMap(({ question: request, outcome }) => {
-      const component = targetOf(request);
+    ...record.observations.flatMap(({ question, outcome }) => {
+      const component = targetOf(question);
       const [leaf] = outcome.kind === 'answered' && outcome.answer.kind === 'tls' ? outcome.answer.chain : [];
       if (component === undefined || leaf === undefined) return [];
       const expiryDate = leaf.validTo.slice(0, 'YYYY-MM-DD'.length);

@@ -24,9 +24,8 @@ const fromResults =
   ({ check, part }: { readonly check: string; readonly part?: string }, valueIn: ReadValue, nameIn?: ReadValue): Topic['read'] =>
   (view) =>
     casesOfCheck(view, check).flatMap((result) => {
-      const { cell: testCase } = result;
-      if (testCase.node === undefined || testCase.part !== part) return [];
-      return singleSighting(nodeComponent(testCase.node), valueIn(result, view), nameIn?.(result, view));
+      if (result.cell.node === undefined || result.cell.part !== part) return [];
+      return singleSighting(nodeComponent(result.cell.node), valueIn(result, view), nameIn?.(result, view));
     });
 
 /** Reads `yes` if the test passed, and `no` if it failed with one of these codes. Any other failure leaves the setting unknown. */
@@ -102,7 +101,7 @@ const authentication: Topic = {
 
 const tokens: Topic = {
   id: 'tokens',
-  read: fromResults({ check: 'identities', part: 'accepted' }, yesUnless('refused'), ({ cell: testCase }) => testCase.identity),
+  read: fromResults({ check: 'identities', part: 'accepted' }, yesUnless('refused'), ({ cell }) => cell.identity),
   compare: compareSingleValue((now, _, name) => ({
     says: `${now === 'yes' ? 'now' : 'no longer'} accepts the token of`,
     item: name,
@@ -121,8 +120,7 @@ const requestSize: Topic = {
   id: 'request-size',
   read: (view) =>
     casesOfCheck(view, 'request-size').flatMap((result) => {
-      const { cell: testCase } = result;
-      const component = testCase.node === undefined ? BALANCER : nodeComponent(testCase.node);
+      const component = result.cell.node === undefined ? BALANCER : nodeComponent(result.cell.node);
       const testedSize = String(view.ctx.cluster.entry?.maxBodyBytes);
       return singleSighting(component, yesUnless('size-refused')(result, view), testedSize);
     }),

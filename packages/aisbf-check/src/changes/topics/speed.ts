@@ -16,8 +16,7 @@ function measuredComponent(request: ProbeRequest): Suspect | undefined {
   if (request.kind === 'sql') return targetOf(request);
   if (request.kind !== 'http') return undefined;
   if (request.method === 'GET') return targetOf(request);
-  const { provider: providerId } = request.factors;
-  return request.to.kind === 'node' && providerId !== undefined ? providerComponent(providerId) : undefined;
+  return request.to.kind === 'node' && request.factors.provider !== undefined ? providerComponent(request.factors.provider) : undefined;
 }
 
 function timeOf({ outcome }: Observation): number | undefined {
@@ -28,9 +27,9 @@ function timeOf({ outcome }: Observation): number | undefined {
 }
 
 function connectTimeOf(probe: Observation): number | undefined {
-  const { question: request, outcome } = probe;
+  const { question, outcome } = probe;
   if (outcome.kind === 'answered' && outcome.answer.kind === 'sql') return outcome.answer.connectMs;
-  const isGetOnNewConnection = request.kind === 'http' && request.method === 'GET' && request.fresh === true;
+  const isGetOnNewConnection = question.kind === 'http' && question.method === 'GET' && question.fresh === true;
   return isGetOnNewConnection ? timeOf(probe) : undefined;
 }
 
@@ -47,8 +46,8 @@ function latencyStatistics(view: RunView, probes: readonly Observation[]): Value
   // Corrects for load on this machine: a process that waits for a CPU half of the time measures twice the latency.
   const cpuWaitShare = view.record.ended?.observer?.waitingShare ?? 0;
   const runningShare = 1 - cpuWaitShare;
-  const measured = MEASURES.flatMap(({ prefix, timeOf: measure }) => {
-    const times = probes.flatMap((probe) => measure(probe) ?? []);
+  const measured = MEASURES.flatMap(({ prefix, timeOf }) => {
+    const times = probes.flatMap((probe) => timeOf(probe) ?? []);
     const low = Math.round(runningShare * quantile(times, 0.1));
     const median = Math.round(quantile(times, 0.5));
     const values = times.length < MIN_RESPONSES ? {} : { low, median, count: times.length };
@@ -59,7 +58,7 @@ function latencyStatistics(view: RunView, probes: readonly Observation[]): Value
 
 /** If MySQL is slow, the function ignores the chats of users. Such a chat makes several MySQL queries, so the provider would wrongly seem slow. */
 function componentResolverFor(view: RunView): typeof measuredComponent {
-  const statements = view.record.observations.filter(({ question: request }) => request.kind === 'sql');
+  const statements = view.record.observations.filter(({ question }) => question.kind === 'sql');
   const mysql = latencyStatistics(view, statements);
   const isMysqlSlow = MEASURES.some(({ prefix }) => Number(mysql[`${prefix}low`]) >= MIN_SHIFT_MS);
   if (!isMysqlSlow) return measuredComponent;

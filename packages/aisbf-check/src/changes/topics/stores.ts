@@ -23,8 +23,8 @@ import {
 const MYSQL_USER_SETTING = settingComponent('database.mysql_user');
 const RESTARTED = { says: 'restarted, or another server has its address' };
 
-export function variablesOf({ seen: observationsByKey }: RunView, { key }: SqlRequest): Values {
-  const rows = rowsOf(observationsByKey.get(key)) ?? [];
+export function variablesOf({ seen }: RunView, { key }: SqlRequest): Values {
+  const rows = rowsOf(seen.get(key)) ?? [];
   return Object.fromEntries(rows.map((row) => [String(row['Variable_name']).toLowerCase(), String(row['Value'])]));
 }
 
@@ -63,9 +63,8 @@ const mysqlServer: Topic = {
   id: 'mysql-server',
   read(view) {
     const request = connectionsRequest('first');
-    const { seen: observationsByKey } = view;
     const uptime = variablesOf(view, request)['uptime'];
-    const readAt = observationsByKey.get(request.key)?.at;
+    const readAt = view.seen.get(request.key)?.at;
     if (uptime === undefined || readAt === undefined) return [];
     const startedAtSeconds = Math.round(Date.parse(readAt) / 1000) - Number(uptime);
     return [{ component: MYSQL, values: { value: uptime, startedAt: String(startedAtSeconds) } }];
@@ -89,11 +88,10 @@ const columns: Topic = {
   id: 'schema',
   read: ({ record }) =>
     record.observations.flatMap((probe) => {
-      const { question: request } = probe;
       const rows = rowsOf(probe);
-      if (request.kind !== 'sql' || rows === undefined) return [];
-      if (!request.sql.includes('AS c FROM information_schema.columns')) return [];
-      return request.params.map((table) => ({
+      if (probe.question.kind !== 'sql' || rows === undefined) return [];
+      if (!probe.question.sql.includes('AS c FROM information_schema.columns')) return [];
+      return probe.question.params.map((table) => ({
         component: MYSQL,
         name: String(table),
         values: namesAsValues(rows.filter(({ t }) => t === table).map(({ t, c }) => `${t}.${c}`)),
@@ -114,9 +112,9 @@ const visibleSchemas: Topic = {
 const nodesAccount: Topic = {
   id: 'nodes-account',
   read: ({ record }) =>
-    record.observations.flatMap(({ question: request, outcome }) => {
+    record.observations.flatMap(({ question, outcome }) => {
       const wasSkipped = outcome.kind === 'withheld';
-      if (request.kind !== 'sql' || request.account !== 'nodes' || wasSkipped) return [];
+      if (question.kind !== 'sql' || question.account !== 'nodes' || wasSkipped) return [];
       if (outcome.kind === 'answered') return singleSighting(MYSQL, 'accepts');
       if (outcome.class === 'store-connection-limit') return singleSighting(MYSQL, 'has no connection left for');
       return outcome.class === 'store-rejected' ? singleSighting(MYSQL, 'rejects') : [];

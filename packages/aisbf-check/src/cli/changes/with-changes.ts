@@ -16,7 +16,7 @@ const MAX_EVALUATED_RUNS = 10;
  * earlier record cannot be read, it prints a warning and returns the run unchanged.
  */
 export async function withChanges<Run extends Assessment>(run: Run, checks: readonly Check[], { cwd, stderr }: Io): Promise<Run> {
-  const { view, document, causes: findingsByTestCase } = run;
+  const { view, document, causes } = run;
   try {
     const lastGreenRun = await lastGreenBefore(view.record.started, { folder: RECORDS_FOLDER, cwd, checks }, MAX_EVALUATED_RUNS);
     if (lastGreenRun === undefined) return run;
@@ -31,7 +31,7 @@ export async function withChanges<Run extends Assessment>(run: Run, checks: read
     return {
       ...run,
       document: { ...document, findings: [...annotated.values()] },
-      causes: new Map([...findingsByTestCase].map(([id, findings]) => [id, findings.map(annotate)])),
+      causes: new Map([...causes].map(([id, findings]) => [id, findings.map(annotate)])),
     };
   } catch (error) {
     stderr.write(`Failed to compare with the last green run: ${messageOf(error)}. Please see aisbf-check changes --debug.\n`);

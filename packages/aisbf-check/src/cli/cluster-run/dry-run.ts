@@ -33,11 +33,11 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
   const ctx = { cluster, contract, seed: '' };
   const plan = planRun(selected.checks, ctx, selectionOf(selected), (text) => problems.push(text), shard);
   const usual = usualCostOfPlan(plan, ctx, selected.quick);
-  const testCases = plan.cells.map(({ cell: testCase }, index) => {
-    const specField = testCase.check === SPECS_CHECK && testCase.part !== undefined ? { spec: testCase.part } : {};
+  const testCases = plan.cells.map(({ cell }, index) => {
+    const specField = cell.check === SPECS_CHECK && cell.part !== undefined ? { spec: cell.part } : {};
     const maxCost = plan.costs[index] ?? { requests: 0, completions: 0 };
     const usualCost = usual.costs[index] ?? { requests: 0, completions: 0 };
-    return { id: caseId(testCase), check: testCase.check, ...specField, ...maxCost, usual: usualCost };
+    return { id: caseId(cell), check: cell.check, ...specField, ...maxCost, usual: usualCost };
   });
   const isWholeRun = shard === undefined;
   const mayRepeatRequests = disambiguate ?? isWholeRun;

@@ -67,7 +67,7 @@ async function probeCluster(
   // The import is lazy because it loads the evaluation code, which `--plan` does not need.
   const { readBaseline } = await import('../inputs/baseline.js');
   const filters = narrowedBy(selected, options.vantage);
-  const baseline = await readBaseline(options.baseline, { cluster, checks: selected.checks, known: checks, narrowedTo: filters }, io);
+  const baseline = await readBaseline(options.baseline, { cluster, checks: selected.checks, allChecks: checks, narrowedTo: filters }, io);
   const record = recordPath(options.record, cluster, io);
   const timeoutMs = options.timeout ?? (await plannedTimeout(cluster, selected, options.shard));
   const progress = createProgress(io.stderr);
@@ -118,7 +118,7 @@ async function probeCluster(
 export type AfterRun = (result: RunChecksResult) => Promise<readonly string[]>;
 
 function gateSummary({ view }: RunChecksResult, outputs: Outputs, io: Io): string {
-  const tests = view.cells.filter(({ verdict: result }) => result.status !== 'not-applicable').length;
+  const tests = view.cells.filter(({ verdict }) => verdict.status !== 'not-applicable').length;
   return [plural(tests, 'test'), describeWrittenFiles(outputs, io.cwd)].filter((words) => words !== '').join(', ');
 }
 

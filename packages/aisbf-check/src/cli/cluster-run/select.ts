@@ -30,10 +30,10 @@ function assertNamesExist(kind: string, wanted: readonly string[] | undefined, v
   }
 }
 
-function specNames(cluster: Cluster, { spec: wanted, tag: tags }: SelectionOptions): readonly string[] | undefined {
-  const { specs = [], file: clusterFile } = cluster;
+function specNames(cluster: Cluster, { spec: wanted, tag }: SelectionOptions): readonly string[] | undefined {
+  const { specs = [] } = cluster;
   // The items under `routes` and `consistency` in the cluster file count as specs too, so `--spec` can select them by name.
-  const clusterFileSpecs = [...checksByShortForm(cluster).keys()].map((name) => ({ name, file: clusterFile }));
+  const clusterFileSpecs = [...checksByShortForm(cluster).keys()].map((name) => ({ name, file: cluster.file }));
   const selectableSpecs = [...clusterFileSpecs, ...specs];
   const names = wanted?.flatMap((word) => {
     const inFile = selectableSpecs.filter(({ file }) => file !== undefined && resolve(file) === resolve(word)).map(({ name }) => name);
@@ -44,8 +44,8 @@ function specNames(cluster: Cluster, { spec: wanted, tag: tags }: SelectionOptio
     names,
     selectableSpecs.map(({ name }) => name),
   );
-  assertNamesExist('tag', tags, uniq(specs.flatMap((spec) => spec.tags)));
-  return selectedSpecs(specs, { specs: names, tags });
+  assertNamesExist('tag', tag, uniq(specs.flatMap((spec) => spec.tags)));
+  return selectedSpecs(specs, { specs: names, tags: tag });
 }
 
 /** With `contract: auto`, the run detects the contract later, so every detectable contract is possible. */

@@ -10,10 +10,10 @@ export interface VerifyResult {
   readonly url: string;
   readonly releases: readonly Release[];
   /** Every release, the best match first. */
-  readonly order: readonly Likeness[];
+  readonly ranking: readonly Likeness[];
   /** The releases that match best, all equally well. Empty if the node matches no release. */
-  readonly like: readonly Likeness[];
-  readonly sights: readonly Sight[];
+  readonly bestMatches: readonly Likeness[];
+  readonly observations: readonly Sight[];
 }
 
 const joinWithAnd = (words: readonly string[]): string =>
@@ -22,16 +22,15 @@ const namesOf = (matches: readonly Likeness[]): string => joinWithAnd(matches.ma
 
 const MAX_LISTED_BEHAVIOURS = 6;
 
-function headline({ url, order: [best], like: bestMatches }: VerifyResult): string {
+function headline({ url, ranking: [best], bestMatches }: VerifyResult): string {
   if (best === undefined || best.of === 0) return `${url} matches no known release: it showed nothing to compare`;
-  const { same: equalCount, of: comparedCount } = best;
   if (bestMatches.length === 0)
-    return `${url} matches no known release: the nearest is AISBF ${best.name}, with ${equalCount} of ${plural(comparedCount, 'behaviour')}`;
-  return `${url} behaves like AISBF ${namesOf(bestMatches)}${bestMatches.length > 1 ? ' alike' : ''}: ${equalCount} of ${comparedCount} behaviours`;
+    return `${url} matches no known release: the nearest is AISBF ${best.name}, with ${best.same} of ${plural(best.of, 'behaviour')}`;
+  return `${url} behaves like AISBF ${namesOf(bestMatches)}${bestMatches.length > 1 ? ' alike' : ''}: ${best.same} of ${best.of} behaviours`;
 }
 
 /** Names the behaviours that would distinguish equally good matches, or those that distinguish the best match from the next one. */
-function distinctionNotes({ releases, order: ranking, like: bestMatches, sights: observations }: VerifyResult): readonly string[] {
+function distinctionNotes({ releases, ranking, bestMatches, observations }: VerifyResult): readonly string[] {
   const [best] = bestMatches;
   if (best === undefined) return [];
   const describeBehaviours = (ids: readonly string[]): string => {
@@ -49,7 +48,7 @@ function distinctionNotes({ releases, order: ranking, like: bestMatches, sights:
   return [`distinguished from ${namesOf(runnersUp)} by: ${differencesOf(runnerUp)}`];
 }
 
-function hints({ releases, like: bestMatches, sights: observations }: VerifyResult): readonly string[] {
+function hints({ releases, bestMatches, observations }: VerifyResult): readonly string[] {
   const notes: string[] = [];
   const version = observations.find(({ id }) => id === 'version')?.seen;
   if (bestMatches.length > 0 && version !== undefined && releases.every(({ behaviours }) => behaviours['version'] !== version))
@@ -103,10 +102,10 @@ export function verifyReport(
   { color, width = 120 }: { readonly color: boolean; readonly width: number | undefined },
 ): string {
   const style = styleOf(color);
-  const [best] = result.order;
+  const [best] = result.ranking;
   const lines = [style.bold(headline(result))];
   for (const note of [...distinctionNotes(result), ...hints(result)]) lines.push(style.dim(`  ${wrap(note, width, 2)}`));
-  const matchesNoRelease = result.like.length === 0;
+  const matchesNoRelease = result.bestMatches.length === 0;
   const differences = best?.departures ?? [];
   if (matchesNoRelease && differences.length > 0) {
     const cutNote = differences.length > MAX_LISTED_BEHAVIOURS ? `, the first ${MAX_LISTED_BEHAVIOURS} of them` : '';
@@ -114,6 +113,6 @@ export function verifyReport(
   }
   const listedDifferences = matchesNoRelease ? differences.slice(0, MAX_LISTED_BEHAVIOURS) : differences;
   for (const difference of listedDifferences) lines.push(...differenceLines(style, best?.name ?? '', difference));
-  lines.push(...unobservedLines(result.sights));
+  lines.push(...unobservedLines(result.observations));
   return `${lines.join('\n')}\n`;
 }

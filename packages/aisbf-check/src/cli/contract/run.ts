@@ -11,39 +11,33 @@ import { targetNodeOf, type VerifyOptions } from './target-node.js';
 /** A node matches a release only if more than this share of the compared behaviours are equal. */
 const MIN_MATCH_RATIO = 0.5;
 
-function bestMatches(ranking: readonly Likeness[]): readonly Likeness[] {
+function bestMatchesIn(ranking: readonly Likeness[]): readonly Likeness[] {
   const [best] = ranking;
   if (best === undefined) return [];
-  const { same: equalCount, of: comparedCount, facts: differenceCount } = best;
-  if (equalCount <= comparedCount * MIN_MATCH_RATIO) return [];
-  return ranking.filter((release) => release.facts === differenceCount && release.same === equalCount);
+  if (best.same <= best.of * MIN_MATCH_RATIO) return [];
+  return ranking.filter((release) => release.facts === best.facts && release.same === best.same);
 }
 
 function exitCodeOf(best: Likeness | undefined, observations: readonly Sight[]): 0 | 1 | 2 {
   if (best === undefined) return 2;
-  const { of: comparedCount, departures } = best;
-  if (comparedCount === 0) return 2;
-  if (departures.length > 0) return 1;
+  if (best.of === 0) return 2;
+  if (best.departures.length > 0) return 1;
   // The user's token is optional, so `needs-user` is acceptable.
   const isIncomplete = observations.some(({ gap }) => gap !== undefined && gap !== 'needs-user');
   return isIncomplete ? 2 : 0;
 }
 
-function jsonDocument(
-  { url, order: ranking, like: matches, sights: observations }: VerifyResult,
-  exitCode: number,
-  problem: string | null,
-): object {
+function jsonDocument({ url, ranking, bestMatches, observations }: VerifyResult, exitCode: number, problem: string | null): object {
   const [best] = ranking;
   return {
     version: 1,
     url,
     problem,
-    like: matches.map(({ name }) => name),
+    like: bestMatches.map(({ name }) => name),
     same: best?.same ?? 0,
     of: best?.of ?? 0,
     departures: best?.departures ?? [],
-    notSeen: observations.filter(({ seen: response }) => response === undefined).map(({ id, gap, why }) => ({ id, gap, why })),
+    notSeen: observations.filter(({ seen }) => seen === undefined).map(({ id, gap, why }) => ({ id, gap, why })),
     releases: ranking.map(({ name, same, of }) => ({ name, same, of })),
     exitCode,
   };
@@ -59,7 +53,7 @@ async function probeBehaviours(node: Node, releases: readonly Release[], io: Io)
   });
   // Nothing is repeated if the server matches no release (it is not a node) or has stopped responding.
   const hasStoppedResponding = firstPass.some(({ gap }) => gap === 'given-up');
-  const [best] = hasStoppedResponding ? [] : bestMatches(likest(releases, firstPass));
+  const [best] = hasStoppedResponding ? [] : bestMatchesIn(likest(releases, firstPass));
   const differingIds = best?.departures.map(({ id }) => id) ?? [];
   if (differingIds.length > 0) progress.show(`repeating ${differingIds.length} that differ`);
   const observations = await steadied(node, behaviours, firstPass, new Set(differingIds));
@@ -76,7 +70,7 @@ export async function verifyContract(options: VerifyOptions, io: Io): Promise<vo
     const problem = await findAccessProblem(node, releases);
     const observations = problem === undefined ? await probeBehaviours(node, releases, io) : [];
     const ranking = problem === undefined ? likest(releases, observations) : [];
-    const result: VerifyResult = { url: node.url, releases, order: ranking, like: bestMatches(ranking), sights: observations };
+    const result: VerifyResult = { url: node.url, releases, ranking, bestMatches: bestMatchesIn(ranking), observations };
     const exitCode = exitCodeOf(ranking[0], observations);
     if (problem !== undefined) io.stderr.write(`${problem}\n`);
     if (options.json) io.stdout.write(`${JSON.stringify(jsonDocument(result, exitCode, problem ?? null), null, 2)}\n`);

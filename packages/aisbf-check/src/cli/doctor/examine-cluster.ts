@@ -49,9 +49,9 @@ function storeComplaint(id: string, title: string, result: TestResult): Complain
  * Reports how many nodes receive requests through the balancer. Fewer than 2 is a problem.
  * @param reachCases one test case for each node, which passes if the balancer reached that node
  */
-function reachComplaints({ nodes, entry: balancer }: Cluster, reachCases: readonly JudgedCase[]): readonly Complaint[] {
+function reachComplaints({ nodes, entry }: Cluster, reachCases: readonly JudgedCase[]): readonly Complaint[] {
   const [firstCase] = reachCases;
-  const balancesSeveralNodes = balancer !== undefined && nodes.length >= 2;
+  const balancesSeveralNodes = entry !== undefined && nodes.length >= 2;
   if (!balancesSeveralNodes || firstCase === undefined) return [];
   const title = 'nodes behind the balancer';
   const reachedCount = reachCases.filter(({ verdict }) => verdict.status === 'pass').length;
@@ -66,9 +66,9 @@ function reachComplaints({ nodes, entry: balancer }: Cluster, reachCases: readon
  * Names a test case of the `tls` check. On a node, `part` is set if the test case compares TLS versions instead of checking the
  * certificate. Without a node, `part` is the name of a neighbour.
  */
-function tlsTitle({ node, entry: balancer, part }: JudgedCase['cell']): string {
+function tlsTitle({ node, entry, part }: JudgedCase['cell']): string {
   if (node !== undefined) return part === undefined ? `certificate of ${node}` : `TLS of ${node}`;
-  return balancer === undefined ? `certificate of neighbour ${part}` : 'certificate of the balancer';
+  return entry === undefined ? `certificate of neighbour ${part}` : 'certificate of the balancer';
 }
 
 const READINESS_CHECK_IDS: readonly string[] = ['node-health', 'identities', 'clock-skew', 'tls', 'balancer-parity'];
@@ -98,7 +98,7 @@ export async function examineCluster(cluster: Cluster, signal: AbortSignal): Pro
     ...sameNodeComplaints(cluster, resolutions),
     ...cluster.nodes.map(({ id }) => nodeComplaint(id, cases)),
     ...caseComplaints(casesOfCheck(cases, 'tls'), tlsTitle),
-    ...caseComplaints(casesOfCheck(cases, 'clock-skew'), ({ node, part: store }) => `clock of ${node ?? store}`),
+    ...caseComplaints(casesOfCheck(cases, 'clock-skew'), ({ node, part }) => `clock of ${node ?? part}`),
     ...caseComplaints(reachCases, ({ node }) => `balancer to ${node}`),
     ...reachComplaints(cluster, reachCases),
     ...cluster.identities.map(({ id }) => tokenComplaint(id, cases)),

@@ -10,10 +10,10 @@ interface NamedHost {
   readonly isSingleMachine: boolean;
 }
 
-function allHostsOf({ nodes, entry: balancer, neighbours }: Cluster): readonly NamedHost[] {
+function allHostsOf({ nodes, entry, neighbours }: Cluster): readonly NamedHost[] {
   const activeNodes = nodes.filter(({ drain }) => drain === undefined);
   const hosts: NamedHost[] = activeNodes.map(({ id, url }) => ({ title: `name of ${id}`, url, isSingleMachine: true }));
-  if (balancer !== undefined) hosts.push({ title: 'name of the balancer', url: balancer.url, isSingleMachine: false });
+  if (entry !== undefined) hosts.push({ title: 'name of the balancer', url: entry.url, isSingleMachine: false });
   for (const { name, probe } of neighbours) {
     if (probe !== undefined) hosts.push({ title: `name of neighbour ${name}`, url: probe.url, isSingleMachine: true });
   }

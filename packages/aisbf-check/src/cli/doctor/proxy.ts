@@ -17,8 +17,7 @@ export function proxyComplaints(cluster: Cluster, env: Io['env']): readonly Comp
   const title = 'proxy';
   const declared = proxyDocument(cluster);
   if (declared !== undefined) {
-    const { places: proxyUrlByTarget } = declared;
-    const isUsed = Object.values(proxyUrlByTarget).some((url) => url !== null);
+    const isUsed = Object.values(declared.places).some((url) => url !== null);
     return [{ title, state: isUsed ? 'ok' : 'note', detail: proxyText(declared) }];
   }
   if (!hasProxyInEnvironment(cluster, env)) return [];

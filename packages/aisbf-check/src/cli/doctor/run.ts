@@ -93,9 +93,9 @@ function render(complaints: readonly Complaint[], color: boolean): string {
   const paint = { ok: style.green, problem: style.red, note: style.dim };
   const width = Math.max(...complaints.map(({ title }) => title.length));
   return complaints
-    .flatMap(({ title, state, detail, copy: commands = [], specs = [] }) => {
+    .flatMap(({ title, state, detail, copy = [], specs = [] }) => {
       const statusLine = `${paint[state](MARK[state])} ${title.padEnd(width)}  ${detail}`;
-      const commandLines = commands.length === 0 ? [] : ['run this, with the host of the account:', ...commands];
+      const commandLines = copy.length === 0 ? [] : ['run this, with the host of the account:', ...copy];
       // Indentation has a meaning in YAML, so these lines begin in the first column.
       const yamlLines = specs.length === 0 ? [] : ['', SPECS_HINT, ...specs, ''];
       return [statusLine, ...commandLines.map((line) => `    ${line}`), ...yamlLines];

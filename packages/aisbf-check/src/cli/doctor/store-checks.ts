@@ -50,7 +50,7 @@ function* testPermissions({ requests, passReason, otherFailures = [], grantComma
   const observations = yield* observeAll(requests);
   const evidence = requests.map(({ key }) => key);
   const requestFailures = observations
-    .map(({ question: request, outcome }) => withoutResponse(request, outcome))
+    .map(({ question, outcome }) => withoutResponse(question, outcome))
     .filter((failure) => failure !== undefined);
   const failed = distinctByReason([...requestFailures, ...otherFailures]);
   const [first] = failed;
@@ -118,7 +118,7 @@ export const mysqlRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   *judge(_testCase, ctx) {
     const requests = mysqlReads(ctx);
     const columns = yield* missingColumns(ctx, undefined);
-    const otherFailures = (columns?.hidden ?? []).map(({ verdict: result }) => result);
+    const otherFailures = (columns?.hidden ?? []).map(({ verdict }) => verdict);
     return yield* testPermissions({
       requests,
       passReason: `${requests.length} statements succeeded`,

@@ -32,7 +32,7 @@ function wrapLine(line: string, width: number): string {
 export async function renderMarkdown(text: string, { color, width }: { readonly color: boolean; readonly width: number }): Promise<string> {
   const marked = new Marked(markedTerminal({ width, reflowText: true, showSectionPrefix: false, tab: 2 }), {
     renderer: {
-      code: ({ text: code }) => renderCodeBlock(code),
+      code: ({ text }) => renderCodeBlock(text),
       // Without this, marked-terminal prints the inline markup of list items literally. Returning false selects the default renderer.
       text(token) {
         return 'tokens' in token && token.tokens !== undefined ? this.parser.parseInline(token.tokens) : false;

@@ -47,8 +47,8 @@ export function searchPages(query: string, pages: readonly Page[]): readonly Hit
     prefix: (word) => word.length >= MIN_STEM_LENGTH,
     weights: { fuzzy: 0.3, prefix: 0.5 },
   });
-  return found.flatMap(({ id: position, score }) => {
-    const page = pages[Number(position)];
+  return found.flatMap(({ id, score }) => {
+    const page = pages[Number(id)];
     return page === undefined ? [] : [{ page, score }];
   });
 }

@@ -93,7 +93,7 @@ export function symptomPages(pages: readonly Page[]): readonly Page[] {
     const mainFindings = MAIN_FINDINGS[id]
       .map((findingId) => findings.find((page) => page.id === findingId))
       .filter((page) => page !== undefined);
-    const listedFaults = faults.slice(0, MAX_FAULTS).map(({ id: fault }) => `\`${fault}\``);
+    const listedFaults = faults.slice(0, MAX_FAULTS).map(({ id }) => `\`${id}\``);
     const moreFindings = omittedNote(findings.length - mainFindings.length, '`aisbf-check explain` lists them below this symptom');
     const moreFaults = omittedNote(faults.length - listedFaults.length, '`aisbf-check explain faults` lists all by symptom');
     const text = [

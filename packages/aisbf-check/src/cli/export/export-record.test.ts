@@ -39,7 +39,7 @@ describe('an exported record', () => {
   });
 
   it('leads to the same findings, with the same counts', () => {
-    expect(ticket.isFaithful).toBe(true);
+    expect(ticket.hasSameFindings).toBe(true);
     const [whole, left] = [findingsIn(record), findingsIn(recordOf(eventsOf(ticket.text)))];
     expect(left.map(({ id, culprits, evidence }) => ({ id, culprits, evidence }))).toEqual(
       whole.map(({ id, culprits, evidence }) => ({ id, culprits, evidence })),
@@ -162,7 +162,7 @@ describe('an export of a merged record', () => {
     const record = mergeRecords(parts);
     const whole = results(assess(record, allChecks, { now }));
     const ticket = exported(record);
-    expect(ticket.isFaithful).toBe(true);
+    expect(ticket.hasSameFindings).toBe(true);
     expect(whole.findings).toContainEqual(finding);
     expect(results(assess(recordOf(eventsOf(ticket.text)), allChecks, { now }))).toEqual(whole);
   });

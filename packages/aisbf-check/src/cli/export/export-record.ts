@@ -20,16 +20,16 @@ export interface RecordExport {
   /** The number of distinct words, addresses and texts that were replaced. */
   readonly replaced: number;
   /** The number of test results that the export stores, because the recipient cannot recompute them. */
-  readonly judged: number;
+  readonly storedResultCount: number;
   /** True if the export produces the same findings as the original record. */
-  readonly isFaithful: boolean;
+  readonly hasSameFindings: boolean;
 }
 
 const findingsOf = ({ document }: Assessment): unknown =>
   document.findings.map(({ id, culprits }) => ({
     id,
     // An export renames the specs, so their names cannot be compared.
-    culprits: culprits.filter(({ factor: kind }) => kind !== 'spec'),
+    culprits: culprits.filter(({ factor }) => factor !== 'spec'),
   }));
 
 /**
@@ -38,24 +38,22 @@ const findingsOf = ({ document }: Assessment): unknown =>
  */
 function resultsToStore(original: RunView, filtered: RunView, filter: WordFilter): readonly unknown[] {
   const builtInIds = new Set(allChecks.map(({ id }) => id));
-  const { cells: originalCases } = original;
-  const { cells: filteredCases } = filtered;
-  return originalCases.flatMap(({ id, cell: testCase, verdict: result }, index) => {
-    const filteredResult = filteredCases[index]?.verdict;
-    const isSame = filteredResult?.status === result.status && filteredResult.code === result.code;
-    const isBuiltIn = builtInIds.has(testCase.check);
-    const canBeRecomputed = isBuiltIn && testCase.check !== SPECS_CHECK && isSame;
+  return original.cells.flatMap(({ id, cell, verdict }, index) => {
+    const filteredResult = filtered.cells[index]?.verdict;
+    const isSame = filteredResult?.status === verdict.status && filteredResult.code === verdict.code;
+    const isBuiltIn = builtInIds.has(cell.check);
+    const canBeRecomputed = isBuiltIn && cell.check !== SPECS_CHECK && isSame;
     if (canBeRecomputed) return [];
     // The author of a custom check chooses its result codes, so those codes may be private and are filtered.
-    const unfilteredFields = isBuiltIn ? { status: result.status, code: result.code } : { status: result.status };
-    const storedResult = Object.assign({}, mapTexts(result, filter.text), unfilteredFields);
+    const unfilteredFields = isBuiltIn ? { status: verdict.status, code: verdict.code } : { status: verdict.status };
+    const storedResult = Object.assign({}, mapTexts(verdict, filter.text), unfilteredFields);
     return [{ type: 'judged', cell: id, verdict: storedResult }];
   });
 }
 
 function headerComments(
   { view, document }: Assessment,
-  { replaced, judged, isFaithful }: Omit<RecordExport, 'text'>,
+  { replaced, storedResultCount, hasSameFindings }: Omit<RecordExport, 'text'>,
   name: string,
 ): string {
   const lines = [
@@ -65,8 +63,10 @@ function headerComments(
     '',
     `Run record for aisbf-check: aisbf-check judge ${name}`,
     `Removed: addresses, secrets, texts of chats and specs, and every word that is neither an id of the cluster nor in the documentation of aisbf-check (${replaced}, written as x1, x2, ...).`,
-    ...(judged === 0 ? [] : [`Results stored as such, because what is left of their responses does not show them: ${judged}.`]),
-    ...(isFaithful ? [] : ['The findings above are not all those of the whole record.']),
+    ...(storedResultCount === 0
+      ? []
+      : [`Results stored as such, because what is left of their responses does not show them: ${storedResultCount}.`]),
+    ...(hasSameFindings ? [] : ['The findings above are not all those of the whole record.']),
   ];
   return lines.map((line) => `${COMMENT_PREFIX} ${line}`.trimEnd()).join('\n');
 }
@@ -97,8 +97,8 @@ export function exportRecord(
   const exportAssessment = assess(recordOf(allEvents), allChecks, { now });
   const summary = {
     replaced: filter.replaced(),
-    judged: exportedRuns.flatMap(({ storedResults }) => storedResults).length,
-    isFaithful: isDeepStrictEqual(findingsOf(exportAssessment), findingsOf(originalAssessment)),
+    storedResultCount: exportedRuns.flatMap(({ storedResults }) => storedResults).length,
+    hasSameFindings: isDeepStrictEqual(findingsOf(exportAssessment), findingsOf(originalAssessment)),
   };
   const text = [headerComments(exportAssessment, summary, name), ...allEvents.map((event) => JSON.stringify(event))].join('\n');
   return { ...summary, text: `${text}\n` };

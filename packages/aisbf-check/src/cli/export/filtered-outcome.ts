@@ -20,14 +20,12 @@ const filterCounts: Anonymiser<Readonly<Record<string, number>>> = (counts, filt
   return Object.fromEntries(numericEntries.map(([name, count]) => [filter.text(name), count]));
 };
 
-const filterStoreWatch: Anonymiser<StoreWatch> = ({ lost, writes, denied, said: serverInfo, ...measurements }, filter) => ({
+const filterStoreWatch: Anonymiser<StoreWatch> = ({ lost, writes, denied, said, ...measurements }, filter) => ({
   ...pick(measurements, ['forMs', 'replies', 'medianMs', 'late', 'canaries']),
   lost: { times: lost.times, words: lost.words.map(filter.text) },
   writes: { tried: writes.tried, refused: writes.refused, words: writes.words.map(filter.text) },
   denied: denied.map(filter.text),
-  ...(serverInfo === undefined
-    ? {}
-    : { said: { before: filterStrings(serverInfo.before, filter), now: filterStrings(serverInfo.now, filter) } }),
+  ...(said === undefined ? {} : { said: { before: filterStrings(said.before, filter), now: filterStrings(said.now, filter) } }),
 });
 
 const filterCertificate: Anonymiser<Certificate> = ({ subject, issuer, altNames, fingerprint, ...dates }, filter) => ({

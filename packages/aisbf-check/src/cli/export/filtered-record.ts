@@ -10,7 +10,7 @@ import { namesIn, type WordFilter, wordFilter } from './word-filter.js';
  * @param words the allowlisted words, in lower case
  */
 export function filterFor({ started, observations }: RunRecord, words: ReadonlySet<string>): WordFilter {
-  const requestTexts = observations.flatMap(({ question: request }) => textsIn(request));
+  const requestTexts = observations.flatMap(({ question }) => textsIn(question));
   const allowedTexts = [...keptClusterValues(started.cluster), ...requestTexts];
   return wordFilter(words, new Set(allowedTexts.flatMap(namesIn)));
 }
@@ -44,10 +44,10 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
     },
     ...(decided === undefined ? [] : [pick(decided, ['type', 'contract', 'release', 'quirks', 'why'])]),
     ...(planned === undefined ? [] : [pick(planned, ['type', 'cells', 'leftOut', 'notApplicable', 'worstCase', 'share'])]),
-    ...observations.map(({ question: request, outcome, ...timing }) => ({
+    ...observations.map(({ question, outcome, ...timing }) => ({
       type: 'observed',
       observation: {
-        question: mapTexts(request, filter.text),
+        question: mapTexts(question, filter.text),
         outcome: filteredOutcome(outcome, filter),
         ...pick(timing, ['attempt', 'round', 'traceparent', 'at', 'atMs', 'durationMs']),
       },

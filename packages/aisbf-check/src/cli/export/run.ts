@@ -21,12 +21,7 @@ export async function runExport(path: string, { out, cluster }: ExportOptions, i
   const record = await readNamedRecord(path, io.cwd);
   const file = resolve(io.cwd, out ?? path.replace(/(\.ndjson)?$/, '.export.ndjson'));
   const checks = await checksHere(cluster, io);
-  const {
-    text,
-    replaced,
-    judged: storedResultCount,
-    isFaithful: hasSameFindings,
-  } = exportRecord(record, checks, {
+  const { text, replaced, storedResultCount, hasSameFindings } = exportRecord(record, checks, {
     words: publicWords(),
     name: basename(file),
     now: io.now(),

@@ -27,11 +27,11 @@ function anonymousRequest(request: ProbeRequest, newId: string, isPublic: (segme
   }
 }
 
-function anonymousOutcome({ question: request, outcome }: Observation): Outcome {
+function anonymousOutcome({ question, outcome }: Observation): Outcome {
   // A `withheld` request was not sent, and the reason may name the spec.
   if (outcome.kind === 'withheld') return { ...outcome, detail: REMOVED };
   // An error of MySQL or Redis may quote the SQL or a Redis key.
-  const isMysqlOrRedisError = outcome.kind === 'unanswered' && request.kind !== 'http';
+  const isMysqlOrRedisError = outcome.kind === 'unanswered' && question.kind !== 'http';
   return isMysqlOrRedisError ? { ...outcome, message: REMOVED } : outcome;
 }
 

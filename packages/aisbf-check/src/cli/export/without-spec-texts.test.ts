@@ -73,7 +73,7 @@ test.each([
   ['a merged run', () => mergeRecords([runFrom('home'), runFrom('office')])],
 ])('the export of %s has the results and findings of its specs, and none of their texts', (_, make) => {
   const record = make();
-  const { text, isFaithful } = exportRecord(record, allChecks, { words: publicWords(), name: 'ticket.ndjson', now });
+  const { text, hasSameFindings } = exportRecord(record, allChecks, { words: publicWords(), name: 'ticket.ndjson', now });
   expect(text).not.toMatch(/replica|Zeppelin|x-note/i);
   const events = text.split('\n').flatMap((line) => (line.startsWith('{') ? [JSON.parse(line)] : []));
   expect(resultsOf(record).findings).toEqual([
@@ -81,5 +81,5 @@ test.each([
     ['spec-fails', true],
   ]);
   expect(resultsOf(recordOf(events))).toEqual(resultsOf(record));
-  expect(isFaithful).toBe(true);
+  expect(hasSameFindings).toBe(true);
 });

@@ -148,9 +148,8 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
     started: { ...started, cluster, ...(selection && { selection: mapValues(selection, (ids) => ids.map(aliasIfSpecName)) }) },
     ...(planned && { planned: { ...planned, cells: planned.cells.map(anonymousCase) } }),
     observations: observations.map((observation) => {
-      const { question: request } = observation;
-      if (request.step === undefined) return observation;
-      return anonymousObservation(observation, aliasIfSpecRequest(request.key), isPublicSegment);
+      if (observation.question.step === undefined) return observation;
+      return anonymousObservation(observation, aliasIfSpecRequest(observation.question.key), isPublicSegment);
     }),
     ...(repeated && { repeated: repeated.map((event) => ({ ...event, cells: event.cells.filter((id) => !specCaseIds.has(id)) })) }),
     judged: [...judged.filter(({ cell }) => !specCaseIds.has(cell)), ...specResults],

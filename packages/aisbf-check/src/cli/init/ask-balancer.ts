@@ -19,7 +19,7 @@ async function askForHeader({ dialog }: DialogContext, proposals: readonly Upstr
   const header = await dialog.choose({
     message: 'Response header of the balancer that names the node',
     options: [
-      ...proposals.map(({ header: name, values }) => ({ value: name, label: name, hint: values.toSorted().join(', ') })),
+      ...proposals.map(({ header, values }) => ({ value: header, label: header, hint: values.toSorted().join(', ') })),
       { value: NONE_CHOICE, label: 'none' },
       { value: OTHER_CHOICE, label: 'another one' },
     ],
@@ -76,7 +76,7 @@ export async function askForBalancer(
   nodes: readonly DiscoveredNode[],
   save: (balancer: BalancerAnswer) => void,
 ): Promise<BalancerDialogResult> {
-  const { dialog, discovery, earlier: earlierAnswers } = context;
+  const { dialog, discovery, earlierAnswers } = context;
   const check = (text: string): string | undefined => {
     if (text.trim() === '') return undefined;
     const isNodeAddress = nodes.some(({ url }) => URL.canParse(text) && new URL(text).href === new URL(url).href);

@@ -18,7 +18,7 @@ const formatNodes = (nodes: readonly EnteredNode[]): string =>
  * @param save is called with each answer, so that Ctrl-C loses no answer
  */
 export async function askForNodes(
-  { dialog, discovery, earlier: earlierAnswers }: DialogContext,
+  { dialog, discovery, earlierAnswers }: DialogContext,
   save: (nodes: readonly EnteredNode[]) => void,
 ): Promise<NodesDialogResult> {
   let initial = earlierAnswers === undefined ? undefined : formatNodes(earlierAnswers.nodes);

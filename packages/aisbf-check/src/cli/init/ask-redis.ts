@@ -27,7 +27,7 @@ async function askForPrefix(
  * @param save is called with each answer, so that Ctrl-C loses no answer
  */
 export async function askForRedis(context: DialogContext, save: (redis: Redis) => void): Promise<void> {
-  const { dialog, discovery, isSet, earlier: earlierAnswers } = context;
+  const { dialog, discovery, isSet, earlierAnswers } = context;
   const urlVariable = await askForVariable(
     context,
     'Environment variable with the Redis URL (empty for none)',

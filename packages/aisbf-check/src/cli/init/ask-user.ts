@@ -27,7 +27,7 @@ export async function askForUser(
   reachableNodes: readonly DiscoveredNode[],
   save: (answer: UserAnswer) => void,
 ): Promise<UserDialogResult> {
-  const { dialog, discovery, isSet, earlier: earlierAnswers } = context;
+  const { dialog, discovery, isSet, earlierAnswers } = context;
   const username = await dialog.text({
     message: 'Name of a user, exactly as in the database (empty for none)',
     example: 'alice',

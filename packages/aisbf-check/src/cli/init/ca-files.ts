@@ -39,8 +39,8 @@ export function withCaFile(answers: InitAnswers, [ca, ...extraFiles]: readonly s
       'Failed to read --ca: --from-env sends nothing, so it cannot tell which file fits which node. Please give one file, or use --from.',
     );
   if (ca === undefined) return answers;
-  const { nodes, entry: balancer } = answers;
+  const { nodes } = answers;
   const urls = nodes.map(({ url }) => url);
-  if (balancer !== undefined) urls.push(balancer.url);
+  if (answers.entry !== undefined) urls.push(answers.entry.url);
   return { ...answers, tls: Object.fromEntries(urls.filter(isHttps).map((url) => [url, { ca }])) };
 }

@@ -63,15 +63,15 @@ function redisLines({ redis }: InitAnswers): readonly string[] {
 }
 
 export function clusterText(answers: InitAnswers, schema: string, specsFolder?: string, requiresSpecs = false): string {
-  const { entry: balancer } = answers;
-  const headerKey = balancer?.upstreamHeader === undefined ? '' : `, upstreamHeader: ${quoted(balancer.upstreamHeader)}`;
+  const { entry } = answers;
+  const headerKey = entry?.upstreamHeader === undefined ? '' : `, upstreamHeader: ${quoted(entry.upstreamHeader)}`;
   const sections = [
     `# yaml-language-server: $schema=${schema}`,
     '# This file describes your cluster. `aisbf-check explain cluster-file` lists every key. Secrets are read from environment variables.',
     `name: ${quoted(answers.name)}`,
     section(
       'The load balancer. upstreamHeader is its response header that names the node. Set nodes[].upstream if that name is neither the id nor host:port.',
-      balancer === undefined ? [] : [`entry: { url: ${quoted(balancer.url)}${headerKey}${tlsKey(answers, balancer.url)} }`],
+      entry === undefined ? [] : [`entry: { url: ${quoted(entry.url)}${headerKey}${tlsKey(answers, entry.url)} }`],
       ['entry: { url: "https://ai.example", upstreamHeader: x-upstream }'],
     ),
     [

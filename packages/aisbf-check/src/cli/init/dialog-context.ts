@@ -7,7 +7,7 @@ export interface DialogContext {
   readonly dialog: Dialog;
   readonly discovery: ClusterDiscovery;
   /** The answers of an interrupted dialog, which become the initial values. */
-  readonly earlier?: InitAnswers;
+  readonly earlierAnswers?: InitAnswers;
   isSet(variable: string): boolean;
   problemOf(answers: InitAnswers): string | undefined;
 }

@@ -51,27 +51,27 @@ async function discoverBalancer({
   report,
   nodes,
 }: Context): Promise<{ readonly entry?: InitAnswers['entry']; readonly upstream?: UpstreamProposal }> {
-  const { entry: url } = options;
-  if (url === undefined) {
+  const { entry } = options;
+  if (entry === undefined) {
     report('left-out', 'entry: no balancer was named. Add --entry URL to have balancer and nodes compared.');
     return {};
   }
   const nodeUrls = nodes.map((node) => node.url);
-  const responses = await discovery.balancer(url, nodeUrls);
+  const responses = await discovery.balancer(entry, nodeUrls);
   const problem = balancerProblem(responses);
-  if (problem !== undefined) report('bad', `balancer ${url}: ${problem}`);
-  if (responses.every((response) => response.problem !== undefined)) return { entry: { url } };
+  if (problem !== undefined) report('bad', `balancer ${entry}: ${problem}`);
+  if (responses.every((response) => response.problem !== undefined)) return { entry: { url: entry } };
   const [best] = proposeUpstream(nodes, responses);
   if (best !== undefined && isFullyMatched(best)) {
-    report('good', `balancer ${url}: ${upstreamLine(best)}`);
-    return { entry: { url, upstreamHeader: best.header }, upstream: best };
+    report('good', `balancer ${entry}: ${upstreamLine(best)}`);
+    return { entry: { url: entry, upstreamHeader: best.header }, upstream: best };
   }
   const why =
     best === undefined
       ? `no response header differs from node to node in ${countWithNoun(responses.length, 'response')}`
       : `${upstreamLine(best)}. Which node is which cannot be seen: add upstreamHeader: ${best.header}, and upstream: VALUE to each node`;
   report('left-out', `entry.upstreamHeader: ${why}.`);
-  return { entry: { url } };
+  return { entry: { url: entry } };
 }
 
 function namedNodes(entered: readonly EnteredNode[], upstream: UpstreamProposal | undefined): InitAnswers['nodes'] {

@@ -24,7 +24,7 @@ export function previousAnswers(text: string): InitAnswers | undefined {
   }
   const { data } = partialFileSchema.safeParse(document);
   if (data === undefined) return undefined;
-  const { name, nodes, entry: balancer, identities = [] } = data;
+  const { name, nodes, identities = [] } = data;
   const globalToken = variableIn(identities.find(({ kind }) => kind === 'global')?.token);
   const user = identities.find(({ kind }) => kind === 'user');
   const userToken = variableIn(user?.token);
@@ -35,7 +35,7 @@ export function previousAnswers(text: string): InitAnswers | undefined {
     name,
     nodes: nodes.map(({ id, url }) => ({ id, url })),
     ...omitUndefined({
-      entry: balancer && { url: balancer.url },
+      entry: data.entry && { url: data.entry.url },
       globalToken,
       user: user?.username === undefined || userToken === undefined ? undefined : { username: user.username, token: userToken },
       mysql,

@@ -60,7 +60,7 @@ async function askForGlobalToken(
       context,
       "Environment variable with a global token (listed in the nodes' configuration; empty for none)",
       'AISBF_CHECK_TOKEN',
-      context.earlier?.globalToken,
+      context.earlierAnswers?.globalToken,
     );
     if (name === undefined) return { results: [] };
     if (!isSet(name) || reachableUrls.length === 0) return { name, results: [] };
@@ -83,10 +83,10 @@ async function askForRoutes(
     return splitCommaList(await dialog.text({ message, example: 'autoselect:chat-default', check }));
   }
   const callable = proposals.filter(({ kind }) => isCallable(kind, answers.globalToken, answers.user));
-  const options = proposals.map(({ model, kind, nodes: listingNodeCount, isEmpty }) => {
+  const options = proposals.map(({ model, kind, nodes, isEmpty }) => {
     // The user's own routes (`own`) were read from only one node, so their node count is meaningless.
-    const isMissingOnSomeNodes = kind !== 'own' && listingNodeCount !== nodeCount;
-    const missingHint = isMissingOnSomeNodes ? `only on ${listingNodeCount} of ${countWithNoun(nodeCount, 'node')}` : undefined;
+    const isMissingOnSomeNodes = kind !== 'own' && nodes !== nodeCount;
+    const missingHint = isMissingOnSomeNodes ? `only on ${nodes} of ${countWithNoun(nodeCount, 'node')}` : undefined;
     const hint = isEmpty ? 'has no members' : missingHint;
     return { value: model, label: model, ...omitUndefined({ hint }) };
   });
@@ -99,7 +99,7 @@ async function askForRoutes(
  */
 export async function runInitDialog(context: DialogContext, onAnswer: (answers: InitAnswers) => void): Promise<InitAnswers> {
   const { dialog } = context;
-  let answers: InitAnswers = { name: context.earlier?.name ?? 'aisbf', nodes: [], routes: [] };
+  let answers: InitAnswers = { name: context.earlierAnswers?.name ?? 'aisbf', nodes: [], routes: [] };
   const save = (update: Partial<InitAnswers>): void => {
     answers = { ...answers, ...update, tls: context.discovery.tls };
     onAnswer(answers);
@@ -127,7 +127,7 @@ export async function runInitDialog(context: DialogContext, onAnswer: (answers: 
     context,
     'Environment variable with the MySQL URL, of an account that may only read (empty for none)',
     'AISBF_CHECK_MYSQL_URL',
-    context.earlier?.mysql,
+    context.earlierAnswers?.mysql,
   );
   if (mysql !== undefined) save({ mysql });
   await askForRedis(context, (redis) => save({ redis }));

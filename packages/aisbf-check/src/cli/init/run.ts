@@ -46,7 +46,7 @@ const isSetIn =
  * If the dialog is cancelled or fails, the answers so far are saved.
  */
 async function askInTerminal(
-  { file: path, caFiles, ...proxySetting }: DiscoveryOptions,
+  { file, caFiles, ...proxySetting }: DiscoveryOptions,
   io: Io,
   writeFiles: (answers: InitAnswers) => Promise<void>,
 ): Promise<InitAnswers | undefined> {
@@ -68,25 +68,25 @@ async function askInTerminal(
     intro('aisbf-check init: write a cluster file', { output: process.stderr });
     const dialog = clackDialog(process.stderr, controller.signal);
     dialog.say('info', 'Enter tokens and store URLs by the name of their variable.\nCtrl-C ends it and keeps what you entered.');
-    const earlier = await readPartialAnswers(path);
-    if (earlier !== undefined)
-      dialog.say('info', `${shortPath(partialPath(path), io.cwd)} has the values of an earlier dialog; they are filled in.`);
+    const earlierAnswers = await readPartialAnswers(file);
+    if (earlierAnswers !== undefined)
+      dialog.say('info', `${shortPath(partialPath(file), io.cwd)} has the values of an earlier dialog; they are filled in.`);
     const context = {
       dialog,
-      ...omitUndefined({ earlier }),
-      discovery: createDiscovery(io.env, controller.signal, { file: path, caFiles, ...proxySetting }),
+      ...omitUndefined({ earlierAnswers }),
+      discovery: createDiscovery(io.env, controller.signal, { file, caFiles, ...proxySetting }),
       isSet: isSetIn(io.env),
-      problemOf: (answers: InitAnswers) => draftProblem(answers, io.env, path),
+      problemOf: (answers: InitAnswers) => draftProblem(answers, io.env, file),
     };
     const entered = await runInitDialog(context, (current) => {
       answersSoFar = { ...current, ...proxySetting };
     });
     const answers = { ...entered, ...proxySetting };
     await writeFiles(answers);
-    if (earlier !== undefined) await removePartialAnswers(path);
+    if (earlierAnswers !== undefined) await removePartialAnswers(file);
     return answers;
   } catch (error) {
-    const savedNotice = answersSoFar === undefined ? undefined : await savePartialAnswers(path, answersSoFar, io);
+    const savedNotice = answersSoFar === undefined ? undefined : await savePartialAnswers(file, answersSoFar, io);
     if (!(error instanceof Cancelled)) {
       if (savedNotice !== undefined) io.stderr.write(`${savedNotice}\n`);
       throw error;

@@ -20,7 +20,7 @@ export interface BaselineSubject {
   /** The checks that evaluate both this run and the baseline. */
   readonly checks: readonly Check[];
   /** All checks that exist for the cluster, including those that this run skips. */
-  readonly known: readonly Check[];
+  readonly allChecks: readonly Check[];
   /** The options that limit this run to a part of the cluster, such as `--node` or `--shard`. */
   readonly narrowedTo: Narrowed;
 }
@@ -29,7 +29,7 @@ const assessRecord = async (path: string, checks: readonly Check[], { cwd }: Pic
   assessOnItsDay(await readNamedRecord(path, cwd), checks);
 
 async function findLastGreenRun(currentRun: BaselineSubject, io: Pick<Io, 'cwd'>): Promise<Baseline> {
-  const { cluster, checks, known: allChecks, narrowedTo } = currentRun;
+  const { cluster, checks, allChecks, narrowedTo } = currentRun;
   // A run with fewer `--allow` permissions tested less, so such runs are searched last.
   const hadAllPermissions = ({ start }: { readonly start: RunStarted }): boolean =>
     cluster.allow.every((permission) => start.cluster.allow.includes(permission));

@@ -31,7 +31,7 @@ export async function judgeAndReport(record: RunRecord, path: string | undefined
       `The run had checks that are not here, so they cannot be judged: ${missingIds}. Are they in checks/ beside another --cluster FILE?\n`,
     );
   }
-  const currentRun = { cluster: record.started.cluster, checks, known: checks, narrowedTo: record.started };
+  const currentRun = { cluster: record.started.cluster, checks, allChecks: checks, narrowedTo: record.started };
   const baseline = await readBaseline(options.baseline, currentRun, io);
   const run = assess(record, checks, { now: io.now(), recordPath: path, failOn: options.failOn, baseline });
   const assessment = run.document.findings.length === 0 ? run : await withChanges(run, checks, io);

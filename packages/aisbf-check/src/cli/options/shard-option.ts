@@ -21,9 +21,8 @@ export function assertValidShard(cluster: Cluster, selected: Selected, { shard, 
     return maxShardCount(ctx, plan);
   });
   const maxShards = Math.min(...maxShardsByContract);
-  const { of: shardCount } = shard;
-  if (shardCount > maxShards)
+  if (shard.of > maxShards)
     throw new UsageError(
-      `Failed to run shard ${shard.index} of ${shardCount}: this run has ${maxShards} parts at most, one for the chats of each model and one for everything else. Please use --shard ${Math.min(shard.index, maxShards)}/${maxShards}.`,
+      `Failed to run shard ${shard.index} of ${shard.of}: this run has ${maxShards} parts at most, one for the chats of each model and one for everything else. Please use --shard ${Math.min(shard.index, maxShards)}/${maxShards}.`,
     );
 }

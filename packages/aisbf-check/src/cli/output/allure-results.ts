@@ -19,8 +19,7 @@ export async function writeAllureResults(folder: string, assessment: Assessment,
     return { name, type, source };
   };
   try {
-    const { cells: testCases } = assessment.view;
-    for (const testCase of testCases) {
+    for (const testCase of assessment.view.cells) {
       const allureFields = allureCase(testCase, input);
       if (allureFields === undefined) continue;
       const { status, message, trace, flaky, ...otherFields } = allureFields;

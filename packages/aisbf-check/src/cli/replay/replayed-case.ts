@@ -8,12 +8,12 @@ export interface ReplayedCase {
   readonly why: string;
 }
 
-export function replayedCase({ id, verdict: before }: JudgedCase, replay: JudgedCase | undefined): ReplayedCase {
+export function replayedCase({ id, verdict }: JudgedCase, replay: JudgedCase | undefined): ReplayedCase {
   if (replay === undefined)
     return { id, outcome: 'cannot-replay', why: 'there is no such test case any more: compare the cluster file with that of the record' };
   const { status, code, reason } = replay.verdict;
   if (status === 'pass') return { id, outcome: 'fixed', why: '' };
   if (status !== 'fail') return { id, outcome: 'cannot-replay', why: reason };
-  if (code === before.code) return { id, outcome: 'still-fails', why: reason };
-  return { id, outcome: 'different', why: `${reason} (before: ${before.reason})` };
+  if (code === verdict.code) return { id, outcome: 'still-fails', why: reason };
+  return { id, outcome: 'different', why: `${reason} (before: ${verdict.reason})` };
 }

@@ -48,11 +48,11 @@ export interface ReplayOptions {
   readonly json?: true;
 }
 
-function isWanted({ id, cell: testCase }: JudgedCase, options: ReplayOptions): boolean {
+function isWanted({ id, cell }: JudgedCase, options: ReplayOptions): boolean {
   // A test case that names a node but has no `entry` counts as direct.
-  const via = testCase.entry ?? (testCase.node === undefined ? undefined : 'direct');
+  const via = cell.entry ?? (cell.node === undefined ? undefined : 'direct');
   const matchesId = options.testCase === undefined || options.testCase.includes(id);
-  const matchesNode = options.node === undefined || options.node.some((nodeId) => nodeId === testCase.node);
+  const matchesNode = options.node === undefined || options.node.some((nodeId) => nodeId === cell.node);
   const matchesVia = options.via === undefined || options.via === via;
   return matchesId && matchesNode && matchesVia;
 }
@@ -102,8 +102,8 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
     env: io.env,
   });
   assertSameCluster(record, cluster, options);
-  const { cells: recordedCases } = assess(record, checks, { now: io.now() }).view;
-  const failed = recordedCases.filter(({ verdict: result }) => result.status === 'fail');
+  const { cells } = assess(record, checks, { now: io.now() }).view;
+  const failed = cells.filter(({ verdict }) => verdict.status === 'fail');
   const casesToReplay = failed.filter((judged) => isWanted(judged, options));
   if (casesToReplay.length === 0) {
     const why = failed.length === 0 ? 'none failed in it' : 'none of those that failed in it is selected';
@@ -113,7 +113,7 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
   const newRecordPath = recordPath(options.record, cluster, io);
   io.stderr.write(`replaying ${plural(ids.size, 'test case')} on ${describeCluster(cluster)}\n`);
   using interrupt = onInterrupt(io.stderr);
-  const { view: replayView } = await runChecks({
+  const { view } = await runChecks({
     cluster,
     checks: onlyCases(checks, ids),
     disambiguate: false,
@@ -123,7 +123,7 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
     onTestData: interrupt.onTestData,
   });
   const cases = casesToReplay.map((failedCase) => {
-    const replayed = replayView.cells.find(({ id }) => id === failedCase.id);
+    const replayed = view.cells.find(({ id }) => id === failedCase.id);
     return replayedCase(failedCase, replayed);
   });
   io.stdout.write(options.json ? `${JSON.stringify({ version: 1, cases }, null, 2)}\n` : terminalText(replayText(cases)));

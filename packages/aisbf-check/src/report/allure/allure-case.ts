@@ -101,11 +101,8 @@ function nameOf({ id, cell }: JudgedCase, check: Check | undefined): string {
 }
 
 /** A test case without a request gets the start of the run. */
-function timeSpanOf(
-  { verdict }: JudgedCase,
-  { seen: observationsByKey, record }: RunView,
-): { readonly start: number; readonly stop: number } {
-  const decisive = verdict.evidence.map((key) => observationsByKey.get(key)).find((observation) => observation !== undefined);
+function timeSpanOf({ verdict }: JudgedCase, { seen, record }: RunView): { readonly start: number; readonly stop: number } {
+  const decisive = verdict.evidence.map((key) => seen.get(key)).find((observation) => observation !== undefined);
   const start = Date.parse(decisive?.at ?? record.started.at);
   return { start, stop: start + Math.round(decisive?.durationMs ?? 0) };
 }

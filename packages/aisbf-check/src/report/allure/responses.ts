@@ -64,9 +64,9 @@ const withParsedBody = (response: Response): unknown =>
   response.kind === 'http' ? { ...response, body: bodyOf(response.body) } : response;
 
 /** An attachment keeps the field names of the run record. */
-function attachmentContent({ question: request, outcome, attempt, at, durationMs }: Observation): unknown {
+function attachmentContent({ question, outcome, attempt, at, durationMs }: Observation): unknown {
   return {
-    question: request,
+    question,
     outcome: outcome.kind === 'answered' ? { kind: outcome.kind, answer: withParsedBody(outcome.answer) } : outcome,
     attempt,
     at,
@@ -75,16 +75,16 @@ function attachmentContent({ question: request, outcome, attempt, at, durationMs
 }
 
 function toAttachment(observation: Observation): AllureAttachment {
-  const { question: request, outcome } = observation;
+  const { question, outcome } = observation;
   return {
-    name: `${operationText(request)} of ${targetText(request)}: ${outcomeText(outcome)}`,
+    name: `${operationText(question)} of ${targetText(question)}: ${outcomeText(outcome)}`,
     type: 'application/json',
     content: JSON.stringify(attachmentContent(observation), null, 2),
   };
 }
 
-export function responseAttachments({ verdict: result }: JudgedCase, { seen: observationsByKey }: RunView): readonly AllureAttachment[] {
-  const observations = result.evidence.map((key) => observationsByKey.get(key)).filter((observation) => observation !== undefined);
-  const maxAttachments = result.status === 'pass' ? 1 : MAX_ATTACHED_RESPONSES;
+export function responseAttachments({ verdict }: JudgedCase, { seen }: RunView): readonly AllureAttachment[] {
+  const observations = verdict.evidence.map((key) => seen.get(key)).filter((observation) => observation !== undefined);
+  const maxAttachments = verdict.status === 'pass' ? 1 : MAX_ATTACHED_RESPONSES;
   return observations.slice(0, maxAttachments).map(toAttachment);
 }

@@ -31,8 +31,8 @@ export function allureRun(view: RunView, document: Document): AllureRun {
 }
 
 export function allureEnvironment(view: RunView, document: Document): Readonly<Record<string, string>> {
-  const { started, decided: contractDecision } = view.record;
-  const release = contractDecision?.release ?? '';
+  const { started, decided } = view.record;
+  const release = decided?.release ?? '';
   const causes = document.findings.filter(({ waived }) => waived === null).map(({ title }) => title);
   return {
     verdict: `${document.verdict}, exit code ${document.exitCode}`,

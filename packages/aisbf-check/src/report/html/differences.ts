@@ -26,8 +26,7 @@ function rowOf(testCase: JudgedCase): Markup {
 }
 
 export function nodeDifferencesSection(view: RunView): Markup {
-  const { cells: testCases } = view;
-  const cases = testCases.filter(
+  const cases = view.cells.filter(
     (testCase) => failedWith(testCase, 'differs', 'not-as-declared') && dataStrings(testCase, 'diff').length > 0,
   );
   if (cases.length === 0) return EMPTY_MARKUP;

@@ -37,12 +37,11 @@ function gridTable(view: RunView): Markup {
 }
 
 function failedTestCases(view: RunView, all: boolean): Markup {
-  const { cells: testCases } = view;
   // Specs have a section of their own.
-  const cases = testCases.filter((testCase) => !isSpecCase(testCase));
+  const cases = view.cells.filter((testCase) => !isSpecCase(testCase));
   const unsuccessful = (['fail', 'unknown'] as const).flatMap((status) => cases.filter(({ verdict }) => verdict.status === status));
   if (unsuccessful.length === 0) return EMPTY_MARKUP;
-  const groups = groupSimilarCases(unsuccessful, all).map(({ first, cells: members }) => {
+  const groups = groupSimilarCases(unsuccessful, all).map(({ first, members }) => {
     const { status, reason } = first.verdict;
     const command = repeatCommand(first, view);
     const moreText = members.length === 1 ? '' : ` and ${members.length - 1} more like it`;
@@ -63,14 +62,14 @@ const VERDICT_DISPLAY: Readonly<Record<Document['verdict'], { readonly label: st
 
 function renderHeader({ view, document }: Assessment): Markup {
   const { label, cssClass } = VERDICT_DISPLAY[document.verdict];
-  const { started, decided: detected, ended } = view.record;
+  const { started, decided, ended } = view.record;
   const spent = spentBy(view.record);
   const headline = truncationWarningOf(view) ?? headlineOf(document)?.text;
   const text = `${singleNodeText(view)} ${headline ?? ''}`.trim();
   const facts = [
     started.at,
     plural(started.cluster.nodes.length, 'node'),
-    `release ${detected?.release ?? 'unknown'}`,
+    `release ${decided?.release ?? 'unknown'}`,
     plural(spent.requests, 'request'),
     plural(spent.completions, 'completion'),
     ...(ended === undefined ? [] : [durationText(ended.durationMs)]),

@@ -36,9 +36,9 @@ function specRow({ spec, result, latency, convergence }: SpecRow): Markup {
 }
 
 function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): Markup {
-  const { position, targets, frame: codeExcerpt, fields, command } = failureDetails(failure, view);
+  const { position, targets, frame, fields, command } = failureDetails(failure, view);
   const { status } = failure.first.verdict;
-  const source = codeExcerpt === undefined ? EMPTY_MARKUP : html`<pre class="frame" tabindex="0">${codeExcerpt}</pre>`;
+  const source = frame === undefined ? EMPTY_MARKUP : html`<pre class="frame" tabindex="0">${frame}</pre>`;
   const repeat = command === undefined ? EMPTY_MARKUP : html`<dt>repeat</dt><dd><pre>${command}</pre></dd>`;
   const summary = html`<summary><span class="${status}">${MARKS[status]}</span> <strong>${failure.spec.name}</strong> ${targets}</summary>`;
   const fieldRows = fields.map(([label, text]) => html`<dt>${label}</dt><dd>${text}</dd>`);
@@ -47,7 +47,7 @@ function failureSection(failure: SpecFailure, view: RunView, isOpen: boolean): M
 
 export function specsSection(view: RunView, { specs, verdict }: Document, all: boolean): Markup {
   if (specs === undefined) return EMPTY_MARKUP;
-  const { rows, rest: hiddenRowsText } = specRows(specs, all ? specs.length : MAX_ROWS);
+  const { rows, hiddenRowsNote } = specRows(specs, all ? specs.length : MAX_ROWS);
   const failures = specFailures(view, all);
   const shown = all ? failures : failures.slice(0, MAX_FAILURES);
   const note = (text: string): Markup => (text === '' ? EMPTY_MARKUP : html`<p>${text}</p>`);
@@ -58,5 +58,5 @@ export function specsSection(view: RunView, { specs, verdict }: Document, all: b
   return html`<h2>Specs: ${statusCounts(specs)}</h2>${note(skippedText)}
 ${shown.map((failure, index) => failureSection(failure, view, index < MAX_OPEN_FAILURES))}
 ${note(hiddenFailuresText)}
-<table class="specs"><thead><tr><th scope="col">spec</th><th scope="col">result</th><th scope="col">latency</th></tr></thead><tbody>${rows.map(specRow)}</tbody></table>${note(hiddenRowsText)}`;
+<table class="specs"><thead><tr><th scope="col">spec</th><th scope="col">result</th><th scope="col">latency</th></tr></thead><tbody>${rows.map(specRow)}</tbody></table>${note(hiddenRowsNote)}`;
 }

@@ -5,9 +5,9 @@ function innerKeysOf(request: ProbeRequest): readonly string[] {
   if (request.kind === 'bracket') return request.stimuli.map(({ key }) => key);
   if (request.kind !== 'convergence') return [];
   const { setup, changes, teardown, afterwards } = request;
-  const changeRequests = changes.flatMap(({ make: changeRequest, watchers }) => {
-    const pollRequests = watchers.flatMap(({ first: preparations = [], ask: poll }) => [...preparations, poll]);
-    return [changeRequest, ...pollRequests];
+  const changeRequests = changes.flatMap(({ make, watchers }) => {
+    const pollRequests = watchers.flatMap(({ first = [], ask }) => [...first, ask]);
+    return [make, ...pollRequests];
   });
   return [...setup, ...changeRequests, ...teardown, ...afterwards].map(({ key }) => key);
 }

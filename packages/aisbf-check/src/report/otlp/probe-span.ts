@@ -23,7 +23,7 @@ function customAttributes(observation: Observation, usage: ProbeUsage | undefine
   const { question, attempt, round } = observation;
   const { route, provider, candidates, entry } = question.factors;
   const decidedCases = usage?.decided ?? [];
-  const specCases = decidedCases.map(({ cell: testCase }) => testCase).filter(({ check }) => check === SPECS_CHECK);
+  const specCases = decidedCases.map(({ cell }) => cell).filter(({ check }) => check === SPECS_CHECK);
   const specs = specCases.map(({ part }) => part).filter((part) => part !== undefined);
   // A key ends with a hash such as ` #3fa9`. HTTP requests omit the key, because it may contain a user name.
   const keyWithoutHash = question.kind === 'http' ? undefined : question.key.replace(/ #[0-9a-f]+\b.*$/, '');

@@ -18,8 +18,7 @@ export function probeUsageByKey(cases: readonly JudgedCase[]): ReadonlyMap<strin
   };
   const failedFirst = [...cases.filter(isFailed), ...cases.filter((testCase) => !isFailed(testCase))];
   for (const testCase of failedFirst) {
-    const { check: checkId } = testCase.cell;
-    for (const key of testCase.verdict.evidence) getOrCreateUsage(key).checks.add(checkId);
+    for (const key of testCase.verdict.evidence) getOrCreateUsage(key).checks.add(testCase.cell.check);
     const [decisive] = testCase.verdict.evidence;
     if (decisive !== undefined) getOrCreateUsage(decisive).decided.push(testCase);
   }

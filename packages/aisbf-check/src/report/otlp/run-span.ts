@@ -16,7 +16,7 @@ function findingEvent({ id, title, severity, layer, fix, culprits, firstCheck, n
       'aisbf_check.finding.severity': severity,
       ...(layer === null ? {} : { 'aisbf_check.finding.layer': layer }),
       ...(fix === null ? {} : { 'aisbf_check.finding.fix': fix }),
-      'aisbf_check.finding.suspects': culprits.map(({ factor: kind, level: name }) => `${kind}:${name}`),
+      'aisbf_check.finding.suspects': culprits.map(({ factor, level }) => `${factor}:${level}`),
       'aisbf_check.finding.first_check': firstCheck,
       'aisbf_check.finding.next': next,
       'aisbf_check.finding.waived': waived !== null,
@@ -26,16 +26,15 @@ function findingEvent({ id, title, severity, layer, fix, culprits, firstCheck, n
 
 type SpanLookup = (probeKey: string) => SpanContext | undefined;
 
-function linksOf({ view, causes: findingsByCase }: Assessment, contextOf: SpanLookup): readonly Link[] {
-  const { cells: testCases } = view;
-  return testCases.flatMap(({ id, verdict: result }) => {
-    if (result.status !== 'fail') return [];
+function linksOf({ view, causes }: Assessment, contextOf: SpanLookup): readonly Link[] {
+  return view.cells.flatMap(({ id, verdict }) => {
+    if (verdict.status !== 'fail') return [];
     // The evidence is a list of probe keys, which begins with the deciding probe.
-    const context = result.evidence.map(contextOf).find((candidate) => candidate !== undefined);
+    const context = verdict.evidence.map(contextOf).find((candidate) => candidate !== undefined);
     if (context === undefined) return [];
-    const findings = findingsByCase.get(id)?.map((finding) => finding.id) ?? [];
+    const findings = causes.get(id)?.map((finding) => finding.id) ?? [];
     return [
-      { context, attributes: { 'aisbf_check.test_case': id, 'aisbf_check.findings': findings, 'aisbf_check.reason': result.reason } },
+      { context, attributes: { 'aisbf_check.test_case': id, 'aisbf_check.findings': findings, 'aisbf_check.reason': verdict.reason } },
     ];
   });
 }

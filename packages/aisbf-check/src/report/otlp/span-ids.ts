@@ -32,8 +32,7 @@ export class SpanIds {
 
   /** `index` is the position of the observation in the record. */
   probe(observation: Observation, index: number): SpanContext {
-    const { question: request } = observation;
-    return sentContextOf(observation) ?? hashedContext(this.traceIds[0], `${index} ${request.key}`);
+    return sentContextOf(observation) ?? hashedContext(this.traceIds[0], `${index} ${observation.question.key}`);
   }
 }
 

@@ -25,10 +25,10 @@ function resourceOf({ tool, cluster }: RunStarted): Resource {
     .merge(detectResources({ detectors: [envDetector] }));
 }
 
-function wasSent({ question: request, outcome, traceparent }: Observation, isTraced: boolean): boolean {
+function wasSent({ question, outcome, traceparent }: Observation, isTraced: boolean): boolean {
   if (outcome.kind !== 'unanswered') return outcome.kind === 'answered';
   // In a traced run, every HTTP request gets a `traceparent` when it is sent. A probe to a target that is known to be unreachable is dropped first.
-  const wasDropped = isTraced && request.kind === 'http' && traceparent === undefined;
+  const wasDropped = isTraced && question.kind === 'http' && traceparent === undefined;
   return !wasDropped;
 }
 
@@ -44,7 +44,7 @@ function timesOf({ view: { record } }: Assessment, sent: Iterable<Observation>):
 }
 
 export function* traceSpans(assessment: Assessment): Generator<ReadableSpan> {
-  const { record, cells: testCases, seen: lastObservationByKey } = assessment.view;
+  const { record, cells, seen } = assessment.view;
   const { started, observations } = record;
   const ids = new SpanIds(record);
   const isTraced = observations.some(({ traceparent }) => traceparent !== undefined);
@@ -56,16 +56,15 @@ export function* traceSpans(assessment: Assessment): Generator<ReadableSpan> {
   const producer = { resource: resourceOf(started), instrumentationScope: { name: 'aisbf-check', version: started.tool } };
   const times = timesOf(assessment, contextBySentProbe.keys());
   for (const traceId of ids.traceIds) {
-    const rootSpan = runSpan(assessment, ids.run(traceId), times, (key) => contextOf(lastObservationByKey.get(key)));
+    const rootSpan = runSpan(assessment, ids.run(traceId), times, (key) => contextOf(seen.get(key)));
     yield readableSpan(rootSpan, producer);
   }
   const outerProbeOf = outerProbes(observations);
-  const usageByKey = probeUsageByKey(testCases);
+  const usageByKey = probeUsageByKey(cells);
   for (const [observation, context] of contextBySentProbe) {
-    const { question: request } = observation;
-    const usage = usageByKey.get(request.key);
+    const usage = usageByKey.get(observation.question.key);
     // If a probe was sent several times, only its last response decides test cases.
-    const isLastAttempt = lastObservationByKey.get(request.key) === observation;
+    const isLastAttempt = seen.get(observation.question.key) === observation;
     const usageOfAttempt = usage === undefined || isLastAttempt ? usage : { ...usage, decided: [] };
     const outerContext = contextOf(outerProbeOf.get(observation));
     const parent = outerContext?.traceId === context.traceId ? outerContext : ids.run(context.traceId);

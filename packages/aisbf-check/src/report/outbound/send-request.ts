@@ -72,10 +72,10 @@ function noResponseError(url: URL, reason: string, cause: unknown, env: Environm
   return new ServiceError(`no response from ${url.host} (${reason})${notes.join('')}`, { cause, isTemporary: true });
 }
 
-async function sendOnce(url: URL, request: ServiceRequest, { env, signal: callerSignal }: SendContext): Promise<Reply> {
+async function sendOnce(url: URL, request: ServiceRequest, { env, signal }: SendContext): Promise<Reply> {
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
   try {
-    const clientRequest = startRequest(url, request, { env, signal: AbortSignal.any([callerSignal, timeout]) });
+    const clientRequest = startRequest(url, request, { env, signal: AbortSignal.any([signal, timeout]) });
     const response = await new Promise<IncomingMessage>((resolve, reject) =>
       clientRequest.on('response', resolve).on('error', reject).end(request.body),
     );
@@ -87,7 +87,7 @@ async function sendOnce(url: URL, request: ServiceRequest, { env, signal: caller
     return { status: response.statusCode ?? 0, headers: response.headers, body };
   } catch (cause) {
     if (cause instanceof ServiceError) throw cause;
-    throw noResponseError(url, timeout.aborted || callerSignal.aborted ? 'timed out' : causeOf(cause), cause, env);
+    throw noResponseError(url, timeout.aborted || signal.aborted ? 'timed out' : causeOf(cause), cause, env);
   }
 }
 

@@ -12,13 +12,13 @@ interface FindingsWithCauses {
 export function withExplainedSpecs<T extends FindingsWithCauses>(diagnosis: T, view: RunView): T {
   const specNameByCase = new Map<string, string>();
   for (const { spec, cases } of casesBySpec(view)) {
-    const notPassed = cases.filter(isSpecCase).filter(({ verdict: result }) => result.status !== 'pass');
+    const notPassed = cases.filter(isSpecCase).filter(({ verdict }) => verdict.status !== 'pass');
     for (const { id } of notPassed) specNameByCase.set(id, spec.name);
   }
   if (specNameByCase.size === 0) return diagnosis;
   const findingsWithSpecs = new Map<Finding, Finding>();
-  for (const { finding, cells: caseIds } of diagnosis.causes) {
-    const specs = uniq(caseIds.map((id) => specNameByCase.get(id)).filter((name) => name !== undefined));
+  for (const { finding, cells } of diagnosis.causes) {
+    const specs = uniq(cells.map((id) => specNameByCase.get(id)).filter((name) => name !== undefined));
     if (specs.length > 0) findingsWithSpecs.set(finding, { ...finding, specs });
   }
   const withSpecs = (finding: Finding): Finding => findingsWithSpecs.get(finding) ?? finding;

@@ -5,7 +5,7 @@ import { type ShortForm, type SourceLocation, SPECS_CHECK, type Spec } from '../
 import type { Json, TestResult } from '../../model/test-result.js';
 import { declaredSpecNameOf, failedKeyOf } from '../../specs/short-forms.js';
 
-export const isSpecCase = ({ cell: testCase }: JudgedCase): boolean => testCase.check === SPECS_CHECK;
+export const isSpecCase = ({ cell }: JudgedCase): boolean => cell.check === SPECS_CHECK;
 
 /** A run that was merged from several machines (`vantages`) has one for each machine, because their files may differ. */
 const clustersOf = (view: RunView) => [view, ...(view.vantages ?? [])].map(({ ctx }) => ctx.cluster);
@@ -17,8 +17,7 @@ const specsByName = memoizePerObject((view: RunView): ReadonlyMap<string, Spec> 
 
 export function specOf(testCase: JudgedCase, view: RunView): Spec | undefined {
   if (!isSpecCase(testCase)) return undefined;
-  const { part: specName } = testCase.cell;
-  return specName === undefined ? undefined : specsByName(view).get(specName);
+  return testCase.cell.part === undefined ? undefined : specsByName(view).get(testCase.cell.part);
 }
 
 const shortFormsByName = memoizePerObject((view: RunView): ReadonlyMap<string, ShortForm> => {
@@ -44,23 +43,22 @@ const NO_SPEC = '';
 export const casesBySpec = memoizePerObject((view: RunView): readonly SpecCases[] => {
   const all = [...specsByName(view).values(), ...shortFormsByName(view).values()];
   if (all.length === 0) return [];
-  const { cells: testCases } = view;
-  const byName = groupedBy(testCases, (testCase) => specOrShortFormOf(testCase, view)?.name ?? NO_SPEC);
+  const byName = groupedBy(view.cells, (testCase) => specOrShortFormOf(testCase, view)?.name ?? NO_SPEC);
   return all.flatMap((spec) => {
     const cases = byName.get(spec.name);
     return cases === undefined ? [] : [{ spec, cases }];
   });
 });
 
-export function failureLocationOf(spec: Spec | ShortForm, { cell: testCase, verdict: result }: JudgedCase): SourceLocation {
+export function failureLocationOf(spec: Spec | ShortForm, { cell, verdict }: JudgedCase): SourceLocation {
   if ('keys' in spec) {
     // Only a short form has `keys`, which hold the position of each of its YAML keys.
-    const unmetExpectation = result.data['unmet'];
-    const failedKey = failedKeyOf(testCase, unmetExpectation);
+    const unmetExpectation = verdict.data['unmet'];
+    const failedKey = failedKeyOf(cell, unmetExpectation);
     const keyPosition = failedKey === undefined ? undefined : spec.keys[failedKey];
     return keyPosition ?? spec.at;
   }
-  const { line, column = 1, sourceLine = '' } = specDataOf(result);
+  const { line, column = 1, sourceLine = '' } = specDataOf(verdict);
   return line === undefined ? spec.at : { line, column, text: sourceLine };
 }
 

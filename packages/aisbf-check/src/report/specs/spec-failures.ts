@@ -45,7 +45,7 @@ export function specFailures(view: RunView, separately = false): readonly SpecFa
     separately ? id : `${code} ${data['line']} ${data['column']} ${data['unmet']}`;
   const failuresWith = (status: 'fail' | 'unknown'): readonly SpecFailure[] =>
     casesBySpec(view).flatMap(({ spec, cases }) => {
-      const withStatus = cases.filter(({ verdict: result }) => result.status === status);
+      const withStatus = cases.filter(({ verdict }) => verdict.status === status);
       const groups = [...groupedBy(withStatus, groupKeyOf).values()];
       return groups.flatMap((group) => (group[0] ? [{ spec, first: group[0], cases: group }] : []));
     });

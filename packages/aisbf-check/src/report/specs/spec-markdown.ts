@@ -10,10 +10,9 @@ const MAX_ROWS = 100;
 const MAX_FAILURES = 20;
 
 function renderFailure(failure: SpecFailure, view: RunView): readonly string[] {
-  const { verdict: firstResult } = failure.first;
   const { position, targets, frame, fields, command } = failureDetails(failure, view);
   return [
-    `#### ${MARKS[firstResult.status]} ${markdownText(failure.spec.name)}`,
+    `#### ${MARKS[failure.first.verdict.status]} ${markdownText(failure.spec.name)}`,
     markdownText(`${position} ${targets}`.trim()),
     ...(frame === undefined ? [] : [markdownCode(frame, 'text')]),
     fields.map(([label, text]) => `- ${label}: ${markdownText(text)}`).join('\n'),
@@ -23,7 +22,7 @@ function renderFailure(failure: SpecFailure, view: RunView): readonly string[] {
 
 export function renderSpecsMarkdown(view: RunView, { specs, verdict }: Document): string {
   if (specs === undefined) return '';
-  const { rows, rest: hiddenRowsNote } = specRows(specs, MAX_ROWS);
+  const { rows, hiddenRowsNote } = specRows(specs, MAX_ROWS);
   const table = [
     ['', 'spec', 'result', 'latency', 'file'],
     ['---', '---', '---', '---', '---'],

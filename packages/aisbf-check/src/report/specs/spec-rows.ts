@@ -65,7 +65,10 @@ export function statusCounts(specs: readonly SpecSummary[]): string {
   return presentStatuses.map((status) => `${counts[status]} ${STATUS_WORDS[status]}`).join(', ');
 }
 
-export function specRows(specs: readonly SpecSummary[], limit: number): { readonly rows: readonly SpecRow[]; readonly rest: string } {
+export function specRows(
+  specs: readonly SpecSummary[],
+  limit: number,
+): { readonly rows: readonly SpecRow[]; readonly hiddenRowsNote: string } {
   const sorted = worstFirst(specs, ({ status }) => [status]);
   const hidden = sorted.slice(limit);
   return {
@@ -75,7 +78,7 @@ export function specRows(specs: readonly SpecSummary[], limit: number): { readon
       latency: latencyText(spec.tests),
       convergence: convergenceText(spec.tests, MAX_NODES_IN_ROW),
     })),
-    rest: hidden.length === 0 ? '' : `… and ${plural(hidden.length, 'more spec')} (${statusCounts(hidden)})`,
+    hiddenRowsNote: hidden.length === 0 ? '' : `… and ${plural(hidden.length, 'more spec')} (${statusCounts(hidden)})`,
   };
 }
 

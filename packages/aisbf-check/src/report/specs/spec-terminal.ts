@@ -22,7 +22,7 @@ const CONVERGENCE_INDENT = 6;
 
 export function renderSpecList({ specs, verdict }: Document, { style, width }: CasesOptions, maxRows: number): string {
   if (specs === undefined) return '';
-  const { rows, rest: hiddenRowsNote } = specRows(specs, maxRows);
+  const { rows, hiddenRowsNote } = specRows(specs, maxRows);
   const alignedNameLengths = rows.map(({ spec }) => spec.name.length).filter((length) => length <= MAX_NAME_COLUMN);
   const nameWidth = alignedNameLengths.reduce((widest, length) => Math.max(widest, length), 0);
   const lines = rows.flatMap(({ spec, result, latency, convergence }) => {

@@ -12,9 +12,9 @@ import { CERTAIN_AFTER_MS, certainAfterMs, decisiveCases } from './certainty.js'
 import { collectEvidence } from './evidence.js';
 
 /** A mere correlation does not count, because a later result may explain the failures. */
-export function hasClearSuspect({ finding: { culprits: suspects, rivals: alternatives }, isCorrelation }: Cause): boolean {
+export function hasClearSuspect({ finding: { culprits, rivals }, isCorrelation }: Cause): boolean {
   if (isCorrelation === true) return false;
-  return suspects.length > 0 && alternatives.length === 0;
+  return culprits.length > 0 && rivals.length === 0;
 }
 
 /** A failed spec is never reported early, because a later finding may explain it. */
@@ -39,18 +39,18 @@ export interface Candidate {
  * @param onlyTiming keeps only findings about late or lost responses
  */
 export function candidatesIn(snapshot: RunSnapshot, checks: readonly Check[], now: Date, onlyTiming: boolean): readonly Candidate[] {
-  const { record, verdicts: finalResults } = snapshot;
-  const view = judgeRecord(withoutSpecTests(record), checks, contractOf, finalResults);
+  const { record, verdicts } = snapshot;
+  const view = judgeRecord(withoutSpecTests(record), checks, contractOf, verdicts);
   const evidence = collectEvidence(view, snapshot, checks);
-  const { settled: notPassedAndComplete, failed: failedSoFar } = evidence;
-  if (notPassedAndComplete.size === 0 && failedSoFar.size === 0) return [];
+  const { settled, failed } = evidence;
+  if (settled.size === 0 && failed.size === 0) return [];
   const { causes } = diagnoseFully(view, now);
   const isWanted = (cause: Cause): boolean => !onlyTiming || decisiveCases(view, cause).every(isTimingFailure);
   const candidates = causes
     .filter((cause) => hasClearSuspect(cause) && isWanted(cause))
     .map((cause) => {
-      const { finding, cells: explainedCases } = cause;
-      return { finding, afterMs: certainAfterMs(cause, evidence), hasOneCase: explainedCases.length === 1 };
+      const { finding, cells } = cause;
+      return { finding, afterMs: certainAfterMs(cause, evidence), hasOneCase: cells.length === 1 };
     });
   // An error that covers several test cases may turn out to explain a single failure too. Findings about one test case wait until that error is likely.
   const widerErrors = candidates.filter(({ finding, hasOneCase }) => !hasOneCase && finding.severity !== 'warning');

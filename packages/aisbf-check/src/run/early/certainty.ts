@@ -31,8 +31,8 @@ export function certainAfterMs(cause: Cause, evidence: InterimEvidence): number 
 
 /** Returns the test cases that show the cause itself, and not only its effects. By default these are all test cases that the cause explains. */
 export function decisiveCases(view: RunView, cause: Cause): readonly JudgedCase[] {
-  const { cells: explainedIds, restsOn: decisiveIds = explainedIds } = cause;
-  return casesWithIds(view, decisiveIds);
+  const { cells, restsOn = cells } = cause;
+  return casesWithIds(view, restsOn);
 }
 
 interface Support {
@@ -48,19 +48,19 @@ interface Support {
 
 /** Measures the support for a cause. Returns undefined if it is too early to decide about the cause. */
 function supportOf(cause: Cause, evidence: InterimEvidence): Support | undefined {
-  const { finding, cells: explainedIds, restsOn: decisiveIds = explainedIds, isGeneral } = cause;
+  const { finding, cells, restsOn = cells, isGeneral } = cause;
   // A general cause says only that requests fail somewhere. Pending responses may still show why.
   if (awaitsCache(finding, evidence) || (isGeneral && !evidence.isIdle)) return undefined;
   // A warning counts only test cases that have ended. It is not urgent, and is often a side effect of a failure that shows later.
   const isCounted = (id: CaseId): boolean => finding.severity !== 'warning' || evidence.ended.has(id);
-  const settled = explainedIds.filter((id) => evidence.settled.has(id) && isCounted(id));
+  const settled = cells.filter((id) => evidence.settled.has(id) && isCounted(id));
   const claimsPatternOnNode = hasSuspect(finding, 'node') && finding.pattern !== undefined;
   if (claimsPatternOnNode && settled.length < MIN_REPEATED_CASES) return undefined;
   const wrongCases = settled.filter((id) => evidence.wrong.has(id)).length;
   const lateCases = settled.filter((id) => evidence.late.has(id)).length;
   const isSilent = finding.culprits.every((suspect) => evidence.silentComponents().some((silent) => isEqual(silent, suspect)));
   // At the start of a run, any failure looks like an outage. So an outage is proven only after one of its decisive test cases has settled.
-  const hasDirectEvidence = !isOutage(finding) || decisiveIds.some((id) => evidence.settled.has(id));
+  const hasDirectEvidence = !isOutage(finding) || restsOn.some((id) => evidence.settled.has(id));
   return {
     settledCases: settled.length,
     lateCases,
@@ -77,10 +77,10 @@ function isBeyondDoubt({ finding }: Cause, { isProven, isSilent, hasOpenChecks }
   return isProven && !mayBeContradicted && !mayBeNarrowedDown;
 }
 
-function isCompleteOrRepeated({ finding, cells: explainedIds }: Cause, support: Support, { failed }: InterimEvidence): boolean {
+function isCompleteOrRepeated({ finding, cells }: Cause, support: Support, { failed }: InterimEvidence): boolean {
   if (finding.severity === 'warning') return false;
   const isComplete = support.settledCases > 0 && support.lateCases === 0 && !support.hasOpenChecks;
-  const failedCases = explainedIds.filter((id) => failed.has(id)).length;
+  const failedCases = cells.filter((id) => failed.has(id)).length;
   const isRepeated = support.settledCases >= MIN_REPEATED_CASES && failedCases >= MIN_REPEATED_CASES;
   const blamesNodeWithoutProof = hasSuspect(finding, 'node') && !support.isProven;
   return isComplete || (isRepeated && !blamesNodeWithoutProof);
@@ -92,9 +92,8 @@ function explainsEveryFailure(cause: Cause, evidence: InterimEvidence): boolean 
   if (awaitsCache(cause.finding, evidence) && !hasRedisKeptKeys(view, cause)) return false;
   const explained = new Set(cause.cells);
   if ([...failed].some((id) => !explained.has(id))) return false;
-  const { seen: observationsByKey } = view;
   const hasSlowReads = (testCase: JudgedCase): boolean =>
-    isTimingFailure(testCase) && areSustainedReads(observationsOf(testCase, observationsByKey));
+    isTimingFailure(testCase) && areSustainedReads(observationsOf(testCase, view.seen));
   // An unfinished test case counts only if its reads were slow. A slow chat must first be repeated, because the provider may have had a cold start.
   const hasReliablyFailed = (testCase: JudgedCase): boolean =>
     failed.has(testCase.id) && (ended.has(testCase.id) || hasSlowReads(testCase));
@@ -116,7 +115,7 @@ const awaitsStores = (finding: Finding, { openLayers }: InterimEvidence): boolea
   hasSuspect(finding, 'node') && finding.pattern === 'pauses' && (openLayers.has('cache') || openLayers.has('database'));
 
 function areSustainedReads(probes: readonly Observation[]): boolean {
-  if (probes.some(({ question: request }) => request.kind === 'http' && request.chat !== undefined)) return false;
+  if (probes.some(({ question }) => question.kind === 'http' && question.chat !== undefined)) return false;
   const firstSentMs = Math.min(...probes.map(({ atMs }) => atMs));
   const lastEndedMs = Math.max(...probes.map(({ atMs, durationMs }) => atMs + durationMs));
   return lastEndedMs - firstSentMs >= MIN_SLOW_PERIOD_MS;
@@ -129,7 +128,7 @@ function hasRedisKeptKeys(view: RunView, cause: Cause): boolean {
   const monitorResult = response?.kind === 'redis' ? response.watch : undefined;
   if (lastReading === undefined || monitorResult === undefined) return false;
   const probes = decisiveCases(view, cause).flatMap((testCase) => observationsOf(testCase, view.seen));
-  const { canaries, writes, lost: lostConnections } = monitorResult;
-  const isIntact = canaries.written > 0 && canaries.gone === 0 && writes.refused === 0 && lostConnections.times === 0;
+  const { canaries, writes } = monitorResult;
+  const isIntact = canaries.written > 0 && canaries.gone === 0 && writes.refused === 0 && monitorResult.lost.times === 0;
   return isIntact && probes.every(({ atMs }) => atMs <= lastReading.atMs);
 }

@@ -71,25 +71,25 @@ export class EarlyFindings implements RunSnapshotReader {
 
   /** Inspects a snapshot and reports its new certain findings. Returns the reason for ending the run, or undefined to let it continue. */
   read(snapshot: RunSnapshot): string | undefined {
-    const { onFinding, first: stopsAtFirstFailure, failOn } = this.options;
+    const { onFinding, failOn } = this.options;
     const findings = this.#findCertainFindings(snapshot);
     for (const finding of findings) {
       if (finding.waived !== null || this.#reported.has(fingerprintOf(finding))) continue;
       this.#reported.add(fingerprintOf(finding));
       onFinding?.(finding);
     }
-    if (stopsAtFirstFailure !== true || !findings.some((finding) => failsRun(finding, failOn))) return undefined;
+    if (this.options.first !== true || !findings.some((finding) => failsRun(finding, failOn))) return undefined;
     this.endedWith = findings.map(fingerprintOf);
     return 'at the first finding';
   }
 
   #findCertainFindings(snapshot: RunSnapshot): readonly Finding[] {
     const { baseline, now = new Date() } = this.options;
-    const { record, verdicts: results, isIdle, waiting } = snapshot;
+    const { record, verdicts, isIdle, waiting } = snapshot;
     // The record of a snapshot ends at the moment of the snapshot.
     const atMs = record.ended?.durationMs ?? 0;
-    const isForSlowness = waiting !== undefined && !this.#areFailuresDue(results, atMs, isIdle, waiting);
-    if (!isForSlowness) this.#endedCaseCount = results.size;
+    const isForSlowness = waiting !== undefined && !this.#areFailuresDue(verdicts, atMs, isIdle, waiting);
+    if (!isForSlowness) this.#endedCaseCount = verdicts.size;
     const tracker = isForSlowness ? this.#slownessTracker : this.#failureTracker;
     const findings = tracker.inspect(atMs, () => candidatesIn(snapshot, this.checks, now, isForSlowness));
     return baseline === undefined ? findings : applyBaseline(findings, baseline, now);

@@ -42,31 +42,31 @@ const silentComponentsIn = (view: RunView): readonly Suspect[] =>
     .filter(({ probes }) => probes.every((probe) => probe.outcome.kind === 'unanswered' || isRedisMonitor(probe)))
     .map(({ component }) => component);
 
-export function collectEvidence(view: RunView, { verdicts: ended, isIdle }: RunSnapshot, checks: readonly Check[]): InterimEvidence {
-  const { cells: testCases, seen: observationsByKey } = view;
-  const openCases = testCases.filter(({ id }) => !ended.has(id));
-  const incompleteTests = new Set(openCases.filter(({ verdict: result }) => result.status === 'not-evaluated').map(testKeyOf));
+export function collectEvidence(view: RunView, { verdicts, isIdle }: RunSnapshot, checks: readonly Check[]): InterimEvidence {
+  const { cells, seen } = view;
+  const openCases = cells.filter(({ id }) => !verdicts.has(id));
+  const incompleteTests = new Set(openCases.filter(({ verdict }) => verdict.status === 'not-evaluated').map(testKeyOf));
   // Checks cache their work for each context object. This copy keeps `hasAllResponses` from using that cache.
   const ctx = { ...view.ctx };
-  const hasAllResponses = ({ cell: testCase }: JudgedCase): boolean =>
+  const hasAllResponses = ({ cell }: JudgedCase): boolean =>
     checks.some((check) => {
-      if (check.id !== testCase.check) return false;
-      const { missing: missingResponses } = replay(judgeCase(check, testCase, ctx), observationsByKey, notSentPlaceholder);
-      return missingResponses === 0;
+      if (check.id !== cell.check) return false;
+      const { missing } = replay(judgeCase(check, cell, ctx), seen, notSentPlaceholder);
+      return missing === 0;
     });
   const isSettled = (testCase: JudgedCase): boolean => {
     const { status } = testCase.verdict;
     const isFailedOrInconclusive = status === 'fail' || status === 'unknown';
     if (!isFailedOrInconclusive || incompleteTests.has(testKeyOf(testCase))) return false;
-    return ended.has(testCase.id) || (hasWrongResponse(testCase) && hasAllResponses(testCase));
+    return verdicts.has(testCase.id) || (hasWrongResponse(testCase) && hasAllResponses(testCase));
   };
-  const settled = testCases.filter(isSettled);
-  const openChecks = new Set(openCases.map(({ cell: testCase }) => testCase.check));
+  const settled = cells.filter(isSettled);
+  const openChecks = new Set(openCases.map(({ cell }) => cell.check));
   return {
     view,
-    ended,
+    ended: verdicts,
     isIdle,
-    failed: idsOf(testCases.filter(({ verdict: result }) => result.status === 'fail')),
+    failed: idsOf(cells.filter(({ verdict }) => verdict.status === 'fail')),
     settled: idsOf(settled),
     wrong: idsOf(settled.filter(hasWrongResponse)),
     late: idsOf(settled.filter(isTimingFailure)),

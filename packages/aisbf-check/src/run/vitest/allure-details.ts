@@ -17,8 +17,8 @@ export function caseDetails(judged: JudgedCase, { view, causes, document }: Asse
 }
 
 /** Returns the Allure metadata of a finding. Its history id consists of its id and suspects, because its title may contain counts that change. */
-export function findingDetails({ id, culprits: suspects }: Finding, cluster: string): AllureDetails {
-  const suspectNames = suspects.map(({ level: name }) => encodeURIComponent(name));
+export function findingDetails({ id, culprits }: Finding, cluster: string): AllureDetails {
+  const suspectNames = culprits.map(({ level }) => encodeURIComponent(level));
   const historyId = ['finding', id, ...suspectNames].join('/');
   const labels = [
     { name: 'finding', value: id },

@@ -40,8 +40,7 @@ export class CaseOutcomes {
     readonly assessment: Assessment,
     readonly options: OutcomeOptions,
   ) {
-    const { cells: testCases } = assessment.view;
-    this.#cases = new Map(testCases.map((judged) => [judged.id, judged]));
+    this.#cases = new Map(assessment.view.cells.map((judged) => [judged.id, judged]));
     this.#findings = new Map(assessment.document.findings.map((finding) => [fingerprintOf(finding), finding]));
   }
 
@@ -72,20 +71,19 @@ export class CaseOutcomes {
     if (toleratedReason !== undefined) return { state: 'skipped', message: terminalText(`${toleratedReason}: ${result.reason}`) };
     // The test shows the duration of the probe that decided it, whose key comes first in the evidence.
     const [probeKey] = judged.verdict.evidence;
-    const { seen: observationsByKey } = this.assessment.view;
     const failure = caseFailure(judged, this.assessment.view);
     return {
       ...plainOutcome(result),
       ...(failure && this.#sourceOf(failure)),
-      durationMs: probeKey === undefined ? undefined : observationsByKey.get(probeKey)?.durationMs,
+      durationMs: probeKey === undefined ? undefined : this.assessment.view.seen.get(probeKey)?.durationMs,
     };
   }
 
   #specOutcome(judged: JudgedCase, result: TestResult<SpecKind>, spec: Spec): TestOutcome {
     const { status, flaky, data } = result;
-    const { expectedJson, receivedJson, latencyMs: durationMs } = data;
+    const { expectedJson, receivedJson, latencyMs } = data;
     const reason = terminalText(result.reason);
-    if (status === 'pass') return { state: 'passed', message: '', durationMs, flaky: flaky === true ? reason : undefined };
+    if (status === 'pass') return { state: 'passed', message: '', durationMs: latencyMs, flaky: flaky === true ? reason : undefined };
     if (this.#isSkipped(result)) return { state: 'skipped', message: reason };
     const toleratedReason = this.#reasonToTolerate(judged, spec);
     if (toleratedReason !== undefined) return { state: 'skipped', message: `${terminalText(toleratedReason)}: ${reason}` };
@@ -95,7 +93,7 @@ export class CaseOutcomes {
       message: withRepeatCommand(status === 'fail' ? reason : `no result: ${reason}`, failure.command),
       ...this.#sourceOf(failure),
       diff: expectedJson === undefined || receivedJson === undefined ? undefined : { expected: expectedJson, actual: receivedJson },
-      durationMs,
+      durationMs: latencyMs,
     };
   }
 
@@ -114,10 +112,10 @@ export class CaseOutcomes {
   }
 
   /** Returns why a test that did not pass is tolerated: it is only a warning, or it is waived. Returns undefined if it must fail. */
-  #reasonToTolerate({ id, verdict: result }: JudgedCase, spec?: Spec): string | undefined {
+  #reasonToTolerate({ id, verdict }: JudgedCase, spec?: Spec): string | undefined {
     const { failOn } = this.options;
     const findings = (this.assessment.causes.get(id) ?? []).map((finding) => this.#findings.get(fingerprintOf(finding)) ?? finding);
-    const isFailedWarningSpec = result.status === 'fail' && spec?.severity === 'warning';
+    const isFailedWarningSpec = verdict.status === 'fail' && spec?.severity === 'warning';
     if (isFailedWarningSpec && failOn !== 'warning') return 'warning';
     const [firstFinding] = findings;
     if (firstFinding === undefined || findings.some((finding) => failsRun(finding, failOn))) return undefined;

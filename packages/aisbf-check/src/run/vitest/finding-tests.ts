@@ -24,13 +24,9 @@ function outcomeOf(finding: Finding, recordPath: string | null, failOn: OutcomeO
   return { state: 'skipped', message: terminalText(reason) };
 }
 
-export function findingTests(
-  { view, document, causes: findingsByCase }: Assessment,
-  failOn: OutcomeOptions['failOn'],
-): readonly FindingTest[] {
-  const { cells: testCases } = view;
-  const notPassed = testCases.filter(({ verdict: { status } }) => status !== 'pass' && status !== 'not-applicable');
-  const explained = notPassed.flatMap(({ id }) => (findingsByCase.get(id) ?? []).map((finding) => ({ id, finding })));
+export function findingTests({ view, document, causes }: Assessment, failOn: OutcomeOptions['failOn']): readonly FindingTest[] {
+  const notPassed = view.cells.filter(({ verdict: { status } }) => status !== 'pass' && status !== 'not-applicable');
+  const explained = notPassed.flatMap(({ id }) => (causes.get(id) ?? []).map((finding) => ({ id, finding })));
   // Findings are matched by fingerprint, because `document.findings` may hold copies of the objects in `causes`.
   const byFinding = groupBy(explained, ({ finding }) => fingerprintOf(finding));
   return document.findings.map((finding) => ({

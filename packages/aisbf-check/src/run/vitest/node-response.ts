@@ -19,9 +19,8 @@ export function nodeResponse(requestName: string, outcome: Outcome): NodeRespons
     const why = outcome.kind === 'unanswered' ? outcome.message : 'the response is not HTTP';
     throw new Error(`Failed to ${requestName}: ${why}. Please check that the node is reachable.`);
   }
-  const { answer: response } = outcome;
-  const { status, headers, body, incomplete = false } = response;
-  const truncated = response.truncated || incomplete;
+  const { status, headers, body, incomplete = false } = outcome.answer;
+  const truncated = outcome.answer.truncated || incomplete;
   const json = (): unknown => {
     try {
       return JSON.parse(body);

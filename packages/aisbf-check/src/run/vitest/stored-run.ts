@@ -70,14 +70,14 @@ export class StoredRun {
   }
 
   addCaller(caller: string, copyPath: string | undefined): void {
-    const { callers, records: copyPaths, spent } = this.usage;
-    if (copyPath !== undefined && !copyPaths.includes(resolve(copyPath))) {
+    const { callers, records, spent } = this.usage;
+    if (copyPath !== undefined && !records.includes(resolve(copyPath))) {
       makeFolder(dirname(copyPath));
       // An earlier copy is the better source, because it also has the requests that tests sent after the run.
-      copyFileSync(copyPaths[0] ?? this.#recordPath, copyPath);
-      copyPaths.push(resolve(copyPath));
+      copyFileSync(records[0] ?? this.#recordPath, copyPath);
+      records.push(resolve(copyPath));
     }
-    this.#save({ callers: [...callers, caller], records: copyPaths, spent });
+    this.#save({ callers: [...callers, caller], records, spent });
   }
 
   totalSpent({ ended }: RunRecord): Spent {
@@ -88,12 +88,11 @@ export class StoredRun {
     const { usage } = this;
     this.#save({ ...usage, spent: addSpent(usage.spent, spent) });
     const observations = sent.map((observation, index) => {
-      const { question: request } = observation;
       // Responses are looked up by request key. A unique key keeps this response from replacing a response of the run itself.
-      const key = `${request.key}-later-${usage.spent.requests}-${index}`;
+      const key = `${observation.question.key}-later-${usage.spent.requests}-${index}`;
       const round = (run.observations.at(-1)?.round ?? 0) + 1;
       const sinceStartMs = Math.max(0, Date.parse(observation.at) - Date.parse(run.started.at));
-      return { ...observation, question: { ...request, key }, round, atMs: sinceStartMs };
+      return { ...observation, question: { ...observation.question, key }, round, atMs: sinceStartMs };
     });
     const last = observations.at(-1);
     if (last === undefined) return;

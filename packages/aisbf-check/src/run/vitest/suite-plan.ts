@@ -9,7 +9,7 @@ import { validateOptions } from './validate-options.js';
 export interface SuitePlan {
   readonly subject: Subject;
   readonly runOptions: RunChecksOptions;
-  readonly shown: Selection;
+  readonly filters: Selection;
   /** Whether all files of the suite share the run. A shared run probes everything, whatever the filters are. */
   readonly isShared: boolean;
 }
@@ -32,9 +32,9 @@ export async function planSuite(options: SuiteOptions<string>): Promise<SuitePla
   const hasCheckNames = checkObjects?.length !== options.checks?.length;
   // Checks that are given by name must be looked up among all checks, including the custom ones on disk.
   const needsAllChecks = isShared || hasCheckNames;
-  const { cluster, checks: knownChecks } = await subjectOf(needsAllChecks ? baseOptions : { ...baseOptions, checks: checkObjects });
+  const { cluster, checks } = await subjectOf(needsAllChecks ? baseOptions : { ...baseOptions, checks: checkObjects });
   const selectedChecks = options.checks?.map(
-    (check): CheckObject => (typeof check === 'string' ? findByIdOrThrow('check', check, knownChecks) : check),
+    (check): CheckObject => (typeof check === 'string' ? findByIdOrThrow('check', check, checks) : check),
   );
   // Unknown ids in filters are rejected. A call that uses only the options of earlier versions is exempt, because it must keep working.
   const usesNewerOptions = needsAllChecks || options.run !== undefined;
@@ -44,13 +44,13 @@ export async function planSuite(options: SuiteOptions<string>): Promise<SuitePla
     for (const id of options.identities ?? []) findByIdOrThrow('identity', id, cluster.identities);
   }
   // A check that is passed as an object replaces a known check with the same id.
-  const withReplacements = knownChecks.map((check) => checkObjects?.find(({ id }) => id === check.id) ?? check);
+  const withReplacements = checks.map((check) => checkObjects?.find(({ id }) => id === check.id) ?? check);
   const allChecks = [...withReplacements, ...(checkObjects ?? [])];
   const checksToRun = isShared ? allChecks : (selectedChecks ?? allChecks);
   const subject = await subjectOf({ cluster, checks: uniqBy(checksToRun, ({ id }) => id) });
   const probeOptions = isShared ? omit(baseOptions, ['nodes', 'routes', 'identities']) : baseOptions;
   const runOptions = { ...probeOptions, ...subject };
   const checkFilter = selectedChecks === undefined ? {} : { check: selectedChecks.map(({ id }) => id) };
-  const shown = { ...selectionOf(baseOptions), ...checkFilter };
-  return { subject, runOptions, shown, isShared };
+  const filters = { ...selectionOf(baseOptions), ...checkFilter };
+  return { subject, runOptions, filters, isShared };
 }

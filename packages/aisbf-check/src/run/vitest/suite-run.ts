@@ -61,8 +61,8 @@ async function probeAndStore({ subject, runOptions }: SuitePlan, stored: StoredR
 }
 
 function assessStoredRecord(record: RunRecord, { subject, runOptions }: SuitePlan): RunChecksResult {
-  const { now = new Date(), record: recordPath, failOn, baseline } = runOptions;
-  return { ...assess(record, subject.checks, { now, recordPath, failOn, baseline }), recordPath };
+  const { now = new Date(), failOn, baseline } = runOptions;
+  return { ...assess(record, subject.checks, { now, recordPath: runOptions.record, failOn, baseline }), recordPath: runOptions.record };
 }
 
 /**
@@ -70,7 +70,7 @@ function assessStoredRecord(record: RunRecord, { subject, runOptions }: SuitePla
  * stored record.
  */
 export function runForSuite(plan: SuitePlan, call: Call): Promise<SuiteRun> {
-  const caller = JSON.stringify([call.testFile, plan.shown]);
+  const caller = JSON.stringify([call.testFile, plan.filters]);
   const stored = new StoredRun(call.folder, keyOf(plan, caller));
   return stored.locked(async () => {
     const record = await reusableRecord(stored, caller, call);

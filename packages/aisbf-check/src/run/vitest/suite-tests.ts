@@ -19,7 +19,7 @@ import { readableCaseName } from './test-names.js';
 export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: SuiteOptions['names']): void {
   const { view, document } = run.result;
   const { failOn } = plan.runOptions;
-  const { shown: filters } = plan;
+  const { filters } = plan;
   const selected = view.cells.filter(({ cell, verdict }) => verdict.status !== 'not-applicable' && isCaseSelected(filters, cell));
   const isFilteredSharedRun = plan.isShared && Object.keys(filters).length > 0;
   if (isFilteredSharedRun && selected.length === 0) {

@@ -55,10 +55,10 @@ async function sendAsSpec(plan: SuitePlan, run: SuiteRun, line: string, node: st
     cluster: { ...followUp.cluster, specs },
     checks: allChecks.filter(({ id }) => id === SPECS_CHECK),
   }));
-  const { cells: testCases, seen: observationsByKey } = view;
-  const result = testCases[0]?.verdict;
+  const { cells, seen } = view;
+  const result = cells[0]?.verdict;
   const requestKey = result?.evidence[0];
-  const outcome = requestKey === undefined ? undefined : observationsByKey.get(requestKey)?.outcome;
+  const outcome = requestKey === undefined ? undefined : seen.get(requestKey)?.outcome;
   if (outcome !== undefined && result?.status !== 'not-evaluated') return outcome;
   const advice = result?.data['allow'] === undefined ? 'see aisbf-check explain specs' : `allow ${result.data['allow']} in clusterTests`;
   throw new Error(`Failed to send ${line} to ${node}: ${result?.reason}. Please ${advice}.`);
@@ -80,7 +80,7 @@ export function testNodes(plan: SuitePlan, run: SuiteRun): readonly TestNode[] {
   }
 
   return probedNodes(cluster)
-    .filter(({ id }) => plan.shown['node']?.includes(id) ?? true)
+    .filter(({ id }) => plan.filters['node']?.includes(id) ?? true)
     .map(({ id, url }) => ({
       id,
       url,

@@ -39,7 +39,7 @@ export const trafficCheck = (cluster: Cluster): Check<DoctorKind> =>
     *judge() {
       const traffic = yield* readTraffic();
       if ('status' in traffic) return traffic;
-      const testUser = cluster.identities.find(({ harness: isTestUser }) => isTestUser);
+      const testUser = cluster.identities.find(({ harness }) => harness);
       const called = calledRoutes(traffic, testUser?.username);
       const uncovered = uncoveredRoutes(called, cluster);
       const suggestedSpecs = specLines(uncovered.slice(0, MAX_LISTED_ROUTES), cluster);

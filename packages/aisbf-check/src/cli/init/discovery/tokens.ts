@@ -39,9 +39,9 @@ export async function tryGlobalToken(get: HttpGet, nodeId: string, url: string):
 }
 
 export async function tryUserToken(get: HttpGet, nodeId: string, url: string, { username }: UserAnswer): Promise<TokenResult> {
-  const { path, accepted: acceptedStatus } = userAccessProbe(username);
+  const { path, accepted } = userAccessProbe(username);
   const result = await get({ kind: 'node', id: nodeId }, path, { kind: 'identity', id: username });
-  const isAccepted = result.ok && result.answer.status === acceptedStatus && refusalOf(result.answer) === undefined;
+  const isAccepted = result.ok && result.answer.status === accepted && refusalOf(result.answer) === undefined;
   return isAccepted ? { url, accepted: true, models: [] } : { url, accepted: false, why: failureReason(result), models: [] };
 }
 

@@ -37,10 +37,10 @@ function casesOf({ cluster, checks }: Subject, checkIds: readonly string[]): rea
 const CHECKS_NAMED_IN_TESTS = ['latency', 'cost', 'streaming'];
 
 function testName(testCase: TestCase, identities: readonly string[]): string {
-  const { check, part: variant } = testCase;
+  const { check } = testCase;
   const name = specTestName(testCase, { identities });
   if (!CHECKS_NAMED_IN_TESTS.includes(check)) return name;
-  return variant === undefined ? `${check} ${name}` : `${check} (${variant}) ${name}`;
+  return testCase.part === undefined ? `${check} ${name}` : `${check} (${testCase.part}) ${name}`;
 }
 
 /** A spec without tests (its only node is drained) is omitted, because Vitest fails an empty suite. */

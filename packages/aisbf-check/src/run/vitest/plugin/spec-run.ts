@@ -88,7 +88,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
 
   const noProbeLocation = undefined;
   const allChecks = checks;
-  const currentRun = { cluster, checks, known: allChecks, narrowedTo: narrowedBy(narrowed, noProbeLocation) };
+  const currentRun = { cluster, checks, allChecks, narrowedTo: narrowedBy(narrowed, noProbeLocation) };
   const baseline = await readBaseline(options.baseline, currentRun, { cwd: process.cwd() });
   const runOptions = { cluster, ...narrowed, record, failOn, timeoutMs, baseline, signal };
   const result = await runInSession(sessionFolder, runOptions);

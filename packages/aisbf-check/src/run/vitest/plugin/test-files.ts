@@ -21,14 +21,14 @@ const testKeysSchema = z
 export async function testFilesOf(clusterFile: string): Promise<readonly string[]> {
   // A read error is ignored here, because the process that runs the specs reads the file again and reports the error.
   const text = await readConfigurationText(clusterFile).catch(() => '');
-  const { specs: entries, routes, consistency } = testKeysSchema.parse(readYaml(text).value);
+  const { specs, routes, consistency } = testKeysSchema.parse(readYaml(text).value);
   // An entry of `specs` is a path, a path to exclude (with a leading `!`), or a spec that is written inline.
-  const paths = entries.filter((entry) => typeof entry === 'string');
+  const paths = specs.filter((entry) => typeof entry === 'string');
   const [exclusions, inclusions] = partition(paths, (path) => path.startsWith('!'));
   const filesOf = (entry: string): readonly string[] => filesOfEntry(entry, dirname(clusterFile));
   const excluded = new Set([clusterFile, ...exclusions.flatMap((entry) => filesOf(entry.slice(1)))]);
   const files = [...new Set(inclusions.flatMap(filesOf))].filter((file) => !excluded.has(file));
-  const hasInlineSpecs = paths.length < entries.length;
+  const hasInlineSpecs = paths.length < specs.length;
   const hasOwnTests = hasInlineSpecs || routes.length > 0 || consistency.length > 0;
   return hasOwnTests || files.length === 0 ? [clusterFile, ...files] : files;
 }
