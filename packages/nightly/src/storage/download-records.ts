@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { S3Bucket } from './s3-bucket.js';
 
-/** Matches the default name of a run record (a saved run), such as `shop-2026-12-22T02-00-00-000Z.ndjson`, and captures the cluster's name. */
+/** Matches the default name of a run record, such as `shop-2026-12-22T02-00-00-000Z.ndjson`, and captures the cluster's name. */
 const RECORD_NAME = /^(.+)-\d{4}-\d\d-\d\dT[\d-]+Z\.ndjson$/;
 
 /** Returns the latest run record of each cluster, judging by file names. Records with custom names are all returned. */

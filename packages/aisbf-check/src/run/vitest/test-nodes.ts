@@ -18,7 +18,7 @@ export interface TestNode {
   readonly url: string;
   /**
    * Sends a request to this node, with the limits, budget, proxy, TLS settings and record of the run. It needs the same permissions as a request in
-   * a spec, which is a test written in YAML.
+   * a spec.
    * @param line the method and path, such as `POST /api/v1/embeddings`, or only the path for a GET
    * @throws if the request is not allowed, gets no response, or exceeds the budget
    */
