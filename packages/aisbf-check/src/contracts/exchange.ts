@@ -44,9 +44,9 @@ export function exchangeOf<Request extends ProbeRequest>(request: Request, obser
 
 export const httpExchanges = (observations: Iterable<Observation>): readonly Exchange[] =>
   [...observations].flatMap((observation) => {
-    const { question: request, outcome } = observation;
+    const { question, outcome } = observation;
     const wasSent = outcome.kind !== 'withheld';
-    return request.kind === 'http' && wasSent ? [exchangeOf(request, observation)] : [];
+    return question.kind === 'http' && wasSent ? [exchangeOf(question, observation)] : [];
   });
 
 /**

@@ -4,10 +4,10 @@ import type { Observation } from '../model/observation.js';
  * A spec can send anything, so its errors say nothing about the cluster. The exception is a chat that completed or got no response, which
  * can explain why other requests to the node were slow.
  */
-export function isGeneralEvidence({ question: request, outcome }: Observation): boolean {
-  const specStep = request.step;
+export function isGeneralEvidence({ question, outcome }: Observation): boolean {
+  const specStep = question.step;
   if (specStep === undefined) return true;
-  const isChat = request.kind === 'http' && request.chat !== undefined;
+  const isChat = question.kind === 'http' && question.chat !== undefined;
   if (!isChat || specStep.mayFailProvider === true) return false;
   // A missing response says nothing if the step chose its own time-out.
   if (outcome.kind === 'unanswered') return specStep.timeoutMs === undefined;

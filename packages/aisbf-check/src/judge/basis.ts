@@ -16,12 +16,12 @@ export interface Basis {
 }
 
 /** Returns undefined if no request was sent for the result. */
-export function basisOf({ evidence: requestKeys }: TestResult, observations: Responses): Basis | undefined {
-  const responses = [...new Set(requestKeys)].flatMap((key) => {
+export function basisOf({ evidence }: TestResult, observations: Responses): Basis | undefined {
+  const responses = [...new Set(evidence)].flatMap((key) => {
     const observation = observations.get(key);
     if (observation === undefined || observation.outcome.kind === 'withheld') return [];
-    const { question: request, outcome } = observation;
-    const { author, status, errorNumber } = interpretResponse(request, outcome);
+    const { question, outcome } = observation;
+    const { author, status, errorNumber } = interpretResponse(question, outcome);
     return [{ author, status: status ?? errorNumber }];
   });
   const [deciding] = responses;

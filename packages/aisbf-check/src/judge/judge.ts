@@ -56,8 +56,8 @@ interface PendingCase {
 
 function resultOf({ check }: PendingCase, replayed: Replayed<TestResult>, responses: Responses, isRunComplete: boolean): TestResult {
   if (replayed.kind === 'threw') return inconclusive(`the check '${check.id}' failed while judging: ${messageOf(replayed.error)}`);
-  const { value: result, missing: missingProbes } = replayed;
-  return isRunComplete || missingProbes === 0 ? result : afterInterruption(result, missingProbes, responses);
+  const { value, missing } = replayed;
+  return isRunComplete || missing === 0 ? value : afterInterruption(value, missing, responses);
 }
 
 /** Replays the checks against the recorded responses as the run executed them: concurrently, round by round. */

@@ -60,14 +60,14 @@ function toVantageView(vantage: string, { cells, ...view }: RunView): VantageVie
 /** An exported record stores some results in `judged`, because they cannot be recomputed from its responses. */
 function withStoredResults(cases: readonly JudgedCase[], { judged = [] }: RunRecord): readonly JudgedCase[] {
   if (judged.length === 0) return cases;
-  const resultsById = new Map(judged.map(({ cell: id, verdict }) => [id, verdict]));
+  const resultsById = new Map(judged.map(({ cell, verdict }) => [cell, verdict]));
   return cases.map((testCase) => ({ ...testCase, verdict: resultsById.get(testCase.id) ?? testCase.verdict }));
 }
 
-export function mergedView(record: RunRecord, { by: splitBy }: MergedFrom, views: readonly RunView[]): RunView {
+export function mergedView(record: RunRecord, { by }: MergedFrom, views: readonly RunView[]): RunView {
   const [first] = views;
   if (first === undefined) throw new Error('Failed to judge a merged record: it has no parts. Please report this.');
-  if (splitBy === 'shard') {
+  if (by === 'shard') {
     // `share` says which test cases of the whole plan a shard ran, so that the plan's order can be restored.
     const { parts, seen } = poolResponses(views.map((view) => ({ ...view, share: view.record.planned?.share })));
     const cases = mergeInPlanOrder(parts, ({ cells }) => cells);

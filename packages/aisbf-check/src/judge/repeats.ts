@@ -13,9 +13,9 @@ const isConclusive = ({ status }: TestResult): boolean => status === 'pass' || s
 
 function judgeRepetition(check: Check, testCase: TestCase, ctx: CheckContext, nth: number, responses: Responses): readonly TestResult[] {
   try {
-    const { value: result, missing: missingResponses } = replay(judgeAgain(check, testCase, ctx, nth), responses, notSentPlaceholder);
-    if (result === undefined || missingResponses > 0) return [];
-    return isConclusive(result) ? [result] : [];
+    const { value, missing } = replay(judgeAgain(check, testCase, ctx, nth), responses, notSentPlaceholder);
+    if (value === undefined || missing > 0) return [];
+    return isConclusive(value) ? [value] : [];
   } catch {
     // An exception in the check is already reported in the first result.
     return [];
@@ -28,7 +28,7 @@ export function repeatsOf(
   ctx: CheckContext,
   responses: Responses,
 ): (check: Check, testCase: TestCase) => readonly TestResult[] {
-  const repetitions = repeated.map(({ nth, cells: caseIds }) => ({ nth, caseIds: new Set(caseIds), ctx: contextForRepetition(ctx, nth) }));
+  const repetitions = repeated.map(({ nth, cells }) => ({ nth, caseIds: new Set(cells), ctx: contextForRepetition(ctx, nth) }));
   return (check, testCase) =>
     repetitions
       .filter((repetition) => repetition.caseIds.has(caseId(testCase)))
@@ -50,5 +50,5 @@ export function withRepeats(testCase: JudgedCase, repeats: readonly TestResult[]
 /** Hides the repeated requests from `all()`. They can still be fetched by key. */
 export function withoutRepeats({ repeated = [] }: RunRecord, responses: Responses): Responses {
   if (repeated.length === 0) return responses;
-  return { get: responses.get, all: () => [...responses.all()].filter(({ question: request }) => !isRepeat(request.key)) };
+  return { get: responses.get, all: () => [...responses.all()].filter(({ question }) => !isRepeat(question.key)) };
 }

@@ -5,7 +5,7 @@ const project = '/srv/my shop/node_modules';
 const npx: Invocation = {
   program: `${project}/.bin/aisbf-check`,
   env: { PATH: `${project}/.bin:/usr/bin`, npm_command: 'exec' },
-  code: `${project}/aisbf-check/dist`,
+  packagePath: `${project}/aisbf-check/dist`,
 };
 
 test.each<readonly [string, Partial<Invocation>, boolean]>([
@@ -14,8 +14,12 @@ test.each<readonly [string, Partial<Invocation>, boolean]>([
   ['by its path in the project', { env: { PATH: '/usr/bin' } }, true],
   ['by node', { program: `${project}/aisbf-check/bin/aisbf-check.js`, env: {} }, true],
   ['with the folder on the PATH, as in the container image', { env: { PATH: `/usr/bin:${project}/.bin` } }, false],
-  ['installed for everybody', { program: '/usr/local/bin/aisbf-check', code: '/usr/local/lib/node_modules/aisbf-check/dist' }, false],
-  ['in the repository', { program: '/src/packages/aisbf-check/bin/aisbf-check.js', code: '/src/packages/aisbf-check/dist' }, false],
+  [
+    'installed for everybody',
+    { program: '/usr/local/bin/aisbf-check', packagePath: '/usr/local/lib/node_modules/aisbf-check/dist' },
+    false,
+  ],
+  ['in the repository', { program: '/src/packages/aisbf-check/bin/aisbf-check.js', packagePath: '/src/packages/aisbf-check/dist' }, false],
   ['as a library of a test suite', { program: `${project}/vitest/vitest.mjs` }, true],
 ])('detects whether npx is needed when started %s', (_how, start, needs) => {
   expect(needsNpx({ ...npx, ...start })).toBe(needs);

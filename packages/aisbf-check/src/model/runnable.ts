@@ -6,13 +6,13 @@ export interface Invocation {
   readonly program: string;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The folder of this package's source code. It matters when another program uses the package as a library. */
-  readonly code: string;
+  readonly packagePath: string;
 }
 
 const isInNodeModules = (path: string): boolean => /[\\/]node_modules[\\/]/.test(path);
 
 /** Whether the user needs `npx` to run the program, because it is installed in a project and not globally. */
-export function needsNpx({ program, env, code: packagePath }: Invocation): boolean {
+export function needsNpx({ program, env, packagePath }: Invocation): boolean {
   const isUsedAsLibrary = !/^aisbf-check(\.js)?$/.test(basename(program));
   if (isUsedAsLibrary) return isInNodeModules(packagePath);
   if (!isInNodeModules(program)) return false;
@@ -67,4 +67,4 @@ export const runnableAs = (text: string, invocation: Invocation): string => (nee
 
 /** Applies {@link runnableAs} for the current process. Every text for users passes through here. It is safe to apply twice. */
 export const runnable = (text: string): string =>
-  runnableAs(text, { program: process.argv[1] ?? '', env: process.env, code: import.meta.dirname });
+  runnableAs(text, { program: process.argv[1] ?? '', env: process.env, packagePath: import.meta.dirname });

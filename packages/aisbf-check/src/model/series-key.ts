@@ -16,9 +16,9 @@ export function convergenceKey(
   title: string,
   { setup, changes, teardown }: Pick<ConvergenceRequest, 'setup' | 'changes' | 'teardown'>,
 ): string {
-  const changeKeys = changes.map(({ name, make: changeRequest, watchers, withinMs }) => {
+  const changeKeys = changes.map(({ name, make, watchers, withinMs }) => {
     const pollRequests = watchers.map(({ ask }) => ask);
-    return [name, changeRequest.key, withinMs, keysOf(pollRequests)];
+    return [name, make.key, withinMs, keysOf(pollRequests)];
   });
   return `${title} #${digest([keysOf(setup), changeKeys, keysOf(teardown)])}`;
 }

@@ -24,7 +24,7 @@ export const detectFailuresAfterIdling: FailurePattern = (samples) => {
   const lags = [...COMMON_LAGS, upstreamCount];
   const thresholds = lags.flatMap((lag) => findFailureThreshold(samples, idleTimes(samples, lag)) ?? []);
   const [best] = thresholds
-    .filter(({ limit: idleMs, share: failureShare }) => idleMs >= MIN_IDLE_MS && failureShare >= MIN_FAILURE_SHARE)
+    .filter(({ limit, failureRate }) => limit >= MIN_IDLE_MS && failureRate >= MIN_FAILURE_SHARE)
     .toSorted((a, b) => a.logChance - b.logChance);
   return best && { ...best, pattern: 'after-idling', detail: `after an idle time of at least ${Math.round(best.limit)} ms` };
 };

@@ -8,7 +8,7 @@ export const detectFailuresByKind: FailurePattern = (samples) => {
   const fits = kinds.flatMap((kind): readonly Fit[] => {
     const split = scoreFailureSplit(samples, (sample) => sample.kinds.includes(kind), kinds.length);
     if (split === undefined) return [];
-    const { share: failureRate, logChance } = split;
+    const { failureRate, logChance } = split;
     if (failureRate >= NEARLY_ALL) return [{ pattern: 'by-kind', detail: `namely the ${kind}`, logChance }];
     return [{ pattern: 'some', detail: `namely ${Math.round(100 * failureRate)} % of the ${kind}`, logChance }];
   });

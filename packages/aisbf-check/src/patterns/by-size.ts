@@ -8,7 +8,7 @@ export const detectFailuresBySize: FailurePattern = (samples) => {
   const sizes = samples.map(({ bytes = 0 }) => bytes);
   const threshold = findFailureThreshold(samples, sizes);
   if (threshold === undefined) return undefined;
-  const { limit: thresholdBytes, share: failureRateFromThreshold } = threshold;
-  if (thresholdBytes < MIN_BYTES || failureRateFromThreshold < NEARLY_ALL) return undefined;
+  const { limit, failureRate } = threshold;
+  if (limit < MIN_BYTES || failureRate < NEARLY_ALL) return undefined;
   return { ...threshold, pattern: 'by-size', detail: `namely those with a body of at least ${threshold.limit} bytes` };
 };

@@ -19,22 +19,22 @@ function detectSlowness(
 ): Delay | undefined {
   const slowness = detectConstantSlowness(samples, controlSpans);
   if (slowness === undefined) return undefined;
-  const { quickest, of: responseCount, ms, othersMs } = slowness;
+  const { quickest, of, ms, othersMs } = slowness;
   return {
     pattern,
     late: quickest,
     ms,
-    detail: `the quickest of ${responseCount} responses${qualifier} took ${ms} ms, elsewhere ${othersMs} ms`,
+    detail: `the quickest of ${of} responses${qualifier} took ${ms} ms, elsewhere ${othersMs} ms`,
   };
 }
 
 function detectPauses(samples: readonly Sample[], controlSpans: readonly TimeSpan[]): Delay | undefined {
-  const { late, moments: pauseCount, longestMs: ms, elsewhere: pausesElsewhere, standsOut } = pausesOf(samples, controlSpans);
-  const detail = `late ${pauseCount} times in ${samples.length} responses, by up to ${ms} ms; elsewhere ${pausesElsewhere} times`;
+  const { late, pauseCount, longestMs, controlPauseCount, standsOut } = pausesOf(samples, controlSpans);
+  const detail = `late ${pauseCount} times in ${samples.length} responses, by up to ${longestMs} ms; elsewhere ${controlPauseCount} times`;
   // Pauses need fast responses between them. Otherwise the component may simply be slow.
   const shortestLateMs = Math.min(...late.map(spanLengthMs));
   const fastResponses = samples.filter((sample) => spanLengthMs(sample) < shortestLateMs / 2).length;
-  return standsOut && fastResponses >= pauseCount ? { pattern: 'pauses', late, ms, detail } : undefined;
+  return standsOut && fastResponses >= pauseCount ? { pattern: 'pauses', late, ms: longestMs, detail } : undefined;
 }
 
 /**

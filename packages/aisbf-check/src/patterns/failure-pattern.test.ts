@@ -14,8 +14,8 @@ const RUN = Array.from({ length: 120 }, (_, nth): Sample => {
   return { key: '', fromMs, toMs: fromMs + 20, failed: false, kinds, bytes, isNewConnection: nth % 11 < 4 };
 });
 
-const patternOf = (fails: Fails, said = 'HTTP 503', run = RUN) =>
-  failurePatternOf(run.map((one, nth) => ({ ...one, said, failed: fails(one, nth) })))?.pattern;
+const patternOf = (fails: Fails, errorText = 'HTTP 503', run = RUN) =>
+  failurePatternOf(run.map((one, nth) => ({ ...one, errorText, failed: fails(one, nth) })))?.pattern;
 
 const isAfterPause: Fails = (_, nth) => nth >= 60 && nth % 15 === 0;
 const isInBurst: Fails = (_, nth) => nth < 60 && [1, 2, 4].includes((nth * nth) % 7) && nth % 3 > 0;

@@ -55,7 +55,7 @@ export function failurePatternOf(samples: readonly Sample[]): DetectedPattern | 
   if (failures.length === 0) return undefined;
   if (failures.length === samples.length) return { pattern: 'always', detail: 'without exception' };
   const mostErrorsMatch = (error: RegExp): boolean =>
-    failures.filter(({ said: errorText = '' }) => error.test(errorText)).length > failures.length / 2;
+    failures.filter(({ errorText = '' }) => error.test(errorText)).length > failures.length / 2;
   const stated = STATED_PATTERNS.find(({ error }) => mostErrorsMatch(error));
   if (stated !== undefined) return stated.detected;
 

@@ -11,10 +11,10 @@ export interface Pauses<T extends TimeSpan> {
   /** Responses that were late while another component responded in time. */
   readonly late: readonly T[];
   /** The number of separate pauses. Late responses that overlap count as one. */
-  readonly moments: number;
+  readonly pauseCount: number;
   readonly longestMs: number;
   /** The number of times that other components paused while this component responded in time. */
-  readonly elsewhere: number;
+  readonly controlPauseCount: number;
   /** True if the component pauses clearly more often than its peers. Among 3 equal components, that happens by chance in about 1% of runs. */
   readonly standsOut: boolean;
 }
@@ -45,5 +45,5 @@ export function pausesOf<T extends TimeSpan>(spans: readonly T[], peerSpans: rea
   const ownPauses = countSeparateIncidents(late);
   const peerPauses = countSeparateIncidents(lateWhileOthersFast(peerSpans, spans, lateMs));
   const longestMs = Math.round(Math.max(0, ...late.map(spanLengthMs)));
-  return { late, moments: ownPauses, longestMs, elsewhere: peerPauses, standsOut: ownPauses >= MIN_PAUSES + 2 * peerPauses };
+  return { late, pauseCount: ownPauses, longestMs, controlPauseCount: peerPauses, standsOut: ownPauses >= MIN_PAUSES + 2 * peerPauses };
 }

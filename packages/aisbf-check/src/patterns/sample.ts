@@ -11,7 +11,7 @@ export interface Sample extends TimeSpan {
   /** The groups that the request belongs to, as plural nouns such as `POST requests` or `writes`. */
   readonly kinds: readonly string[];
   /** The status and error text, if the request failed. */
-  readonly said?: string;
+  readonly errorText?: string;
   /** The size of the request body. */
   readonly bytes?: number;
   readonly isNewConnection?: boolean;
@@ -45,9 +45,9 @@ const kindsOf = ({ method, path }: HttpRequest): readonly string[] => [
   `requests below ${pathRoot(path)}`,
 ];
 
-function describeFailure({ lost: networkError, reading: response }: Exchange): string {
-  if (networkError !== undefined) return `no response (${networkError})`;
-  return `HTTP ${response.status} "${response.words}"`;
+function describeFailure({ lost, reading }: Exchange): string {
+  if (lost !== undefined) return `no response (${lost})`;
+  return `HTTP ${reading.status} "${reading.words}"`;
 }
 
 export function sampleOf(exchange: Exchange, failed: boolean): Sample {
@@ -58,7 +58,7 @@ export function sampleOf(exchange: Exchange, failed: boolean): Sample {
     toMs,
     failed,
     kinds: kindsOf(request),
-    ...(failed ? { said: describeFailure(exchange) } : {}),
+    ...(failed ? { errorText: describeFailure(exchange) } : {}),
     bytes: request.bodyBytes ?? JSON.stringify(request.body ?? '').length,
     isNewConnection: request.fresh === true,
     upstream: http?.servedBy?.raw,

@@ -24,8 +24,7 @@ const BALANCER: Component = { kind: 'balancer', id: 'balancer' };
 const MYSQL: Component = { kind: 'store', id: 'mysql' };
 
 /** Whether an exchange reveals nothing about the cluster: this machine (`observer`) or its outgoing proxy failed, or the response was too large. */
-export const isUninformative = ({ lost: networkError }: Exchange): boolean =>
-  networkError === 'observer' || networkError === 'proxy' || networkError === 'too-large';
+export const isUninformative = ({ lost }: Exchange): boolean => lost === 'observer' || lost === 'proxy' || lost === 'too-large';
 
 /** Whether a node must query MySQL for the request's token. Global tokens are in its configuration file. */
 export function needsTokenLookup({ bearer }: HttpRequest, { identities }: Cluster): boolean {
@@ -34,16 +33,15 @@ export function needsTokenLookup({ bearer }: HttpRequest, { identities }: Cluste
 }
 
 /** Whether the request got no response, a gateway error or a rate limit. Any other rejection may be intended. */
-function failsBeforeHandling({ request, lost: networkError, reading: response }: Exchange): boolean {
-  const { status = 0, author: sender } = response;
+function failsBeforeHandling({ request, lost, reading }: Exchange): boolean {
+  const { status = 0, author } = reading;
   // A 429 is no failure of the cluster if a provider sent it, or if the request tests the rate limit on purpose.
-  if (status === 429) return sender !== 'provider' && request.bearer.kind !== 'rate-limit';
-  const isGatewayError = (status >= 500 || status === 413) && response.isFromGateway;
-  return networkError !== undefined || isGatewayError;
+  if (status === 429) return author !== 'provider' && request.bearer.kind !== 'rate-limit';
+  const isGatewayError = (status >= 500 || status === 413) && reading.isFromGateway;
+  return lost !== undefined || isGatewayError;
 }
 
-const isInternalError = ({ reading: response }: Exchange): boolean =>
-  response.status === 500 && ['node', 'store'].includes(response.author);
+const isInternalError = ({ reading }: Exchange): boolean => reading.status === 500 && ['node', 'store'].includes(reading.author);
 
 interface Dependency {
   readonly component: Component;
@@ -51,27 +49,27 @@ interface Dependency {
 }
 
 function dependenciesUsed(exchange: Exchange, cluster: Cluster): readonly Dependency[] {
-  const { request, reading: response, lost: networkError } = exchange;
+  const { request, reading, lost } = exchange;
   const [providerId] = request.chat?.kind === 'direct' ? (request.chat.providers ?? []) : [];
-  const hangs = networkError === 'headers-timeout';
-  const isStreamStalled = networkError === 'body-timeout' && request.chat?.stream === true;
+  const hangs = lost === 'headers-timeout';
+  const isStreamStalled = lost === 'body-timeout' && request.chat?.stream === true;
   const dependencies: Dependency[] = [];
   // A chat that hangs is attributed to its provider. Any other request that hangs is attributed to MySQL.
   const mayHaveReachedMysql = hangs ? request.chat === undefined : !failsBeforeHandling(exchange);
   if (needsTokenLookup(request, cluster) && mayHaveReachedMysql) {
     dependencies.push({ component: MYSQL, failed: hangs || isInternalError(exchange) });
   }
-  const hasReachedProvider = hangs || isStreamStalled || response.author === 'provider';
+  const hasReachedProvider = hangs || isStreamStalled || reading.author === 'provider';
   if (providerId !== undefined && hasReachedProvider) {
-    dependencies.push({ component: { kind: 'provider', id: providerId }, failed: response.meaning.code !== 'completed' });
+    dependencies.push({ component: { kind: 'provider', id: providerId }, failed: reading.meaning.code !== 'completed' });
   }
   return dependencies;
 }
 
 function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSample[] {
-  const { request, path, reading: response } = exchange;
+  const { request, path, reading } = exchange;
   // An error on a dashboard page does not reveal which component produced it, so it cannot be attributed to a site.
-  const isErrorOfUnknownAuthor = (response.status ?? 0) >= 500 && response.author === 'unknown';
+  const isErrorOfUnknownAuthor = (reading.status ?? 0) >= 500 && reading.author === 'unknown';
   const goesToOtherCluster = request.to.kind === 'neighbour';
   if (goesToOtherCluster || isUninformative(exchange) || isErrorOfUnknownAuthor) return [];
   const clientSample = sampleOf(exchange, failsBeforeHandling(exchange));
@@ -79,8 +77,8 @@ function samplesBySite(exchange: Exchange, cluster: Cluster): readonly SiteSampl
   if (node === undefined) return [{ site: [BALANCER], sample: clientSample }];
   const chatKinds = request.chat?.stream === true ? ['streams'] : [];
   const dependencySamples = dependenciesUsed(exchange, cluster).flatMap(({ component, failed }): readonly SiteSample[] => {
-    const { key, fromMs, toMs, said: errorText = '' } = failed ? sampleOf(exchange, failed) : clientSample;
-    const sample = { key, fromMs, toMs, failed, said: errorText, exchange, kinds: component === MYSQL ? ['reads'] : chatKinds };
+    const { key, fromMs, toMs, errorText = '' } = failed ? sampleOf(exchange, failed) : clientSample;
+    const sample = { key, fromMs, toMs, failed, errorText, exchange, kinds: component === MYSQL ? ['reads'] : chatKinds };
     return [
       { site: [component], sample },
       { site: [node, component], sample },

@@ -18,7 +18,7 @@ export interface Slowness<T extends TimeSpan> {
 
 export interface SlownessLimits {
   /** The minimum number of responses that is needed for a result. */
-  readonly fewest?: number;
+  readonly minResponses?: number;
   readonly threshold?: SlowThreshold;
 }
 
@@ -32,7 +32,7 @@ const quickestFirst = <T extends TimeSpan>(spans: readonly T[]): readonly T[] =>
 export function detectConstantSlowness<T extends TimeSpan>(
   responses: readonly T[],
   otherResponses: readonly TimeSpan[],
-  { fewest: minResponses = MIN_SLOW_RESPONSES, threshold = 'response' }: SlownessLimits = {},
+  { minResponses = MIN_SLOW_RESPONSES, threshold = 'response' }: SlownessLimits = {},
 ): Slowness<T> | undefined {
   const quickest = quickestFirst(responses).slice(0, minResponses);
   const ms = Math.round(Math.min(...quickest.map(spanLengthMs)));

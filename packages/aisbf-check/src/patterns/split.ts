@@ -10,7 +10,7 @@ const MAX_FAILURE_RATE_WITHOUT_PROPERTY = 0.25;
 /** Describes how well a property separates the failed requests from the successful ones. */
 export interface Split {
   /** The failure rate of the requests that have the property. */
-  readonly share: number;
+  readonly failureRate: number;
   /** The logarithm of the probability that the property would separate random failures equally well. */
   readonly logChance: number;
 }
@@ -35,7 +35,7 @@ export function scoreFailureSplit(
   // Counts the arrangements of failures that fit at least this well, for any of the tested properties.
   const logEquallyGoodSplits =
     logChoose(atRisk.length, explained) + logChoose(notAtRiskCount, unexplained) + Math.log(propertyCount * (1 + unexplained));
-  return { share: explained / atRisk.length, logChance: logEquallyGoodSplits - logChoose(samples.length, failures) };
+  return { failureRate: explained / atRisk.length, logChance: logEquallyGoodSplits - logChoose(samples.length, failures) };
 }
 
 /** The correction for multiple comparisons assumes that this many thresholds were tested. */

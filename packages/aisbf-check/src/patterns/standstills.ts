@@ -12,14 +12,14 @@ export const showsStandstill = ({ sideProbe }: Observation): boolean => isSlow(s
 const MIN_CHAT_REMAINDER_MS = 2 * SLOW_CHAT_MS;
 
 /** True if the node responded to the side probe at once, and the chat went on for long after that. */
-export function showsResponsiveNode({ sideProbe, atMs: chatStartMs, durationMs }: Observation): boolean {
+export function showsResponsiveNode({ sideProbe, atMs, durationMs }: Observation): boolean {
   if (sideProbe === undefined || isSlow(sideProbe.waitedMs, 'chat')) return false;
-  return sideProbe.atMs + MIN_CHAT_REMAINDER_MS <= chatStartMs + durationMs;
+  return sideProbe.atMs + MIN_CHAT_REMAINDER_MS <= atMs + durationMs;
 }
 
 /** True if more than one node had a standstill, which no fault of a single node explains. */
 export function severalNodesStoodStill(observations: readonly Observation[]): boolean {
-  const blockedNodes = observations.filter(showsStandstill).map(({ question: request }) => request.factors.node);
+  const blockedNodes = observations.filter(showsStandstill).map(({ question }) => question.factors.node);
   return new Set(blockedNodes).size > 1;
 }
 

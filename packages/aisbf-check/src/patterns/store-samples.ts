@@ -31,22 +31,22 @@ interface Step {
   readonly isLast?: true;
 }
 
-export function stepsOf({ question: request, outcome }: Observation): readonly Step[] {
+export function stepsOf({ question, outcome }: Observation): readonly Step[] {
   const response = outcome.kind === 'answered' ? outcome.answer : undefined;
-  if (request.kind === 'convergence') {
+  if (question.kind === 'convergence') {
     const outcomes = response?.kind === 'convergence' ? response.changes.map((change) => change.made) : [outcome];
-    return outcomes.map((changeOutcome, index) => ({ request: request.changes[index]?.make, outcome: changeOutcome }));
+    return outcomes.map((changeOutcome, index) => ({ request: question.changes[index]?.make, outcome: changeOutcome }));
   }
-  if (request.kind !== 'bracket') return [{ request, outcome }];
+  if (question.kind !== 'bracket') return [{ request: question, outcome }];
   const finalResults = response?.kind === 'bracket' ? response.after : [];
   const finalReads = finalResults.map(
-    (result, index): Step => ({ request: request.after[index]?.read, outcome: result.outcome, isLast: true }),
+    (result, index): Step => ({ request: question.after[index]?.read, outcome: result.outcome, isLast: true }),
   );
-  return [{ request: request.setup[0], outcome }, ...finalReads];
+  return [{ request: question.setup[0], outcome }, ...finalReads];
 }
 
 function samplesOf(observation: Observation): readonly StoreSample[] {
-  const { question: probe, atMs, durationMs } = observation;
+  const { question, atMs, durationMs } = observation;
   const toMs = atMs + durationMs;
   const samples: StoreSample[] = [];
   for (const { request, outcome, isLast } of stepsOf(observation)) {
@@ -55,9 +55,9 @@ function samplesOf(observation: Observation): readonly StoreSample[] {
     if (wasSkipped || isAboutWatch(request, outcome) || isRefusedOnPurpose(request, outcome)) continue;
     const failed = outcome.kind === 'unanswered';
     if (failed && CLIENT_SIDE_ERRORS.includes(outcome.class)) continue;
-    const errorText = failed ? { said: `"${outcome.message}"` } : {};
+    const failure = failed ? { errorText: `"${outcome.message}"` } : {};
     const store = request.kind === 'sql' ? 'mysql' : 'redis';
-    samples.push({ store, key: probe.key, fromMs: isLast ? toMs : atMs, toMs, failed, kinds: kindsOf(request), ...errorText });
+    samples.push({ store, key: question.key, fromMs: isLast ? toMs : atMs, toMs, failed, kinds: kindsOf(request), ...failure });
   }
   return samples;
 }
@@ -69,11 +69,11 @@ function watchSamples(observation: Observation | undefined): readonly StoreSampl
   const watch = observation && watchIn(observation);
   if (observation === undefined || watch === undefined) return [];
   const beganMs = observation.atMs + observation.durationMs - watch.forMs;
-  const { words: connectionErrors } = watch.lost;
-  const { words: writeErrors } = watch.writes;
+  const connectionErrors = watch.lost.words;
+  const writeErrors = watch.writes.words;
   const errorText = `"${connectionErrors[0] ?? writeErrors[0] ?? 'no reply'}"`;
-  const { looks: polls = [] } = watch;
-  return polls.map(([sentMs, tookMs, kind, failed]) => {
+  const { looks = [] } = watch;
+  return looks.map(([sentMs, tookMs, kind, failed]) => {
     const fromMs = beganMs + sentMs;
     return {
       store: 'redis',
@@ -82,7 +82,7 @@ function watchSamples(observation: Observation | undefined): readonly StoreSampl
       toMs: fromMs + tookMs,
       failed,
       kinds: [kind],
-      ...(failed ? { said: errorText } : {}),
+      ...(failed ? { errorText } : {}),
     };
   });
 }

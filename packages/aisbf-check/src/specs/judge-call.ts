@@ -67,10 +67,10 @@ function providersIn({ factors: { provider, candidates } }: ProbeRequest): Pick<
 /** If the call failed at a provider or timed out, returns the providers that the node may blame for the failure. */
 function failedProvidersOf(request: HttpRequest, observation: Observation): SpecResult['data'] {
   const { chat } = request;
-  const { lost: connectionFailure, reading: parsedResponse } = exchangeOf(request, observation);
-  const { code, reachedProvider, isEmpty } = parsedResponse.meaning;
+  const { lost, reading } = exchangeOf(request, observation);
+  const { code, reachedProvider, isEmpty } = reading.meaning;
   const failedAtProvider = reachedProvider && code !== 'completed' && isEmpty !== true;
-  const hasFailed = connectionFailure === undefined ? failedAtProvider : isTimeout(connectionFailure);
+  const hasFailed = lost === undefined ? failedAtProvider : isTimeout(lost);
   const group = chat?.sentinel === undefined ? [] : [chat.sentinel];
   const providers = chat?.providers ?? group;
   return hasFailed && providers.length > 0 ? { failedProviders: uniq(providers) } : {};

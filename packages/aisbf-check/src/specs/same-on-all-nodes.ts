@@ -69,13 +69,13 @@ function evaluateSharedValue(value: Json, expression: string, { response }: Call
 
 function evaluateAgreement(callResult: CallResult, expression: string, comparison: Comparison): Evaluation {
   const value = valueIn(callResult, expression);
-  const { asked: nodeCount, answered: valueCount, groups } = comparison;
+  const { asked, answered, groups } = comparison;
   const [largestGroup] = groups;
-  const lacksSecondValue = valueCount < 2 && nodeCount > 1;
+  const lacksSecondValue = answered < 2 && asked > 1;
   if (largestGroup === undefined || lacksSecondValue)
     return undecided('no other node gave a value to compare with', 'nobody-to-compare-with');
   if (groups.length === 1 && isEqual(value, largestGroup.value)) return evaluateSharedValue(value, expression, callResult);
-  const hasMajority = largestGroup.nodes.length * 2 > valueCount;
+  const hasMajority = largestGroup.nodes.length * 2 > answered;
   if (!hasMajority) {
     const values = groups.slice(0, MAX_LISTED).map((group) => `${quote(group.value)} on ${listNodes(group.nodes)}`);
     return mismatch(`${expression} to be the same on all nodes`, values.join('; '));

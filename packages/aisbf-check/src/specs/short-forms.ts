@@ -31,9 +31,9 @@ export const checksByShortForm = memoizePerObject(
 );
 
 /** Returns the name of the spec or short form that a test case is about. It is undefined for the other built-in checks. */
-export function specNameOf({ check, route = '', part: itemName = '' }: TestCase): string | undefined {
-  if (check === SPECS_CHECK) return itemName;
-  if (check === CONSISTENCY_CHECK) return consistencySpecName(itemName);
+export function specNameOf({ check, route = '', part = '' }: TestCase): string | undefined {
+  if (check === SPECS_CHECK) return part;
+  if (check === CONSISTENCY_CHECK) return consistencySpecName(part);
   return check === CHAT_CHECK || EXPECT_KEY_BY_CHECK.has(check) ? routeSpecName(route) : undefined;
 }
 

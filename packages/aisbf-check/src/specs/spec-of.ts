@@ -5,8 +5,8 @@ import type { TestCase } from '../model/test-case.js';
 
 const specsByName = memoizePerObject(({ specs = [] }: Cluster) => new Map(specs.map((spec) => [spec.name, spec])));
 
-export const specOf = (cluster: Cluster, { check, part: specName = '' }: TestCase): Spec | undefined =>
-  check === SPECS_CHECK ? specsByName(cluster).get(specName) : undefined;
+export const specOf = (cluster: Cluster, { check, part = '' }: TestCase): Spec | undefined =>
+  check === SPECS_CHECK ? specsByName(cluster).get(part) : undefined;
 
 export function capturesSecret(cluster: Cluster, testCase: TestCase): boolean {
   const { steps = [], cleanup = [] } = specOf(cluster, testCase) ?? {};

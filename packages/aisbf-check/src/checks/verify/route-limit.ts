@@ -48,7 +48,7 @@ export interface LimitedResponse {
   readonly observation: Observation;
   readonly meaning: ChatMeaning;
   /** The repetition of the chat, if it completed. */
-  readonly again?: Observation;
+  readonly repeatedChat?: Observation;
 }
 
 const parsedResponseOf = (observation: Observation): ChatMeaning | undefined => {
@@ -58,35 +58,35 @@ const parsedResponseOf = (observation: Observation): ChatMeaning | undefined => 
 
 function* confirmResponse(
   { needsConfirmation }: RouteLimit,
-  { question: request, observation }: NonNullable<RouteChat['sent']>,
+  { question, observation }: NonNullable<RouteChat['sent']>,
   maximum: number,
 ): Judging<Observation | undefined> {
-  const repetitionRequest = needsConfirmation?.(observation, maximum) === true ? confirmationRequest(request) : undefined;
+  const repetitionRequest = needsConfirmation?.(observation, maximum) === true ? confirmationRequest(question) : undefined;
   if (repetitionRequest === undefined) return undefined;
   const repetition = yield* observe(repetitionRequest);
   return parsedResponseOf(repetition)?.code === 'completed' ? repetition : undefined;
 }
 
 function* judgeLimit(limit: RouteLimit, ctx: CheckContext, testCase: TestCase): Judging<TestResult<LimitKind>> {
-  const { verdict: chatResult, sent } = yield* judgeRouteChat(ctx, testCase);
-  if (chatResult.status === 'not-evaluated') return chatResult;
-  const { factors = {} } = chatResult;
+  const { verdict, sent } = yield* judgeRouteChat(ctx, testCase);
+  if (verdict.status === 'not-evaluated') return verdict;
+  const { factors = {} } = verdict;
   const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
   const maximum = limit.limitOf(route?.expect ?? { status: 200 });
   const meaning = sent === undefined ? undefined : parsedResponseOf(sent.observation);
-  if (chatResult.status !== 'pass' || sent === undefined || meaning === undefined || maximum === undefined)
+  if (verdict.status !== 'pass' || sent === undefined || meaning === undefined || maximum === undefined)
     return {
-      ...needMissing('a chat that comes out as expected', chatResult.reason, chatResult.evidence, {
-        ...chatResult.data,
-        chat: chatResult.code,
+      ...needMissing('a chat that comes out as expected', verdict.reason, verdict.evidence, {
+        ...verdict.data,
+        chat: verdict.code,
       }),
       factors,
     };
-  const { observation, question: request } = sent;
-  const again = yield* confirmResponse(limit, sent, maximum);
-  const result = limit.judge({ observation, meaning, ...omitUndefined({ again }) }, maximum);
-  const evidence = [request.key, ...(again === undefined ? [] : [again.question.key])];
-  return { ...result, evidence, data: { ...chatResult.data, ...result.data }, factors };
+  const { observation, question } = sent;
+  const repeatedChat = yield* confirmResponse(limit, sent, maximum);
+  const result = limit.judge({ observation, meaning, ...omitUndefined({ repeatedChat }) }, maximum);
+  const evidence = [question.key, ...(repeatedChat === undefined ? [] : [repeatedChat.question.key])];
+  return { ...result, evidence, data: { ...verdict.data, ...result.data }, factors };
 }
 
 /**

@@ -75,8 +75,8 @@ export const deliveryRequests = (ctx: CheckContext, to: Destination): readonly H
   variantsFor(ctx, to).map(({ request }) => ({ ...request(to), isOptional: true }));
 
 /** Returns why a client cannot read a JSON response. Returns undefined if it is readable, or if it failed for an unrelated reason. */
-function defectOf({ http, lost: networkError }: Exchange): string | undefined {
-  if (networkError === 'body-timeout') return 'the body stalls';
+function defectOf({ http, lost }: Exchange): string | undefined {
+  if (lost === 'body-timeout') return 'the body stalls';
   if (http === undefined || !responseView(http).contentType.includes('json')) return undefined;
   if (http.incomplete === true) return `the connection ends after ${Buffer.byteLength(http.body)} bytes`;
   if (http.undecodable === true) return `the header says ${http.headers['content-encoding']}, and the body is not`;

@@ -46,9 +46,9 @@ export const maxRepeatedReads = (ctx: CheckContext, otherComponents: number): nu
   mayRepeatReads(ctx) ? MAX_CONFIRMATION_ROUNDS * (1 + otherComponents) : 0;
 
 /** Whether a request is a plain, small read: no special token, no cookies, no health check and no padded body. */
-function isRepeatable({ request: { effect, bearer, jar: cookieJar, health, bodyBytes: paddedSize }, http }: Exchange): boolean {
+function isRepeatable({ request: { effect, bearer, jar, health, bodyBytes: paddedSize }, http }: Exchange): boolean {
   const hasOrdinaryToken = bearer.kind === 'none' || bearer.kind === 'identity';
-  const isPlain = cookieJar === undefined && health === undefined && paddedSize === undefined;
+  const isPlain = jar === undefined && health === undefined && paddedSize === undefined;
   if (effect !== 'read' || !hasOrdinaryToken || !isPlain) return false;
   return http === undefined || bodyBytes(http) <= MAX_BYTES;
 }

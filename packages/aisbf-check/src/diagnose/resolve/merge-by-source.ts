@@ -52,7 +52,7 @@ function isAffectedBy(view: RunView, testCase: JudgedCase, source: RequestSeries
 
 function generalClaim(source: RequestSeries): Claim {
   const site = source.site.map(({ kind, id }) => (kind === 'store' ? id : kind)).join('-');
-  const countByMessage = countBy(failuresIn(source.samples), ({ said: errorMessage }) => errorMessage ?? '');
+  const countByMessage = countBy(failuresIn(source.samples), ({ errorText }) => errorText ?? '');
   const [message, times] = maxBy(Object.entries(countByMessage), ([, occurrences]) => occurrences) ?? [];
   return makeClaim('one-source', {
     finding: { id: 'requests-fail', variants: [site, patternOfSeries(source)?.pattern], values: {} },

@@ -50,9 +50,9 @@ function binomialTail(hits: number, trials: number, chance: number): number {
 }
 
 /** True if a new (`fresh`) connection was dropped. A busy machine cannot cause that: it can only reuse a connection that has just been closed. */
-const losesNewConnection = ({ question: request, outcome }: Observation): boolean =>
-  request.kind === 'http' &&
-  request.fresh === true &&
+const losesNewConnection = ({ question, outcome }: Observation): boolean =>
+  question.kind === 'http' &&
+  question.fresh === true &&
   outcome.kind === 'unanswered' &&
   (outcome.class === 'reset' || outcome.class === 'closed');
 
@@ -60,7 +60,7 @@ const losesNewConnection = ({ question: request, outcome }: Observation): boolea
 const nodesThatWereDown = (responses: Responses): ReadonlySet<string> =>
   new Set(
     httpExchanges(responses.all())
-      .filter(({ lost: networkError }) => networkError === 'refused')
+      .filter(({ lost }) => lost === 'refused')
       .flatMap(({ path: [firstHop] }) => (firstHop?.kind === 'node' ? [`${NODE_PREFIX}${firstHop.id}`] : [])),
   );
 
@@ -76,7 +76,7 @@ function isSlow(name: string, responses: Responses): boolean {
     return targetName === name;
   });
   const slowerHalf = (sorted: typeof fastestFirst): typeof fastestFirst => sorted.slice(sorted.length / 2);
-  const limits = { fewest: MIN_SLOW_RESPONSES, threshold: 'responseOnBusyMachine' } as const;
+  const limits = { minResponses: MIN_SLOW_RESPONSES, threshold: 'responseOnBusyMachine' } as const;
   return detectConstantSlowness(slowerHalf(fromComponent), slowerHalf(fromOtherTargets), limits) !== undefined;
 }
 

@@ -8,10 +8,10 @@ const MIN_IGNORED_REQUESTS = 2;
 /** This many responses from other targets prove that the machine running this tool can receive responses. */
 const MIN_TOTAL_RESPONSES = 10;
 
-function targetOf({ question: request }: Observation): string | undefined {
-  if (request.kind === 'sql' || request.kind === 'redis') return request.kind;
-  if (request.kind !== 'http') return undefined;
-  return request.to.kind === 'node' ? `node ${request.to.id}` : request.to.kind;
+function targetOf({ question }: Observation): string | undefined {
+  if (question.kind === 'sql' || question.kind === 'redis') return question.kind;
+  if (question.kind !== 'http') return undefined;
+  return question.to.kind === 'node' ? `node ${question.to.id}` : question.to.kind;
 }
 
 /** Returns the targets that never responded and let several requests wait for seconds, while other targets did respond. */

@@ -23,22 +23,22 @@ const pausesExplain = (pauses: ObserverHealth['starved'], { atMs, durationMs }: 
 };
 
 /** True if pauses explain the test case's unanswered requests, or all its requests if every one was answered. */
-function isExplainedByPauses(testCase: JudgedCase, responses: Responses, { starved: pauses }: ObserverHealth): boolean {
+function isExplainedByPauses(testCase: JudgedCase, responses: Responses, { starved }: ObserverHealth): boolean {
   const observations = observationsOf(testCase, responses);
-  if (observations.length === 0) return pauses.length > 0;
+  if (observations.length === 0) return starved.length > 0;
   const unanswered = observations.filter(({ outcome }) => outcome.kind === 'unanswered');
   // A single request that no pause explains keeps the failure valid.
-  return (unanswered.length > 0 ? unanswered : observations).every((observation) => pausesExplain(pauses, observation));
+  return (unanswered.length > 0 ? unanswered : observations).every((observation) => pausesExplain(starved, observation));
 }
 
 /** At least this many streams must look buffered. A very short pause is not recorded, but can make one stream look buffered. */
 const MIN_STREAMS = 2;
 
 /** True if several streams arrived in one piece while this process was not paused. */
-function isSurelyBuffered(testCase: JudgedCase, responses: Responses, { starved: pauses }: ObserverHealth): boolean {
+function isSurelyBuffered(testCase: JudgedCase, responses: Responses, { starved }: ObserverHealth): boolean {
   if (!hasCode(testCase, 'buffered')) return false;
   const undisturbed = observationsOf(testCase, responses).filter(({ atMs, durationMs }) =>
-    pauses.every(([from, to]) => to < atMs || from > atMs + durationMs),
+    starved.every(([from, to]) => to < atMs || from > atMs + durationMs),
   );
   return undisturbed.length >= MIN_STREAMS;
 }
@@ -87,7 +87,7 @@ export function withoutOwnDelays(
   const cases = allCases.map((testCase) =>
     isSlowMysql(testCase) && isExplainedByLoad(testCase, observer) ? withdrawFailure(testCase, observer) : testCase,
   );
-  const { starved: pauses } = observer;
+  const pauses = observer.starved;
   if (pauses.length === 0) return cases;
   const late = cases.filter((testCase) => isTimingFailure(testCase) && !isSurelyBuffered(testCase, responses, observer));
   // If pauses explain less than half of the late test cases, something in the cluster is slow. All failures are then kept.

@@ -14,8 +14,8 @@ export interface StatusMismatch {
   readonly at: SourceLocation;
 }
 
-const describeResponse = ({ http, reading: { words: errorText } }: HttpExchange): string =>
-  errorText === '' ? String(http.status) : `${http.status}: ${errorText}`;
+const describeResponse = ({ http, reading: { words } }: HttpExchange): string =>
+  words === '' ? String(http.status) : `${http.status}: ${words}`;
 
 function resultCodeOf({ http: { status }, reading }: HttpExchange): SpecResult['code'] {
   if (reading.refusal !== undefined) return 'refused';

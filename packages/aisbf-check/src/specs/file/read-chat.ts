@@ -1,6 +1,6 @@
 import { zip } from 'es-toolkit';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
-import { modelNameSchema as modelName } from '../../cluster-file/value-schemas.js';
+import { modelNameSchema } from '../../cluster-file/value-schemas.js';
 import { parseModel } from '../../contracts/model-grammar.js';
 import type { ChatAction } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
@@ -67,7 +67,7 @@ export function readChat(chat: Field, scope: VariableScope): ChatAction | undefi
   const { model, prompt, ...fields } = written;
   if (model === undefined) return undefined;
   // `read` reports a malformed model name. A name with a `{{variable}}` is not known before the run, so it cannot be checked here.
-  if (variablesIn(model).length === 0) chat.get('model').read(modelName);
+  if (variablesIn(model).length === 0) chat.get('model').read(modelNameSchema);
   warnOfMisspeltModel(
     chat.get('model'),
     model,

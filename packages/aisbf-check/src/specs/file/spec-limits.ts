@@ -20,9 +20,9 @@ function sizeOf(value: unknown, variableSizes?: ReadonlyMap<string, number>): nu
   return Object.entries(value).reduce((size, [key, item]) => size + sizeOf(key, variableSizes) + sizeOf(item, variableSizes), 1);
 }
 
-function countTests({ identities, on: targets }: Spec, { nodes, entry: balancer }: Cluster): number {
-  if (targets === 'all') return identities.length * (nodes.length + (balancer === undefined ? 0 : 1));
-  const targetCount = targets === 'nodes' ? nodes.length : targets.length;
+function countTests({ identities, on }: Spec, { nodes, entry }: Cluster): number {
+  if (on === 'all') return identities.length * (nodes.length + (entry === undefined ? 0 : 1));
+  const targetCount = on === 'nodes' ? nodes.length : on.length;
   return identities.length * targetCount;
 }
 

@@ -34,10 +34,10 @@ const callerName = ({ client: { caller, identity } }: Access): string =>
 export function* judgeAccess(ctx: CheckContext, node: string, access: Access): Judging<TestResult<AuthMatrixKind>> {
   const { client, rule, endpoint } = access;
   const request = accessProbe(ctx, node, access);
-  const { view, reading: interpretation } = yield* sendUnlessRateLimited(request);
+  const { view, reading } = yield* sendUnlessRateLimited(request);
   const { status } = view;
   const evidence = [request.key];
-  const { refusal } = interpretation;
+  const { refusal } = reading;
   const refusalSuffix = refusal === undefined ? '' : ` ${refusalText(refusal)}`;
   const summary = `${node} responds to ${callerName(access)} with ${status}${refusalSuffix} at ${request.method} ${request.path}`;
   const kind = client.identity?.kind;

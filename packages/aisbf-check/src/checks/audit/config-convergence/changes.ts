@@ -45,15 +45,15 @@ const timingsOf = (changes: readonly Change[], outcomes: readonly ChangeOutcome[
 const matchedNoRow = (outcome: Outcome): boolean =>
   outcome.kind === 'answered' && outcome.answer.kind === 'sql' && outcome.answer.affected === 0;
 
-function judgeFailedWrite({ make: writeRequest }: Change, outcome: Outcome): ProbeResult | undefined {
-  const noResponse = withoutResponse(writeRequest, outcome);
+function judgeFailedWrite({ make }: Change, outcome: Outcome): ProbeResult | undefined {
+  const noResponse = withoutResponse(make, outcome);
   // A write that fails says nothing about the nodes, so it is inconclusive rather than a failure.
   if (noResponse !== undefined) return noResponse.status === 'fail' ? { ...noResponse, status: 'unknown' } : noResponse;
   if (outcome.kind !== 'answered') return undefined;
-  const { answer: response } = outcome;
-  if (matchedNoRow(outcome)) return unknown('query-failed', 'the statement matched no row', [writeRequest.key]);
-  if (response.kind === 'http' && (response.status < 200 || response.status > 299))
-    return unknown('query-failed', `the change got status ${response.status}`, [writeRequest.key], { status: response.status });
+  const { answer } = outcome;
+  if (matchedNoRow(outcome)) return unknown('query-failed', 'the statement matched no row', [make.key]);
+  if (answer.kind === 'http' && (answer.status < 200 || answer.status > 299))
+    return unknown('query-failed', `the change got status ${answer.status}`, [make.key], { status: answer.status });
   return undefined;
 }
 
@@ -67,12 +67,12 @@ function* judgeMissedChange(
   lastPollMs: number,
   rules: ChangeRules,
 ): Judging<TestResult<ChangeKind>> {
-  const { node, ask: pollRequest, meanwhile: oldState } = watcher;
+  const { node, ask, meanwhile } = watcher;
   // The probe has already recorded the response to the last poll, so this call only looks it up.
-  const { http, reading: interpretation, observation } = yield* sendUnlessRateLimited(pollRequest);
+  const { http, reading, observation } = yield* sendUnlessRateLimited(ask);
   const { status } = http;
-  const evidence = [pollRequest.key];
-  if (meetsResponseCondition(pollRequest, observation.outcome, oldState)) {
+  const evidence = [ask.key];
+  if (meetsResponseCondition(ask, observation.outcome, meanwhile)) {
     if (lastPollMs < withinMs)
       return notEvaluated('withheld', 'the run was interrupted before the change was due', evidence, { because: 'interrupted' });
     const explanation = rules.explainOldState === undefined ? undefined : yield* rules.explainOldState(watcher);
@@ -82,7 +82,7 @@ function* judgeMissedChange(
   }
   const unexpected = rules.judgeUnexpected?.(watcher, status);
   if (unexpected !== undefined) return unexpected;
-  const { refusal } = interpretation;
+  const { refusal } = reading;
   if (rules.requiresAccess === true && refusal !== undefined)
     return fail('refused', `${node} rejected the request for the change: ${refusal}`, evidence, { refusal, status, kind: 'user' });
   const statusReason = `${node} returned ${status} to the request for the change`;
@@ -120,12 +120,12 @@ export function* judgeChanges(request: ConvergenceRequest, node: string, rules: 
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'convergence')
     return unknown('inconclusive', 'the changes got no usable response', [request.key], { because: 'foreign-answer' });
   const { changes } = request;
-  const { changes: outcomes } = outcome.answer;
+  const outcomes = outcome.answer.changes;
   // The first change inserts a row. If a later statement matches no row, something else has deleted that row.
   if (outcomes.slice(1).some((change) => matchedNoRow(change.made))) return canaryVanishedResult(request.key);
   const withinMs = changes[0]?.withinMs ?? 0;
   const nodeWatchers = changes.flatMap(({ watchers }) => watchers).filter((watcher) => watcher.node === node);
-  const pollKeys = nodeWatchers.map(({ ask: pollRequest }) => pollRequest.key);
+  const pollKeys = nodeWatchers.map(({ ask }) => ask.key);
   const missed = yield* valueOrEarlyResult(judgeFirstMissed(changes, outcomes, node, rules));
   const result: TestResult<ChangeKind> = missed ?? pass(`${node} shows every change within ${withinMs / 1000} s`, pollKeys);
   const data = { withinMs, changes: timingsOf(changes, outcomes, node), ...result.data };

@@ -19,15 +19,15 @@ import { maxSeriesRequests } from './series.js';
 const CHECK = 'config-convergence';
 
 /** A missing change proves nothing if the node may still serve a cached listing. */
-function* inconclusiveIfCached(ctx: CheckContext, { node, first: reloads = [], ask: listing }: Watcher): Judging<ProbeResult | undefined> {
+function* inconclusiveIfCached(ctx: CheckContext, { node, first = [], ask }: Watcher): Judging<ProbeResult | undefined> {
   if (node !== undefined && (yield* hasSeveralWorkers(ctx, node))) {
     const reason = `a reload reaches one worker of ${node}, and another one may show a cached listing`;
-    return notApplicable('inconclusive', reason, [listing.key], { because: 'reload-of-one-worker' });
+    return notApplicable('inconclusive', reason, [ask.key], { because: 'reload-of-one-worker' });
   }
-  const responses = yield* together(reloads.map((request) => attempt(answered(request))));
+  const responses = yield* together(first.map((request) => attempt(answered(request))));
   if (responses.some((response) => response.kind === 'value' && hasReloadedConfig(response.value.view))) return undefined;
   const reason = `${node} was not made to reload, and may show a cached listing`;
-  return unknown('inconclusive', reason, [...reloads.map(({ key }) => key), listing.key], { because: 'config-frozen' });
+  return unknown('inconclusive', reason, [...first.map(({ key }) => key), ask.key], { because: 'config-frozen' });
 }
 
 const changeRulesFor = (ctx: CheckContext): ChangeRules => ({
@@ -37,14 +37,14 @@ const changeRulesFor = (ctx: CheckContext): ChangeRules => ({
 });
 
 function* judgeNode(ctx: CheckContext, user: DashboardUser, node: string): Judging<TestResult<ConfigConvergenceKind>> {
-  const { lost: lostAttempts, landed: storedAttempt } = yield* saveAndRemoveRotation(ctx, user);
-  const lostOnNode = lostAttempts.find(({ anchor: savedOn }) => savedOn === node);
+  const { lostAttempts, storedAttempt } = yield* saveAndRemoveRotation(ctx, user);
+  const lostOnNode = lostAttempts.find(({ anchor }) => anchor === node);
   if (lostOnNode !== undefined) return yield* judgeLostChange(lostOnNode);
   if (storedAttempt === undefined)
     return needMissing('a save that reached the declared database', 'no dashboard saved into the declared database');
-  const { question: saveAndRemove, anchor: savedOn } = storedAttempt;
-  const result = yield* judgeChanges(saveAndRemove, node, changeRulesFor(ctx));
-  return { ...result, data: { ...result.data, savedOn } };
+  const { request, anchor } = storedAttempt;
+  const result = yield* judgeChanges(request, node, changeRulesFor(ctx));
+  return { ...result, data: { ...result.data, savedOn: anchor } };
 }
 
 /**

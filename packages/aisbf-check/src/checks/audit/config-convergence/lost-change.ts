@@ -9,7 +9,7 @@ import { pollsOfLostRemoval, saveOutcomeIn } from './saves.js';
 import type { SaveSeries } from './series.js';
 
 function* judgeLostRemoval(series: SaveSeries, waitedMs: number): Judging<TestResult<ConfigConvergenceKind>> {
-  const { anchor: node, kept: queryAfterRemoval, question: request } = series;
+  const { anchor, queryAfterRemoval, request } = series;
   const { outcome } = yield* observe(queryAfterRemoval);
   const readFailure = withoutResponse(queryAfterRemoval, outcome);
   if (readFailure !== undefined) return readFailure;
@@ -18,12 +18,12 @@ function* judgeLostRemoval(series: SaveSeries, waitedMs: number): Judging<TestRe
   const withinMs = removal?.withinMs ?? 0;
   if (waitedMs < withinMs)
     return notEvaluated('withheld', 'the wait for the removal was interrupted', evidence, { because: 'interrupted' });
-  const reason = `${node} confirmed a removal, and the declared database still holds the rotation`;
+  const reason = `${anchor} confirmed a removal, and the declared database still holds the rotation`;
   return fail('change-not-seen', reason, evidence, { change: 'removed', withinMs, stored: false });
 }
 
 export function* judgeLostChange(series: SaveSeries): Judging<TestResult<ConfigConvergenceKind>> {
-  const { anchor: node, save, stored: queryAfterSave, question: request } = series;
+  const { anchor, save, queryAfterSave, request } = series;
   const observation = yield* observe(request);
   const removal = pollsOfLostRemoval(observation);
   if (removal !== undefined) return yield* judgeLostRemoval(series, removal.lastMs);
@@ -36,13 +36,13 @@ export function* judgeLostChange(series: SaveSeries): Judging<TestResult<ConfigC
   const { status } = saveOutcome.answer;
   const saveResult = classifySaveResponse(responseView(saveOutcome.answer));
   if (saveResult === 'refused' || (status !== 200 && saveResult === 'unknown'))
-    return fail('unexpected-status', `${node} did not save on its dashboard (${status})`, evidence, { status, expected: 200 });
-  if (saveResult === 'unknown') return fail('garbage', `${node} returned an unexpected response to a save`, evidence, { status });
+    return fail('unexpected-status', `${anchor} did not save on its dashboard (${status})`, evidence, { status, expected: 200 });
+  if (saveResult === 'unknown') return fail('garbage', `${anchor} returned an unexpected response to a save`, evidence, { status });
   const read = yield* observe(queryAfterSave);
   const readFailure = withoutResponse(queryAfterSave, read.outcome);
   if (readFailure !== undefined) return readFailure;
   const withinMs = request.changes[0]?.withinMs ?? 0;
-  return fail('change-not-seen', `${node} says that it saved, and the declared database does not hold it`, evidence, {
+  return fail('change-not-seen', `${anchor} says that it saved, and the declared database does not hold it`, evidence, {
     change: 'saved',
     withinMs,
     stored: false,

@@ -14,8 +14,8 @@ export const MAX_ANCHORS = 3;
 
 /** Ends the test case if the database cannot be read. */
 function* leftoversOf(user: DashboardUser): Judging<readonly string[]> {
-  const { question: request, outcome } = yield* observe(leftoversRequest(user));
-  const noResponse = withoutResponse(request, outcome);
+  const { question, outcome } = yield* observe(leftoversRequest(user));
+  const noResponse = withoutResponse(question, outcome);
   if (noResponse !== undefined) end(noResponse);
   const rows = outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.rows : [];
   return rows.flatMap(({ id }) => (typeof id === 'string' ? [id] : []));
@@ -43,9 +43,9 @@ const reachedDatabase = (observation: Observation): boolean =>
 
 export interface Saves {
   /** The attempts in which the save or the removal did not reach the declared database. */
-  readonly lost: readonly SaveSeries[];
+  readonly lostAttempts: readonly SaveSeries[];
   /** The attempt in which both changes reached the database. */
-  readonly landed: SaveSeries | undefined;
+  readonly storedAttempt: SaveSeries | undefined;
 }
 
 /**
@@ -56,18 +56,18 @@ export const saveAndRemoveRotation = sharedAcrossCases(
   ({ account }: DashboardUser) => account.id,
   function* (ctx: CheckContext, user): Judging<Saves> {
     const leftovers = yield* leftoversOf(user);
-    const { value: nodesWithLogin, evidence } = yield* logInToDashboards(ctx, user.account);
-    if (nodesWithLogin.length === 0) {
+    const logins = yield* logInToDashboards(ctx, user.account);
+    if (logins.value.length === 0) {
       const closedResult = yield* skipIfDashboardsBlocked(ctx, user.account);
-      end(closedResult ?? needMissing('a session', `no node accepts the login of ${user.account.id}`, evidence));
+      end(closedResult ?? needMissing('a session', `no node accepts the login of ${user.account.id}`, logins.evidence));
     }
-    const lost: SaveSeries[] = [];
-    for (const anchor of nodesWithLogin.slice(0, MAX_ANCHORS)) {
+    const lostAttempts: SaveSeries[] = [];
+    for (const anchor of logins.value.slice(0, MAX_ANCHORS)) {
       const series = saveSeries(ctx, user, anchor, leftovers);
-      const { question: saveAndRemove } = series;
-      if (reachedDatabase(yield* observe(saveAndRemove))) return { lost, landed: series };
-      lost.push(series);
+      const { request } = series;
+      if (reachedDatabase(yield* observe(request))) return { lostAttempts, storedAttempt: series };
+      lostAttempts.push(series);
     }
-    return { lost, landed: undefined };
+    return { lostAttempts, storedAttempt: undefined };
   },
 );

@@ -54,11 +54,11 @@ export interface SaveSeries {
   readonly anchor: string;
   readonly save: HttpRequest;
   /** Reads whether the declared database has the rotation after the save. */
-  readonly stored: SqlRequest;
+  readonly queryAfterSave: SqlRequest;
   /** Reads whether the database still has it after the removal. */
-  readonly kept: SqlRequest;
+  readonly queryAfterRemoval: SqlRequest;
   /** The complete probe: it makes both changes and polls the database and every node for each. */
-  readonly question: ConvergenceRequest;
+  readonly request: ConvergenceRequest;
 }
 
 /** @param leftovers the ids of rotations left by killed runs, which are removed first */
@@ -85,9 +85,9 @@ export function saveSeries(ctx: CheckContext, user: DashboardUser, anchor: strin
   return {
     anchor,
     save,
-    stored: rotationQuery(user, id, 'saved'),
-    kept: rotationQuery(user, id, 'removed'),
-    question: { ...request, manualTeardown },
+    queryAfterSave: rotationQuery(user, id, 'saved'),
+    queryAfterRemoval: rotationQuery(user, id, 'removed'),
+    request: { ...request, manualTeardown },
   };
 }
 

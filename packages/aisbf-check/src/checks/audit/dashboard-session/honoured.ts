@@ -20,14 +20,14 @@ export function* judgeSessionAccepted(
   node: string,
   account: DashboardAccount,
 ): Judging<TestResult<DashboardSessionKind>> {
-  const { anchors: issuers, accepted: outcomeByNode, groups } = yield* logInAndTrySessions(ctx, account);
-  const outcome = outcomeByNode.get(node);
+  const { anchors, accepted, groups } = yield* logInAndTrySessions(ctx, account);
+  const outcome = accepted.get(node);
   if (outcome?.kind === 'ended') return outcome.verdict;
   const acceptedIssuers = outcome?.value ?? [];
-  const evidence = issuers.map((issuer) => sessionRequest(ctx, node, account, issuer).key);
-  const otherIssuers = issuers.filter((issuer) => issuer !== node).join(', ');
-  const refusedIssuers = issuers.filter((issuer) => !acceptedIssuers.includes(issuer));
-  const issuerData = { honours: acceptedIssuers, anchors: issuers };
+  const evidence = anchors.map((issuer) => sessionRequest(ctx, node, account, issuer).key);
+  const otherIssuers = anchors.filter((issuer) => issuer !== node).join(', ');
+  const refusedIssuers = anchors.filter((issuer) => !acceptedIssuers.includes(issuer));
+  const issuerData = { honours: acceptedIssuers, anchors };
   if (refusedIssuers.length === 0)
     return otherIssuers === ''
       ? unknown('inconclusive', `no node other than ${node} issued a session`, evidence, { because: 'nobody-to-compare-with' })
@@ -45,14 +45,14 @@ export function* judgeSessionAccepted(
   if (majority.nodes.includes(node)) return pass(`${node} accepts what most nodes accept`, evidence, data);
 
   // A node with a secret of its own accepts its own session. A node that gets no cookies does not. An issuer has been tested for this already.
-  const { value: nodesWithLogin } = yield* logInToDashboards(ctx, account);
-  const hasUntestedSession = nodesWithLogin.includes(node) && !issuers.includes(node);
+  const nodesWithLogin = (yield* logInToDashboards(ctx, account)).value;
+  const hasUntestedSession = nodesWithLogin.includes(node) && !anchors.includes(node);
   const acceptsOwn = hasUntestedSession ? yield* acceptsOwnSession(ctx, node, account) : undefined;
   const reason = `${node} accepts no session of ${refusedIssuers.join(', ')}`;
   if (acceptsOwn === undefined) return fail('session-refused', reason, evidence, data);
   return fail('session-refused', reason, [...evidence, sessionRequest(ctx, node, account, node).key], {
     ...data,
-    anchors: [...issuers, node],
+    anchors: [...anchors, node],
     honours: acceptsOwn ? [...acceptedIssuers, node] : acceptedIssuers,
   });
 }

@@ -70,7 +70,7 @@ function groupsOf(accepted: Sessions['accepted']): readonly SessionGroup[] {
 export const logInAndTrySessions = sharedAcrossCases(
   ({ id }: DashboardAccount) => id,
   function* (ctx: CheckContext, account): Judging<Sessions> {
-    const { value: nodesWithLogin } = yield* logInToDashboards(ctx, account);
+    const nodesWithLogin = (yield* logInToDashboards(ctx, account)).value;
     if (nodesWithLogin.length === 0) end(needMissing('a session', `no node accepts the login of ${account.id}`));
     const anchors = nodesWithLogin.slice(0, MAX_ANCHORS);
     const outcomes = yield* together(

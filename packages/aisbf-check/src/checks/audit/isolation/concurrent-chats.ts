@@ -14,7 +14,7 @@ export interface CompletedChat extends MarkedChat {
 }
 
 function* sendMarkedChat(chat: MarkedChat): Judging<CompletedChat | undefined> {
-  const { question: request } = chat;
+  const { request } = chat;
   const observation = yield* observe(request);
   const completion = yield* sendForCompletion(request);
   if (completion?.text === undefined) return undefined;

@@ -34,7 +34,7 @@ function misdeliveryByWord(ctx: CheckContext, responses: readonly CompletedChat[
   for (const response of responses) {
     const intendedChat = markedChatsIn(ctx, response.text).find(({ word }) => word !== response.word);
     if (intendedChat === undefined) continue;
-    const evidence = [response.question.key, intendedChat.question.key];
+    const evidence = [response.request.key, intendedChat.request.key];
     return { response, intendedIdentity: intendedChat.client.identity.id, intendedNode: intendedChat.node, evidence };
   }
   return undefined;
@@ -43,7 +43,7 @@ function misdeliveryByWord(ctx: CheckContext, responses: readonly CompletedChat[
 /** A provider identifies a client, because no 2 clients use the same one. */
 function misdeliveryByProvider(ctx: CheckContext, responses: readonly CompletedChat[]): Misdelivery | undefined {
   for (const response of responses) {
-    const { servedBy, client, node, question: request } = response;
+    const { servedBy, client, node, request } = response;
     if (servedBy === undefined || servedBy === client.model.id) continue;
     const intendedClient = concurrentClients(ctx).find(({ model }) => model.id === servedBy);
     if (intendedClient !== undefined)
@@ -78,7 +78,7 @@ function* missingRoleResult(ctx: CheckContext, node: string): Judging<TestResult
 function* firstFailureReason(ctx: CheckContext, node: string): Judging<string | undefined> {
   const firstChats = concurrentClients(ctx).flatMap((client) => markedChat(ctx, node, client, 0));
   const results = yield* fromExistingResponses(ctx, (replayContext) =>
-    together(firstChats.map(({ question }) => attempt(sendAndJudgeChat(replayContext, question, {}, { status: 200 })))),
+    together(firstChats.map(({ request }) => attempt(sendAndJudgeChat(replayContext, request, {}, { status: 200 })))),
   );
   const evaluated = results.filter((result) => result.kind === 'value').map(({ value }) => value);
   return evaluated.find(({ status }) => status === 'fail')?.reason;
@@ -89,7 +89,7 @@ export function* judgeConcurrent(ctx: CheckContext, node: string): Judging<TestR
   const responses = yield* sendConcurrentChats(ctx, node);
   const identityIds = identityIdsOf(responses);
   const ordinaryChatKeys = concurrentClients(ctx).flatMap((client) => clientControlChat(ctx, node, client)?.key ?? []);
-  const evidence = [...responses.map(({ question: request }) => request.key), ...ordinaryChatKeys];
+  const evidence = [...responses.map(({ request }) => request.key), ...ordinaryChatKeys];
   const data = { identities: identityIds, answers: responses.length };
   if (identityIds.length < 2) {
     const why = yield* firstFailureReason(ctx, node);

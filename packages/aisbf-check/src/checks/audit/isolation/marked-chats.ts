@@ -19,7 +19,7 @@ export interface MarkedChat {
   readonly node: string;
   readonly client: ConcurrentClient;
   readonly word: string;
-  readonly question: HttpRequest;
+  readonly request: HttpRequest;
 }
 
 export function markedChat(ctx: CheckContext, node: string, client: ConcurrentClient, nth: number): readonly MarkedChat[] {
@@ -30,7 +30,7 @@ export function markedChat(ctx: CheckContext, node: string, client: ConcurrentCl
   if (request?.chat === undefined) return [];
   // The latency limit is removed, because the latency of these chats is not evaluated. `atOnce` makes the runner send them together.
   const { lateAfterMs: _latencyLimit, ...chat } = request.chat;
-  return [{ node, client, word, question: { ...request, chat: { ...chat, atOnce: true } } }];
+  return [{ node, client, word, request: { ...request, chat: { ...chat, atOnce: true } } }];
 }
 
 const markedChatsByWord = memoizePerObject((ctx: CheckContext): ReadonlyMap<string, MarkedChat> => {

@@ -101,8 +101,8 @@ function* judgeTenant(ctx: CheckContext, globalRoute: GlobalRoute, tenant: Tenan
   if (request === undefined)
     return needMissing('a way', `the contract has no endpoint for it that ${identity.id} may call`, queryEvidence, data);
   const evidence = [request.key, original.request.key, ...queryEvidence];
-  const { reading: interpretation } = yield* answered(request);
-  const tenantResponse = interpretation.meaning;
+  const { reading } = yield* answered(request);
+  const tenantResponse = reading.meaning;
   const { completion } = original;
   const isSameCompletion = tenantResponse.completionId === completion.id && tenantResponse.text === completion.text;
   if (tenantResponse.code === 'completed' && isSameCompletion) {
@@ -122,9 +122,9 @@ export function* judgeTenants(ctx: CheckContext, routeId: string | undefined): J
   const globalRoute = globalRoutesOf(ctx).find((candidate) => candidate.route.id === routeId);
   if (globalRoute === undefined) return needMissing('a route', `${routeId} does not use a rotation or autoselect`);
   const { id } = globalRoute.model;
-  const { question: request, outcome } = yield* observe(tenantsRequest(id));
-  const evidence = [request.key];
-  const noResponse = withoutResponse(request, outcome);
+  const { question, outcome } = yield* observe(tenantsRequest(id));
+  const evidence = [question.key];
+  const noResponse = withoutResponse(question, outcome);
   if (noResponse !== undefined) return noResponse;
   const tenants = tenantsIn(outcome);
   if (tenants === undefined)

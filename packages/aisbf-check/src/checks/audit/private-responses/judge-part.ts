@@ -22,7 +22,7 @@ const MAX_QUOTED_CHARS = 80;
 
 /** True if a rate limit applied, or if brute-force protection now bans this client with and without a token. */
 function isLimitedOrBanned(ownerExchanges: readonly Exchange[], otherExchanges: readonly Exchange[]): boolean {
-  const isBanned = ({ reading: response }: Exchange): boolean => response.status === 403 && response.isFromGateway;
+  const isBanned = ({ reading }: Exchange): boolean => reading.status === 403 && reading.isFromGateway;
   if ([...ownerExchanges, ...otherExchanges].some(({ http }) => http !== undefined && clientRateLimitIn(http) !== undefined)) return true;
   return ownerExchanges.some(isBanned) && otherExchanges.some((exchange) => exchange.request.bearer.kind === 'none' && isBanned(exchange));
 }
@@ -45,7 +45,7 @@ const cacheHeadersOf = (responses: readonly HttpResponse[]): readonly string[] =
   return [...new Set(found)].slice(0, CACHE_HEADERS.length);
 };
 
-function* judgeRound(ctx: CheckContext, { subject: protectedPath, own: ownerRequests, foreign: otherRequests }: Round): Judging<Result> {
+function* judgeRound(ctx: CheckContext, { protectedPath, ownerRequests, otherRequests }: Round): Judging<Result> {
   const { path, owner } = protectedPath;
   const ownerObservations = yield* observeAll(ownerRequests);
   const otherObservations = yield* observeAll(otherRequests);

@@ -26,7 +26,7 @@ function protectedPath(path: string, owner: Identity, otherIdentity: Identity | 
 export function protectedPaths({ cluster, contract }: CheckContext): readonly ProtectedPath[] {
   const [globalIdentity] = globalIdentities(cluster);
   const users = userIdentities(cluster);
-  const testUser = users.find(({ harness: isTestUser }) => isTestUser === true);
+  const testUser = users.find(({ harness }) => harness === true);
   const paths: ProtectedPath[] = [];
   if (globalIdentity !== undefined) paths.push(protectedPath(contract.endpoints.rotations.path, globalIdentity, users[0]));
   if (testUser?.username !== undefined)

@@ -8,9 +8,9 @@ const OWNER_REQUESTS = 4;
 const REQUESTS_PER_OTHER_CLIENT = 3;
 
 export interface Round {
-  readonly subject: ProtectedPath;
-  readonly own: readonly HttpRequest[];
-  readonly foreign: readonly HttpRequest[];
+  readonly protectedPath: ProtectedPath;
+  readonly ownerRequests: readonly HttpRequest[];
+  readonly otherRequests: readonly HttpRequest[];
 }
 
 /** The 2 test cases: `kept` tests for responses kept in a shared cache, and `concurrent` for responses that are mixed up in flight. */
@@ -25,9 +25,9 @@ function sequentialRound(ctx: CheckContext, protectedPath: ProtectedPath): Round
   const path = withUniqueQuery(ctx, protectedPath.path, 'kept');
   const requestAs = (bearer: ProtectedPath['others'][number], nth: number) => sequential(throughBalancer(ctx, bearer, path, `kept-${nth}`));
   return {
-    subject: protectedPath,
-    own: indexes(OWNER_REQUESTS).map((nth) => requestAs(asIdentity(protectedPath.owner.id), nth)),
-    foreign: protectedPath.others.map((bearer) => requestAs(bearer, 0)),
+    protectedPath,
+    ownerRequests: indexes(OWNER_REQUESTS).map((nth) => requestAs(asIdentity(protectedPath.owner.id), nth)),
+    otherRequests: protectedPath.others.map((bearer) => requestAs(bearer, 0)),
   };
 }
 
@@ -36,9 +36,9 @@ function concurrentRound(ctx: CheckContext, protectedPath: ProtectedPath): Round
   const requestAs = (bearer: ProtectedPath['others'][number], nth: number, clientNumber: number) =>
     throughBalancer(ctx, bearer, withUniqueQuery(ctx, protectedPath.path, `${nth} of ${clientNumber}`), `concurrent-${nth}`);
   return {
-    subject: protectedPath,
-    own: indexes(OWNER_REQUESTS).map((nth) => requestAs(asIdentity(protectedPath.owner.id), nth, 0)),
-    foreign: indexes(REQUESTS_PER_OTHER_CLIENT).flatMap((nth) =>
+    protectedPath,
+    ownerRequests: indexes(OWNER_REQUESTS).map((nth) => requestAs(asIdentity(protectedPath.owner.id), nth, 0)),
+    otherRequests: indexes(REQUESTS_PER_OTHER_CLIENT).flatMap((nth) =>
       protectedPath.others.map((bearer, index) => requestAs(bearer, nth, index + 1)),
     ),
   };
@@ -48,7 +48,7 @@ export const protectedPathRound = (ctx: CheckContext, part: Part, protectedPath:
   part === 'kept' ? sequentialRound(ctx, protectedPath) : concurrentRound(ctx, protectedPath);
 
 /** Returns the sending order: the owner first for `kept`, and interleaved for `concurrent`, so that the requests overlap. */
-export function sendingOrderOf(part: Part, { own: ownerRequests, foreign: otherRequests }: Round): readonly HttpRequest[] {
+export function sendingOrderOf(part: Part, { ownerRequests, otherRequests }: Round): readonly HttpRequest[] {
   if (part === 'kept') return [...ownerRequests, ...otherRequests];
   return otherRequests.flatMap((otherRequest, index) => {
     const ownerRequest = ownerRequests[index];

@@ -45,25 +45,30 @@ const passResult = (large: Observation, bytes: number, declaredBytes: number): R
 
 /** The request also goes to nodes directly, to see whether the limit is theirs. */
 function* judgeBalancer(ctx: CheckContext, identity: Identity, bytes: number, firstRefusal: Observation): Judging<Result> {
-  const { data, what: limitText, evidence } = yield* findSizeLimit(ctx, BALANCER, identity, bytes, firstRefusal);
+  const { data, description, evidence } = yield* findSizeLimit(ctx, BALANCER, identity, bytes, firstRefusal);
   const nodes = probedNodes(ctx.cluster).slice(0, MAX_NODES);
   const direct = yield* observeAll(nodes.map(({ id }) => sizedChat(ctx, toNode(id), identity, bytes)));
   const conclusive = direct.filter(
     (observation) => httpResponseOf(observation) !== undefined && unrelatedFailureOf(observation) === undefined,
   );
   if (conclusive.length === 0)
-    return unknown('inconclusive', `${limitText}; no node responded directly, so the limit may be the balancer's or the nodes'`, evidence, {
-      ...data,
-      because: 'no-node-answered',
-    });
+    return unknown(
+      'inconclusive',
+      `${description}; no node responded directly, so the limit may be the balancer's or the nodes'`,
+      evidence,
+      {
+        ...data,
+        because: 'no-node-answered',
+      },
+    );
   if (!conclusive.some(wasBodyRead))
-    return fail('size-refused-by-nodes', `${limitText}; the nodes also reject it directly`, evidence, data);
-  return fail('size-refused', `through the balancer ${limitText}; the nodes accept it directly`, evidence, data);
+    return fail('size-refused-by-nodes', `${description}; the nodes also reject it directly`, evidence, data);
+  return fail('size-refused', `through the balancer ${description}; the nodes accept it directly`, evidence, data);
 }
 
 function* judgeNode(ctx: CheckContext, node: string, identity: Identity, bytes: number, firstRefusal: Observation): Judging<Result> {
-  const { data, what: limitText, evidence } = yield* findSizeLimit(ctx, toNode(node), identity, bytes, firstRefusal);
-  return fail('size-refused', `on ${node} ${limitText}`, evidence, data);
+  const { data, description, evidence } = yield* findSizeLimit(ctx, toNode(node), identity, bytes, firstRefusal);
+  return fail('size-refused', `on ${node} ${description}`, evidence, data);
 }
 
 /** Each node gets less than the declared size if the total would be too large. */

@@ -58,8 +58,8 @@ export function wasBodyRead(observation: Observation): boolean {
 }
 
 export function describeSizeResponse(observation: Observation): string {
-  const { question: request, outcome } = observation;
-  const { status, words: bodyText } = interpretResponse(request, outcome);
-  if (status !== undefined) return `HTTP ${status} ${shortenInMiddle(bodyText, MAX_QUOTED_CHARS)}`.trim();
+  const { question, outcome } = observation;
+  const { status, words } = interpretResponse(question, outcome);
+  if (status !== undefined) return `HTTP ${status} ${shortenInMiddle(words, MAX_QUOTED_CHARS)}`.trim();
   return outcome.kind === 'unanswered' ? `no response (${outcome.class})` : 'not sent';
 }

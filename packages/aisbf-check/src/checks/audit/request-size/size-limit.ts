@@ -17,11 +17,11 @@ const REPETITIONS = 3;
 export const SEARCH_REQUESTS = REPETITIONS + DIVISORS.length;
 
 const bytesOf = (observations: readonly Observation[]): readonly number[] =>
-  observations.flatMap(({ question: request }) => (request.kind === 'http' ? (request.bodyBytes ?? []) : []));
+  observations.flatMap(({ question }) => (question.kind === 'http' ? (question.bodyBytes ?? []) : []));
 
 export interface SizeLimit {
   readonly data: RequestSizeKind['data'];
-  readonly what: string;
+  readonly description: string;
   readonly evidence: readonly string[];
 }
 
@@ -44,7 +44,7 @@ export function* findSizeLimit(
   const repeatedObservations = yield* observeAll(repetitions);
   const smallerObservations = yield* observeAll(smallerRequests);
   const observations = [firstRefusal, ...repeatedObservations, ...smallerObservations];
-  const evidence = observations.map(({ question: request }) => request.key);
+  const evidence = observations.map(({ question }) => question.key);
   const refusals = observations.filter((observation) => !wasBodyRead(observation) && unrelatedFailureOf(observation) === undefined);
   const unrelatedFailure = observations.map(unrelatedFailureOf).find((failure) => failure !== undefined);
   // A 413 proves a limit even if other requests failed for unrelated reasons, such as a time-out.
@@ -74,5 +74,5 @@ export function* findSizeLimit(
     response: describeSizeResponse(refusals[0] ?? firstRefusal),
   };
   const description = `a request of ${smallestRefused} bytes gets ${data.response}, while one of ${largestAccepted} bytes is accepted; ${declaredBytes} bytes are declared`;
-  return { data, what: description, evidence };
+  return { data, description, evidence };
 }

@@ -18,9 +18,9 @@ const tokenChangeRules: ChangeRules = {
     'switched-on': 'know a token that was switched on again',
     deleted: 'reject a deleted token',
   } satisfies Record<ChangeName, string>,
-  judgeUnexpected: ({ node, ask: pollRequest }, status) =>
+  judgeUnexpected: ({ node, ask }, status) =>
     status >= 200 && status < 300
-      ? unknown('inconclusive', `authentication is disabled on ${node}, so the probe proves nothing`, [pollRequest.key], {
+      ? unknown('inconclusive', `authentication is disabled on ${node}, so the probe proves nothing`, [ask.key], {
           because: 'authentication-off',
           status,
         })

@@ -53,7 +53,8 @@ function elapsedMs(requests: readonly CountedRequest[]): number {
  * node confirms that. If none is rejected, it continues on a single node until that node has received 11 requests.
  */
 export function* judgeLimit(ctx: CheckContext, limit: RateLimit): Judging<TestResult<SpreadLimitKind>> {
-  const { requests: allowedRequests, windowSeconds, counted: declared } = limit;
+  const { requests, windowSeconds } = limit;
+  const declared = limit.counted;
   const spreadPhase = yield* sendCounted(ctx, limit, spreadRequests(ctx, limit));
   const rejectedInSpread = rejectedOf(spreadPhase);
   const followUpRequests = rejectedInSpread.length > 0 ? confirmingRequests(ctx, limit) : exhaustingRequests(ctx, limit);
@@ -63,7 +64,7 @@ export function* judgeLimit(ctx: CheckContext, limit: RateLimit): Judging<TestRe
   const evidence = [...rejectedInSpread, ...allRequests].slice(0, MAX_EVIDENCE).map(({ key }) => key);
   const data = {
     declared,
-    requests: allowedRequests,
+    requests,
     windowSeconds,
     refused: rejectedInSpread.length + rejectedInFollowUp.length,
     of: allRequests.length,
@@ -87,21 +88,21 @@ export function* judgeLimit(ctx: CheckContext, limit: RateLimit): Judging<TestRe
   if (isTighter) {
     const nodes = nodesOf([...rejectedInSpread, ...rejectedInFollowUp]);
     const onlyNode = nodes.length === 1 ? nodes[0] : undefined;
-    const reason = `${nodes.join(', ')} rejected a client below the declared ${allowedRequests} requests`;
+    const reason = `${nodes.join(', ')} rejected a client below the declared ${requests} requests`;
     const served = onlyNode === undefined ? {} : { servedNode: onlyNode };
     return fail('limit-tighter', reason, evidence, { ...data, counted: null, nodes, ...served });
   }
   if (rejectedInSpread.length === 0 && rejectedInFollowUp.length === 0) {
     const [followUpNode = ''] = nodesOf(followUp);
     if (declared === 'node' && (yield* hasSeveralWorkers(ctx, followUpNode))) {
-      const reason = `each worker of ${followUpNode} counts separately, and ${allowedRequests + 1} requests exhausted none of them`;
+      const reason = `each worker of ${followUpNode} counts separately, and ${requests + 1} requests exhausted none of them`;
       return notApplicable('inconclusive', reason, evidence, { ...data, because: 'limit-of-each-worker' });
     }
-    const reason = `none of ${spreadPhase.length} requests over all nodes was rejected, nor request ${allowedRequests + 1} of one node: no such limit is in force`;
+    const reason = `none of ${spreadPhase.length} requests over all nodes was rejected, nor request ${requests + 1} of one node: no such limit is in force`;
     return fail('limit-not-in-force', reason, evidence, { ...data, counted: null });
   }
   const counted = rejectedInSpread.length === 1 ? 'cluster' : 'node';
   if (counted !== declared) return fail('limit-counted-otherwise', MISMATCH_REASONS[counted], evidence, { ...data, counted });
   const where = counted === 'cluster' ? 'across all nodes' : 'to a single node';
-  return pass(`request ${allowedRequests + 1} ${where} was rejected, as declared`, evidence, { ...data, counted });
+  return pass(`request ${requests + 1} ${where} was rejected, as declared`, evidence, { ...data, counted });
 }

@@ -80,7 +80,7 @@ function* slowestNonStreamingChat(ctx: CheckContext, testCase: TestCase, chat: C
   const nodes = nodesReachedThrough(ctx, destinationOf(testCase));
   const sent = yield* together(nodes.map((node) => attempt(tryChat(ctx, { to: toNode(node), chat }))));
   const attempts = sent.filter((outcome) => outcome.kind === 'value').map(({ value }) => value);
-  const completed = attempts.filter(({ meaning }) => meaning?.code === 'completed').map(({ question: request }) => request);
+  const completed = attempts.filter(({ meaning }) => meaning?.code === 'completed').map(({ question }) => question);
   return maxBy(yield* observeAll(completed), ({ durationMs }) => durationMs);
 }
 
@@ -96,13 +96,13 @@ function* judgeFailed(ctx: CheckContext, testCase: TestCase, chat: Chat, result:
     const nodesWithCompletedStream = yield* longestSpreadByNode(ctx, chat);
     if (nodesWithCompletedStream.size === probedNodes(ctx.cluster).length) return result;
   }
-  const { verdict: routeMatrixResult } = yield* fromExistingResponses(ctx, (readOnlyCtx) => judgeRouteChat(readOnlyCtx, testCase));
+  const routeMatrixResult = (yield* fromExistingResponses(ctx, (readOnlyCtx) => judgeRouteChat(readOnlyCtx, testCase))).verdict;
   if (isSkippedForMissingSetting(routeMatrixResult)) return routeMatrixResult;
   return needMissing('a stream that completes', result.reason, result.evidence, { chat: result.code });
 }
 
 /** Returns a result if the content of a stream is defective, regardless of its timing. */
-function defectOf({ question: request, http }: StreamTiming): Result | undefined {
+function defectOf({ request, http }: StreamTiming): Result | undefined {
   if (http.truncated) return unknown('inconclusive', 'the stream is too long to store', [request.key], { because: 'body-too-large' });
   const defects = streamDefects(http.body, request.chat?.mayEndEarly === true);
   return defects.length === 0

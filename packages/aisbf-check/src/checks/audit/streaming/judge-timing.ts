@@ -81,7 +81,7 @@ const conclusiveRoutes = (ctx: CheckContext, { check, route, identity }: TestCas
         const chat = asStream(routeAndChat);
         const streams = yield* attempt(streamThroughBalancer(readOnlyCtx, chat));
         if (streams.kind === 'ended' || streams.value.done.length === 0) return [];
-        const { elsewhereMs: referenceSpreadMs } = yield* comparisonOf(readOnlyCtx, testCase, chat, streams.value.done);
+        const referenceSpreadMs = (yield* comparisonOf(readOnlyCtx, testCase, chat, streams.value.done)).elsewhereMs;
         return referenceSpreadMs === undefined ? [] : [pair.route];
       }),
     );
@@ -100,7 +100,7 @@ export function* judgeTiming(
     ? yield* confirmComparison(ctx, testCase, chat, streams)
     : firstComparison;
   const { elsewhereMs, isHeld, notSent = [] }: ConfirmedComparison = confirmed ?? firstComparison;
-  const evidence = [...streams.map(({ question: request }) => request.key), ...notSent];
+  const evidence = [...streams.map(({ request }) => request.key), ...notSent];
   const spreadMs = longestSpreadMs(streams);
   const longest = streams.find((one) => one.spreadMs === spreadMs);
   const { pieces = 0, firstMs = 0, maxGapMs = 0 } = longest ?? {};

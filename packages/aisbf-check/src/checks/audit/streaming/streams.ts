@@ -67,8 +67,8 @@ export const streamThroughNode = sharedAcrossCases(
   ({ node, chat }: ThroughNode) => JSON.stringify([node, chatKey(chat)]),
   function* (ctx, { node, chat }): Judging<Streams> {
     const to = toNode(node);
-    const { question: request } = yield* tryChat(ctx, { to, chat });
-    return yield* sendStreams(ctx, to, chat, request, (done) => longestSpreadMs(done) < MIN_UNBUFFERED_SPREAD_MS);
+    const { question } = yield* tryChat(ctx, { to, chat });
+    return yield* sendStreams(ctx, to, chat, question, (done) => longestSpreadMs(done) < MIN_UNBUFFERED_SPREAD_MS);
   },
 );
 
@@ -102,8 +102,8 @@ const measureShortestSpread = sharedAcrossCases(
   ({ node, chat }: ThroughNode) => JSON.stringify([node, chatKey(chat)]),
   function* (ctx, { node, chat }): Judging<ShortestSpread | undefined> {
     const to = toNode(node);
-    const { question: request } = yield* tryChat(ctx, { to, chat });
-    const { done, failed } = yield* sendStreams(ctx, to, chat, request, () => true);
+    const { question } = yield* tryChat(ctx, { to, chat });
+    const { done, failed } = yield* sendStreams(ctx, to, chat, question, () => true);
     const notSent = wasNotSent(failed) ? (failed?.evidence ?? []) : [];
     const hasFailedStream = done.length < MAX_TRIES && notSent.length === 0;
     if (done.length === 0 || hasFailedStream) return undefined;

@@ -9,7 +9,7 @@ const MIN_UNBUFFERED_RATIO = 0.2;
 
 /** `pieces` is the number of its chunks. */
 export interface StreamTiming {
-  readonly question: HttpRequest;
+  readonly request: HttpRequest;
   readonly http: HttpResponse;
   readonly pieces: number;
   readonly firstMs: number;
@@ -23,7 +23,7 @@ export function streamTimingOf(request: HttpRequest, http: HttpResponse): Stream
   const [firstMs = 0] = arrivalsMs;
   const gaps = arrivalsMs.map((moment, index) => moment - (arrivalsMs[index - 1] ?? moment));
   const spreadMs = (arrivalsMs.at(-1) ?? firstMs) - firstMs;
-  return { question: request, http, pieces: arrivalsMs.length, firstMs, spreadMs, maxGapMs: Math.max(0, ...gaps) };
+  return { request, http, pieces: arrivalsMs.length, firstMs, spreadMs, maxGapMs: Math.max(0, ...gaps) };
 }
 
 export const longestSpreadMs = (streams: readonly StreamTiming[]): number => Math.max(0, ...streams.map(({ spreadMs }) => spreadMs));

@@ -38,25 +38,25 @@ export interface AgreementOptions {
   readonly title: string;
   readonly items: (ctx: CheckContext) => readonly AgreementItem[];
   /** The reason why the check does not apply if there are no items. */
-  readonly none: SkipReason | string;
+  readonly noItemsReason: SkipReason | string;
   /** If true, each test case includes the identity that sends the request. */
   readonly namesReader?: boolean;
 }
 
 /** Builds a check that reads items from every node and compares them: between nodes, with a declared value, or with database rows. */
-export function agreementCheck({ id, title, items, none: noItemsReason, namesReader = false }: AgreementOptions): Check<AgreementKind> {
+export function agreementCheck({ id, title, items, noItemsReason, namesReader = false }: AgreementOptions): Check<AgreementKind> {
   // A single node cannot be compared with other nodes, but it can be compared with declared values and rows.
   const applicableItems = memoizePerObject((ctx: CheckContext) =>
     items(ctx).filter(({ item }) => item.expect !== 'agree' || probedNodes(ctx.cluster).length > 1),
   );
   const itemsById = memoizePerObject((ctx: CheckContext) => new Map(applicableItems(ctx).map((entry) => [entry.item.id, entry])));
 
-  const readValue = sharedAcrossCases(({ node, subject: { item } }: ItemOnNode) => `${node}\n${item.id}`, itemValue);
+  const readValue = sharedAcrossCases(({ node, agreementItem: { item } }: ItemOnNode) => `${node}\n${item.id}`, itemValue);
   const compareAcrossNodes = sharedAcrossCases(
     ({ item }: AgreementItem) => item.id,
     function* (ctx, agreementItem) {
       const reads = probedNodes(ctx.cluster).map(function* ({ id: node }): Judging<NodeValue> {
-        return { node, read: yield* attempt(readValue(ctx, { node, subject: agreementItem })) };
+        return { node, read: yield* attempt(readValue(ctx, { node, agreementItem })) };
       });
       return yield* comparisonOf(ctx, yield* together(reads));
     },
@@ -66,7 +66,7 @@ export function agreementCheck({ id, title, items, none: noItemsReason, namesRea
     const agreementItem = itemsById(ctx).get(part);
     if (agreementItem === undefined) return notEvaluated('withheld', `${part} of ${node} was not requested`, [], { because: 'not-asked' });
     const { item } = agreementItem;
-    const read = yield* attempt(readValue(ctx, { node, subject: agreementItem }));
+    const read = yield* attempt(readValue(ctx, { node, agreementItem }));
     if (read.kind === 'ended') return { ...read.verdict, data: { ...read.verdict.data, item: item.id } };
     const { value, evidence } = read.value;
     const nodeValue: NodeItemValue = { item: item.id, node, value, evidence };

@@ -52,18 +52,18 @@ export interface NodeItemValue extends Reading<Json> {
 }
 
 export function judgeAgainstMajority({ item, node, value, evidence }: NodeItemValue, comparison: Comparison): TestResult<AgreementKind> {
-  const { asked: probedCount, answered: respondingCount, groups } = comparison;
-  if (respondingCount > 1 && comparison.processes === 1) {
+  const { asked, answered, groups } = comparison;
+  if (answered > 1 && comparison.processes === 1) {
     const reason = `all nodes that respond are one process, so ${node} has no other node to compare ${item} with`;
     return unknown('inconclusive', reason, evidence, { item, because: 'one-process' });
   }
-  if (respondingCount < 2) {
+  if (answered < 2) {
     const reason = `only ${node} responds, so there is no other node to compare ${item} with`;
     return unknown('inconclusive', reason, evidence, { item, because: 'nobody-to-compare-with' });
   }
   const [largestGroup] = groups;
   if (groups.length === 1 || largestGroup === undefined)
-    return pass(`${respondingCount} of ${probedCount} nodes respond and agree on ${item}`, evidence, { item });
+    return pass(`${answered} of ${asked} nodes respond and agree on ${item}`, evidence, { item });
   const hasMajority = largestGroup.processes * 2 > comparison.processes;
   if (!hasMajority) {
     const data = { item, groups: groups.map((group) => ({ nodes: group.nodes, value: truncated(group.value) })) };

@@ -43,7 +43,7 @@ const pathOf = memoizePerObject((ctx: CheckContext) =>
 
 export interface ItemOnNode {
   readonly node: string;
-  readonly subject: AgreementItem;
+  readonly agreementItem: AgreementItem;
 }
 
 /**
@@ -53,8 +53,8 @@ export interface ItemOnNode {
  */
 function* readVersion(ctx: CheckContext, request: HttpRequest, item: AgreementItem): Judging<Reading<Json>> {
   const { release = '' } = ctx.cluster;
-  const { view: response } = yield* answered(request);
-  if (lacksVersionEndpoint(response))
+  const { view } = yield* answered(request);
+  if (lacksVersionEndpoint(view))
     return { value: isOlderVersion(release, OLDEST_RELEASE) ? release : WITHOUT_VERSION, evidence: [request.key] };
   const { value, evidence } = yield* fetchJsonBody(ctx, request, 'version');
   const version = applyProjection(value, item, evidence);
@@ -62,7 +62,7 @@ function* readVersion(ctx: CheckContext, request: HttpRequest, item: AgreementIt
 }
 
 /** Ends the test case if the node does not return the item. */
-export function* itemValue(ctx: CheckContext, { node, subject: agreementItem }: ItemOnNode): Judging<Reading<Json>> {
+export function* itemValue(ctx: CheckContext, { node, agreementItem }: ItemOnNode): Judging<Reading<Json>> {
   const bearer = yield* bearerOf(ctx, node, agreementItem);
   const request = getRequest(ctx, { to: toNode(node), bearer, path: pathOf(ctx)(agreementItem) });
   if (agreementItem.endpoint === 'version') return yield* readVersion(ctx, request, agreementItem);

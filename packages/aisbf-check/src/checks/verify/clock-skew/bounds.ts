@@ -44,11 +44,11 @@ function readDateHeader(response: HttpResponse, { atMs }: Observation): Reading 
 
 function readingOf(observation: Observation): Reading | undefined {
   if (observation.outcome.kind !== 'answered') return undefined;
-  const { answer: response } = observation.outcome;
-  if (response.kind === 'http') return readDateHeader(response, observation);
+  const { answer } = observation.outcome;
+  if (answer.kind === 'http') return readDateHeader(answer, observation);
   let reportedMs: number | undefined;
-  if (response.kind === 'redis') reportedMs = response.timeMs;
-  if (response.kind === 'sql') reportedMs = Number(response.rows[0]?.['ms'] ?? Number.NaN);
+  if (answer.kind === 'redis') reportedMs = answer.timeMs;
+  if (answer.kind === 'sql') reportedMs = Number(answer.rows[0]?.['ms'] ?? Number.NaN);
   if (reportedMs === undefined || !Number.isFinite(reportedMs)) return undefined;
   return { reportedMs, lag: STORE_LAG_MS, from: observation.atMs, to: observation.atMs + observation.durationMs, isLive: true };
 }

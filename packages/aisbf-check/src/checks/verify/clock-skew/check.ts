@@ -46,9 +46,9 @@ function* readFirst(ctx: CheckContext, clock: Clock): Judging<void> {
 
 function* judgeClock(ctx: CheckContext, clock: Clock): Judging<TestResult<ClockSkewKind>> {
   yield* readFirst(ctx, clock);
-  const { own: measured, others: otherClocks, ownClockSetMs: localClockAdjustmentMs } = yield* compareClock(ctx, clock);
+  const { measured, otherClocks, localClockAdjustmentMs } = yield* compareClock(ctx, clock);
   const { name } = clock;
-  const evidence = measured?.readings.map(({ question: request }) => request.key) ?? [];
+  const evidence = measured?.readings.map(({ question }) => question.key) ?? [];
   if (measured?.bounds === undefined)
     return unknown('inconclusive', `${name} reports no time, or several`, evidence, { because: 'no-time' });
   if (otherClocks.length === 0)

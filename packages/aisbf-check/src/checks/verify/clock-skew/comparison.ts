@@ -10,11 +10,11 @@ export interface Comparison {
 }
 
 export interface ClockComparison {
-  readonly own: ClockReadings | undefined;
+  readonly measured: ClockReadings | undefined;
   /** The skew of the tested clock relative to every other clock that reported a time. */
-  readonly others: readonly Comparison[];
+  readonly otherClocks: readonly Comparison[];
   /** How far the clock of this machine was adjusted during the readings. */
-  readonly ownClockSetMs: number;
+  readonly localClockAdjustmentMs: number;
 }
 
 const isSame = (clock: Clock, other: Clock): boolean => clock.kind === other.kind && clock.name === other.name;
@@ -38,24 +38,24 @@ export function* compareClock(ctx: CheckContext, clock: Clock): Judging<ClockCom
   // Both iterators run out after a few requests. A delayed request gives the server time to refresh a stale timestamp.
   const immediateRequests = immediateClockRequests(ctx, clock).values();
   const delayedRequests = delayedClockRequests(ctx, clock).values();
-  const nextRequestFor = (others: readonly Comparison[]) => {
-    if (others.some((other) => mayBeStale(other, max))) return delayedRequests.next().value;
-    if (others.some((other) => isUndecided(other, max))) return immediateRequests.next().value;
+  const nextRequestFor = (otherClocks: readonly Comparison[]) => {
+    if (otherClocks.some((other) => mayBeStale(other, max))) return delayedRequests.next().value;
+    if (otherClocks.some((other) => isUndecided(other, max))) return immediateRequests.next().value;
     return undefined;
   };
   let previousReadingCount = 0;
   for (let turn = 1; ; turn++) {
     const times = yield* collectClockReadings(ctx, turn);
-    const own = times.all.find((candidate) => isSame(candidate.clock, clock));
-    const others = own?.bounds === undefined ? [] : compareWithOtherClocks(times, clock, own.bounds);
-    const request = nextRequestFor(others);
+    const measured = times.all.find((candidate) => isSame(candidate.clock, clock));
+    const otherClocks = measured?.bounds === undefined ? [] : compareWithOtherClocks(times, clock, measured.bounds);
+    const request = nextRequestFor(otherClocks);
     if (request !== undefined) {
       yield* observe(request);
       continue;
     }
     // Other test cases read their clocks concurrently. So the loop ends only after a turn in which no clock got a new reading.
     const readings = countReadings(times);
-    if (readings === previousReadingCount) return { own, others, ownClockSetMs: times.ownClockSetMs };
+    if (readings === previousReadingCount) return { measured, otherClocks, localClockAdjustmentMs: times.localClockAdjustmentMs };
     previousReadingCount = readings;
   }
 }

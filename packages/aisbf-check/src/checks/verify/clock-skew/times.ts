@@ -21,15 +21,15 @@ export interface AllClockReadings {
    * How far the wall clock of this machine was adjusted during the readings, in milliseconds. An adjustment also moves the clock of any
    * server on this machine. That server then seems to differ from the servers that were read before the adjustment.
    */
-  readonly ownClockSetMs: number;
+  readonly localClockAdjustmentMs: number;
 }
 
 /** False for an HTTP response other than the node's own JSON page. Such a response comes from a proxy, and its Date header shows the proxy's clock. */
 function isFromTargetClock(ctx: CheckContext, observation: Observation): boolean {
-  const { question: request } = observation;
-  if (request.kind !== 'http') return true;
-  const exchange = exchangeOf(request, observation);
-  return !hasResponse(exchange) || judgeJson(request, exchange, ctx.contract.endpoints.root.schema).kind === 'json';
+  const { question } = observation;
+  if (question.kind !== 'http') return true;
+  const exchange = exchangeOf(question, observation);
+  return !hasResponse(exchange) || judgeJson(question, exchange, ctx.contract.endpoints.root.schema).kind === 'json';
 }
 
 function localClockAdjustmentMs(readings: readonly Observation[]): number {
@@ -47,5 +47,5 @@ export const collectClockReadings = sharedAcrossCases(String, function* (ctx, _t
     const readings = observations.filter(({ outcome }) => outcome.kind !== 'withheld');
     return { clock, readings, bounds: boundsFrom(readings.filter((reading) => isFromTargetClock(ctx, reading))) };
   });
-  return { all, ownClockSetMs: localClockAdjustmentMs(all.flatMap(({ readings }) => readings)) };
+  return { all, localClockAdjustmentMs: localClockAdjustmentMs(all.flatMap(({ readings }) => readings)) };
 });

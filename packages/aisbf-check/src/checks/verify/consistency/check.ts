@@ -8,5 +8,5 @@ export const consistency: Check<AgreementKind> = agreementCheck({
   id: 'consistency',
   title: 'every node responds to the declared consistency items as declared',
   items: (ctx) => declaredItems(ctx.cluster.consistency),
-  none: missingSettingReason('consistency'),
+  noItemsReason: missingSettingReason('consistency'),
 });

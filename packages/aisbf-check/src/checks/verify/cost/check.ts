@@ -8,7 +8,8 @@ export const cost = routeLimitCheck({
   layer: 'provider',
   declares: 'tokens',
   limitOf: ({ maxTokens }) => maxTokens,
-  judge({ meaning: { totalTokens: tokens } }, max) {
+  judge({ meaning }, max) {
+    const tokens = meaning.totalTokens;
     // Not every provider reports its usage, and a retry would not change that.
     if (tokens === undefined)
       return notApplicable('inconclusive', 'the provider does not report its token usage', [], { because: 'no-usage', max });

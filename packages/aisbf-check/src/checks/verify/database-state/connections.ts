@@ -39,10 +39,10 @@ export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
       setting,
     });
   }
-  const { question: lastRequest, outcome: lastOutcome } = lastStatus;
-  const evidence = [lastRequest.key];
+  const { question, outcome } = lastStatus;
+  const evidence = [question.key];
   if (refused > 0) return fail('connection-limit', `MySQL refused ${refused} connections during the run`, evidence, data);
-  const noResponse = withoutResponse(lastRequest, lastOutcome);
+  const noResponse = withoutResponse(question, outcome);
   if (noResponse !== undefined) return noResponse;
   // The same status queries also show restarts and aborted statements.
   const interruption = firstStatus && judgeInterruptions(firstStatus, lastStatus, responses);

@@ -27,7 +27,7 @@ const MIN_ABORTS = 2;
  * while nodes returned errors. Aborts that made no request fail are not reported.
  */
 export function judgeInterruptions(first: Observation, last: Observation, responses: Responses): TestResult<DatabaseStateKind> | undefined {
-  const evidence = [last, first].map(({ question: request }) => request.key);
+  const evidence = [last, first].map(({ question }) => question.key);
   const uptime = numericMysqlVariable(last, 'uptime');
   const msBetweenQueries = last.atMs - first.atMs - first.durationMs;
   // Uptime is in whole seconds, so 1 is added for rounding.

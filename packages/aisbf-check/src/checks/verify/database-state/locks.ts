@@ -34,11 +34,12 @@ function* isReleased(request: ProbeRequest): Judging<boolean> {
  */
 export function* judgeLocks(): Judging<TestResult<DatabaseStateKind>> {
   // This query reads the tables in which nodes look up tokens. A lock on them is then noticed even if no other check reads them.
-  const { question: lookup, outcome: lookupOutcome } = yield* observe(tokenLookupRequest);
+  const lookup = yield* observe(tokenLookupRequest);
   const responsesOfAllChecks = yield* afterAll();
   const blocked = mysqlRequestsFailedWith(responsesOfAllChecks, 'store-locked');
   const [firstBlocked] = blocked;
-  if (firstBlocked === undefined) return withoutResponse(lookup, lookupOutcome) ?? pass('no statement waited for a lock', [lookup.key]);
+  if (firstBlocked === undefined)
+    return withoutResponse(lookup.question, lookup.outcome) ?? pass('no statement waited for a lock', [lookup.question.key]);
   const candidateTables = [...new Set(blocked.flatMap(({ statements }) => statements.flatMap(({ sql }) => tablesIn(sql))))];
   const reads = yield* observeAll(candidateTables.map(tableRequest));
   const isLocked = (index: number): boolean => {

@@ -18,9 +18,10 @@ function statementsOf(request: ProbeRequest): readonly SqlRequest[] {
 
 export function mysqlRequestsFailedWith(responses: Responses, errorClass: ErrorClass): readonly Refusal[] {
   const refusals: Refusal[] = [];
-  for (const { question: request, outcome } of responses.all()) {
+  for (const { question, outcome } of responses.all()) {
     if (outcome.kind !== 'unanswered' || outcome.class !== errorClass) continue;
-    if (outcome.setting?.startsWith('mysql')) refusals.push({ outcome, request, evidence: request.key, statements: statementsOf(request) });
+    if (outcome.setting?.startsWith('mysql'))
+      refusals.push({ outcome, request: question, evidence: question.key, statements: statementsOf(question) });
   }
   return refusals;
 }

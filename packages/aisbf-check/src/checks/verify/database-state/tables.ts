@@ -32,9 +32,9 @@ function* judgeReadable(ctx: CheckContext): Judging<Result> {
   // If no table can be read, the cause is the server or the account, not a table.
   if (reads.every(({ lost }) => lost !== undefined)) return undefined;
   const denied = reads.filter(({ request, lost }) => lost === 'store-denied' && request.account === 'nodes');
-  const broken = reads.filter(({ lost, reading: { words: message } }) => {
+  const broken = reads.filter(({ lost, reading: { words } }) => {
     if (lost !== 'store-error') return false;
-    return !isMissingTableOrColumnError(message) && !INTERRUPTED.test(message);
+    return !isMissingTableOrColumnError(words) && !INTERRUPTED.test(words);
   });
   const failing = denied.length > 0 ? denied : broken;
   const [first] = failing;
@@ -63,11 +63,11 @@ function* judgeRows(ctx: CheckContext, errors: readonly Exchange[]): Judging<Res
   if (usernames.length === 0) return undefined;
   const tables = tablesOf(ctx).filter((table) => ctx.contract.requiredColumns[table]?.includes('config'));
   const reads = yield* observeAll(tables.map((table) => malformedRowsRequest(ctx, table, usernames)));
-  for (const [index, { question: request, outcome }] of reads.entries()) {
+  for (const [index, { question, outcome }] of reads.entries()) {
     const rows = outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.rows : [];
     if (rows.length === 0) continue;
     const owners = rows.map(({ username }) => `a row of ${username}`).join(', ');
-    return fail('row-malformed', `config in ${tables[index]} is not valid JSON: ${owners}`, [request.key], {
+    return fail('row-malformed', `config in ${tables[index]} is not valid JSON: ${owners}`, [question.key], {
       tables: tables.slice(index, index + 1),
     });
   }

@@ -40,10 +40,10 @@ export function* countUsageBeforeChats(ctx: CheckContext): Judging<UsageBefore |
 const createdSchema = z.looseObject({ created: z.number() });
 
 /** True if the provider really generated this completion. A cached completion is older than its request and leaves no usage row. */
-function wasExecuted({ http, reading: { meaning: completion }, tookMs }: ExchangeWithResponse): boolean {
+function wasExecuted({ http, reading: { meaning }, tookMs }: ExchangeWithResponse): boolean {
   const createdSeconds = createdSchema.safeParse(responseView(http).json).data?.created ?? 0;
   const ageMs = Date.parse(http.headers['date'] ?? '') - 1000 * createdSeconds;
-  return (completion.totalTokens ?? 0) > 0 && ageMs <= tookMs + ROUNDING_MS;
+  return (meaning.totalTokens ?? 0) > 0 && ageMs <= tookMs + ROUNDING_MS;
 }
 
 /** Returns the minimum number of rows that these chats leave. Each prompt counts once, because a repeated prompt may be served from the cache. */
@@ -58,10 +58,10 @@ const minExpectedRows = (chats: readonly ExchangeWithResponse[]): number =>
  */
 const hasChatWithoutRow = (responses: Responses): boolean =>
   [...responses.all()].some(
-    ({ question: request, outcome }) =>
-      request.kind === 'bracket' &&
-      request.stimuli.length > 0 &&
-      request.before.some((read) => read.kind === 'sql' && isUsageCount(read)) &&
+    ({ question, outcome }) =>
+      question.kind === 'bracket' &&
+      question.stimuli.length > 0 &&
+      question.before.some((read) => read.kind === 'sql' && isUsageCount(read)) &&
       usageRowsAdded(outcome) === 0,
   );
 
@@ -80,8 +80,8 @@ export function* judgeUsage(
     ({ request, reading }) => request.bearer.kind === 'ephemeral' && reading.refusal === 'user-token-on-global-path',
   );
   const provenNodes = new Set(recognizedTokenRequests.map(({ request }) => request.factors.node));
-  const countedChats = exchanges.filter(({ request: { chat, factors: labels }, fromMs }) => {
-    const isOfCountedRoute = labels.identity === counted.identity.id && labels.provider === counted.model.id;
+  const countedChats = exchanges.filter(({ request: { chat, factors }, fromMs }) => {
+    const isOfCountedRoute = factors.identity === counted.identity.id && factors.provider === counted.model.id;
     return chat?.kind === 'direct' && isOfCountedRoute && fromMs > atMs;
   });
   const provenChats = countedChats.filter((chat) => provenNodes.has(chat.request.factors.node) && wasExecuted(chat));

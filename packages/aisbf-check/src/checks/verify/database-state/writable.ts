@@ -19,17 +19,17 @@ const OFF_VALUES = ['OFF', '0', undefined];
 /** If a test row was written although the server at `mysql.url` is read-only, that server is only a replica. */
 const hasAcceptedWrites = (responses: Responses): boolean =>
   [...responses.all()].some(
-    ({ question: request, outcome }) =>
-      outcome.kind === 'answered' && request.kind === 'bracket' && request.setup.some(({ account }) => account === 'write'),
+    ({ question, outcome }) =>
+      outcome.kind === 'answered' && question.kind === 'bracket' && question.setup.some(({ account }) => account === 'write'),
   );
 
 /** Returns a failure if MySQL denies writes to the nodes' account. Returns undefined if it does not, or if that is unknown. */
 function* judgeNodesWritePrivilege(ctx: CheckContext): Judging<TestResult<DatabaseStateKind> | undefined> {
   if (ctx.cluster.mysql?.nodesAccount === undefined) return undefined;
-  const { question: request, outcome } = yield* observe(nodesWriteRequest);
+  const { question, outcome } = yield* observe(nodesWriteRequest);
   if (outcome.kind !== 'unanswered' || outcome.class !== 'store-denied') return undefined;
   const { message, setting = '' } = outcome;
-  return fail('nodes-cannot-write', `MySQL denies writes to the nodes' account: ${message}`, [request.key], { message, setting });
+  return fail('nodes-cannot-write', `MySQL denies writes to the nodes' account: ${message}`, [question.key], { message, setting });
 }
 
 /** A demoted primary looks healthy to a client that only reads. */

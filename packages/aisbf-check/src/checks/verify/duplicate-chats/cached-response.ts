@@ -18,7 +18,7 @@ export function* responseKeys(ctx: CheckContext, { identity, model }: CountedCha
   const lookup = yield* attempt(cacheKeyEndpoint(ctx, node.id, { identity, model }));
   const hasLookupFailed = lookup.kind === 'ended';
   if (hasLookupFailed) return () => undefined;
-  const { value: endpointUrl } = lookup.value;
+  const endpointUrl = lookup.value.value;
   const chat = { to: { kind: 'balancer' }, identity, model } as const;
   return (nth) => responseKey(ctx, redis, nth === undefined ? chat : { ...chat, nth }, endpointUrl);
 }

@@ -52,7 +52,7 @@ function longestSimilarChatMs(responses: Responses | undefined, { factors: { pro
     if (request.kind !== 'http' || request.chat === undefined) return false;
     return request.factors.provider === provider && request.factors.identity === identity;
   };
-  const similarChats = [...(responses?.all() ?? [])].filter(({ question: request }) => isSimilarChat(request));
+  const similarChats = [...(responses?.all() ?? [])].filter(({ question }) => isSimilarChat(question));
   return Math.max(0, ...similarChats.map(({ durationMs }) => durationMs));
 }
 

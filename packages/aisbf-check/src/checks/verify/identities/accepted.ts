@@ -15,18 +15,18 @@ function* judgeGlobal(ctx: CheckContext, node: string, { id }: Identity): Judgin
 }
 
 function* judgeUser(ctx: CheckContext, node: string, { id, scope }: Identity, username: string): Judging<TestResult<IdentitiesKind>> {
-  const { path, accepted: expected } = ctx.contract.userProbe(username);
+  const { path, accepted } = ctx.contract.userProbe(username);
   const request = getRequest(ctx, { to: toNode(node), bearer: asIdentity(id), path });
-  const { view, reading: interpretation } = yield* sendUnlessRateLimited(request);
+  const { view, reading } = yield* sendUnlessRateLimited(request);
   const evidence = [request.key];
   const { status } = view;
-  const { refusal } = interpretation;
+  const { refusal } = reading;
   // A token with the scope `mcp` is valid only for the MCP endpoints, so the API must reject it.
   const isMcpOnly = scope === 'mcp';
   if (isMcpOnly && refusal === 'scope-lacks-api')
     return pass(`${id} has the scope mcp and the API rejects it, as expected`, evidence, { status, refusal });
   if (refusal !== undefined) return fail('refused', `${id} is rejected: ${refusal}`, evidence, { refusal, status });
-  if (status !== expected) return fail('unexpected-status', `${id} gets ${status}`, evidence, { status, expected });
+  if (status !== accepted) return fail('unexpected-status', `${id} gets ${status}`, evidence, { status, expected: accepted });
   // The expected status may be a plain 400, which a proxy could send too, so the body must be the node's own JSON.
   if (ctx.contract.schemas['error-detail']?.safeParse(view.json).success === false)
     return fail('garbage', `${id} gets ${status}, but not from AISBF`, evidence, { status });

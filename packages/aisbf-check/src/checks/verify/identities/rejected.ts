@@ -35,26 +35,26 @@ export const withWrongToken: UnknownCaller = {
 export function* judgeUnknownCaller(
   ctx: CheckContext,
   node: string,
-  { bearer, description: caller, expectedStatus, expectedRefusal }: UnknownCaller,
+  { bearer, description, expectedStatus, expectedRefusal }: UnknownCaller,
 ): Judging<TestResult<IdentitiesKind>> {
   const request = tokenProbe(ctx, toNode(node), bearer);
-  const { view: response, reading: interpretation } = yield* answered(request);
+  const { view, reading } = yield* answered(request);
   const evidence = [request.key];
-  const { status } = response;
+  const { status } = view;
   const { schema } = ctx.contract.endpoints[ctx.contract.tokenProbe];
   const isSuccess = status >= 200 && status < 300;
   // A proxy in front of the node may send its own page. That page does not show whom the node accepts, and counts as `garbage`.
-  if (isSuccess && !schema.safeParse(response.json).success)
-    return fail('garbage', `${node} returns ${status} to ${caller}, with a body that is not from AISBF`, evidence, { status });
-  if (isSuccess) return fail('let-in', `${node} accepts ${caller}`, evidence, { status });
-  const { refusal } = interpretation;
-  if (refusal === expectedRefusal) return pass(`${node} rejects ${caller}`, evidence, { status, refusal });
+  if (isSuccess && !schema.safeParse(view.json).success)
+    return fail('garbage', `${node} returns ${status} to ${description}, with a body that is not from AISBF`, evidence, { status });
+  if (isSuccess) return fail('let-in', `${node} accepts ${description}`, evidence, { status });
+  const { refusal } = reading;
+  if (refusal === expectedRefusal) return pass(`${node} rejects ${description}`, evidence, { status, refusal });
   if (status === expectedStatus && refusal === undefined)
-    return fail('garbage', `${node} returns ${status} to ${caller}, with an unexpected body`, evidence, { status });
+    return fail('garbage', `${node} returns ${status} to ${description}, with an unexpected body`, evidence, { status });
   const data = { status, expected: expectedStatus, ...omitUndefined({ refusal }) };
   return fail(
     'unexpected-status',
-    `${node} returns ${status} to ${caller} instead of ${expectedStatus} ${expectedRefusal}`,
+    `${node} returns ${status} to ${description} instead of ${expectedStatus} ${expectedRefusal}`,
     evidence,
     data,
   );

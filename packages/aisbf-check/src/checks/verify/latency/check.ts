@@ -13,8 +13,8 @@ export const latency = routeLimitCheck({
   limitOf: ({ maxLatencyMs }) => maxLatencyMs,
   // One late response may be due to a machine pause, a garbage collection or a model being loaded, so the chat is repeated.
   needsConfirmation: ({ durationMs }, max) => durationMs > max,
-  judge({ observation: firstChat, again: repeatedChat }, max) {
-    const ms = Math.round(firstChat.durationMs);
+  judge({ observation, repeatedChat }, max) {
+    const ms = Math.round(observation.durationMs);
     if (ms <= max) return pass(`the response took ${ms} ms of ${max}`, NO_EVIDENCE, { ms, max });
     if (repeatedChat === undefined) return fail('too-slow', `the response took ${ms} ms, limit ${max}`, NO_EVIDENCE, { ms, max });
     const againMs = Math.round(repeatedChat.durationMs);

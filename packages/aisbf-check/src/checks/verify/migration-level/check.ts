@@ -21,14 +21,14 @@ export interface MigrationLevelKind {
 const CHECK = 'migration-level';
 
 function* judgeTable(ctx: CheckContext, table: string): Judging<TestResult<MigrationLevelKind>> {
-  const { question: request, outcome } = yield* observe(columnsRequest(ctx));
-  const evidence = [request.key];
-  const noResponse = withoutResponse(request, outcome);
+  const { question, outcome } = yield* observe(columnsRequest(ctx));
+  const evidence = [question.key];
+  const noResponse = withoutResponse(question, outcome);
   if (noResponse !== undefined) return noResponse;
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql')
     return unknown('inconclusive', 'the query for columns returned no rows', evidence, { because: 'foreign-answer' });
-  const rows = outcome.answer.rows.filter(({ t: tableName }) => String(tableName).toLowerCase() === table);
-  const presentColumns = new Set(rows.map(({ c: columnName }) => String(columnName).toLowerCase()));
+  const rows = outcome.answer.rows.filter((row) => String(row['t']).toLowerCase() === table);
+  const presentColumns = new Set(rows.map((row) => String(row['c']).toLowerCase()));
   const schemaGaps = yield* missingColumns(ctx, undefined);
   const unreadable = schemaGaps?.hidden.find((hiddenTable) => hiddenTable.table === table);
   if (unreadable !== undefined) return unreadable.verdict;
@@ -58,5 +58,5 @@ export const migrationLevel: Check<MigrationLevelKind> = defineCheck({
   cells: (ctx) => Object.keys(ctx.contract.requiredColumns).map((table) => ({ check: CHECK, part: table })),
   // One query lists the columns, and a second one may test whether unlisted columns are missing or only unreadable.
   worstCase: () => ({ requests: 2, completions: 0 }),
-  judge: ({ part: table = '' }, ctx) => judgeTable(ctx, table),
+  judge: ({ part = '' }, ctx) => judgeTable(ctx, part),
 });

@@ -31,7 +31,7 @@ function unlistedColumns(
   { outcome }: Observation,
 ): readonly { readonly table: string; readonly columns: readonly string[] }[] | undefined {
   if (outcome.kind !== 'answered' || outcome.answer.kind !== 'sql') return undefined;
-  const present = new Set(outcome.answer.rows.map(({ t: table, c: column }) => `${table}.${column}`.toLowerCase()));
+  const present = new Set(outcome.answer.rows.map(({ t, c }) => `${t}.${c}`.toLowerCase()));
   return Object.entries(ctx.contract.requiredColumns)
     .map(([table, required]) => ({ table, columns: required.filter((column) => !present.has(`${table}.${column}`.toLowerCase())) }))
     .filter(({ columns }) => columns.length > 0);
@@ -62,8 +62,8 @@ export const missingColumns = sharedAcrossCases(
     const failedSelects = unlisted.flatMap(({ table, columns }, index) => {
       const select = selects[index];
       if (select === undefined) return [];
-      const { question: request, outcome } = select;
-      const failure = withoutResponse(request, outcome);
+      const { question, outcome } = select;
+      const failure = withoutResponse(question, outcome);
       if (failure === undefined) return [];
       // Stored runs of earlier versions do not contain the SELECT. In their replay, every unlisted column counts as missing.
       const wasNeverSent = failure.data.because === 'not-asked';

@@ -32,7 +32,7 @@ function* neighbourEndpoint(ctx: CheckContext, to: Destination, { model }: Chat)
   if (model.kind !== 'provider') return '';
   const lookup = yield* attempt(providerEndpoint(ctx, to, model.id));
   if (lookup.kind === 'ended') return '';
-  const { value: endpoint } = lookup.value;
+  const endpoint = lookup.value.value;
   return endpoint;
 }
 
@@ -67,8 +67,9 @@ function* judgeByScanningRedis(
   const scan = anyPrefixScanRequest(unprefixedKey);
   const { keys = [] } = yield* queryRedis(scan);
   const evidence = [bracket.key, chat.key, scan.key];
-  const { name: environment, responsePrefix: theirPrefix } = neighbour;
-  const { responsePrefix: ourPrefix } = redis;
+  const environment = neighbour.name;
+  const theirPrefix = neighbour.responsePrefix;
+  const ourPrefix = redis.responsePrefix;
   // In the key of a cached response, `endpoint:` follows the prefix.
   const isUnderOurPrefix = keys.some((key) => key.startsWith(ourPrefix) && key.startsWith('endpoint:', ourPrefix.length));
   if (isUnderOurPrefix && theirPrefix !== ourPrefix)
@@ -104,7 +105,7 @@ const asNeighbourProblem = (environment: string, result: TestResult<PrefixIsolat
     : result;
 
 export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour: Neighbour): Judging<TestResult<PrefixIsolationKind>> {
-  const { name: environment } = neighbour;
+  const environment = neighbour.name;
   const chatAttempt = yield* attempt(chatThrough(ctx, redis, neighbour));
   if (chatAttempt.kind === 'ended') return asNeighbourProblem(environment, chatAttempt.verdict);
   const sent = chatAttempt.value;
@@ -117,7 +118,7 @@ export function* judgeNeighbour(ctx: CheckContext, redis: RedisTarget, neighbour
   const ourEntryIndex = sent.bracket.after.length - 1;
   const ourTtl = ttlOf(sent, ourEntryIndex);
   if (ourTtl === undefined) return withData(whyNoTtl(sent, ourEntryIndex), { environment });
-  const { responsePrefix: prefix } = redis;
+  const prefix = redis.responsePrefix;
   if (ourTtl !== TTL_KEY_MISSING)
     return fail('writes-into-ours', `${environment} writes its responses under our prefix ${prefix}`, evidence, { environment, prefix });
   const theirEntryIndex = 0;

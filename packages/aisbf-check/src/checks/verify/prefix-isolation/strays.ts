@@ -27,8 +27,8 @@ function countKeysRequest(ctx: CheckContext, when: 'before' | 'after'): RedisReq
 
 /** Nodes write their keys only when they serve a chat. */
 function hasChatted(responses: Responses): boolean {
-  for (const { question: request, outcome } of responses.all()) {
-    if (request.kind === 'http' && request.chat !== undefined && outcome.kind === 'answered') return true;
+  for (const { question, outcome } of responses.all()) {
+    if (question.kind === 'http' && question.chat !== undefined && outcome.kind === 'answered') return true;
   }
   return false;
 }
@@ -54,7 +54,7 @@ export function* judgeStrayKeys(ctx: CheckContext): Judging<TestResult<PrefixIso
   yield* observe(firstScan);
   const responses = yield* afterAll();
   const lastScan = hasChatted(responses) ? countKeysRequest(ctx, 'after') : firstScan;
-  const { counts, others: otherKeyCount = 0, truncated } = yield* queryRedis(lastScan);
+  const { counts, others = 0, truncated } = yield* queryRedis(lastScan);
   const evidence = [lastScan.key];
   if (counts === undefined) return unknown('inconclusive', 'Redis did not list its keys', evidence, { because: 'foreign-answer' });
   const declared = new Set(declaredPrefixes(ctx));
@@ -76,7 +76,7 @@ export function* judgeStrayKeys(ctx: CheckContext): Judging<TestResult<PrefixIso
       ...strayReader,
     });
   }
-  const otherKeysNote = otherKeyCount === 0 ? '' : `; ${otherKeyCount} keys belong to other applications`;
+  const otherKeysNote = others === 0 ? '' : `; ${others} keys belong to other applications`;
   if (truncated === true) {
     const { maxScannedKeys } = ctx.cluster.limits;
     const reason = `Redis holds more keys than the ${maxScannedKeys} that were looked at, so undeclared prefixes are not covered${otherKeysNote}`;

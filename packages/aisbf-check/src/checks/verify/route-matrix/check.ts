@@ -26,7 +26,7 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
   worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
   *judge(testCase, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing a route takes a completion');
-    const { verdict: result } = yield* judgeRouteChat(ctx, testCase);
+    const result = (yield* judgeRouteChat(ctx, testCase)).verdict;
     return result;
   },
 });

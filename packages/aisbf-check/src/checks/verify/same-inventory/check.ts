@@ -9,7 +9,7 @@ const baseCheck = agreementCheck({
   id: 'same-inventory',
   title: 'every node has the same providers, rotations, autoselects, models and version',
   items: (ctx) => builtInItems(ctx.contract),
-  none: 'this AISBF release has no listings to compare',
+  noItemsReason: 'this AISBF release has no listings to compare',
 });
 
 export const sameInventory: Check<AgreementKind> = {

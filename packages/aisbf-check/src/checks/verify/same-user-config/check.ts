@@ -32,7 +32,7 @@ const LISTINGS: readonly Listing[] = [
   { id: 'models', project: USER_MODEL_IDS },
 ];
 
-function comparisonItemFor(ctx: CheckContext, { id: identityId, username = '' }: Identity, listing: Listing): AgreementItem {
+function comparisonItemFor(ctx: CheckContext, { id, username = '' }: Identity, listing: Listing): AgreementItem {
   const { table, column } = listing.storage ?? {};
   const isInDatabase = table !== undefined && ctx.cluster.mysql !== undefined && ctx.contract.requiredColumns[table] !== undefined;
   const expectation = isInDatabase
@@ -42,8 +42,8 @@ function comparisonItemFor(ctx: CheckContext, { id: identityId, username = '' }:
       }
     : { expect: 'agree' as const };
   return {
-    item: { id: listing.id, request: `GET /api/u/{username}/${listing.id}`, as: identityId, project: listing.project, ...expectation },
-    reader: { kind: 'identity', id: identityId },
+    item: { id: listing.id, request: `GET /api/u/{username}/${listing.id}`, as: id, project: listing.project, ...expectation },
+    reader: { kind: 'identity', id },
     ...(isInDatabase ? { params: [username] } : {}),
   };
 }
@@ -58,7 +58,7 @@ export const sameUserConfig: Check<AgreementKind> = agreementCheck({
     const user = testUserOf(ctx.cluster);
     return user === undefined ? [] : LISTINGS.map((listing) => comparisonItemFor(ctx, user, listing));
   },
-  none: missingSettingReason(
+  noItemsReason: missingSettingReason(
     'testUser',
     "needs a dedicated test user, because reading a user's listings freezes that user's configuration on a node",
   ),

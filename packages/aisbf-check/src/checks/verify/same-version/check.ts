@@ -18,5 +18,5 @@ export const sameVersion: Check<AgreementKind> = agreementCheck({
   id: 'same-version',
   title: 'every node runs the declared release, or that of the majority',
   items: (ctx) => [versionItem(ctx)],
-  none: 'the contract has no version to compare',
+  noItemsReason: 'the contract has no version to compare',
 });

@@ -37,11 +37,11 @@ export interface Entry {
  * are tried in order until one knows the model. Ends the test case if the chat cannot or must not be sent.
  */
 export function* sendChatAndReadCache(ctx: CheckContext, to: Destination, chat: Chat, entries: readonly Entry[]): Judging<CachedChat> {
-  const { buildRequest, ways: chatTargets } = yield* prepareChat(ctx, { to, chat });
+  const { buildRequest, ways } = yield* prepareChat(ctx, { to, chat });
   const after = entries.map(({ key, until }) => ({ read: redisRequest({ name: 'ttl', key }), until, withinMs: CACHE_WRITE_TIMEOUT_MS }));
   const destination = to.kind === 'neighbour' ? to.name : destinationName(to);
   let firstRejected: CachedChat | undefined;
-  for (const target of chatTargets) {
+  for (const target of ways) {
     const request = buildRequest(to, target);
     if (request === undefined) continue;
     const bracket = bracketRequest({

@@ -70,7 +70,7 @@ export const sharedCache: Check<SharedCacheKind> = defineCheck({
     if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing the cache takes a completion');
     if (isResponseCacheInMysql(ctx.cluster)) return yield* judgeCacheInMysql(ctx, node);
     if (part === 'read') return yield* judgeReadAndWriter(ctx, node);
-    const { verdict: writeResult } = yield* judgeCacheWrite(ctx, node);
+    const writeResult = (yield* judgeCacheWrite(ctx, node)).verdict;
     return yield* judgeLifetime(ctx, node, writeResult);
   },
 });

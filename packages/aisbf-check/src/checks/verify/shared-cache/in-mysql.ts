@@ -11,7 +11,7 @@ import { isInRedis, judgeCacheWrite } from './write.js';
  */
 export function* judgeCacheInMysql(ctx: CheckContext, node: string): Judging<TestResult<SharedCacheKind>> {
   const written = yield* judgeCacheWrite(ctx, node);
-  const { verdict: writeResult } = written;
+  const writeResult = written.verdict;
   const { code, evidence, data } = writeResult;
   if (isInRedis(written))
     return fail('cached-in-redis', `a chat through ${node} is cached in Redis, but the cluster file says MySQL`, evidence);

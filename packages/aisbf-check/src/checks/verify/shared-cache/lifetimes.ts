@@ -24,13 +24,13 @@ interface Lifetime {
 function lifetimesIn(ctx: CheckContext, responses: Responses): ReadonlyMap<string, Lifetime> {
   const prefix = ctx.cluster.redis?.responsePrefix ?? '';
   const lifetimeByNode = new Map<string, Lifetime>();
-  for (const { question: request, outcome, atMs, durationMs } of responses.all()) {
-    const { node, entry: sentVia } = request.factors;
-    if (request.kind !== 'bracket' || node === undefined || sentVia !== 'direct') continue;
+  for (const { question, outcome, atMs, durationMs } of responses.all()) {
+    const { node, entry } = question.factors;
+    if (question.kind !== 'bracket' || node === undefined || entry !== 'direct') continue;
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
     // A chat that another check has already sent is reused, so its entry is as old as that chat.
-    const writtenMs = Math.min(atMs, ...request.stimuli.map(({ key }) => responses.get(key)?.atMs ?? atMs));
-    for (const [index, { read }] of request.after.entries()) {
+    const writtenMs = Math.min(atMs, ...question.stimuli.map(({ key }) => responses.get(key)?.atMs ?? atMs));
+    for (const [index, { read }] of question.after.entries()) {
       if (read.kind !== 'redis' || read.op.name !== 'ttl' || !read.op.key.startsWith(prefix)) continue;
       const found = outcome.answer.after[index]?.outcome;
       const remaining = found?.kind === 'answered' && found.answer.kind === 'redis' ? (found.answer.ttl ?? 0) : 0;

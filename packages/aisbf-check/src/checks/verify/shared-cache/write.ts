@@ -34,7 +34,7 @@ export interface CacheWriteAttempt extends CachedChat {
 
 function* sendWriterChat(ctx: CheckContext, redis: RedisTarget, node: string, writer: CachedModel): Judging<CacheWriteAttempt> {
   const to = toNode(node);
-  const { value: endpoint } = yield* cacheKeyEndpoint(ctx, node, writer);
+  const endpoint = (yield* cacheKeyEndpoint(ctx, node, writer)).value;
   const key = responseKey(ctx, redis, { to, ...writer }, endpoint);
   return { writer, endpoint, key, ...(yield* sendChatAndReadCache(ctx, to, writer, [{ key, until: { kind: 'key-exists' } }])) };
 }

@@ -19,7 +19,7 @@ export function* proveByCanaryRow(ctx: CheckContext, node: string): Judging<Test
   const noResponse = withoutResponse(bracket, observation.outcome);
   if (noResponse !== undefined) return noResponse;
   if (observation.outcome.kind !== 'answered' || observation.outcome.answer.kind !== 'bracket') return undefined;
-  const { before, problems, removed: deletedRows } = observation.outcome.answer;
+  const { before, problems, removed } = observation.outcome.answer;
   if (sqlCountOf(before[0]) !== 1) {
     const reason = `no canary row could be inserted into the declared database: ${problems.join('; ') || 'it was not there'}`;
     return unknown('query-failed', reason, [bracket.key], { rung: CANARY_TEST, problems });
@@ -36,7 +36,7 @@ export function* proveByCanaryRow(ctx: CheckContext, node: string): Judging<Test
   if (refusal === 'user-token-on-global-path')
     return pass(`${node} knows the canary row in the declared database`, evidence, { rung: CANARY_TEST });
   if (refusal === 'unknown-token') {
-    if (deletedRows === 0) return canaryVanishedResult(bracket.key);
+    if (removed === 0) return canaryVanishedResult(bracket.key);
     if (yield* isDeactivated(canary.identity)) return undefined;
     return fail('row-not-seen', `${node} does not know the canary row in the declared database`, evidence, { rung: CANARY_TEST, status });
   }

@@ -35,7 +35,7 @@ const provingEffects = (ctx: CheckContext): readonly Effect[] => [
 
 function failureByReading(existingTokenTest: Attempt<Reading<boolean>>, node: string): TestResult<SharedDatabaseKind> | undefined {
   if (existingTokenTest.kind === 'ended') return existingTokenTest.verdict;
-  const { value: knowsToken } = existingTokenTest.value;
+  const knowsToken = existingTokenTest.value.value;
   if (knowsToken) return undefined;
   const reason = `${node} does not know a token that the declared database holds as active`;
   return fail('token-unknown', reason, existingTokenTest.value.evidence, { rung: 'read' });

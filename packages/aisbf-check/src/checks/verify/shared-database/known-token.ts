@@ -30,12 +30,12 @@ const activeIdentity = sharedAcrossCases(
     if (users.length === 0)
       end(skippedForMissingSetting('user', 'no user identity is declared, and only user tokens are stored in the database'));
     const observations = yield* observeAll(users.map((identity) => activeTokenRequest(ctx, identity)));
-    for (const [index, { question: request, outcome }] of observations.entries()) {
-      const result = withoutResponse(request, outcome);
+    for (const [index, { question, outcome }] of observations.entries()) {
+      const result = withoutResponse(question, outcome);
       if (result?.code === 'store-unreachable' || result?.code === 'store-access') end(result);
       const user = users[index];
       const isActive = (sqlCountOf(outcome) ?? 0) > 0;
-      if (user !== undefined && isActive) return { value: user, evidence: [request.key] };
+      if (user !== undefined && isActive) return { value: user, evidence: [question.key] };
     }
     return end(needMissing('a user identity that the database holds', 'no declared user token is an active row of the declared database'));
   },

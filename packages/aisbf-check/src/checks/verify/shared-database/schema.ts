@@ -13,13 +13,13 @@ export const inventoryRequests = (ctx: CheckContext): readonly SqlRequest[] =>
   ctx.contract.inventoryQueries.map(({ id, sql }) => sqlRequest({ title: `inventory ${id}`, sql }));
 
 /** A statement that MySQL rejects is a failure. If MySQL does not respond at all, the usual result for a missing response applies. */
-function failureOf({ question: request, outcome }: Observation): ProbeResult | undefined {
-  if (outcome.kind === 'unanswered' && outcome.class === 'store-error' && request.kind === 'sql')
-    return fail('query-failed', `${request.key} failed: ${outcome.message}`, [request.key], {
-      query: request.sql,
+function failureOf({ question, outcome }: Observation): ProbeResult | undefined {
+  if (outcome.kind === 'unanswered' && outcome.class === 'store-error' && question.kind === 'sql')
+    return fail('query-failed', `${question.key} failed: ${outcome.message}`, [question.key], {
+      query: question.sql,
       message: outcome.message,
     });
-  return withoutResponse(request, outcome);
+  return withoutResponse(question, outcome);
 }
 
 export function* judgeSchema(ctx: CheckContext): Judging<TestResult<SharedDatabaseKind>> {
@@ -36,6 +36,6 @@ export function* judgeSchema(ctx: CheckContext): Judging<TestResult<SharedDataba
   const result = worst([...queryFailures, ...accessFailures]);
   if (result !== undefined) return result;
   if (missing === undefined) return fail('query-failed', 'the columns could not be read', [columnsQuery.key], { query: columnsQuery.sql });
-  const evidence = observations.map(({ question: request }) => request.key);
+  const evidence = observations.map(({ question }) => question.key);
   return pass('the declared database has all required columns, and its inventory queries succeed', evidence);
 }

@@ -21,9 +21,9 @@ export const visibleSchemasRequest = (ctx: CheckContext): SqlRequest =>
  * two falls back to a local SQLite file at its next start.
  */
 export function* judgeVisibleSchemas(ctx: CheckContext): Judging<TestResult<SharedDatabaseKind>> {
-  const { question: request, outcome } = yield* observe(visibleSchemasRequest(ctx));
-  const evidence = [request.key];
-  const noResponseResult = withoutResponse(request, outcome);
+  const { question, outcome } = yield* observe(visibleSchemasRequest(ctx));
+  const evidence = [question.key];
+  const noResponseResult = withoutResponse(question, outcome);
   if (noResponseResult !== undefined) return noResponseResult;
   const rows = outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.rows : [];
   const schemas = rows.map(({ s }) => String(s)).toSorted();

@@ -25,10 +25,10 @@ function versionCases({ cluster }: CheckContext): readonly TestCase[] {
 function* judgeAddress({ cluster }: CheckContext, testCase: TestCase): Judging<TestResult<TlsKind>> {
   const to = tlsDestinationOf(testCase);
   const request = tlsRequest(to);
-  const { answer: response, observation } = yield* handshake(request);
+  const { answer, observation } = yield* handshake(request);
   const serverLabel = to.kind === 'balancer' ? 'the balancer' : destinationName(to);
   // The time of the handshake is used, so that a stored record gives the same result later.
-  return judgeCertificate(serverLabel, response, Date.parse(observation.at), cluster.limits.minCertificateDays, [request.key]);
+  return judgeCertificate(serverLabel, answer, Date.parse(observation.at), cluster.limits.minCertificateDays, [request.key]);
 }
 
 export const tls: Check<TlsKind> = defineCheck({

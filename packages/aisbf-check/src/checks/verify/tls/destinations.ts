@@ -15,9 +15,9 @@ export const httpsNodes = memoizePerObject((cluster: Cluster): readonly string[]
 );
 
 export const httpsDestinations = memoizePerObject(({ cluster }: CheckContext): readonly Destination[] => {
-  const { entry: balancer, neighbours } = cluster;
+  const { entry, neighbours } = cluster;
   const nodes = httpsNodes(cluster).map(toNode);
-  const balancers: Destination[] = balancer !== undefined && isHttps(balancer) ? [{ kind: 'balancer' }] : [];
+  const balancers: Destination[] = entry !== undefined && isHttps(entry) ? [{ kind: 'balancer' }] : [];
   const httpsNeighbours = neighbours.filter(({ probe }) => probe !== undefined && isHttps(probe));
   return [...nodes, ...balancers, ...httpsNeighbours.map(({ name }): Destination => ({ kind: 'neighbour', name }))];
 });

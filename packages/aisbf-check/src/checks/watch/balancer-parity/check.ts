@@ -70,7 +70,7 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
     if (result.status !== 'pass') return yield* withDelayPattern(ctx, result);
     // Some balancers fail only on connections that have been idle.
     const afterPauses = yield* sendRootsAfterPauses(ctx);
-    const { prints: nodeFingerprints } = traffic;
+    const nodeFingerprints = traffic.prints;
     const requestsWithNodes = withServingNodes(nodeFingerprints, afterPauses);
     const resultAfterPauses = judgeResponses(ctx, { ...traffic, balanced: requestsWithNodes });
     return yield* withDelayPattern(ctx, resultAfterPauses.status === 'fail' ? resultAfterPauses : result);

@@ -29,17 +29,17 @@ export function compareWithNodes(ctx: CheckContext, traffic: RootTraffic) {
     period === undefined ? `no regular pattern${sequenceSuffix}` : `1 in every ${period.every} of ${sequence?.length} sequential requests`;
   // The first request to each node is left out. All checks share that request, and it does not use a new connection.
   const directRequests = [...traffic.direct.values()].flatMap((nodeRequests) => nodeRequests.slice(1).filter(isEvidenceOfTarget));
-  const { failed, of: total } = failureRateOf(directRequests);
-  const directRate = { failed, of: total };
-  const data = { direct: directRate, period: period === undefined ? null : { ...period, of: sequence?.length ?? 0 } };
-  if (total === 0) return { words: patternText, data };
+  const { failed, of } = failureRateOf(directRequests);
+  const directRate = { failed, of };
+  const comparison = { direct: directRate, period: period === undefined ? null : { ...period, of: sequence?.length ?? 0 } };
+  if (of === 0) return { comparisonText: patternText, comparison };
   const chance = chanceOfExcess(failureRateOf(traffic.balanced), directRate);
   const failsMoreOften = chance <= SIGNIFICANCE_LEVEL;
   const comparisonText = failsMoreOften
     ? 'more often than the nodes themselves'
     : 'no more often than the nodes themselves can account for';
   return {
-    words: `${patternText}, where ${failed} of ${total} failed directly: ${comparisonText}`,
-    data: { ...data, chance, excess: failsMoreOften },
+    comparisonText: `${patternText}, where ${failed} of ${of} failed directly: ${comparisonText}`,
+    comparison: { ...comparison, chance, excess: failsMoreOften },
   };
 }

@@ -53,11 +53,11 @@ export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Re
   // `classifySlowness` needs those reads, so this case waits twice.
   if (result.code === 'too-slow') yield* afterAll();
   const responses = yield* afterAll();
-  const observations = [...responses.all()].filter(({ question: request }) => request.kind === 'http');
+  const observations = [...responses.all()].filter(({ question }) => question.kind === 'http');
   const reads = httpExchanges(observations).filter(({ request }) => request.chat === undefined);
   const [viaBalancer, direct] = partition(reads.filter(hasResponse), ({ request }) => request.to.kind === 'balancer');
   if (result.code === 'too-slow') return withData(result, { delay: classifySlowness(viaBalancer, result.data.ms ?? 0) });
-  const balancerObservations = observations.filter(({ question: request }) => request.factors.entry === 'balancer');
+  const balancerObservations = observations.filter(({ question }) => question.factors.entry === 'balancer');
   const groups = groupRequestsBySite(balancerObservations, ctx.cluster);
   const samples = groups.find(({ site }) => site.every(({ kind }) => kind === 'balancer'))?.samples ?? [];
   if (result.status !== 'pass' || samples.some(({ failed }) => failed)) {

@@ -77,9 +77,9 @@ const freshClientChats = (ctx: CheckContext): readonly HttpRequest[] =>
 export const probeAsFreshClients = sharedAcrossCases(
   () => '',
   function* (ctx, _: undefined): Judging<readonly BalancedRequest[]> {
-    const { closedRoot, prints: nodeFingerprints } = yield* sendRootTraffic(ctx, undefined);
+    const { closedRoot, prints } = yield* sendRootTraffic(ctx, undefined);
     const exposesRoot = closedRoot === undefined;
     const requests = exposesRoot ? freshClientRoots(ctx) : freshClientChats(ctx);
-    return withServingNodes(nodeFingerprints, yield* sendRootRequests(ctx, requests));
+    return withServingNodes(prints, yield* sendRootRequests(ctx, requests));
   },
 );

@@ -45,7 +45,9 @@ function slowerThanEveryNode({ balanced, direct }: RootTraffic): { readonly ms: 
     sent.flatMap(({ fromMs, http }) => (http ? { fromMs, toMs: fromMs + http.headersMs } : []));
   const balancerSpans = spansOf(balanced);
   // The list has one entry for each node that is much faster than the balancer.
-  const comparisons = [...direct.values()].flatMap((sent) => detectConstantSlowness(balancerSpans, spansOf(sent), { fewest: 1 }) ?? []);
+  const comparisons = [...direct.values()].flatMap(
+    (sent) => detectConstantSlowness(balancerSpans, spansOf(sent), { minResponses: 1 }) ?? [],
+  );
   const [first] = comparisons;
   if (first === undefined || comparisons.length !== direct.size) return undefined;
   return { ms: first.ms, directMs: Math.max(...comparisons.map(({ othersMs }) => othersMs)) };
@@ -59,32 +61,32 @@ export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestRes
   const { balanced } = traffic;
   if (balanced.length === 0) return noTrafficResult(traffic);
   const evidence = balanced.map(({ request }) => request.key);
-  const { failed, of: total } = failureRateOf(balanced);
+  const { failed, of } = failureRateOf(balanced);
   const connectionFailure = balanced.find(({ http }) => http === undefined)?.verdict;
   if (connectionFailure !== undefined && balanced.every(({ http }) => http === undefined))
-    return withData<BalancerParityKind>(connectionFailure, { failed, of: total });
-  const { words: comparisonText, data: comparison } = compareWithNodes(ctx, traffic);
+    return withData<BalancerParityKind>(connectionFailure, { failed, of });
+  const { comparisonText, comparison } = compareWithNodes(ctx, traffic);
   const statuses = tally(balanced.filter(({ verdict }) => verdict !== undefined).map(outcomeName));
-  const data = { failed, of: total, ...comparison, statuses, byNode: failuresByNode(balanced) };
+  const data = { failed, of, ...comparison, statuses, byNode: failuresByNode(balanced) };
   const upstreams = tally(unknownUpstreams(traffic));
   const names = Object.keys(upstreams);
   if (names.length > 0) {
-    const failures = failed === 0 ? '' : `; ${failed} of ${total} failed (${comparisonText})`;
+    const failures = failed === 0 ? '' : `; ${failed} of ${of} failed (${comparisonText})`;
     const reason = `the balancer sends requests to ${names.join(', ')}, which is not in the cluster file${failures}`;
     return fail('unknown-upstream', reason, evidence, { ...data, upstreams, respondAsNodes: !balanced.some(({ isForeign }) => isForeign) });
   }
   if (failed > 0)
-    return fail('balancer-failed', `${failed} of ${total} requests through the balancer failed (${comparisonText})`, evidence, data);
-  const hasEnoughRequests = total >= requestsToReachAllNodes(probedNodes(ctx.cluster).length);
+    return fail('balancer-failed', `${failed} of ${of} requests through the balancer failed (${comparisonText})`, evidence, data);
+  const hasEnoughRequests = of >= requestsToReachAllNodes(probedNodes(ctx.cluster).length);
   const slow = hasEnoughRequests || coversSeveralNodes(balanced) ? slowerThanEveryNode(traffic) : undefined;
   if (slow !== undefined) {
-    const reason = `the quickest of ${total} responses through the balancer took ${slow.ms} ms; directly each node responds within ${slow.directMs} ms`;
-    return fail('too-slow', reason, evidence, { ...data, ...slow, failed: total });
+    const reason = `the quickest of ${of} responses through the balancer took ${slow.ms} ms; directly each node responds within ${slow.directMs} ms`;
+    return fail('too-slow', reason, evidence, { ...data, ...slow, failed: of });
   }
   if (!hasEnoughRequests)
     return unknown('inconclusive', 'too few requests through the balancer for a result', evidence, {
       ...data,
       because: 'too-few-requests',
     });
-  return pass(`all ${total} requests through the balancer got the expected response`, evidence, data);
+  return pass(`all ${of} requests through the balancer got the expected response`, evidence, data);
 }

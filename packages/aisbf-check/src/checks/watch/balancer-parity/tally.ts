@@ -9,6 +9,6 @@ export function tally(values: readonly string[]): Readonly<Record<string, number
 }
 
 export function noTrafficResult({ sent }: RootTraffic): ProbeResult {
-  const results = sent.flatMap(({ verdict: result }) => result ?? []);
+  const results = sent.flatMap(({ verdict }) => verdict ?? []);
   return worst(results) ?? notEvaluated('withheld', 'the balancer was not probed', [], { because: 'not-asked' });
 }

@@ -37,8 +37,8 @@ function* measureLogins(): Judging<{ readonly connectMs: number; readonly eviden
   const durations: number[] = [];
   const evidence: string[] = [];
   for (let nth = 0; nth < MAX_LOGINS; nth++) {
-    const { question: request, outcome } = yield* observe(loginRequest(nth));
-    evidence.push(request.key);
+    const { question, outcome } = yield* observe(loginRequest(nth));
+    evidence.push(question.key);
     const ms = outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? outcome.answer.connectMs : undefined;
     // The `connections` test case reports refused connections.
     if (ms === undefined) break;
@@ -56,12 +56,12 @@ function fastestNodeResponses(
   ctx: CheckContext,
   responses: Responses,
 ): { readonly lookUpMs: number | undefined; readonly otherMs: number | undefined } {
-  const durations = [...responses.all()].flatMap(({ question: request, outcome }) => {
-    if (request.kind !== 'http' || request.to.kind !== 'node' || request.chat !== undefined) return [];
+  const durations = [...responses.all()].flatMap(({ question, outcome }) => {
+    if (question.kind !== 'http' || question.to.kind !== 'node' || question.chat !== undefined) return [];
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return [];
     // A server error means that the node gave up on its database, so its time says nothing about slowness.
     if (outcome.answer.status >= 500) return [];
-    return [{ isLookUp: needsLookUp(ctx, request), ms: outcome.answer.headersMs }];
+    return [{ isLookUp: needsLookUp(ctx, question), ms: outcome.answer.headersMs }];
   });
   const withLookUp = durations.filter(({ isLookUp }) => isLookUp).map(({ ms }) => ms);
   const withoutLookUp = durations.filter(({ isLookUp }) => !isLookUp).map(({ ms }) => ms);
@@ -70,7 +70,7 @@ function fastestNodeResponses(
 
 /** If Redis is slow from this machine too, MySQL is not the cause. */
 const fastestRedisMs = (responses: Responses): number | undefined =>
-  fastest([...responses.all()].flatMap(({ question: request, durationMs }) => (request.kind === 'redis' ? [durationMs] : [])));
+  fastest([...responses.all()].flatMap(({ question, durationMs }) => (question.kind === 'redis' ? [durationMs] : [])));
 
 /** Tests whether MySQL slows the nodes down: it is slow itself, nodes are slow on requests that need it, and other targets are fast. */
 export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseStateKind>> {
@@ -84,12 +84,12 @@ export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseState
     statementDurations.push(tookMs(observation) ?? 0);
     if (statementDurations.length >= FAST_STREAK && statementDurations.slice(-FAST_STREAK).every((ms) => ms < CLEARLY_FAST_MS)) break;
   }
-  const { connectMs: newConnectionMs, evidence: loginEvidence } = yield* measureLogins();
+  const { connectMs, evidence: loginEvidence } = yield* measureLogins();
   evidence.push(...loginEvidence);
   const responses = yield* afterAll();
   const statementMs = median(statementDurations) ?? 0;
-  const ms = Math.max(statementMs, newConnectionMs);
-  if (!isSlow(statementMs, 'response') && !isSlow(newConnectionMs, 'mysqlLogin'))
+  const ms = Math.max(statementMs, connectMs);
+  if (!isSlow(statementMs, 'response') && !isSlow(connectMs, 'mysqlLogin'))
     return (
       (yield* judgeStalls(ctx, responses)) ??
       (yield* judgeSlowWrites(ctx, responses)) ??
@@ -99,7 +99,7 @@ export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseState
   const data = {
     ms,
     statementMs,
-    connectMs: newConnectionMs,
+    connectMs,
     ...omitUndefined({ lookUpMs, otherMs }),
   };
   const baselineMs = Math.min(...[otherMs, fastestRedisMs(responses)].filter((duration) => duration !== undefined));
@@ -115,10 +115,8 @@ export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseState
       notApplicable('inconclusive', reason, evidence, { ...data, because: 'slow-from-here' })
     );
   }
-  return fail(
-    'slow',
-    `MySQL takes ${statementMs} ms for a statement that reads nothing, ${newConnectionMs} ms for a new connection`,
-    evidence,
-    { ...data, delay: isSlow(statementMs, 'response') ? 'slow' : 'slow-to-connect' },
-  );
+  return fail('slow', `MySQL takes ${statementMs} ms for a statement that reads nothing, ${connectMs} ms for a new connection`, evidence, {
+    ...data,
+    delay: isSlow(statementMs, 'response') ? 'slow' : 'slow-to-connect',
+  });
 }

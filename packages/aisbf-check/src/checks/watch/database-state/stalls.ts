@@ -131,18 +131,18 @@ export function* judgeStalls(ctx: CheckContext, responses: Responses): Judging<T
     rounds.push({ page, statement, lookUp });
     const roundCount = rounds.length;
     const [statementPauses, lookupPauses] = [pausesIn(rounds, 'statement'), pausesIn(rounds, 'lookUp')];
-    const hasTooFewLateStatements = statementPauses.moments < MIN_LATE_STATEMENTS;
+    const hasTooFewLateStatements = statementPauses.pauseCount < MIN_LATE_STATEMENTS;
     // A busy machine delays pages too, so the lookups must be late at least twice as often as the pages.
-    const hasTooFewLateLookups = lookupPauses.moments < Math.max(MIN_LATE_LOOKUPS, 2 * lookupPauses.elsewhere);
-    const isAlwaysSlow = statementPauses.moments === roundCount;
+    const hasTooFewLateLookups = lookupPauses.pauseCount < Math.max(MIN_LATE_LOOKUPS, 2 * lookupPauses.controlPauseCount);
+    const isAlwaysSlow = statementPauses.pauseCount === roundCount;
     if (hasTooFewLateStatements || hasTooFewLateLookups || isAlwaysSlow) return isLate ? 'late' : 'on-time';
     const data = {
       stalls: true,
       delay: 'pauses',
       ms: statementPauses.longestMs,
-      late: statementPauses.moments,
+      late: statementPauses.pauseCount,
       of: roundCount,
-      lateNodes: lookupPauses.moments,
+      lateNodes: lookupPauses.pauseCount,
     } as const;
     const reason = `${data.late} of ${roundCount} identical statements were late, by up to ${data.ms} ms; nodes were late ${data.lateNodes} times on requests that need MySQL`;
     const evidence = statementPauses.late.map(({ key }) => key);

@@ -56,17 +56,11 @@ function seemsToPause(exchanges: readonly Exchange[]): boolean {
 function comparePauses({ contract }: CheckContext, trafficPerNode: readonly (readonly Exchange[])[]) {
   const isRoot = ({ request, http }: Exchange): boolean => http !== undefined && request.path === contract.endpoints.root.path;
   const [suspect = [], ...controls] = trafficPerNode.map((exchanges) => exchanges.filter(isRoot));
-  const {
-    moments: pauseCount,
-    elsewhere: controlPauseCount,
-    standsOut: pausesMoreOften,
-    late,
-    longestMs,
-  } = pausesOf(suspect, controls.flat());
+  const { pauseCount, controlPauseCount, standsOut, late, longestMs } = pausesOf(suspect, controls.flat());
   // The longest pause must clearly exceed the slow responses of the controls. Otherwise it may be ordinary jitter.
   const controlDurations = controls.flat().map(({ tookMs }) => tookMs);
   const exceedsJitter = longestMs >= 2 * quantile(controlDurations, 0.9);
-  return { pauseCount, controlPauseCount, pausesMoreOften, late, longestMs, responseCount: suspect.length, exceedsJitter };
+  return { pauseCount, controlPauseCount, pausesMoreOften: standsOut, late, longestMs, responseCount: suspect.length, exceedsJitter };
 }
 
 /** Polls the suspect (the first node) and the controls until it is clear which pauses more often, or the suspect stops pausing. */

@@ -21,8 +21,7 @@ export interface Outages {
 }
 
 /** True for the error page of a proxy that could not connect to the node either. */
-const isGatewayPage = ({ reading: response }: Exchange): boolean =>
-  [502, 503, 504].includes(response.status ?? 0) && response.isFromGateway;
+const isGatewayPage = ({ reading }: Exchange): boolean => [502, 503, 504].includes(reading.status ?? 0) && reading.isFromGateway;
 
 const isDown = (exchange: Exchange): boolean => CONNECTION_FAILURES.includes(exchange.lost) || isGatewayPage(exchange);
 

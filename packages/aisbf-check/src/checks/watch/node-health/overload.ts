@@ -15,7 +15,7 @@ export interface OverloadRejections {
 }
 
 /** True for a 503 that is not in AISBF's own format. AISBF's own 503 means that a provider is unavailable. */
-export const isTooBusy = ({ reading: response }: Exchange): boolean => response.status === 503 && response.meaning.code === 'gateway-error';
+export const isTooBusy = ({ reading }: Exchange): boolean => reading.status === 503 && reading.meaning.code === 'gateway-error';
 
 export function overloadRejectionsOf(exchanges: readonly Exchange[]): OverloadRejections | undefined {
   const rejected = exchanges.filter(isTooBusy);

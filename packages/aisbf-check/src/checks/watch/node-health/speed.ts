@@ -33,12 +33,12 @@ function slowResult(node: string, exchanges: readonly Exchange[], trafficByNode:
   const generalSlowness = detectConstantSlowness(reads, otherNodesResponses);
   const slowness = generalSlowness ?? detectConstantSlowness(onNewConnections, othersOnNewConnections);
   if (slowness === undefined) return undefined;
-  const { quickest, of: responseCount, ms, othersMs } = slowness;
+  const { quickest, of, ms, othersMs } = slowness;
   const isOnlySlowToConnect = generalSlowness === undefined;
   const connectionNote = isOnlySlowToConnect ? ' on new connections' : '';
-  const reason = `the quickest of ${responseCount} responses of ${node}${connectionNote} took ${ms} ms; another node responds within ${othersMs} ms`;
+  const reason = `the quickest of ${of} responses of ${node}${connectionNote} took ${ms} ms; another node responds within ${othersMs} ms`;
   const connectionData = isOnlySlowToConnect ? ({ onNewConnections: true, delay: 'slow-to-connect' } as const) : {};
-  const data = { ms, othersMs, failed: responseCount, of: responseCount, ...connectionData };
+  const data = { ms, othersMs, failed: of, of, ...connectionData };
   const evidence = quickest.map(({ request }) => request.key);
   return fail('too-slow', reason, evidence, data);
 }

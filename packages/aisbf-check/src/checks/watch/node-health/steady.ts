@@ -69,7 +69,7 @@ const trafficOfRun = sharedAcrossCases(
     const healthyNodes = new Set(fullyResponding.map(([node]) => node).filter((node) => !failingNodes.has(node)));
     const allExchanges = [...byNode.values()].flat();
     const hasFailures = allExchanges.some(({ http }) => http === undefined || http.status >= 500);
-    const directToNodes = observations.filter(({ question: request }) => request.factors.entry === 'direct');
+    const directToNodes = observations.filter(({ question }) => question.factors.entry === 'direct');
     const series = hasFailures ? groupRequestsBySite(directToNodes, ctx.cluster) : [];
     const seriesWithFailures = series.filter(
       ({ site: [, dependency], samples }) => dependency?.kind !== 'provider' && samples.some(({ failed }) => failed),
@@ -133,14 +133,14 @@ function* judgeTransfer(
 function* judgeOutages(ctx: CheckContext, node: string, earlierExchanges: readonly Exchange[]): Judging<Result | undefined> {
   const found = outagesOf(yield* watchNode(ctx, node, earlierExchanges));
   if (found === undefined) return undefined;
-  const { lost, of: total, outages, isBack } = found;
+  const { lost, of, outages, isBack } = found;
   const reason = `${node} was down ${outages === 1 ? 'once' : `${outages} times`} during the run, and served everything in between`;
   const [first] = lost;
   return fail('no-answer', reason, keysOf(lost), {
     class: first?.lost ?? '',
     pattern: 'outages',
     lost: lost.length,
-    of: total,
+    of,
     outages,
     isBack,
   });
@@ -149,18 +149,18 @@ function* judgeOutages(ctx: CheckContext, node: string, earlierExchanges: readon
 function judgeOverload(node: string, exchanges: readonly Exchange[]): Result | undefined {
   const refusals = overloadRejectionsOf(exchanges);
   if (refusals === undefined) return undefined;
-  const { lost, of: total, limit } = refusals;
+  const { lost, of, limit } = refusals;
   const when = limit === 0 ? '' : ` while ${limit} or more others were in flight, and none with fewer`;
-  const data = { status: 503, pattern: 'at-once', limit, lost: lost.length, of: total } as const;
-  return fail('unexpected-status', `${node} returned 503 to ${lost.length} of ${total} requests${when}`, keysOf(lost), data);
+  const data = { status: 503, pattern: 'at-once', limit, lost: lost.length, of } as const;
+  return fail('unexpected-status', `${node} returned 503 to ${lost.length} of ${of} requests${when}`, keysOf(lost), data);
 }
 
 function judgeWorkers(ctx: CheckContext, node: string, exchanges: readonly Exchange[], doOtherNodesFail: boolean): Result | undefined {
   const disagreement = findWorkerDisagreement(ctx, exchanges, doOtherNodesFail);
   if (disagreement === undefined) return undefined;
-  const { differsIn, lost, of: total } = disagreement;
-  const reason = `${node} responded to ${lost.length} of ${total} requests differently than to identical ones`;
-  const data = { pattern: 'workers', differsIn, lost: lost.length, of: total } as const;
+  const { differsIn, lost, of } = disagreement;
+  const reason = `${node} responded to ${lost.length} of ${of} requests differently than to identical ones`;
+  const data = { pattern: 'workers', differsIn, lost: lost.length, of } as const;
   if (differsIn === 'errors') return fail('unexpected-status', reason, keysOf(lost), { ...data, status: lost[0]?.http?.status ?? 500 });
   return fail('refused', reason, keysOf(lost), { ...data, refusal: 'unknown-token' });
 }

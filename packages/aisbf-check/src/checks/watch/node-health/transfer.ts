@@ -21,6 +21,6 @@ const transfersOf = (exchanges: readonly Exchange[]) =>
 /** Detects a link with low bandwidth: even the node's fastest long response transfers slowly, while another node transfers fast. */
 export function slowTransferOf(exchanges: readonly Exchange[], otherNodesTraffic: readonly (readonly Exchange[])[]) {
   // A run has few long responses, so 1 must be enough.
-  const slow = detectConstantSlowness(transfersOf(exchanges), otherNodesTraffic.flatMap(transfersOf), { fewest: 1 });
+  const slow = detectConstantSlowness(transfersOf(exchanges), otherNodesTraffic.flatMap(transfersOf), { minResponses: 1 });
   return slow && { ...slow, bytes: slow.quickest[0]?.bytes ?? 0 };
 }

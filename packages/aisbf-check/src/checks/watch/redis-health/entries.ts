@@ -13,12 +13,12 @@ const keyOf = ({ op }: RedisRequest): string | undefined => (op.name === 'ttl' ?
 
 export function cacheEntriesIn(responses: Responses): readonly CacheEntry[] {
   const entries = new Map<string, CacheEntry>();
-  for (const { question: request, outcome, atMs, durationMs } of responses.all()) {
-    if (request.kind !== 'bracket' || outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
-    for (const [index, { outcome: readOutcome }] of outcome.answer.after.entries()) {
-      const readRequest = request.after[index]?.read;
+  for (const { question, outcome, atMs, durationMs } of responses.all()) {
+    if (question.kind !== 'bracket' || outcome.kind !== 'answered' || outcome.answer.kind !== 'bracket') continue;
+    for (const [index, read] of outcome.answer.after.entries()) {
+      const readRequest = question.after[index]?.read;
       const key = readRequest?.kind === 'redis' ? keyOf(readRequest) : undefined;
-      const ttlSeconds = readOutcome.kind === 'answered' && readOutcome.answer.kind === 'redis' ? readOutcome.answer.ttl : undefined;
+      const ttlSeconds = read.outcome.kind === 'answered' && read.outcome.answer.kind === 'redis' ? read.outcome.answer.ttl : undefined;
       const seenMs = atMs + durationMs;
       if (key !== undefined && ttlSeconds !== undefined && ttlSeconds > 0)
         entries.set(key, { key, seenMs, expiresMs: seenMs + ttlSeconds * 1000 });

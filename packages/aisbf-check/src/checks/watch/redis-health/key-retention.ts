@@ -14,12 +14,12 @@ export const MAX_ENTRIES = 6;
 /** A missing entry that was due to expire within this time proves nothing. */
 const MIN_REMAINING_TTL_MS = 5_000;
 
-const hasIncreased = ({ said: info }: StoreWatch, field: string): boolean => Number(info?.now[field]) > Number(info?.before[field]);
+const hasIncreased = ({ said }: StoreWatch, field: string): boolean => Number(said?.now[field]) > Number(said?.before[field]);
 
 const UNEXPLAINED_LOSS = 'deleted';
 
 function causeOf(watch: StoreWatch): KeyLoss {
-  const { said: info } = watch;
+  const info = watch.said;
   if (info !== undefined && info.before['run_id'] !== info.now['run_id']) return 'restarted';
   if (hasIncreased(watch, 'flushes')) return 'emptied';
   return hasIncreased(watch, 'evicted_keys') ? 'evicted' : UNEXPLAINED_LOSS;
@@ -49,18 +49,18 @@ function keysLostResult(watch: StoreWatch, lostEntryAgesMs: readonly number[], e
 }
 
 export function* judgeKeyRetention(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
-  const { look: reportRequest, first: firstReport } = yield* watchUntilRunEnds(ctx);
+  const { reportRequest, firstReport } = yield* watchUntilRunEnds(ctx);
   // If keys are lost and INFO shows the cause, there is no need to watch any longer.
   if (firstReport.canaries.gone > 0 && causeOf(firstReport) !== UNEXPLAINED_LOSS)
     return keysLostResult(firstReport, [], [reportRequest.key]);
   const { watch, responses, evidence } = yield* watchRedis(ctx, undefined);
-  const { written: writtenCanaries, gone: lostCanaries } = watch.canaries;
+  const { written, gone } = watch.canaries;
   const entries = cacheEntriesIn(responses).slice(0, MAX_ENTRIES);
   const recheck = yield* findLostEntries(entries);
   const allEvidence = [...evidence, ...recheck.evidence];
   const { forMs } = watch;
-  if (lostCanaries > 0 || recheck.lostAgesMs.length > 0) return keysLostResult(watch, recheck.lostAgesMs, allEvidence);
-  const testedKeys = writtenCanaries + entries.length;
+  if (gone > 0 || recheck.lostAgesMs.length > 0) return keysLostResult(watch, recheck.lostAgesMs, allEvidence);
+  const testedKeys = written + entries.length;
   if (testedKeys > 0) return pass(`${testedKeys} keys stayed in Redis for ${forMs} ms`, allEvidence, { forMs });
   if (watch.denied.includes('SET'))
     return notApplicable('not-permitted', 'no canary key: the account in redis.url may not send SET', allEvidence, {

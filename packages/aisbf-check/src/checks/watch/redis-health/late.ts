@@ -28,16 +28,16 @@ const isWithin = (inner: TimeSpan, outer: TimeSpan): boolean =>
   inner.fromMs >= outer.fromMs - SLACK_MS && inner.toMs <= outer.toMs - SLACK_MS;
 
 /** A control needs no Redis. If it is quick during a slow reply, this machine and its network were fine. */
-function isControl({ question: request, outcome }: Observation): boolean {
+function isControl({ question, outcome }: Observation): boolean {
   if (outcome.kind !== 'answered') return false;
-  if (request.kind === 'sql') return true;
-  if (request.kind !== 'http' || request.chat !== undefined) return false;
-  return request.effect === 'read' && request.needsCache !== true;
+  if (question.kind === 'sql') return true;
+  if (question.kind !== 'http' || question.chat !== undefined) return false;
+  return question.effect === 'read' && question.needsCache !== true;
 }
 
-const isSuccessfulChat = ({ question: request, outcome }: Observation): boolean =>
-  request.kind === 'http' &&
-  request.chat !== undefined &&
+const isSuccessfulChat = ({ question, outcome }: Observation): boolean =>
+  question.kind === 'http' &&
+  question.chat !== undefined &&
   outcome.kind === 'answered' &&
   outcome.answer.kind === 'http' &&
   outcome.answer.status === 200;
@@ -100,8 +100,8 @@ export function isProvenLate(
 }
 
 /** Whether Redis is constantly slow rather than pausing: nearly all polls were slow, overall or for one kind of command. */
-export function isAlwaysSlow({ looks: pollTuples = [], medianMs, replies }: StoreWatch, slowReplies: readonly SlowReply[]): boolean {
-  const polls = pollTuples.map(([_sentMs, tookMs, kind]) => ({ kind, wasSlow: isSlow(tookMs, 'redisReply') }));
+export function isAlwaysSlow({ looks = [], medianMs, replies }: StoreWatch, slowReplies: readonly SlowReply[]): boolean {
+  const polls = looks.map(([_sentMs, tookMs, kind]) => ({ kind, wasSlow: isSlow(tookMs, 'redisReply') }));
   const pollsByKind = Object.values(groupBy(polls, ({ kind }) => kind)).filter(({ length }) => length > WARM_UP_POLLS);
   const isAnyKindSlow = pollsByKind.some((group) => group.filter(({ wasSlow }) => wasSlow).length >= NEARLY_ALL * group.length);
   const isSlowOverall = isSlow(medianMs, 'redisReply') && slowReplies.length >= NEARLY_ALL * (replies - WARM_UP_POLLS);

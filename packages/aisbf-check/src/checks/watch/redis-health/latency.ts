@@ -12,23 +12,23 @@ import { watchRedis } from './watch.js';
 /** A failover closes each connection once, so fewer lost connections are not a failure. */
 const MIN_LOST_CONNECTIONS = 3;
 
-const hasStopped = ({ looks: polls = [] }: StoreWatch): boolean =>
-  polls.length > 1 && polls.slice(-2).every(([_sentMs, _tookMs, _kind, failed]) => failed);
+const hasStopped = ({ looks = [] }: StoreWatch): boolean =>
+  looks.length > 1 && looks.slice(-2).every(([_sentMs, _tookMs, _kind, failed]) => failed);
 
 /**
  * Redis counts as slow only if, during its slow replies, requests that need no Redis completed and chats (which need Redis) did not. That
  * rules out a busy machine and a slow connection from this machine.
  */
 export function* judgeLatency(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
-  const { watch, late: slowReplies, again: slowDuringConfirmation, responses, evidence } = yield* watchRedis(ctx, undefined);
+  const { watch, slowReplies, slowDuringConfirmation, responses, evidence } = yield* watchRedis(ctx, undefined);
   const { replies, medianMs, forMs } = watch;
-  const { times: lostConnections, words: errorMessages } = watch.lost;
-  if (lostConnections >= MIN_LOST_CONNECTIONS) {
-    const reason = `Redis refused or closed ${lostConnections} connections: ${errorMessages.join('; ')}`;
+  const { times, words } = watch.lost;
+  if (times >= MIN_LOST_CONNECTIONS) {
+    const reason = `Redis refused or closed ${times} connections: ${words.join('; ')}`;
     return fail('connection-lost', reason, evidence, {
-      words: errorMessages.join('; '),
-      tried: lostConnections + replies,
-      refused: lostConnections,
+      words: words.join('; '),
+      tried: times + replies,
+      refused: times,
       forMs,
     });
   }

@@ -40,9 +40,9 @@ export const canaryRequest = ({ cluster: { redis } }: CheckContext): RedisReques
 /** Everything that the watch has seen by the end of a run. */
 export interface WatchSummary {
   readonly watch: StoreWatch;
-  readonly late: readonly SlowReply[];
+  readonly slowReplies: readonly SlowReply[];
   /** The slow replies of the confirmation period. Undefined if no confirmation was needed. */
-  readonly again: readonly SlowReply[] | undefined;
+  readonly slowDuringConfirmation: readonly SlowReply[] | undefined;
   readonly responses: Responses;
   readonly evidence: readonly string[];
 }
@@ -61,19 +61,19 @@ function controlRequests(ctx: CheckContext, firstNumber = 0): readonly HttpReque
 }
 
 /** Ends the test case if the response has no report. */
-function reportIn({ outcome, question: request }: Observation): StoreWatch {
-  const noResponse = withoutResponse(request, outcome);
+function reportIn({ outcome, question }: Observation): StoreWatch {
+  const noResponse = withoutResponse(question, outcome);
   if (noResponse !== undefined) end(noResponse);
   const watch = outcome.kind === 'answered' && outcome.answer.kind === 'redis' ? outcome.answer.watch : undefined;
   return watch ?? end(needMissing('a watch', 'Redis was not watched in this run'));
 }
 
 /** Whether a long pause or intermittent failures call for a confirmation period. A read-only run, which may not repeat reads, never has one for these. */
-function needsConfirmation(ctx: CheckContext, { looks: polls = [], writes }: StoreWatch, slowReplies: readonly SlowReply[]): boolean {
-  if (!mayRepeatReads(ctx) || polls.length === 0) return false;
+function needsConfirmation(ctx: CheckContext, { looks = [], writes }: StoreWatch, slowReplies: readonly SlowReply[]): boolean {
+  if (!mayRepeatReads(ctx) || looks.length === 0) return false;
   const refusesAllWrites = writes.refused > 0 && writes.refused === writes.tried;
   const hasLongPause = slowReplies.some((reply) => spanLengthMs(reply) >= PAUSE_MS);
-  const failedKinds = polls.filter(([_sentMs, _tookMs, _kind, failed]) => failed).map(([_sentMs, _tookMs, kind]) => kind);
+  const failedKinds = looks.filter(([_sentMs, _tookMs, _kind, failed]) => failed).map(([_sentMs, _tookMs, kind]) => kind);
   // Failed writes are not intermittent if Redis refuses all of them.
   const hasIntermittentFailure = failedKinds.some((kind) => kind !== 'writes' || !refusesAllWrites);
   return hasLongPause || hasIntermittentFailure;
@@ -123,23 +123,29 @@ export function* watchedSoFar(ctx: CheckContext): Judging<Pick<WatchSummary, 'wa
 /** Ends the test case if Redis does not respond. */
 export function* watchUntilRunEnds(
   ctx: CheckContext,
-): Judging<{ began: Observation; look: RedisRequest; first: StoreWatch; responses: Responses }> {
-  const began = yield* beginWatch(ctx);
+): Judging<{ start: Observation; reportRequest: RedisRequest; firstReport: StoreWatch; responses: Responses }> {
+  const start = yield* beginWatch(ctx);
   const responses = yield* afterAll();
   const reportRequest = redisRequest({ name: 'watched', afterMs: MIN_WATCH_MS });
-  return { began, look: reportRequest, responses, first: reportIn(yield* observe(reportRequest)) };
+  return { start, reportRequest, responses, firstReport: reportIn(yield* observe(reportRequest)) };
 }
 
 /** Watches Redis until the run ends, and for up to 2 confirmation periods if it seemed slow. All test cases share the result. */
 export const watchRedis = sharedAcrossCases(
   () => '',
   function* (ctx, _: undefined): Judging<WatchSummary> {
-    const { began: start, look: reportRequest, first: firstReport } = yield* watchUntilRunEnds(ctx);
+    const { start, reportRequest, firstReport } = yield* watchUntilRunEnds(ctx);
     const firstSlowReplies = lateReplies(firstReport, start.atMs);
     if (firstSlowReplies.length < MIN_SLOW_REPLIES_TO_CONFIRM && !needsConfirmation(ctx, firstReport, firstSlowReplies)) {
       const responses = yield* afterAll();
       if (!(yield* wasSuspectInWindow(ctx, start.atMs)))
-        return { watch: firstReport, late: firstSlowReplies, again: undefined, responses, evidence: [reportRequest.key] };
+        return {
+          watch: firstReport,
+          slowReplies: firstSlowReplies,
+          slowDuringConfirmation: undefined,
+          responses,
+          evidence: [reportRequest.key],
+        };
     }
     const confirmation = redisRequest({ name: 'watched', afterMs: CONFIRMATION_MS }, 'again', ORIGINAL_CONFIRMATION);
     const [observation] = yield* observeAll([confirmation, ...controlRequests(ctx)]);
@@ -150,10 +156,10 @@ export const watchRedis = sharedAcrossCases(
     const confirmationStartMs = observation?.atMs ?? 0;
     const summarize = (report: StoreWatch) => {
       const slowReplies = lateReplies(report, start.atMs);
-      return { watch: report, late: slowReplies, again: slowReplies.filter(({ fromMs }) => fromMs >= confirmationStartMs) };
+      return { watch: report, slowReplies, slowDuringConfirmation: slowReplies.filter(({ fromMs }) => fromMs >= confirmationStartMs) };
     };
     const summary = summarize(watch);
-    const secondConfirmation = yield* confirmAgain(ctx, summary.late, summary.again);
+    const secondConfirmation = yield* confirmAgain(ctx, summary.slowReplies, summary.slowDuringConfirmation);
     const evidence = [confirmation.key, reportRequest.key];
     if (secondConfirmation === undefined) return { ...summary, responses: yield* afterAll(), evidence };
     const finalSummary = summarize(reportIn(secondConfirmation));

@@ -24,9 +24,9 @@ const causeOf = (messages: readonly string[]): WriteRefusal =>
   CAUSES.find(({ pattern }) => messages.some((message) => pattern.test(message)))?.cause ?? 'unknown';
 
 /** Returns why Redis rejects writes: from its error messages, or from its INFO fields if this run may not write. */
-function refusalOf({ writes, said: infoSnapshots }: StoreWatch): { readonly cause: WriteRefusal; readonly words: string } | undefined {
+function refusalOf({ writes, said }: StoreWatch): { readonly cause: WriteRefusal; readonly words: string } | undefined {
   if (writes.words.length > 0) return { cause: causeOf(writes.words), words: writes.words.join('; ') };
-  const info = infoSnapshots?.now ?? {};
+  const info = said?.now ?? {};
   if (info['role'] === 'slave' && info['slave_read_only'] === '1')
     return { cause: 'read-only', words: `role:slave, slave_read_only:1, master_host:${info['master_host'] ?? '?'}` };
   const [used, max] = [Number(info['used_memory']), Number(info['maxmemory'])];
@@ -37,9 +37,9 @@ function refusalOf({ writes, said: infoSnapshots }: StoreWatch): { readonly caus
 
 function judgeAllRefused(watch: StoreWatch, evidence: readonly string[]): TestResult<RedisHealthKind> | undefined {
   const refusal = refusalOf(watch);
-  const { tried, refused, words: errorMessages } = watch.writes;
+  const { tried, refused, words } = watch.writes;
   const wereAllRefused = refused > 0 && refused >= tried;
-  if (refusal === undefined || !wereAllRefused || errorMessages.some(isAccountError)) return undefined;
+  if (refusal === undefined || !wereAllRefused || words.some(isAccountError)) return undefined;
   return fail('writes-refused', `Redis refuses writes: ${refusal.words}`, evidence, { ...refusal, tried, refused, forMs: watch.forMs });
 }
 
@@ -52,8 +52,8 @@ function* judgeEarlyRefusal(ctx: CheckContext): Judging<TestResult<RedisHealthKi
   const failure = earlyReport && judgeAllRefused(earlyReport.watch, earlyReport.evidence);
   const isReadOnly = failure?.data.cause === 'read-only';
   if (!isReadOnly) return failure;
-  const { first: report, look: reportRequest, responses } = yield* watchUntilRunEnds(ctx);
-  return cacheEntriesIn(responses).length > 0 ? undefined : judgeAllRefused(report, [reportRequest.key]);
+  const { firstReport, reportRequest, responses } = yield* watchUntilRunEnds(ctx);
+  return cacheEntriesIn(responses).length > 0 ? undefined : judgeAllRefused(firstReport, [reportRequest.key]);
 }
 
 export function* judgeWrites(ctx: CheckContext): Judging<TestResult<RedisHealthKind>> {
