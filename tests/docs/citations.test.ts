@@ -46,7 +46,7 @@ test('every fact of the contract, the fake node and the conformance suite cites 
     ...Object.values(QUIRKS_AND_FAULTS),
   ]
     .map(({ citation }) => citation)
-    .filter((citation) => !/^docs\/(?:faults|variations)\.md/.test(citation))
+    .filter((citation) => !/^docs\/reference\/(?:faults|variations)\.md/.test(citation))
     .concat(behaviours.map(({ citation }) => `docs/internals/aisbf ${citation}`));
   expect(facts.filter((citation) => citedIn(citation).length === 0)).toEqual([]);
   expect(missing(facts.flatMap(citedIn))).toEqual([]);

@@ -71,7 +71,7 @@ test('a page that names files of the source repository says so', () => {
   expect(silent).toEqual([]);
 });
 
-test('messages refer to pages by an existing id, never by a path', () => {
+test('messages refer to pages by id, never by a path', () => {
   const sources = readdirSync(join(root, 'packages/aisbf-check/src'), { recursive: true, encoding: 'utf8' }).filter(
     (path) => path.endsWith('.ts') && !path.endsWith('.test.ts'),
   );
@@ -81,9 +81,15 @@ test('messages refer to pages by an existing id, never by a path', () => {
       .filter((line) => !/^\s*(\/?\*|\/\/|import |export .* from )/.test(line)),
   );
   expect(lines.filter((line) => /(?<![\w./-])docs\/[\w./-]+\.md/.test(line))).toEqual([]);
-  const named = lines.flatMap((line) => [...line.matchAll(/aisbf-check explain ([a-z]+(?:-[a-z]+)*)/g)].map(([, id = '']) => id));
-  expect(named.length).toBeGreaterThan(4);
-  const ids = pageIds();
+});
+
+test('every page that code, schemas, examples and deploy files name exists', async () => {
+  const paths = ['packages', 'examples', 'deploy', 'docker', 'tools', '.github', 'action.yml'];
+  const pattern = '(^|[^/])docs/[a-z/-]+\\.md|aisbf-check explain [a-z][a-z0-9-]+';
+  const { stdout } = await execa('git', ['grep', '-hoIE', pattern, '--', ...paths, ':!*.test.ts'], { cwd: root, lines: true });
+  const named = [...new Set(stdout.map((match) => match.replace(/^.(?=docs\/)|^aisbf-check explain /, '')))];
+  expect(named).toEqual(expect.arrayContaining(['kubernetes', 'released-nodes', 'docs/reference/faults.md']));
   // `aisbf-check explain lists all pages` is a sentence.
-  expect(named.filter((id) => id !== 'lists' && !ids.includes(id))).toEqual([]);
+  const ids = ['lists', ...pageIds()];
+  expect(named.filter((name) => (name.endsWith('.md') ? !existsSync(join(root, name)) : !ids.includes(name)))).toEqual([]);
 });

@@ -49,7 +49,7 @@ export type LabConfig = string | readonly string[];
 export interface LabOptions {
   /** Runs your `providers.json`, `rotations.json`, `autoselect.json` and `aisbf.json`, with the lab's stores, keys and endpoints. */
   readonly config?: LabConfig;
-  /** A custom cluster. By default the lab runs the cluster of `docs/faults.md`, with the given `nodes`, `contract` and `release`. */
+  /** A custom cluster. By default the lab runs the cluster of `docs/reference/faults.md`, with the given `nodes`, `contract` and `release`. */
   readonly shape?: LabShape;
   /** The number of nodes, named `aisbf-1` to `aisbf-N`. The default is 3. */
   readonly nodes?: number;
@@ -74,7 +74,7 @@ export interface LabOptions {
   /** Rules for what the fake providers return (`docs/lab.md`). `lab.upstreams.script` changes them later. */
   readonly script?: readonly ScriptRule[];
   /**
-   * The id of a variation: a change that makes the cluster unusual but leaves it healthy (`docs/variations.md`). Some variations have
+   * The id of a variation: a change that makes the cluster unusual but leaves it healthy (`docs/reference/variations.md`). Some variations have
    * numeric parameters. With a seed, their values are random. Without a seed, each value is the middle of its range.
    */
   readonly variation?: string | { readonly id: string; readonly seed: number };

@@ -57,7 +57,7 @@ export interface Lab extends DeprecatedNames, AsyncDisposable {
    * const fault = await lab.inject('node-lacks-rotation', { on: 'aisbf-2' });
    * await fault.revert();
    * ```
-   * @param fault an id from `docs/faults.md`, or your own fault from `defineFault`
+   * @param fault an id from `docs/reference/faults.md`, or your own fault from `defineFault`
    * @param options `on` names the target. By default it is the last node, the identity `alice`, the route `chat-default` or the
    *   provider `alpha`, depending on what the fault applies to.
    * @throws if the fault or its target is unknown, or if this lab cannot show the fault

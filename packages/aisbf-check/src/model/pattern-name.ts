@@ -1,4 +1,4 @@
-/** The patterns that describe which requests to a component fail or are slow. docs/patterns.md explains each. */
+/** The patterns that describe which requests to a component fail or are slow. docs/reference/reports.md explains each. */
 export const PATTERN_NAMES = [
   'always',
   'some',

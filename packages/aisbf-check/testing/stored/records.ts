@@ -31,5 +31,5 @@ export const stored = memoize((name: string): RunRecord => {
   return recordOf(eventsIn(text));
 });
 
-/** Loads the run of the current probes against a healthy lab. Its components have the names in `docs/faults.md`. `npm run update -- healthy-record` records it. */
+/** Loads the run of the current probes against a healthy lab. Its components have the names in `docs/reference/faults.md`. `npm run update -- healthy-record` records it. */
 export const healthy = (): RunRecord => stored('healthy-lab');

@@ -96,16 +96,16 @@ const QUIRKS = {
 
 /** Misbehaviour and unusual setups that the lab can switch on in a fake node. No recorded release has them. */
 const FAULTS = {
-  'lacks-version': { title: 'there is no /version, as in old releases', citation: 'docs/variations.md, release-without-version' },
-  'chat-errors': { title: 'every chat returns 500 while /health stays 200', citation: 'docs/faults.md, node-errors' },
-  'keeps-tokens': { title: 'a token that was found once is not looked up again', citation: 'docs/faults.md, node-keeps-tokens' },
+  'lacks-version': { title: 'there is no /version, as in old releases', citation: 'docs/reference/variations.md, release-without-version' },
+  'chat-errors': { title: 'every chat returns 500 while /health stays 200', citation: 'docs/reference/faults.md, node-errors' },
+  'keeps-tokens': { title: 'a token that was found once is not looked up again', citation: 'docs/reference/faults.md, node-keeps-tokens' },
   'mixes-answers': {
     title: 'of two concurrent chats each gets the response of the other',
-    citation: 'docs/faults.md, node-mixes-answers',
+    citation: 'docs/reference/faults.md, node-mixes-answers',
   },
   'keeps-user-config': {
     title: "a user's configuration is read once, whatever is reloaded",
-    citation: 'docs/faults.md, node-keeps-user-config',
+    citation: 'docs/reference/faults.md, node-keeps-user-config',
   },
 } as const satisfies Readonly<Record<string, Deviation>>;
 

@@ -47,7 +47,7 @@ const TARGETS_BY_KIND: Readonly<Record<TargetKind, (spec: LabSpec) => readonly s
   none: () => [],
 };
 
-/** The default identity, route, provider and environment, as docs/faults.md lists them. The default node is the last one. */
+/** The default identity, route, provider and environment, as docs/reference/faults.md lists them. The default node is the last one. */
 const DEFAULT_TARGETS: readonly string[] = ['alice', 'chat-default', 'alpha', 'staging'];
 
 const joinTarget = (node: string, provider: string): string => `${node}/${provider}`;

@@ -4,7 +4,7 @@ import type { LabSpec } from '../spec/spec.js';
 import type { Fault } from './define-fault.js';
 import { faultList } from './fault-list.js';
 
-/** All faults that need no containers, in the order of docs/faults.md. */
+/** All faults that need no containers, in the order of docs/reference/faults.md. */
 export const allFaults: readonly Fault[] = faultList;
 
 export const knownFaults: readonly Fault[] = [...allFaults, ...containerFaults];

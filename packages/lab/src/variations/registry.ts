@@ -18,7 +18,7 @@ import { traffic } from './catalogue/traffic.js';
 import { workers } from './catalogue/workers.js';
 import type { Variation, VariationGroup } from './variation.js';
 
-/** All variations, in the order of docs/variations.md. */
+/** All variations, in the order of docs/reference/variations.md. */
 export const variationGroups: readonly VariationGroup[] = [
   balancers,
   documentedExamples,
