@@ -40,7 +40,7 @@ export const nonChatTimeouts = memoizePerObject(
 export const specTimeouts = (ms: number): Timeouts => buildTimeouts(() => ({ ms, key: 'timeoutMs of the spec' }));
 
 /** A program may also change a limit after loading the file, so any non-default value counts too. */
-function isDeclared(limits: Limits, key: TimeoutKey): boolean {
+export function isDeclared(limits: Limits, key: TimeoutKey): boolean {
   // If `declaredTimeouts` is absent, every time-out counts as declared.
   const isListed = limits.declaredTimeouts?.includes(key) ?? true;
   return isListed || limits[key] !== DEFAULT_TIMEOUTS_MS[key];

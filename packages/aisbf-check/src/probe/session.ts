@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { performance } from 'node:perf_hooks';
+import { setImmediate } from 'node:timers/promises';
 import { memoize } from 'es-toolkit';
 import { type Cluster, DEFAULT_PER_NODE } from '../cluster-file/cluster.js';
 import type { CheckContext } from '../engine/check.js';
@@ -25,6 +26,7 @@ import { LiveResponses } from './scheduler/recording/live-responses.js';
 import { QueueTimes } from './scheduler/recording/queue-times.js';
 import { possibleTargetsOf } from './scheduler/required-locks.js';
 import { WaitBudget } from './scheduler/wait-budget.js';
+import { Backlogs } from './targets/backlogs.js';
 import { InFlight } from './targets/in-flight.js';
 import { LoadMonitor } from './targets/local-machine/load-monitor.js';
 import { OwnLoad } from './targets/own-load.js';
@@ -88,6 +90,11 @@ export class Session {
   readonly ownLoad = new OwnLoad(
     (request) => possibleTargetsOf(request, this.cluster),
     (node) => this.#sendSideProbe(node, () => true),
+    () => this.now(),
+  );
+  readonly backlogs = new Backlogs(
+    (request) => possibleTargetsOf(request, this.cluster),
+    (node) => this.#sendSideProbe(node, () => true, { fresh: false }).finally(setImmediate),
     () => this.now(),
   );
   readonly inFlight: InFlight;
@@ -171,10 +178,10 @@ export class Session {
   }
 
   /** Sends `GET /` to a node unless `confirmStart` returns false. Returns true if the node responded. */
-  async #sendSideProbe(node: string, confirmStart: () => boolean): Promise<boolean> {
+  async #sendSideProbe(node: string, confirmStart: () => boolean, { fresh = true } = {}): Promise<boolean> {
     if (this.context === undefined) return false;
     const { path } = this.context.contract.endpoints.root;
-    const request = getRequest(this.context, { to: toNode(node), bearer: asNobody, path, fresh: true });
+    const request = getRequest(this.context, { to: toNode(node), bearer: asNobody, path, fresh });
     const releaseSlot = await this.concurrency.acquire(node);
     try {
       if (!confirmStart()) return false;

@@ -34,7 +34,7 @@ export async function sendAll(
   createGenerator: (planned: PlannedCase) => Judging<unknown>,
   inspector?: Inspector,
 ): Promise<string | undefined> {
-  const stages = new StageOrder(session.cluster);
+  const stages = new StageOrder(session.cluster, session.waitBudget.specProbes);
   const collect = startTestCases(session, planned, (one) => stages.track(one.cell, createGenerator(one)));
   const pending = new PendingProbes(session);
   const constraints = new Constraints();

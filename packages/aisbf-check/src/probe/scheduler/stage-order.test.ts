@@ -42,3 +42,10 @@ test('a shared probe, the bracket around it and the baseline of a store start wi
   const order = orderOf({ specs: spec, isolation: spec, 'shared-cache': bracket, 'redis-health': baseline, 'auth-matrix': audit });
   expect(order.due([audit, baseline, bracket, spec], [])).toEqual([baseline, bracket, spec]);
 });
+
+test('the listings of other checks wait for the specs', () => {
+  const listing = read('/api/models');
+  const order = orderOf({ 'node-models': listing, specs: spec });
+  expect(order.due([listing, spec], [])).toEqual([spec]);
+  expect([...order.specProbes]).toEqual([spec.key]);
+});

@@ -4,6 +4,7 @@ import type { Judging } from '../../engine/judging.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
+import { isExpensive } from './node-turns.js';
 import { PHASE, phaseOf } from './phase.js';
 
 type Probes = readonly ProbeRequest[];
@@ -22,6 +23,7 @@ function turnOf(probe: ProbeRequest, caseTurn: number, isAfterLoad: boolean): nu
   if (caseTurn === TURN.watch && (probe.kind === 'sql' || probe.kind === 'redis')) return undefined;
   // The sample of the balancer is one sequence, whichever check waits for it.
   if (probe.kind === 'http' && probe.inTurn === true) return TURN.watch;
+  if (probe.kind === 'http' && isExpensive(probe)) return caseTurn;
   // These reads and test rows prepare the proofs that share a chat with the specs.
   return caseTurn === TURN.verify && phase < PHASE.directChats ? TURN.specs : caseTurn;
 }
@@ -30,7 +32,11 @@ function turnOf(probe: ProbeRequest, caseTurn: number, isAfterLoad: boolean): nu
 export class StageOrder {
   readonly #turns = new Map<string, number>();
 
-  constructor(readonly cluster: Cluster) {}
+  /** @param specProbes receives the keys of the probes that specs need */
+  constructor(
+    readonly cluster: Cluster,
+    readonly specProbes = new Set<string>(),
+  ) {}
 
   /** Runs a test case and notes the turn of its probes. A shared probe gets the earliest turn. */
   *track<T>(testCase: TestCase, generator: Judging<T>): Judging<T> {
@@ -40,6 +46,7 @@ export class StageOrder {
     while (step.done !== true) {
       isAfterLoad ||= step.value.length === 0;
       for (const probe of step.value) {
+        if (caseTurn === TURN.specs) this.specProbes.add(probe.key);
         const turn = turnOf(probe, caseTurn, isAfterLoad);
         if (turn !== undefined && turn < this.#turnOfKey(probe)) this.#turns.set(probe.key, turn);
       }

@@ -188,6 +188,14 @@ describe('nothing is skipped', () => {
     expect(skips(read)).toBe(false);
   });
 
+  it('that a spec needs, after the reads of other checks timed out', () => {
+    const { budget, send, skips } = simulatedRun();
+    const needed = [get(node('n1'), '/api/rotations'), chatOver('alpha')];
+    for (const { key } of needed) budget.specProbes.add(key);
+    send(read, 100_000, TIMEOUT);
+    expect([read, ...needed].filter(skips)).toEqual([read]);
+  });
+
   it('for steps of specs that time out', () => {
     const { send, skips } = simulatedRun();
     send({ ...read, step: {} }, 600_000, TIMEOUT);

@@ -3,8 +3,8 @@ import { isTimeout } from '../../model/lost-connection.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest, ReadRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
+import { CommonDelay } from '../targets/common-delay.js';
 import type { LoadMonitor } from '../targets/local-machine/load-monitor.js';
-import { ModelTimes } from '../targets/model-times.js';
 import type { TargetHealth } from '../targets/target-health.js';
 import { isExpensive } from './node-turns.js';
 import { withheldOutcome } from './permissions.js';
@@ -25,9 +25,6 @@ const MIN_STALLED_CHATS = 6;
 
 /** A node gets its chats one by one, so each further provider would cost a whole time-out. */
 const MIN_LOST_CHATS = 2;
-
-/** On a healthy node, a read waits behind at most this many chats of other clients. */
-const MAX_QUEUED_CHATS = 4;
 
 const BALANCER = destinationName({ kind: 'balancer' });
 
@@ -92,7 +89,9 @@ export class WaitBudget {
   /** Concurrent stalls count once, so time before this moment is not counted again. */
   #countedUntilMs = 0;
   #lastResponseMs = 0;
-  readonly #modelTimes = new ModelTimes();
+  readonly commonDelay = new CommonDelay();
+  /** The keys of the probes that specs and declared routes need. */
+  readonly specProbes = new Set<string>();
   /** Set once the run is `#minRunMs` old. It saves reading the load of this machine for every skipped request. */
   #isOldEnough = false;
 
@@ -108,6 +107,7 @@ export class WaitBudget {
   /** Call this when a request has ended. @param isLateChat true for a completion that exceeded its latency limit */
   record(request: Request, outcome: Outcome, sentMs: number, isLateChat = false): void {
     const nowMs = this.clock.now();
+    if (request.kind === 'http' && !isLateChat) this.commonDelay.record(request, outcome, nowMs - sentMs);
     const stallStartMs = this.#stallStartOf(request, outcome, sentMs, isLateChat);
     const links = providerLinksOf(request);
     for (const link of links) this.#triedLinks.add(link);
@@ -115,7 +115,6 @@ export class WaitBudget {
     if (links.length > 0) this.#countChat(targetOf(request), stallStartMs !== undefined);
     if (outcome.kind === 'answered') this.#lastResponseMs = nowMs;
     if (stallStartMs === undefined) {
-      if (request.kind === 'http') this.#modelTimes.record(request, outcome, nowMs - sentMs);
       for (const link of links) this.#linksThatJustStalled.delete(link);
       return;
     }
@@ -153,7 +152,7 @@ export class WaitBudget {
 
   /** Returns a skipped outcome if the budget is used up and the request would go to something unhealthy. */
   skipIfUsedUp(request: Request): Outcome | undefined {
-    if (this.#stalledMs < MAX_STALLED_WHEN_OVERDUE_MS || isAlwaysSent(request)) return undefined;
+    if (this.#stalledMs < MAX_STALLED_WHEN_OVERDUE_MS || isAlwaysSent(request) || this.#isOwedToSpec(request)) return undefined;
     const stalledName = this.#causeToAvoid(request) ?? this.#targetToAvoidWhenOverdue(request);
     if (stalledName === undefined) return undefined;
     const lostSeconds = (this.#stalledMs < MAX_STALLED_MS ? MAX_STALLED_WHEN_OVERDUE_MS : MAX_STALLED_MS) / 1000;
@@ -161,6 +160,13 @@ export class WaitBudget {
       'waited-too-long',
       `${stalledName} was slow or timed out, and the run has already lost ${lostSeconds} s to such waits`,
     );
+  }
+
+  /** Only chats that stalled are a reason to skip the chat of a declared route. The reads of other checks are none. */
+  #isOwedToSpec(request: Request): boolean {
+    if (request.kind !== 'http' || !this.specProbes.has(request.key)) return false;
+    const targets = [targetOf(request), ...(request.to.kind === 'balancer' ? this.#nodes : [])];
+    return request.chat === undefined || targets.every((target) => this.#delaysOf(target).stalledChats === 0);
   }
 
   /** Returns the name of what stalled, if the request would go to it and the run is old enough to skip it. */
@@ -218,7 +224,7 @@ export class WaitBudget {
     if (!isSlow(headersMs, 'stalledResponse') || request.bodyBytes !== undefined) return undefined;
     if (status >= 500 || this.health.hasOnlySlowResponses(targetOf(request))) return sentMs;
     // A healthy node takes seconds for a listing, and serves nobody while it waits for the slow model of any client.
-    if ((isExpensive(request) && status < 400) || headersMs <= MAX_QUEUED_CHATS * this.#modelTimes.slowestMs) return undefined;
+    if ((isExpensive(request) && status < 400) || headersMs <= this.commonDelay.longestQueueMs) return undefined;
     // In a burst, requests queue behind each other while responses keep arriving. Only the time without any response counts.
     const silentSinceMs = Math.max(sentMs, this.#lastResponseMs);
     return isSlow(this.clock.now() - silentSinceMs, 'stalledResponse') ? silentSinceMs : undefined;

@@ -1,5 +1,5 @@
 import { omit } from 'es-toolkit';
-import { nonChatTimeouts } from '../../cluster-file/timeouts.js';
+import { isDeclared, nonChatTimeouts, TIMEOUT_KEYS } from '../../cluster-file/timeouts.js';
 import type { LimitResponse } from '../../contracts/client-limits.js';
 import { timeoutsOf } from '../../engine/probes/request-timeouts.js';
 import type { Admission, SideProbe } from '../../model/observation.js';
@@ -21,6 +21,14 @@ interface LastAttempt extends Attempt {
   readonly admission: Admission | undefined;
 }
 
+/** A request gets more time behind a slow chat of this run. A read also gets more if all nodes are slow, unless the user set its limit. */
+function extensionMs(session: Session, request: HttpRequest, sentMs: number, limitMs: number): number {
+  const behindChatMs = session.slowChats.extensionMs(request, sentMs, limitMs);
+  const isChosen = request.step?.timeoutMs !== undefined || TIMEOUT_KEYS.some((key) => isDeclared(session.cluster.limits, key));
+  if (request.chat !== undefined || isChosen) return behindChatMs;
+  return Math.max(behindChatMs, session.waitBudget.commonDelay.extensionMs(session.now() - sentMs, limitMs));
+}
+
 async function sendOnce(session: Session, request: HttpRequest, traceparent: string, userAgent: string | undefined): Promise<Attempt> {
   const { context, slowChats } = session;
   const sentMs = session.now();
@@ -28,9 +36,8 @@ async function sendOnce(session: Session, request: HttpRequest, traceparent: str
   const timeouts = context === undefined ? nonChatTimeouts(session.cluster.limits) : timeoutsOf(context, request);
   const hasOwnTimeout = request.step?.timeoutMs !== undefined;
   const headersTimeoutMs = hasOwnTimeout ? undefined : session.health.headersTimeoutMs(request);
-  // A request that is stuck behind a slow chat gets more time. A shortened time-out is never extended.
-  const isShortened = headersTimeoutMs !== undefined;
-  const extension = isShortened ? undefined : (limitMs: number) => slowChats.extensionMs(request, sentMs, limitMs);
+  const isShortened = headersTimeoutMs !== undefined && (request.chat !== undefined || headersTimeoutMs < timeouts.headersTimeoutMs.ms);
+  const extension = isShortened ? undefined : (limitMs: number) => extensionMs(session, request, sentMs, limitMs);
   const stopTrackingChat = request.chat === undefined ? undefined : slowChats.track(request, timeouts.headersTimeoutMs.ms);
   session.inFlight.begin(request);
   const endLoad = session.ownLoad.begin(request);

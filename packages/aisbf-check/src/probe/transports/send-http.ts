@@ -87,6 +87,7 @@ async function sendInTurn(session: Session, request: HttpRequest, options: SendO
   const endTurn = await session.turns.acquire(request, isAlone);
   // undici frees a connection one turn of the event loop after its response. An earlier request would open another one.
   if (isAlone || isExpensive(request)) await setImmediate();
+  if (isExpensive(request) && !session.turns.allowsOverlap && !request.step?.isFollowUp) await session.backlogs.waitFor(request);
   await session.ownLoad.waitForAbandonedWork(request);
   session.queueTimes.locked(request, sinceMs);
   const unlockOrder = request.inTurn ? await acquireLocks(session, request, [orderLock(request)]) : undefined;
@@ -153,6 +154,7 @@ async function send(session: Session, request: HttpRequest, options: SendOptions
     if (isFinal) {
       const result = updateTargetState(session, request, outcome, fromMs);
       const late = result !== undefined && isLateCompletion(result);
+      session.backlogs.record(request, outcome, toMs - fromMs);
       session.waitBudget.record(request, outcome, fromMs, late);
       return { outcome, fromMs, sent, late };
     }
