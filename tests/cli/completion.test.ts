@@ -62,7 +62,8 @@ test.for(['zsh', 'fish'])('prints a completion script that %s can parse', async 
   const { stdout, exitCode } = await place.run('completion', shell);
   expect(exitCode).toBe(0);
   expect(stdout).toContain('aisbf-check complete -- ');
-  const { failed, stderr, code } = await execa(shell, ['-n'], { input: stdout, reject: false });
+  await place.write('script', stdout);
+  const { failed, stderr, code } = await execa(shell, ['-n', 'script'], { cwd: place.folder, env: { HOME: place.folder }, reject: false });
   skip(code === 'ENOENT', `${shell} is not installed`);
   expect({ failed, stderr }).toEqual({ failed: false, stderr: '' });
 });

@@ -8,9 +8,9 @@ interface Group {
   readonly files: Readonly<Record<string, number>>;
 }
 
-/** Test files that run as a sample, to keep `.ci/run` within its time. All other files always run. */
+/** Catalogues of faults, records and inputs. They run as a sample, to keep `.ci/run` within its time. A user's path never belongs here. */
 export const HEAVY_FILES: Readonly<Record<string, Group>> = {
-  catalogue: {
+  nativeFaults: {
     budgetSeconds: 200,
     files: {
       'diagnosis/faults/similar-faults': 150,
@@ -27,66 +27,15 @@ export const HEAVY_FILES: Readonly<Record<string, Group>> = {
       'diagnosis/faults/variations': 75,
     },
   },
-  containers: {
-    budgetSeconds: 200,
+  others: {
+    budgetSeconds: 270,
     files: {
       'lab/containers/choices': 70,
-      'lab/containers/cleanup': 95,
-      'lab/containers/exited-node': 35,
       'lab/containers/faults': 160,
-      'lab/containers/grants': 50,
-      'lab/containers/healthy': 80,
-      'lab/containers/image': 40,
-      'lab/containers/rootless': 150,
-    },
-  },
-  labs: {
-    budgetSeconds: 360,
-    files: {
       'probe/bad-targets/every-check': 155,
-      'cli/first-finding': 40,
-      'cli/input-limits': 80,
-      'cli/reports': 70,
       'diagnosis/corpus/first-finding': 270,
-      'docs/shown-commands': 205,
-      'docs/mutants/mutants': 60,
-      'docs/examples/cluster': 100,
-      'integrations/github/action': 110,
-      'probe/grants': 105,
-      'contract/outages': 70,
-      'lab/command': 75,
-      'lab/reproduce-specs': 60,
-      'lab/init': 45,
       'lab/init-files': 100,
-      'integrations/nightly/fleet': 40,
-      'package/install/from-git': 50,
-      'integrations/reports/allure-pages': 40,
-      'diagnosis/clusters/auto-contract': 40,
-      'diagnosis/clusters/database-causes': 45,
-      'diagnosis/clusters/declarations': 45,
-      'diagnosis/clusters/repeated-chats': 50,
-      'diagnosis/clusters/silent-models': 50,
-      'diagnosis/clusters/vantage-points': 110,
-    },
-  },
-  released: {
-    budgetSeconds: 185,
-    files: {
-      'lab/released/in-containers': 85,
       'lab/released/faults': 180,
-      'lab/released/start': 50,
-      'lab/released/upgrade': 160,
-    },
-  },
-  endToEnd: {
-    budgetSeconds: 205,
-    files: {
-      'package/new-user/new-user': 205,
-      'package/install/pack': 100,
-      'diagnosis/faults/healthy': 55,
-      'lab/healthy': 40,
-      'cli/run': 65,
-      'cli/proxy': 40,
     },
   },
 };

@@ -1,10 +1,12 @@
-import { readFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { aProject } from '../../integrations/vitest/project.js';
+import { aWorkspace } from '../../cli/command-line.js';
+import { repositoryIn } from '../../support/repository.js';
+import { npmEnv } from '../../support/tarballs.js';
 import { oneAtATime } from './machine-lock.js';
 
 const readme = await readFile(join(import.meta.dirname, '../../../README.md'), 'utf8');
@@ -15,30 +17,47 @@ const shownAfter = (start: string): string =>
 
 oneAtATime();
 
-test("README's first screen: the spec is sent, passes, and fails on a broken node", async () => {
+test("README's path after a git install: the spec is sent, passes, and fails on a broken node", async () => {
+  await using place = await aWorkspace();
+  const clone = join(place.folder, 'aisbf-check');
+  await repositoryIn(clone);
+  await execa('sh', ['-ec', shownAfter('into a new project:\n\n```sh')], { cwd: clone, env: npmEnv() });
+  const project = join(place.folder, 'cluster-tests');
+  const read = (path: string) => readFile(join(project, path), 'utf8');
+  await mkdir(join(project, 'specs'));
+  await writeFile(join(project, 'specs/support-bot.yaml'), shownAfter('# specs/support-bot.yaml'));
+
   const script = [{ when: { contains: 'order 4711' }, toolCall: { name: 'get_order' } }];
   await using lab = await startLab({ engine: 'native', nodeKind: 'real', script });
   const urls = lab.nodes.map(({ url }) => url);
-  const env = { ADMIN_TOKEN: lab.token('admin') };
-  const project = await aProject({ 'specs/support-bot.yaml': shownAfter('# specs/support-bot.yaml') }, env);
+  const env = { PATH: process.env['PATH'] ?? '', HOME: place.folder, NO_COLOR: '1', ADMIN_TOKEN: lab.token('admin') };
+  const npx = (...words: readonly string[]) =>
+    execa('npx', ['--no-install', ...words], {
+      cwd: project,
+      env: { ...env, npm_config_update_notifier: 'false' },
+      extendEnv: false,
+      reject: false,
+      all: true,
+    });
 
   const init = ['init', '--suite', '--from', ...urls, '--user', 'admin', '--user-token-env', 'ADMIN_TOKEN'];
-  await execa(process.execPath, ['node_modules/aisbf-check/bin/aisbf-check.js', ...init], { cwd: project.folder, env });
+  const written = await npx('aisbf-check', ...init);
+  expect(written.exitCode, written.all).toBe(0);
   const shownCluster = shownAfter('# aisbf-check.yaml');
   const { specs, require } = parse(shownCluster);
-  expect(parse(await project.read('aisbf-check.yaml'))).toMatchObject({ specs, require });
-  const codeLines = (await project.read('vitest.config.ts')).split('\n').filter((line) => /^\w/.test(line));
+  expect(parse(await read('aisbf-check.yaml'))).toMatchObject({ specs, require });
+  const codeLines = (await read('vitest.config.ts')).split('\n').filter((line) => /^\w/.test(line));
   expect(codeLines.join('\n')).toBe(shownAfter('// vitest.config.ts'));
 
-  const healthy = await project.vitest('run', '--reporter=verbose');
+  const healthy = await npx('vitest', 'run', '--reporter=verbose');
   expect(healthy.stdout.match(/✓ specs\/support-bot.yaml > the bot looks up the order > on /g), healthy.all).toHaveLength(3);
   expect(healthy.exitCode, healthy.all).toBe(0);
   const received = await lab.upstreams.requests('beta');
   expect(received.filter(({ fields }) => fields.includes('tools')).length).toBeGreaterThanOrEqual(3);
 
   await lab.inject('node-on-sqlite', { on: 'aisbf-3' });
-  await project.write('aisbf-check.yaml', shownCluster.replace(/^nodes: .*/, `nodes: ${JSON.stringify(urls)}`));
-  const broken = await project.vitest('run', '--reporter=verbose');
+  await writeFile(join(project, 'aisbf-check.yaml'), shownCluster.replace(/^nodes: .*/, `nodes: ${JSON.stringify(urls)}`));
+  const broken = await npx('vitest', 'run', '--reporter=verbose');
   for (const line of shownAfter('```text').split('\n')) expect(broken.stdout).toContain(line);
   expect(broken.exitCode).toBe(1);
 });

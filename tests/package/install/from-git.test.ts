@@ -1,17 +1,16 @@
-import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
+import { repositoryIn } from '../../support/repository.js';
 import { install } from '../../support/tarballs.js';
 import { expectDocumentedImportsToResolve } from './documented-imports.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-/** The copy omits these folders, which are large or ignored by git. */
-const NOT_COPIED = ['.git', 'node_modules', 'dist', 'reports'];
 const manifest = z.object({ exports: z.record(z.string(), z.unknown()) });
 
 let folder: string;
@@ -19,16 +18,6 @@ let project: string;
 
 const run = (command: string, ...words: readonly string[]) => execa(command, words, { cwd: project, env: { TINY_TOKEN }, reject: false });
 const aisbfCheck = (...words: readonly string[]) => run('npx', '--no-install', 'aisbf-check', ...words);
-
-/** Creates a git repository from the working tree, including uncommitted changes. */
-async function repositoryIn(path: string): Promise<void> {
-  await cp(root, path, { recursive: true, filter: (file) => !NOT_COPIED.includes(basename(file)) });
-  const git = (...words: readonly string[]) =>
-    execa('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...words], { cwd: path });
-  await git('init', '--quiet');
-  await git('add', '--all');
-  await git('commit', '--quiet', '--message', 'everything');
-}
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'aisbf-check from git '));
