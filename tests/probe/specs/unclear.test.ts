@@ -52,6 +52,25 @@ test('an unclear default is one warning at its line, which fails the run only on
   expect(await runSpecs(file, node, { failOn: 'warning' })).toMatchObject({ exitCode: 1 });
 });
 
+test('warns if sameOnAllNodes has only one node', async () => {
+  const { document } = await runSpecs(`- { name: a, ${same('data[].id')} }`, node, { nodeIds: ['n1'] });
+  expect(document.specs).toMatchObject([{ status: 'pass', warnings: [{ message: expect.stringContaining('only one node') }] }]);
+});
+
+test('warns of a refused route if no node lists its routes', async () => {
+  const withoutRoot: Respond = (request) => (request.url === '/' ? { status: 404 } : node(request));
+  const { document } = await runSpecs(`- { name: a, ${refused('probe', 'rotation:suport')} }`, withoutRoot, { allow: ['spends'] });
+  expect(document.specs).toMatchObject([{ status: 'pass', warnings: [{ message: expect.stringContaining('suport exists') }] }]);
+});
+
+test('keeps the warning of an earlier attempt', async () => {
+  const bodies = [{ status: 'ok' }, { error: 'y' }];
+  const file = '- { name: a, on: [n1], passes: 2 of 3, request: GET /a, expect: { json: { error: { not: x } } } }';
+  const { document } = await runSpecs(file, ({ url }) => ({ json: url === '/a' ? bodies.shift() : {} }));
+  expect(bodies).toEqual([]);
+  expect(document.specs).toMatchObject([{ status: 'pass', warnings: [{ message: expect.stringContaining('no field error') }] }]);
+});
+
 test('{{lbraces}} sends and expects two braces', async () => {
   const file =
     '- { name: a, request: POST /echo, effect: read, body: "{{lbraces}}node}}", expect: { body: { matches: "^{{lbraces}}node}}$" } } }';

@@ -66,7 +66,7 @@ function* judgeRoute(call: StepCall, model: ModelRef, status: number): Judging<E
   if (siblings.some((other) => isEqual(routeOf(other), routeOf(model)))) return MET;
   const isGlobal = kind === 'provider' || kind === 'rotation' || kind === 'autoselect';
   const listed = isGlobal ? yield* listedIds(call, kind, id) : [];
-  if (listed === undefined) return MET;
+  if (listed === undefined) return metWithWarning(`no node says whether the ${kind} ${id} exists: add a spec in which someone may call it`);
   if (listed.includes(id)) {
     const models = siblings.flatMap((other) => (other.kind === 'provider' && other.id === id ? [other.model] : []));
     const similar = model.kind === 'provider' && isTypoOf(model.model, models) ? didYouMean(model.model, models) : '';

@@ -108,7 +108,8 @@ export function* runTest(test: SpecTest): Judging<SpecResult> {
   const passed: SpecResult[] = [];
   const failed: SpecResult[] = [];
   for (let attempt = 1; ; attempt++) {
-    const result = yield* runAttempt(test, attempt);
+    const earlierWarnings = passed.flatMap(({ data }) => data.warnings ?? []);
+    const result = withWarnings(yield* runAttempt(test, attempt), earlierWarnings);
     const lastFailure = failed.at(-1);
     // If the runner skips an attempt to prevent a cooldown, the last failure stands.
     if (result.data.because === 'would-trip-cooldown' && lastFailure !== undefined) return lastFailure;

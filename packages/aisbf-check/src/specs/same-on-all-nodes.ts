@@ -12,7 +12,7 @@ import type { Destination } from '../model/probe-request.js';
 import type { Json } from '../model/test-result.js';
 import { comparedValueName } from './before-redaction.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
-import { type Evaluation, MET, metWithWarning, mismatch, undecided } from './expect/mismatch.js';
+import { allOf, type Evaluation, MET, metWithWarning, mismatch, undecided } from './expect/mismatch.js';
 import { quote } from './expect/values.js';
 import { judgeCall } from './judge-call.js';
 import type { StepCall } from './step-call.js';
@@ -74,7 +74,10 @@ function evaluateAgreement(callResult: CallResult, expression: string, compariso
   const lacksSecondValue = answered < 2 && asked > 1;
   if (largestGroup === undefined || lacksSecondValue)
     return undecided('no other node gave a value to compare with', 'nobody-to-compare-with');
-  if (groups.length === 1 && isEqual(value, largestGroup.value)) return evaluateSharedValue(value, expression, callResult);
+  if (groups.length === 1 && isEqual(value, largestGroup.value)) {
+    const warning = asked === 1 ? 'sameOnAllNodes has only one node to compare: run the spec on two nodes or more' : undefined;
+    return allOf([evaluateSharedValue(value, expression, callResult), metWithWarning(warning)]);
+  }
   const hasMajority = largestGroup.nodes.length * 2 > answered;
   if (!hasMajority) {
     const values = groups.slice(0, MAX_LISTED).map((group) => `${quote(group.value)} on ${listNodes(group.nodes)}`);
