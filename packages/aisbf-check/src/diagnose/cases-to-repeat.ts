@@ -24,18 +24,18 @@ const MAX_REPEATED_REQUEST_MS = 1000;
 
 export interface RepeatLimits {
   /** The maximum number of requests for all repeats together. */
-  readonly most: number;
+  readonly maxRequests: number;
   /** The side effects that the repeats may have. */
   readonly allow: readonly Allowance[];
 }
 
-function isQuick({ seen: requestsByKey }: RunView, { verdict: result }: JudgedCase): boolean {
-  return result.evidence.every((key) => (requestsByKey.get(key)?.durationMs ?? 0) <= MAX_REPEATED_REQUEST_MS);
+function isQuick({ seen }: RunView, { verdict }: JudgedCase): boolean {
+  return verdict.evidence.every((key) => (seen.get(key)?.durationMs ?? 0) <= MAX_REPEATED_REQUEST_MS);
 }
 
 /** True if an earlier repeat of the test case gave no result. That happens if a request was not sent or cannot be repeated. */
 function hadRepeatWithoutResult({ record: { repeated = [] } }: RunView, { id, attempts }: JudgedCase): boolean {
-  const startedRepeats = repeated.filter(({ cells: caseIds }) => caseIds.includes(id)).length;
+  const startedRepeats = repeated.filter(({ cells }) => cells.includes(id)).length;
   // `attempts.of` counts all results of the test case, including the first.
   const repeatsWithResult = (attempts?.of ?? 1) - 1;
   return startedRepeats > repeatsWithResult;
@@ -45,7 +45,7 @@ function hadRepeatWithoutResult({ record: { repeated = [] } }: RunView, { id, at
  * Chooses the test cases to run again when the failures have several possible causes. It prefers test cases that would pass under one
  * cause and fail under another. The list is empty if every cause is known, or if no repeat would add information.
  */
-export function casesToRepeat(run: RunView, checks: readonly Check[], { most: maxRequests, allow }: RepeatLimits): readonly CaseId[] {
+export function casesToRepeat(run: RunView, checks: readonly Check[], { maxRequests, allow }: RepeatLimits): readonly CaseId[] {
   const specsCheck = allow.includes('spends') ? checks.find(({ id }) => id === SPECS_CHECK) : undefined;
   const specTests = specsCheck === undefined ? [] : testsToCompareOnMembers(run, specsCheck, maxRequests);
   if (specTests.length > 0) return specTests;
@@ -62,21 +62,20 @@ export function casesToRepeat(run: RunView, checks: readonly Check[], { most: ma
   );
   const checksById = new Map(checks.map((check) => [check.id, check]));
   const requestCountOf = (testCase: JudgedCase): number | undefined => {
-    const { cell: definition } = testCase;
-    const check = checksById.get(definition.check);
+    const check = checksById.get(testCase.cell.check);
     // `needs` lists alternative sets of side effects. One fully allowed set is enough.
     const isAllowed = check?.needs(view.ctx).some((effects) => effects.every((effect) => effect === 'read' || allow.includes(effect)));
     if (check === undefined || !isAllowed) return undefined;
     if (!isQuick(view, testCase) || hadRepeatWithoutResult(view, testCase)) return undefined;
-    const { requests, completions: chats } = check.worstCase(definition, view.ctx);
+    const { requests, completions } = check.worstCase(testCase.cell, view.ctx);
     // Chats need the permission `spends`. A provider that has failed gets no more chats, because the nodes might then suspend it.
     const mayChat = allow.includes('spends') && !providersOf(testCase).some((provider) => failedProviders.has(provider));
-    return chats > 0 && !mayChat ? undefined : Math.max(1, requests);
+    return completions > 0 && !mayChat ? undefined : Math.max(1, requests);
   };
   const samples = observationsOf(unexplainedCasesOf(view, explained), (testCase) => neededStores(view, testCase));
-  const candidates = samples.flatMap(({ cell: testCase, observation }) => {
-    const requestCount = requestCountOf(testCase);
-    return requestCount === undefined || requestCount > maxRequests ? [] : [{ id: testCase.id, requestCount, observation }];
+  const candidates = samples.flatMap(({ cell, observation }) => {
+    const requestCount = requestCountOf(cell);
+    return requestCount === undefined || requestCount > maxRequests ? [] : [{ id: cell.id, requestCount, observation }];
   });
   const informativeIndexes = informativeRequests(
     samples.map(({ observation }) => observation),

@@ -106,11 +106,11 @@ function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
 }
 
 /** A warning does not fail the run, so it cannot explain a test case that must have a result and did not pass. */
-function casesCountingAsExplained(view: RunView, { finding, cells: caseIds }: Cause): readonly CaseId[] {
-  if (finding.severity !== 'warning' || finding.waived !== null) return caseIds;
+function casesCountingAsExplained(view: RunView, { finding, cells }: Cause): readonly CaseId[] {
+  if (finding.severity !== 'warning' || finding.waived !== null) return cells;
   const needsStrongerFinding = (testCase: JudgedCase): boolean =>
     mustHaveResult(view, testCase) && didNotPass(testCase) && !wasSpared(view, testCase);
-  return casesWithIds(view, caseIds)
+  return casesWithIds(view, cells)
     .filter((testCase) => !needsStrongerFinding(testCase))
     .map(({ id }) => id);
 }

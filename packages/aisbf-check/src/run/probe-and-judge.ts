@@ -19,5 +19,5 @@ export const createRepeatChooser =
     const hasFailures = [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown');
     if (!hasFailures) return [];
     const evaluatedRun = judgeRecord(recordSoFar, checks, contractOf, results);
-    return casesToRepeat(evaluatedRun, checks, { most: limit, allow });
+    return casesToRepeat(evaluatedRun, checks, { maxRequests: limit, allow });
   };

@@ -8,8 +8,8 @@ const isNodeGroup = (suspects: Alternative): boolean => suspects.length > 1 && s
 
 function summarizeNodeGroups(groups: readonly Alternative[]): string {
   const [first = []] = groups;
-  const isInEveryGroup = (nodeId: string): boolean => groups.every((group) => group.some(({ level: id }) => id === nodeId));
-  const shared = first.map(({ level: nodeId }) => nodeId).filter(isInEveryGroup);
+  const isInEveryGroup = (nodeId: string): boolean => groups.every((group) => group.some(({ level }) => level === nodeId));
+  const shared = first.map(({ level }) => level).filter(isInEveryGroup);
   return shared.length === 0 ? 'a group of nodes' : `a group of nodes that includes ${joinNamesShort(shared)}`;
 }
 

@@ -15,44 +15,38 @@ function checkNames([first = '', ...otherNames]: readonly string[]): string {
   return `${first} and ${otherNames.length === 1 ? otherNames[0] : plural(otherNames.length, 'other check')}`;
 }
 
-function needsUser(view: RunView, { cell: definition }: JudgedCase): boolean {
-  if (isUser(view, definition.identity)) return true;
-  return definition.node !== undefined && USER_CHECKS.some((id) => id === definition.check);
+function needsUser(view: RunView, { cell }: JudgedCase): boolean {
+  if (isUser(view, cell.identity)) return true;
+  return cell.node !== undefined && USER_CHECKS.some((id) => id === cell.check);
 }
 
 /** Whether the suspects accepted a user's token in some test. For example, a node that uses a copy of the database accepts the older tokens. */
 function acceptsSomeUser(view: RunView, suspects: Claim['finding']['culprits']): boolean {
-  const passedTokenTests = view.cells.filter(
-    ({ cell: definition, verdict: result }) => definition.part === 'accepted' && result.status === 'pass',
-  );
+  const passedTokenTests = view.cells.filter(({ cell, verdict }) => cell.part === 'accepted' && verdict.status === 'pass');
   return passedTokenTests.some((testCase) => needsUser(view, testCase) && involvesSuspects(testCase, suspects));
 }
 
 /** The suspects may pass many other tests, so the words for what a finding counts must be specific. */
-export function describeCountedTests(
-  view: RunView,
-  cases: readonly JudgedCase[],
-  { culprits: suspects, layer }: Claim['finding'],
-): Counted {
-  const casesByCheck = [...groupedBy(cases, ({ cell: definition }) => definition.check)];
+export function describeCountedTests(view: RunView, cases: readonly JudgedCase[], { culprits, layer }: Claim['finding']): Counted {
+  const casesByCheck = [...groupedBy(cases, ({ cell }) => cell.check)];
   const checks = casesByCheck.sort(([, a], [, b]) => b.length - a.length).map(([check]) => check);
   const evaluatedCasesOfSuspects = checks
     .flatMap((check) => casesOfCheck(view, check))
-    .filter((testCase) => isConclusive(testCase) && involvesSuspects(testCase, suspects));
+    .filter((testCase) => isConclusive(testCase) && involvesSuspects(testCase, culprits));
   const isAll = evaluatedCasesOfSuspects.length === cases.length;
   const onlyCheck = checks.length === 1 ? checks[0] : undefined;
   if (onlyCheck === 'route-matrix') return { noun: 'chat', isAll };
   if (onlyCheck === SPECS_CHECK && view.ctx.cluster.specs !== undefined) {
-    const specCount = new Set(cases.map(({ cell: definition }) => definition.part)).size;
+    const specCount = new Set(cases.map(({ cell }) => cell.part)).size;
     return { noun: 'test', which: specCount === 1 ? 'of this spec' : 'of these specs', isAll: true };
   }
-  const blamesIdentity = suspects.some(({ factor: kind }) => kind === 'identity');
+  const blamesIdentity = culprits.some(({ factor }) => factor === 'identity');
   if (checks.length > 1 && !blamesIdentity) {
     if (cases.every((testCase) => needsUser(view, testCase))) {
       if (layer !== 'database') return { noun: 'request', which: 'of users', isAll: false };
-      return { noun: 'request', which: 'that need the user database', isAll: !acceptsSomeUser(view, suspects) };
+      return { noun: 'request', which: 'that need the user database', isAll: !acceptsSomeUser(view, culprits) };
     }
-    const allUseGlobalToken = cases.every(({ cell: definition }) => identityOf(view, definition.identity)?.kind === 'global');
+    const allUseGlobalToken = cases.every(({ cell }) => identityOf(view, cell.identity)?.kind === 'global');
     if (allUseGlobalToken) return { noun: 'request', which: 'with a global token' };
   }
   return { noun: 'test', which: `of ${checkNames(checks)}`, isAll };

@@ -91,11 +91,11 @@ export function curlCommandFor(
 ): string | undefined {
   const address = targetAddressOf(request.to, cluster);
   if (address === undefined) return undefined;
-  const { url, words: target } = curlTarget(address, request.path, cluster);
+  const target = curlTarget(address, request.path, cluster);
   const output = statusOnly ? "-o /dev/null -w '%{http_code}\\n'" : '-i';
   const { requestTimeoutMs } = request.chat === undefined ? nonChatTimeouts(cluster.limits) : chatTimeouts(cluster.limits, cluster.routes);
   const timeoutMs = request.step?.timeoutMs ?? requestTimeoutMs.ms;
-  const words = ['curl', '-sS', output, '--max-time', String(Math.ceil(timeoutMs / 1000)), ...target];
+  const words = ['curl', '-sS', output, '--max-time', String(Math.ceil(timeoutMs / 1000)), ...target.words];
   if (asThisTool) words.push('-A', 'aisbf-check');
   if (request.method === 'HEAD') words.push('--head');
   else if (request.method !== 'GET') words.push('-X', request.method);
@@ -106,12 +106,13 @@ export function curlCommandFor(
   for (const [name, value] of Object.entries(request.form ?? {})) words.push('--data-urlencode', formField(name, value, cluster));
   for (const [name, value] of Object.entries(request.headers ?? {}))
     words.push('-H', shellQuote(value === '' ? `${name};` : `${name}: ${value}`));
-  if (request.rawBody !== undefined) return [...rawBodyPipe(request.rawBody), ...words, '--data-binary @-', shellQuote(url)].join(' ');
-  if (request.body === undefined) return [...words, shellQuote(url)].join(' ');
+  if (request.rawBody !== undefined)
+    return [...rawBodyPipe(request.rawBody), ...words, '--data-binary @-', shellQuote(target.url)].join(' ');
+  if (request.body === undefined) return [...words, shellQuote(target.url)].join(' ');
   const quoteBody = request.chat === undefined || keepsPrompt ? shellQuote : quoteUncachedBody;
   const json = quoteBody(JSON.stringify(request.body));
   if (request.headers?.['content-type'] === undefined) words.push('-H', shellQuote('Content-Type: application/json'));
-  if (request.bodyBytes === undefined) return [...words, '--data-raw', json, shellQuote(url)].join(' ');
+  if (request.bodyBytes === undefined) return [...words, '--data-raw', json, shellQuote(target.url)].join(' ');
   // printf pads the body with spaces to the size of the original request. `-H Expect:` stops curl from waiting for `100 Continue`.
-  return [`printf '%-${request.bodyBytes}s' ${json} |`, ...words, '-H Expect: --data-binary @-', shellQuote(url)].join(' ');
+  return [`printf '%-${request.bodyBytes}s' ${json} |`, ...words, '-H Expect: --data-binary @-', shellQuote(target.url)].join(' ');
 }

@@ -21,7 +21,7 @@ const isRepeatableByHand = ({ effect, bearer, jar, fromAddress }: HttpRequest): 
   effect !== 'mutates' && bearer.kind !== 'ephemeral' && jar === undefined && fromAddress === undefined;
 
 const isSuspect = ({ suspects }: Failure, node: string): boolean =>
-  suspects.some(({ factor: kind, level: name }) => kind === 'node' && name === node);
+  suspects.some(({ factor, level }) => factor === 'node' && level === node);
 
 function goesToSuspect(failure: Failure, { to }: HttpRequest): boolean {
   const wentThroughBalancer = failure.testCase.cell.entry === 'balancer';
@@ -58,9 +58,9 @@ function sqlCommand(request: SqlRequest): string | undefined {
 }
 
 /** The chat keeps its original prompt, because the cache key depends on the prompt. */
-function bracketCommand(failure: Failure, { stimuli: chats, after }: BracketRequest): string | undefined {
+function bracketCommand(failure: Failure, { stimuli, after }: BracketRequest): string | undefined {
   const { cluster } = failure.view.ctx;
-  const chat = chats.find((candidate) => isRepeatableByHand(candidate) && goesToSuspect(failure, candidate));
+  const chat = stimuli.find((candidate) => isRepeatableByHand(candidate) && goesToSuspect(failure, candidate));
   const lookUp = after.map(({ read }) => read).find((read) => read.kind === 'redis');
   const chatCommand = chat && curlCommandFor(chat, cluster, { keepsPrompt: true });
   const lookUpCommand = lookUp && redisCommandOf(lookUp, cluster);
@@ -95,10 +95,10 @@ function commandOf(failure: Failure, request: ProbeRequest): string | undefined 
  * Returns the command that repeats the decisive request of a failed test. It is meant for failures that the HTTP status alone does not show.
  * If no such request can be repeated by hand, it returns the command that prints the help page of the check, which describes the steps.
  */
-export function decisiveRequestCommand(view: RunView, { explains, finding: { id, culprits: suspects } }: Claim): string {
-  const isAboutStore = suspects.some(({ factor }) => factor === 'store' || factor === 'setting');
+export function decisiveRequestCommand(view: RunView, { explains, finding: { id, culprits } }: Claim): string {
+  const isAboutStore = culprits.some(({ factor }) => factor === 'store' || factor === 'setting');
   const cases = sortBy(casesWithIds(view, explains).filter(didNotPass), [
-    (testCase) => Number(!involvesSuspects(testCase, suspects)),
+    (testCase) => Number(!involvesSuspects(testCase, culprits)),
     (testCase) => Number(!isFailedCase(testCase)),
     // If MySQL or Redis is suspected, requests to it come before requests to nodes, because its own error says more.
     ({ cell }) => Number(isAboutStore && (cell.node !== undefined || cell.entry !== undefined)),
@@ -108,7 +108,7 @@ export function decisiveRequestCommand(view: RunView, { explains, finding: { id,
     const viewOfLocation = view.vantages?.find(({ vantage }) => vantage === testCase.cell.vantage) ?? view;
     const [firstKey] = testCase.verdict.evidence;
     const request = firstKey === undefined ? undefined : requestWithKey(view, firstKey);
-    const command = request && commandOf({ view: viewOfLocation, testCase, suspects }, request);
+    const command = request && commandOf({ view: viewOfLocation, testCase, suspects: culprits }, request);
     if (command !== undefined) return command;
   }
   return `aisbf-check explain ${shellQuote(cases[0]?.cell.check ?? id)}`;

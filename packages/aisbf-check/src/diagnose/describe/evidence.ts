@@ -38,21 +38,21 @@ function areEqualButForSuspects(
 
 /** Counts the failures that the claim explains, and the test cases that differ from such a failure only in the suspected component. */
 export function evidenceOf(view: RunView, { explains, comparedWith, finding }: Claim): Evidence {
-  const { culprits: suspects, facts } = finding;
-  const fields = comparedWith === 'same-checks' ? (['check'] as const) : fieldsIndependentOf(suspects);
+  const { culprits, facts } = finding;
+  const fields = comparedWith === 'same-checks' ? (['check'] as const) : fieldsIndependentOf(culprits);
   const failures = casesWithIds(view, explains).filter(isFailedCase);
-  const failuresOfSuspects = failures.filter((testCase) => involvesSuspects(testCase, suspects));
+  const failuresOfSuspects = failures.filter((testCase) => involvesSuspects(testCase, culprits));
   // Failures without the suspects are usually side effects: a healthy node may read what a faulty node wrote. They count only as a fallback.
   const relevantFailures = failuresOfSuspects.length > 0 ? failuresOfSuspects : failures;
   const groupKeys = new Set(relevantFailures.map(({ cell }) => caseKeyBy(fields, cell)));
   const groups = caseGrouperFor(view)(fields);
-  const comparable = [...groupKeys].flatMap((key) => groups.get(key) ?? []).filter((testCase) => hasFactorsOf(testCase, suspects));
-  const withSuspects = comparable.filter((testCase) => involvesSuspects(testCase, suspects));
+  const comparable = [...groupKeys].flatMap((key) => groups.get(key) ?? []).filter((testCase) => hasFactorsOf(testCase, culprits));
+  const withSuspects = comparable.filter((testCase) => involvesSuspects(testCase, culprits));
   const inside = tally(withSuspects);
-  const controls = comparable.filter((testCase) => !involvesSuspects(testCase, suspects));
+  const controls = comparable.filter((testCase) => !involvesSuspects(testCase, culprits));
   const outside = tally(controls);
-  if (!leadsWithCounts({ inside, outside }, suspects)) return { inside, outside, facts };
-  const differsOtherwise = !areEqualButForSuspects(view, withSuspects.filter(isFailedCase), controls, suspects);
-  const counts = countsSentence({ inside, outside }, suspects, { ...describeCountedTests(view, withSuspects, finding), differsOtherwise });
+  if (!leadsWithCounts({ inside, outside }, culprits)) return { inside, outside, facts };
+  const differsOtherwise = !areEqualButForSuspects(view, withSuspects.filter(isFailedCase), controls, culprits);
+  const counts = countsSentence({ inside, outside }, culprits, { ...describeCountedTests(view, withSuspects, finding), differsOtherwise });
   return { inside, outside, facts: [counts, ...facts] };
 }

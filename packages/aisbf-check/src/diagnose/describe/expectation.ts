@@ -9,9 +9,9 @@ import type { HttpRequest } from '../../model/probe-request.js';
 export interface Expectation {
   /** The HTTP status that the request got, or `no response`. */
   readonly result: string;
-  /** The same request was sent `of` times to this address (a node or the balancer), and got that result `times` times. */
-  readonly times: number;
-  readonly of: number;
+  /** How often the same request got that result at this address. */
+  readonly failures: number;
+  readonly attempts: number;
   /** A node on which the same request got a healthy response, with that response's status. */
   readonly control: { readonly node: string; readonly status: number } | undefined;
 }
@@ -35,9 +35,7 @@ const exchangesBySignatureAndAddress = memoizePerObject((view: RunView) => {
 });
 
 /** The deciding request comes first in the evidence of a result. */
-const passedKeys = memoizePerObject(
-  ({ cells: testCases }: RunView) => new Set(testCases.filter(isPassedCase).map(({ verdict: result }) => result.evidence[0])),
-);
+const passedKeys = memoizePerObject(({ cells }: RunView) => new Set(cells.filter(isPassedCase).map(({ verdict }) => verdict.evidence[0])));
 
 export const statusTextOf = ({ http }: Exchange): string => String(http?.status ?? 'no response');
 
@@ -54,8 +52,8 @@ export function expectationOf(view: RunView, exchange: Exchange): Expectation {
   const controlStatus = controlNode === undefined ? undefined : byAddress?.get(controlNode)?.[0]?.http?.status;
   return {
     result,
-    times: atSameAddress.filter((other) => statusTextOf(other) === result).length,
-    of: atSameAddress.length,
+    failures: atSameAddress.filter((other) => statusTextOf(other) === result).length,
+    attempts: atSameAddress.length,
     control: controlNode === undefined || controlStatus === undefined ? undefined : { node: controlNode, status: controlStatus },
   };
 }
@@ -66,8 +64,8 @@ const shellSafe = (name: string): string => name.replace(/[^\w.-]/g, '_');
  * Returns a shell comment such as `; # 403 here, 200 on aisbf-1`. The semicolon is needed, because an interactive zsh does not treat `#`
  * as a comment by default. Without the semicolon, curl would take the words of the comment for hosts, and send them the token.
  */
-export function expectationComment({ result, times, of, control }: Expectation): string {
-  const share = times === of ? '' : ` in ${times} of ${of}`;
+export function expectationComment({ result, failures, attempts, control }: Expectation): string {
+  const share = failures === attempts ? '' : ` in ${failures} of ${attempts}`;
   const comparison = control === undefined ? '' : `, ${control.status} on ${shellSafe(control.node)}`;
   return `; # ${result} here${share}${comparison}`;
 }

@@ -34,11 +34,7 @@ function suspectAddresses(suspects: readonly Suspect[]): readonly string[] {
 const similarityKey = ({ to, method, chat, bearer }: HttpRequest): string =>
   `${destinationName(to)} ${method} ${chat?.kind} ${bearer.kind}`;
 
-function failsAgain(
-  view: RunView,
-  { exchange: { request }, result, times: failures, of: attempts }: Candidate,
-  { comparedWith }: Claim,
-): boolean {
+function failsAgain(view: RunView, { exchange: { request }, result, failures, attempts }: Candidate, { comparedWith }: Claim): boolean {
   const testsBodySize = request.bodyBytes !== undefined;
   // A request that fails only sometimes needs a loop. A loop of chats would cost money, and may make the nodes suspend a provider.
   if (failures < attempts) return failures > 1 && request.effect === 'read' && !testsBodySize;
@@ -101,11 +97,11 @@ export function failedRequestCommand(view: RunView, claim: Claim): string | unde
     ({ exchange }) => Number(exchange.request.bodyBytes !== undefined),
     ({ control }) => Number(control?.status !== 200),
     ({ exchange }) => Number(exchange.request.bearer.kind !== 'none'),
-    ({ times, of }) => -times / of,
+    ({ failures, attempts }) => -failures / attempts,
     ({ exchange }) => exchange.request.chat?.providers?.length ?? 0,
   ]).find((candidate) => failsAgain(view, candidate, claim));
   if (best === undefined) return malformedRead(view, claim);
-  const { exchange, times: failures, of: attempts } = best;
+  const { exchange, failures, attempts } = best;
   const isIntermittent = failures < attempts;
   const command = curlCommandFor(exchange.request, view.ctx.cluster, {
     statusOnly: isIntermittent,

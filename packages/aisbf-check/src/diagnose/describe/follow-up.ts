@@ -5,7 +5,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
-import { shellQuote as quoted, shellRedisUrl, shellSecret } from '../../model/shell-quote.js';
+import { shellQuote, shellRedisUrl, shellSecret } from '../../model/shell-quote.js';
 import type { TestCase } from '../../model/test-case.js';
 import { curlTarget } from './curl.js';
 import { commentOnFirstFailure } from './expectation.js';
@@ -19,7 +19,7 @@ function curl({ ctx: { cluster } }: RunView, base: string, path: string, token: 
   const target = [...cluster.nodes, cluster.entry].find((declared) => declared?.url === base) ?? { url: base };
   const { url, words } = curlTarget(target, path, cluster);
   const options = words.map((word) => `${word} `).join('');
-  return `curl -sS -i -m 10 ${options}${authorization}${quoted(url)}`;
+  return `curl -sS -i -m 10 ${options}${authorization}${shellQuote(url)}`;
 }
 
 /** Returns a shell comment with the result that this GET request had in the run. `address` is a node id or `balancer`. */
@@ -133,7 +133,7 @@ export function identityProbeCommand(view: RunView, node: string, id: string): s
 }
 
 export const dnsLookupCommand = (view: RunView, node: string): string =>
-  `getent hosts ${quoted(new URL(urlOf(view, node) || 'http://NODE').hostname)}`;
+  `getent hosts ${shellQuote(new URL(urlOf(view, node) || 'http://NODE').hostname)}`;
 
 export function redisCli({ ctx: { cluster } }: RunView, command: string): string {
   const { redis } = cluster;
@@ -141,7 +141,7 @@ export function redisCli({ ctx: { cluster } }: RunView, command: string): string
 }
 
 const toolCommand = ({ ctx: { cluster } }: RunView, ...words: readonly string[]): string =>
-  ['aisbf-check', ...words, ...(cluster.file === undefined ? [] : ['--cluster', quoted(cluster.file)])].join(' ');
+  ['aisbf-check', ...words, ...(cluster.file === undefined ? [] : ['--cluster', shellQuote(cluster.file)])].join(' ');
 
 export const rerunDoctorCommand = (view: RunView): string => toolCommand(view, 'doctor', ...proxyOption(view.ctx.cluster));
 
@@ -162,8 +162,8 @@ export interface Selection {
 export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: Selection): string {
   const filterOptions = [
     ...(checks === undefined ? [] : ['--check', checks.join(',')]),
-    ...(identity === undefined ? [] : ['--identity', quoted(identity)]),
-    ...(spec === undefined ? [] : ['--spec', quoted(spec)]),
+    ...(identity === undefined ? [] : ['--identity', shellQuote(identity)]),
+    ...(spec === undefined ? [] : ['--spec', shellQuote(spec)]),
   ];
   return toolCommand(
     view,
@@ -176,7 +176,7 @@ export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: 
 }
 
 export const scanKeysCommand = (view: RunView, pattern: string): string =>
-  redisCli(view, `--scan --pattern ${quoted(pattern)} --count 100 | head`);
+  redisCli(view, `--scan --pattern ${shellQuote(pattern)} --count 100 | head`);
 
 /** Returns a command that prints the certificate of a test case's target: a node, the balancer, or a neighbouring environment named by `part`. */
 export function showCertificateCommand({ ctx: { cluster } }: RunView, { node, entry, part }: TestCase): string {
@@ -186,6 +186,6 @@ export function showCertificateCommand({ ctx: { cluster } }: RunView, { node, en
   const { hostname, port } = new URL(target?.url ?? 'https://ADDRESS');
   const name = target?.tls?.serverName ?? hostname;
   const proxyArguments = opensslProxy(target?.url ?? '', cluster).map((word) => ` ${word}`);
-  const connect = `openssl s_client${proxyArguments.join('')} -connect ${quoted(`${hostname}:${port === '' ? '443' : port}`)} -servername ${quoted(name)} </dev/null`;
+  const connect = `openssl s_client${proxyArguments.join('')} -connect ${shellQuote(`${hostname}:${port === '' ? '443' : port}`)} -servername ${shellQuote(name)} </dev/null`;
   return `${connect} | openssl x509 -noout -subject -issuer -dates -ext subjectAltName`;
 }

@@ -27,10 +27,10 @@ function someSucceed(view: RunView, failures: readonly JudgedCase[], suspects: r
 }
 
 /** Only "every other request fails" is verified. The run contradicts it if all requests failed, or if the responses were only slow. */
-export function observedSymptom(view: RunView, { finding: { symptom, culprits: suspects }, explains }: Claim): Symptom | null {
+export function observedSymptom(view: RunView, { finding: { symptom, culprits }, explains }: Claim): Symptom | null {
   const failures = casesWithIds(view, explains).filter(isFailedCase);
   if (symptom !== 'every-other-request-fails' || failures.length === 0) return symptom;
   const areOnlyLate = failures.every(failedOnlyByTiming);
-  const allFail = standsInEveryPath(view, suspects) && !someSucceed(view, failures, suspects);
+  const allFail = standsInEveryPath(view, culprits) && !someSucceed(view, failures, culprits);
   return areOnlyLate || allFail ? null : symptom;
 }

@@ -14,14 +14,14 @@ export function narrowedTo<V extends RunView>(view: V, selection: Selection): V 
     const hasSelectedIdentity = identity === undefined || testCase.identity === undefined || testCase.identity === identity;
     return hasSelectedCheck && hasSelectedIdentity;
   };
-  const cells = view.cells.filter(({ cell: testCase }) => isSelected(testCase));
+  const cells = view.cells.filter(({ cell }) => isSelected(cell));
   if (view.vantages === undefined) return { ...view, cells };
   return { ...view, cells, vantages: view.vantages.map((vantage) => narrowedTo(vantage, selection)) };
 }
 
 const suspectsKey = ({ finding }: Claim): string =>
   finding.culprits
-    .map(({ factor: kind, level: name }) => `${kind} ${name}`)
+    .map(({ factor, level }) => `${factor} ${level}`)
     .toSorted()
     .join();
 

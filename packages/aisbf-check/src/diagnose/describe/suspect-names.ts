@@ -2,9 +2,9 @@ import type { Suspect } from '../../model/finding.js';
 
 /** The balancer is omitted if there are other suspects, because the texts of such findings mention the balancer themselves. */
 export function suspectNames(suspects: readonly Suspect[]): readonly string[] {
-  const isBalancer = ({ factor: kind }: Suspect): boolean => kind === 'entry';
+  const isBalancer = ({ factor }: Suspect): boolean => factor === 'entry';
   const withoutBalancer = suspects.filter((suspect) => !isBalancer(suspect));
-  return (withoutBalancer.length === 0 ? suspects : withoutBalancer).map(({ level: name }) => name);
+  return (withoutBalancer.length === 0 ? suspects : withoutBalancer).map(({ level }) => level);
 }
 
 /** Joins names for a title: `a and b`, or `a and 3 others`. */

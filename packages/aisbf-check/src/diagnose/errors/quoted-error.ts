@@ -38,7 +38,7 @@ function errorsOf(view: RunView, claim: Claim): readonly ExchangeWithResponse[] 
   );
   if (errorsOfCases.length > 0 || isSpecClaim(claim)) return errorsOfCases;
   const suspected = (kind: FactorName): readonly string[] =>
-    finding.culprits.filter((suspect) => suspect.factor === kind).map(({ level: name }) => name);
+    finding.culprits.filter((suspect) => suspect.factor === kind).map(({ level }) => level);
   const nodes = suspected('node');
   return suspected('provider')
     .flatMap((provider) => failedCallsTo(view, provider))

@@ -17,7 +17,7 @@ const MIN_WAITS = 3;
 const MAX_WAIT_RATIO = 1.5;
 
 /** True if the balancer says that it has no node for the request. No node has received that request. */
-export const saysNoUpstream = ({ reading: { words: message } }: ExchangeWithResponse): boolean => NO_UPSTREAM.test(message);
+export const saysNoUpstream = ({ reading: { words } }: ExchangeWithResponse): boolean => NO_UPSTREAM.test(words);
 
 /** Returns how long the balancer waits before it reports that it has no node. Returns undefined if the wait is short or varies. */
 export function constantWaitMs(errors: readonly ExchangeWithResponse[]): number | undefined {

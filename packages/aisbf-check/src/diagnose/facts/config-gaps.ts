@@ -34,13 +34,13 @@ function missingItemsOn(view: RunView, listings: NodeListings): readonly Missing
   const { node } = listings;
   const hasCompleted = (route: string): boolean =>
     directChatsOn(view, node).some((chat) => chat.cell.route === route && isPassedCase(chat));
-  return declaredItems(view).flatMap(({ route, item: itemOfRoute }) =>
-    itemsNeededFor(listings, itemOfRoute).flatMap((item) => {
+  return declaredItems(view).flatMap((declared) =>
+    itemsNeededFor(listings, declared.item).flatMap((item) => {
       const state = itemStateIn(listings, item);
       // A completed chat proves that the route's own item exists. It proves nothing about a member, which the node may have skipped.
-      const isProvenToExist = item === itemOfRoute && hasCompleted(route);
+      const isProvenToExist = item === declared.item && hasCompleted(declared.route);
       const isLacking = (state === 'missing' || state === 'empty') && !isProvenToExist;
-      return isLacking ? { node, route, item, isEmpty: state === 'empty' } : [];
+      return isLacking ? { node, route: declared.route, item, isEmpty: state === 'empty' } : [];
     }),
   );
 }

@@ -59,15 +59,15 @@ type ControlTarget = Pick<Control, 'node' | 'provider'>;
 
 const targetKey = ({ node, provider }: ControlTarget): string => JSON.stringify([node, provider]);
 
-function controlTargetOf({ question: request }: Observation): ControlTarget | undefined {
-  if (request.kind !== 'http' || request.chat?.kind !== 'direct' || request.to.kind !== 'node') return undefined;
-  const provider = request.factors.provider ?? request.chat.providers?.[0];
-  return provider === undefined ? undefined : { node: request.to.id, provider };
+function controlTargetOf({ question }: Observation): ControlTarget | undefined {
+  if (question.kind !== 'http' || question.chat?.kind !== 'direct' || question.to.kind !== 'node') return undefined;
+  const provider = question.factors.provider ?? question.chat.providers?.[0];
+  return provider === undefined ? undefined : { node: question.to.id, provider };
 }
 
-function observedOutcome({ question: request, outcome }: Observation): Control['outcome'] | undefined {
+function observedOutcome({ question, outcome }: Observation): Control['outcome'] | undefined {
   if (outcome.kind === 'unanswered') return isTimeout(outcome.class) ? { code: 'no-answer' } : undefined;
-  return outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcomeOf(interpretResponse(request, outcome)) : undefined;
+  return outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcomeOf(interpretResponse(question, outcome)) : undefined;
 }
 
 const PROVIDER_CODES = [

@@ -15,14 +15,14 @@ function isFailedProbe({ question, outcome }: Observation): boolean {
   return reachedProvider && code !== 'completed';
 }
 
-function mayHaveCaused({ factor: kind, level: name }: Suspect, { question: request, outcome }: Observation): boolean {
-  const { node, identity, provider, candidates = [], entry } = request.factors;
+function mayHaveCaused({ factor, level }: Suspect, { question, outcome }: Observation): boolean {
+  const { node, identity, provider, candidates = [], entry } = question.factors;
   const wentThroughBalancer = entry === 'balancer';
-  if (kind === 'node') return node === name || wentThroughBalancer;
-  if (kind === 'entry') return wentThroughBalancer;
-  if (kind === 'provider') return provider === name || candidates.includes(name);
-  if (kind === 'identity') return identity === name;
-  return kind === 'setting' && outcome.kind === 'unanswered' && outcome.setting === name;
+  if (factor === 'node') return node === level || wentThroughBalancer;
+  if (factor === 'entry') return wentThroughBalancer;
+  if (factor === 'provider') return provider === level || candidates.includes(level);
+  if (factor === 'identity') return identity === level;
+  return factor === 'setting' && outcome.kind === 'unanswered' && outcome.setting === level;
 }
 
 /** True if a finding may explain any failed probe: it is no mere warning, and it blames MySQL, Redis or the whole cluster. */

@@ -43,14 +43,14 @@ function isInDatabase(view: RunView, id: string | undefined): boolean {
 }
 
 /** A global token needs no store, because it is in the node's own files. */
-export function neededStores(view: RunView, { cell: testCase, verdict: result }: JudgedCase): NeededStores {
-  const checkStore = STORE_OF_CHECK.get(testCase.check);
-  const probed = result.evidence.flatMap((requestKey) => {
+export function neededStores(view: RunView, { cell, verdict }: JudgedCase): NeededStores {
+  const checkStore = STORE_OF_CHECK.get(cell.check);
+  const probed = verdict.evidence.flatMap((requestKey) => {
     const request = view.seen.get(requestKey)?.question;
     return request === undefined ? [] : storesIn(request);
   });
   return {
     byCheck: unique([...(checkStore === undefined ? [] : [checkStore]), ...probed]),
-    byToken: isInDatabase(view, testCase.identity) ? ['mysql'] : [],
+    byToken: isInDatabase(view, cell.identity) ? ['mysql'] : [],
   };
 }

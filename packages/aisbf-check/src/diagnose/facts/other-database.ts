@@ -22,8 +22,8 @@ const isUnknownToken = (testCase: JudgedCase): boolean => wasRejectedAs(testCase
 
 /** True if the test case used a user's token. A test case of the `consistency` check takes its identity from `as` in the cluster file. */
 const isSentAsUser = (view: RunView, testCase: JudgedCase): boolean => {
-  const { identity, part: comparisonId } = testCase.cell;
-  const comparison = view.ctx.cluster.consistency.find(({ id }) => id === comparisonId);
+  const { identity, part } = testCase.cell;
+  const comparison = view.ctx.cluster.consistency.find(({ id }) => id === part);
   const comparisonIdentity = isOfCheck(testCase, 'consistency') ? comparison?.as : undefined;
   return isUser(view, identity ?? comparisonIdentity);
 };

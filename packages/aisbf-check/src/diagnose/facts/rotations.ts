@@ -6,8 +6,8 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 /** A rotation appears once for each node that listed it. */
 function listedRotations(view: RunView): readonly (readonly Member[])[] {
   const path = view.ctx.contract.endpoints.rotations.path;
-  return [...view.seen.all()].flatMap(({ question: request, outcome }) => {
-    if (request.kind !== 'http' || request.to.kind !== 'node' || request.path !== path) return [];
+  return [...view.seen.all()].flatMap(({ question, outcome }) => {
+    if (question.kind !== 'http' || question.to.kind !== 'node' || question.path !== path) return [];
     if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http' || outcome.answer.status !== 200) return [];
     const { json } = responseView(outcome.answer);
     return json === undefined ? [] : [...view.ctx.contract.rotationsOf(json).values()];

@@ -5,16 +5,16 @@ import type { CaseId } from '../../model/case-id.js';
 /** Some rules read the recorded requests directly, so `seen.all()` also omits the unanswered requests of these test cases. */
 export function withoutCases<V extends RunView>(view: V, ids: ReadonlySet<CaseId>): V {
   if (ids.size === 0) return view;
-  const { cells: testCases, seen: observations, vantages: viewsByMachine } = view;
-  const requestKeys = casesWithIds(view, ids).flatMap(({ verdict: result }) => result.evidence);
-  const unansweredKeys = new Set(requestKeys.filter((key) => observations.get(key)?.outcome.kind === 'unanswered'));
+  const { cells, seen, vantages } = view;
+  const requestKeys = casesWithIds(view, ids).flatMap(({ verdict }) => verdict.evidence);
+  const unansweredKeys = new Set(requestKeys.filter((key) => seen.get(key)?.outcome.kind === 'unanswered'));
   return {
     ...view,
-    cells: testCases.filter(({ id }) => !ids.has(id)),
+    cells: cells.filter(({ id }) => !ids.has(id)),
     seen: {
-      get: (key: string) => observations.get(key),
-      all: () => [...observations.all()].filter(({ question: request }) => !unansweredKeys.has(request.key)),
+      get: (key: string) => seen.get(key),
+      all: () => [...seen.all()].filter(({ question }) => !unansweredKeys.has(question.key)),
     },
-    ...(viewsByMachine === undefined ? {} : { vantages: viewsByMachine.map((machineView) => withoutCases(machineView, ids)) }),
+    ...(vantages === undefined ? {} : { vantages: vantages.map((machineView) => withoutCases(machineView, ids)) }),
   };
 }

@@ -5,8 +5,8 @@ import type { Match } from './definition.js';
 
 export const suggestDoctor = ({ view }: Match): string => rerunDoctorCommand(view);
 
-export function suggestHealthRequest({ view, nodes: failingNodes }: Match): string {
-  const node = failingNodes[0] ?? probedNodesOf(view)[0] ?? '';
+export function suggestHealthRequest({ view, nodes }: Match): string {
+  const node = nodes[0] ?? probedNodesOf(view)[0] ?? '';
   return healthCommand(view, node);
 }
 

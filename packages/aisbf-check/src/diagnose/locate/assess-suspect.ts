@@ -29,10 +29,10 @@ const MAX_RIVALS = 12;
 function rivalsIn(otherModels: readonly WeightedModel[], best: Model): readonly (readonly [HypothesisGroup, number])[] {
   const blamedByBest = new Set(best.suspects.flatMap(({ parts }) => parts));
   const rivals = new Map<HypothesisGroup, number>();
-  for (const { model, share: posterior } of otherModels) {
+  for (const { model, share } of otherModels) {
     if (model.logEvidence < best.logEvidence - RULED_OUT_LOG_EVIDENCE) continue;
     const newSuspects = model.suspects.filter(({ parts }) => parts.some((part) => !blamedByBest.has(part)));
-    for (const suspect of newSuspects) rivals.set(suspect, (rivals.get(suspect) ?? 0) + posterior);
+    for (const suspect of newSuspects) rivals.set(suspect, (rivals.get(suspect) ?? 0) + share);
   }
   return [...rivals].toSorted(([, a], [, b]) => b - a);
 }

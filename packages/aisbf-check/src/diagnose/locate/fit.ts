@@ -26,19 +26,19 @@ interface Point {
  * noise nor any suspect fails it: the noisy-OR model of Pearl (1988), Probabilistic Reasoning in Intelligent Systems, 4.3.2.
  */
 function logLikelihoodsAlong(axis: number, { rates, noise }: Point, patterns: Patterns): Float64Array {
-  const { count: patternCount, suspects: suspectCount, shares, failed, passed } = patterns;
+  const { count, suspects, shares, failed, passed } = patterns;
   const grid = axis === NOISE_AXIS ? NOISE_RATES : FAILURE_RATES;
   const logs = new Float64Array(grid.length);
-  for (let pattern = 0; pattern < patternCount; pattern += 1) {
+  for (let pattern = 0; pattern < count; pattern += 1) {
     // The probability that a request passes everything except the parameter of this axis.
     let otherPassChance = axis === NOISE_AXIS ? 1 : 1 - (NOISE_RATES[noise] ?? 0);
-    for (let suspect = 0; suspect < suspectCount; suspect += 1) {
+    for (let suspect = 0; suspect < suspects; suspect += 1) {
       if (suspect === axis) continue;
       const failureRate = FAILURE_RATES[rates[suspect] ?? 0] ?? 0;
-      const exposure = shares[pattern * suspectCount + suspect] ?? 0;
+      const exposure = shares[pattern * suspects + suspect] ?? 0;
       otherPassChance *= 1 - failureRate * exposure;
     }
-    const axisExposure = axis === NOISE_AXIS ? 1 : (shares[pattern * suspectCount + axis] ?? 0);
+    const axisExposure = axis === NOISE_AXIS ? 1 : (shares[pattern * suspects + axis] ?? 0);
     const failures = failed[pattern] ?? 0;
     const successes = passed[pattern] ?? 0;
     // Requests that were not exposed add the same term at every value of the axis.

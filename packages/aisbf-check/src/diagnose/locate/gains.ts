@@ -84,7 +84,7 @@ export function gainsFor<F extends string>(models: Models, strata: Strata<F>, sh
       let usedRowCount = 0;
       for (let index = 0; index < members.failing; index += 1) {
         const stratum = members.strata[index] ?? 0;
-        const pattern = partition.of[stratum] ?? 0;
+        const pattern = partition.patternByStratum[stratum] ?? 0;
         const rowIndex = pattern * shareCount + (members.shares[index] ?? 0);
         const sum = failuresByRow[rowIndex] ?? 0;
         if (sum === 0) {

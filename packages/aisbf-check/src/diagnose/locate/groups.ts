@@ -81,20 +81,20 @@ export function groupsOf<F extends string>(
     return { members: ranked.slice(0, bestSize).map(({ level }) => level), gain: bestScore + (logPriorOfRates[rate] ?? 0) };
   };
   return {
-    membershipsOf: ({ parts: memberIds }, rate, gains) => {
+    membershipsOf: ({ parts }, rate, gains) => {
       // Adding 0.5 to both counts keeps the odds finite.
-      const priorLogOdds = Math.log((memberIds.length + 0.5) / (levels.length - memberIds.length + 0.5));
+      const priorLogOdds = Math.log((parts.length + 0.5) / (levels.length - parts.length + 0.5));
       // Only the requests whose level is known count as evidence.
-      return levels.map(({ level, known: knownStrata }) => {
-        const membershipLogOdds = (gains.of(knownStrata)[rate] ?? 0) + priorLogOdds;
-        const isMember = memberIds.includes(String(level));
+      return levels.map(({ level, known }) => {
+        const membershipLogOdds = (gains.of(known)[rate] ?? 0) + priorLogOdds;
+        const isMember = parts.includes(String(level));
         const logOddsOfBeingRight = isMember ? membershipLogOdds : -membershipLogOdds;
         return { level, doubt: 1 / (1 + Math.exp(logOddsOfBeingRight)) };
       });
     },
     propose: (gains) => {
       if (possibleSizeCount < 1) return [];
-      const levelGains = levels.map(({ known: knownStrata }) => gains.of(knownStrata));
+      const levelGains = levels.map(({ known }) => gains.of(known));
       const found = FAILURE_RATES.map((_, rate) => bestGroupAtRate(rate, levelGains)).toSorted((a, b) => b.gain - a.gain);
       // A Map keeps the last value of a key, so the reversal keeps the highest gain of each group.
       const distinct = new Map(found.toReversed().map((group) => [groupKey(group.members), group]));

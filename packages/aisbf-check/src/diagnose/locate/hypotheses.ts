@@ -67,10 +67,10 @@ function createBuilder(capacity: number, shares: ShareTable): HypothesisBuilder 
 
 /** Adds a hypothesis for each pair of levels of different factors in a failed request. Returns a function that looks up a pair's hypothesis. */
 function registerPairs<F extends string>(strata: Strata<F>, addHypothesis: (pair: readonly number[]) => number) {
-  const { levels, met: knownLevels, failing: failingCount } = strata;
+  const { levels, knownLevels, failing } = strata;
   const hypothesisByPair = new Map<number, number>();
   const keyOf = (a: number, b: number): number => (a < b ? a * levels.length + b : b * levels.length + a);
-  for (let stratum = 0; stratum < failingCount; stratum += 1) {
+  for (let stratum = 0; stratum < failing; stratum += 1) {
     const [start = 0, end = 0] = [knownLevels.starts[stratum], knownLevels.ends[stratum]];
     for (let i = start; i < end; i += 1) {
       for (let j = i + 1; j < end; j += 1) {
@@ -85,7 +85,7 @@ function registerPairs<F extends string>(strata: Strata<F>, addHypothesis: (pair
 }
 
 /** Returns an upper bound for the number of (hypothesis, stratum) entries. */
-function maxEntryCount<F extends string>({ size, met: knownLevels, guesses }: Strata<F>): number {
+function maxEntryCount<F extends string>({ size, knownLevels, guesses }: Strata<F>): number {
   // Each stratum has 1 entry for the hypothesis about all requests.
   let sum = size;
   for (let stratum = 0; stratum < size; stratum += 1) {
@@ -99,7 +99,7 @@ function maxEntryCount<F extends string>({ size, met: knownLevels, guesses }: St
 
 /** Lists the candidate causes: all requests, each single level, and each pair of levels that occurs in a failed request. */
 export function hypothesesOf<F extends string>(strata: Strata<F>, shares: ShareTable): readonly Hypothesis[] {
-  const { levels, size, met: knownLevels, guesses } = strata;
+  const { levels, size, knownLevels, guesses } = strata;
   const builder = createBuilder(maxEntryCount(strata), shares);
   const addHypothesis = (hypothesisLevels: readonly number[]): number => builder.levelsByHypothesis.push(hypothesisLevels) - 1;
   const everything = addHypothesis([]);

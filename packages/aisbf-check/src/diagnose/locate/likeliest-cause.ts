@@ -5,14 +5,14 @@ import type { HypothesisGroup } from './suspects.js';
 
 /** The partition must come from the same model. The lookup gives undefined where noise is more likely than any suspect. */
 export function likeliestCauseByStratum(
-  { noise: noiseIndex, rates: rateIndexes, suspects }: Model,
-  { of: patternByStratum, patterns }: Partition,
+  { noise, rates, suspects }: Model,
+  { patternByStratum, patterns }: Partition,
 ): (stratum: number) => HypothesisGroup | undefined {
   const causeByPattern = Array.from({ length: patterns.count }, (_, pattern) => {
     let likeliest: HypothesisGroup | undefined;
-    let highestChance: number = NOISE_RATES[noiseIndex] ?? 0;
+    let highestChance: number = NOISE_RATES[noise] ?? 0;
     for (const [index, suspect] of suspects.entries()) {
-      const failureRate = FAILURE_RATES[rateIndexes[index] ?? 0] ?? 0;
+      const failureRate = FAILURE_RATES[rates[index] ?? 0] ?? 0;
       const exposure = patterns.shares[pattern * patterns.suspects + index] ?? 0;
       const chance = failureRate * exposure;
       if (chance > highestChance) {

@@ -59,8 +59,7 @@ export function locate<F extends string>(observations: readonly Observation<F>[]
   const levelsAt = (levels: readonly number[]): LocatedCause<F> =>
     levels.flatMap((level) => strata.levels[level] ?? []).toSorted((a, b) => rankOf(a) - rankOf(b));
   const causeOfStratum = likeliestCauseByStratum(best, models.partitionOf(best));
-  const { of: stratumByObservation } = strata;
-  const causeByObservation = stratumByObservation.map((stratum) => (stratum === undefined ? undefined : causeOfStratum(stratum)));
+  const causeByObservation = strata.stratumByObservation.map((stratum) => (stratum === undefined ? undefined : causeOfStratum(stratum)));
   return best.suspects.map((suspect, suspectIndex): Located<F> => {
     const modelWithoutSuspect = models.of(best.suspects.filter((other) => other !== suspect));
     // `parts` has an entry for each member of a group, such as 3 nodes that fail together.

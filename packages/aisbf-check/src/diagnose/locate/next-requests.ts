@@ -65,7 +65,7 @@ function exposureProbability<F extends string>(
     const matchingLevels = met.filter((exposed) =>
       factorLevels.some(({ factor, level }) => exposed.factor === factor && exposed.level === level),
     );
-    const exposure = matchingLevels.reduce((sum, { share: probability = 1 }) => sum + probability, 0);
+    const exposure = matchingLevels.reduce((sum, { share = 1 }) => sum + share, 0);
     return product * Math.min(1, exposure);
   }, 1);
 }

@@ -21,8 +21,7 @@ export interface Patterns {
 export interface Partition {
   readonly suspects: readonly HypothesisGroup[];
   readonly patterns: Patterns;
-  /** The pattern of each stratum. */
-  readonly of: Int32Array;
+  readonly patternByStratum: Int32Array;
 }
 
 /** Returns the partition without suspects, which has a single pattern. */
@@ -36,7 +35,7 @@ export function partitionWithoutSuspects<F extends string>(strata: Strata<F>): P
     passed: sum(strata.passed),
     strata: Int32Array.of(strata.size),
   };
-  return { suspects: [], patterns, of: new Int32Array(strata.size) };
+  return { suspects: [], patterns, patternByStratum: new Int32Array(strata.size) };
 }
 
 /**
@@ -56,7 +55,7 @@ function splitPatterns<F extends string>(
   strata: Strata<F>,
   shares: ShareTable,
 ): PatternSplit {
-  const { patterns, of: patternByStratum } = partition;
+  const { patterns, patternByStratum } = partition;
   const width = shares.values.length + 1;
   const counts = { failed: new Float64Array(patterns.count * width), passed: new Float64Array(patterns.count * width) };
   const strataBySlot = new Int32Array(patterns.count * width);
@@ -120,12 +119,12 @@ export function partitionWithSuspect<F extends string>(
 ): Partition {
   const { patterns, patternBySlot, width } = splitPatterns(partition, suspect, strata, shares);
   // Every stratum is first treated as unexposed. The loop then corrects the exposed strata.
-  const patternByStratum = partition.of.map((oldPattern) => patternBySlot[oldPattern * width] ?? 0);
+  const patternByStratum = partition.patternByStratum.map((oldPattern) => patternBySlot[oldPattern * width] ?? 0);
   const { members } = suspect;
   for (let index = 0; index < members.strata.length; index += 1) {
     const stratum = members.strata[index] ?? 0;
-    const unexposedSlot = (partition.of[stratum] ?? 0) * width;
+    const unexposedSlot = (partition.patternByStratum[stratum] ?? 0) * width;
     patternByStratum[stratum] = patternBySlot[unexposedSlot + 1 + (members.shares[index] ?? 0)] ?? 0;
   }
-  return { suspects: [...partition.suspects, suspect], patterns, of: patternByStratum };
+  return { suspects: [...partition.suspects, suspect], patterns, patternByStratum };
 }

@@ -14,9 +14,8 @@ export interface Strata<F extends string> {
   readonly failed: Float64Array;
   readonly passed: Float64Array;
   /** The stratum of each observation, or undefined if that stratum has no failures. */
-  readonly of: readonly (number | undefined)[];
-  /** The known levels of each stratum. */
-  readonly met: StratumExposures;
+  readonly stratumByObservation: readonly (number | undefined)[];
+  readonly knownLevels: StratumExposures;
   /** For each stratum, the possible levels of the factors whose level is unknown. */
   readonly guesses: readonly (readonly Guess[])[];
 }
@@ -112,8 +111,8 @@ export function stratify<F extends string>(observations: readonly Observation<F>
     failing: failingStrata.length,
     failed: Float64Array.from(ordered, ({ failed, of }) => failed * requestWeight(of)),
     passed: Float64Array.from(ordered, ({ failed, of }) => (of - failed) * requestWeight(of)),
-    of: stratumByObservation.map((stratum) => failingIndexes.get(stratum)),
-    met: {
+    stratumByObservation: stratumByObservation.map((stratum) => failingIndexes.get(stratum)),
+    knownLevels: {
       starts: Int32Array.from(ordered, ({ start }) => start),
       ends: Int32Array.from(ordered, (stratum) => stratum.end),
       levels,

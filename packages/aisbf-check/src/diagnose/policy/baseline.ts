@@ -29,8 +29,8 @@ function newFailures({ unmet = [] }: Finding, earlier: Finding): readonly SpecFa
  * Marks the findings that the baseline already had as waived: they stay listed, but do not fail the run. A finding is not marked if it became
  * worse, if a spec fails at another expectation, or if it was already waived in the baseline.
  */
-export function applyBaseline(findings: readonly Finding[], { name, findings: earlierFindings }: Baseline, now: Date): readonly Finding[] {
-  const earlierUnwaived = earlierFindings.filter(({ waived }) => waived === null);
+export function applyBaseline(findings: readonly Finding[], baseline: Baseline, now: Date): readonly Finding[] {
+  const earlierUnwaived = baseline.findings.filter(({ waived }) => waived === null);
   const earlierByFingerprint = new Map(earlierUnwaived.map((finding) => [fingerprintOf(finding), finding]));
   return findings.map((finding) => {
     const earlier = earlierByFingerprint.get(fingerprintOf(finding));
@@ -39,6 +39,6 @@ export function applyBaseline(findings: readonly Finding[], { name, findings: ea
     const uncovered = newFailures(finding, earlier);
     if (uncovered.length > 0) return withUncovered(finding, 'baseline', uncovered);
     const today = now.toISOString().slice(0, 'YYYY-MM-DD'.length);
-    return { ...finding, waived: { reason: 'it is not new', expires: today, baseline: name } };
+    return { ...finding, waived: { reason: 'it is not new', expires: today, baseline: baseline.name } };
   });
 }

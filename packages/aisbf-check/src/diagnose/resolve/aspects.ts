@@ -11,8 +11,8 @@ const ASPECT_CHECKS: readonly CheckId[] = ['latency', 'cost', 'streaming'];
 
 const chatKey = ({ route, identity }: TestCase, node: string | undefined): string => JSON.stringify([route, identity, node]);
 
-const blockedAspectCases = memoizePerObject(({ cells: testCases }: RunView) =>
-  testCases.filter((testCase) => isOfCheck(testCase, ...ASPECT_CHECKS) && isBlockedByOtherFailure(testCase)),
+const blockedAspectCases = memoizePerObject(({ cells }: RunView) =>
+  cells.filter((testCase) => isOfCheck(testCase, ...ASPECT_CHECKS) && isBlockedByOtherFailure(testCase)),
 );
 
 export function withCasesBlockedByChats(view: RunView, claim: Claim): Claim {
@@ -20,7 +20,7 @@ export function withCasesBlockedByChats(view: RunView, claim: Claim): Claim {
   if (blocked.length === 0) return claim;
   const chats = casesWithIds(view, claim.explains).filter(isChat);
   // Each chat also gets a key without its node, because a test case without a node matches a chat on any node.
-  const keys = new Set(chats.flatMap(({ cell: chat }) => [chatKey(chat, chat.node), chatKey(chat, undefined)]));
-  const alsoExplained = blocked.filter(({ cell: testCase }) => keys.has(chatKey(testCase, testCase.node)));
+  const keys = new Set(chats.flatMap(({ cell }) => [chatKey(cell, cell.node), chatKey(cell, undefined)]));
+  const alsoExplained = blocked.filter(({ cell }) => keys.has(chatKey(cell, cell.node)));
   return { ...claim, explains: [...new Set([...claim.explains, ...alsoExplained.map(({ id }) => id)])] };
 }

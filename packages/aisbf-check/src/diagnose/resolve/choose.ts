@@ -104,7 +104,6 @@ export function choose(
 }
 
 export function chooseCauses(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const { cells: testCases } = view;
-  const [failing, inconclusive] = partition(testCases.filter(didNotPass), isFailedCase);
+  const [failing, inconclusive] = partition(view.cells.filter(didNotPass), isFailedCase);
   return choose(claims, new Set(failing.map(({ id }) => id)), new Set(inconclusive.map(({ id }) => id)));
 }

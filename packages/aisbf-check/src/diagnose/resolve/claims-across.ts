@@ -18,9 +18,9 @@ function resultsElsewhere(
   const failedCases = equalClaims.flatMap(({ view, claim }) => casesWithIds(view, claim.explains).filter(isFailedCase));
   const failedKeys = new Set(failedCases.map(caseName));
   const otherVantages = vantages.filter((vantage) => !equalClaims.some(({ view }) => view === vantage));
-  const results = otherVantages.map(({ vantage, cells: testCases }) => ({
+  const results = otherVantages.map(({ vantage, cells }) => ({
     vantage,
-    sameCases: testCases.filter((testCase) => isConclusive(testCase) && failedKeys.has(caseName(testCase))),
+    sameCases: cells.filter((testCase) => isConclusive(testCase) && failedKeys.has(caseName(testCase))),
   }));
   return {
     comparedVantages: results.filter(({ sameCases }) => sameCases.length > 0).map(({ vantage }) => vantage),

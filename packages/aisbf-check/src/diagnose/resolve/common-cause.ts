@@ -58,7 +58,7 @@ function replaceSymptoms(
   claims: readonly Claim[],
   attributions: readonly Attribution[],
   nodes: readonly string[],
-): { readonly claims: readonly Claim[]; readonly causes: readonly Attribution[] } {
+): { readonly remaining: readonly Claim[]; readonly causes: readonly Attribution[] } {
   let remaining = claims;
   const causes: Attribution[] = [];
   for (const attribution of attributions) {
@@ -75,7 +75,7 @@ function replaceSymptoms(
     // A rule's finding about the same component is more specific, so it is kept instead.
     if (!remaining.some(({ finding }) => suspectsKey(finding.culprits) === causeKey)) causes.push(attribution);
   }
-  return { claims: remaining, causes };
+  return { remaining, causes };
 }
 
 /** A cheap test that avoids the slow search. A common cause needs 2 possible symptoms, or 1 possible symptom and an unexplained failure. */
@@ -91,6 +91,6 @@ export function replaceWithCommonCause(view: RunView, claims: readonly Claim[]):
   if (!mayHaveCommonCause(view, claims)) return claims;
   // No test case is excluded as explained, so the statistics see all failures.
   const attributions = attributionsOf(view, new Set());
-  const { claims: remaining, causes } = replaceSymptoms(claims, attributions, probedNodesOf(view));
+  const { remaining, causes } = replaceSymptoms(claims, attributions, probedNodesOf(view));
   return [...remaining, ...locatedClaims(view, causes)];
 }

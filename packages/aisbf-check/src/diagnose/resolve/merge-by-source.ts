@@ -71,8 +71,7 @@ function hasFaultyEnd(claims: readonly Claim[], { site }: RequestSeries): boolea
 }
 
 function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: RequestSeries): readonly Claim[] {
-  const { cells: testCases } = view;
-  const effects = testCases.filter((testCase) => didNotPass(testCase) && isAffectedBy(view, testCase, source));
+  const effects = view.cells.filter((testCase) => didNotPass(testCase) && isAffectedBy(view, testCase, source));
   const effectIds = new Set(effects.map(({ id }) => id));
   const overlapping = claims.filter(({ explains }) => explains.some((id) => effectIds.has(id)));
   if (!effects.some((testCase) => isBasedOnFailureIn(testCase, source))) return claims;

@@ -21,8 +21,8 @@ const TOOL_SKIP_REASONS: readonly unknown[] = [
   'slow-pattern',
 ];
 
-const probesOf = ({ verdict }: JudgedCase, { seen: observationsByKey }: RunView): readonly Observation[] =>
-  verdict.evidence.flatMap((key) => observationsByKey.get(key) ?? []);
+const probesOf = ({ verdict }: JudgedCase, { seen }: RunView): readonly Observation[] =>
+  verdict.evidence.flatMap((key) => seen.get(key) ?? []);
 
 /** True if the test case lacks a result because of the run, its permissions, the cluster file or this machine. */
 function isUnrelatedToCluster(testCase: JudgedCase, view: RunView): boolean {

@@ -31,9 +31,8 @@ function isUnhandledFailure(testCase: JudgedCase): boolean {
  * statistical search must get to examine it.
  */
 export function dropGuesses(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const { cells: testCases } = view;
   const evidenceIds = new Set(claims.flatMap(({ restsOn, explains }) => restsOn ?? explains));
-  const unhandledFailures = testCases.filter((testCase) => isUnhandledFailure(testCase) && !evidenceIds.has(testCase.id));
+  const unhandledFailures = view.cells.filter((testCase) => isUnhandledFailure(testCase) && !evidenceIds.has(testCase.id));
   const unhandledIds = new Set(unhandledFailures.map(({ id }) => id));
   const isGuess = ({ restsOn, explains }: Claim): boolean => {
     const hidesUnhandledFailure = explains.some((id) => unhandledIds.has(id));

@@ -14,8 +14,7 @@ const causesCooldown = (testCase: JudgedCase, providers: readonly string[]): boo
  * - Another claim also lists the test case, and that other claim lists no failed test case.
  */
 export function detachUnrelatedCooldowns(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const { cells: testCases } = view;
-  const cooldownIds = new Set(testCases.filter(isBlockedByCooldown).map(({ id }) => id));
+  const cooldownIds = new Set(view.cells.filter(isBlockedByCooldown).map(({ id }) => id));
   if (cooldownIds.size === 0) return claims;
   const casesByClaim = claims.map((claim) => casesWithIds(view, claim.explains));
   const casesOfFailureFreeClaims = casesByClaim.filter((cases) => !cases.some(isFailedCase)).flat();

@@ -34,11 +34,11 @@ function hasOnlyGatewayErrors(readsCase: JudgedCase): boolean {
 
 /** True if the node responds to direct probes, but every request that the balancer sends to it fails. */
 function isCutOff(view: RunView, node: string): boolean {
-  const { failed: failedRequests, of: sentRequests } = balancerRequestCountsOf(view, node);
+  const counts = balancerRequestCountsOf(view, node);
   const directCases = directCasesOn(view, node);
   const isHealthy = directCases.some((testCase) => isOfCheck(testCase, 'node-health') && isPassedCase(testCase));
   const missedDirectProbe = directCases.some((testCase) => failedWith(testCase, 'no-answer'));
-  const failsThroughBalancer = failedRequests > 0 && failedRequests === sentRequests;
+  const failsThroughBalancer = counts.failed > 0 && counts.failed === counts.of;
   return failsThroughBalancer && isHealthy && !missedDirectProbe;
 }
 

@@ -26,7 +26,7 @@ import type { Claim } from '../rule.js';
  */
 export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]): readonly JudgedCase[] {
   return differences.filter((testCase) => {
-    const { node = '', check, part: comparedListing } = testCase.cell;
+    const { node = '', check, part } = testCase.cell;
     if (gap.lacking.includes(node)) return true;
     if (!gap.having.includes(node)) return false;
     if (failedWith(testCase, 'differs-no-majority')) return true;
@@ -36,7 +36,7 @@ export function differencesOf(gap: ConfigGap, differences: readonly JudgedCase[]
     const diffMentions = (id: string): boolean => dataStrings(testCase, 'diff').some((line) => line.includes(id));
     if (check === 'consistency' && !gap.items.some(({ id }) => diffMentions(id))) return false;
     // If an autoselect was filled on only some nodes, its fallback model often differs too.
-    const isFilledAutoselect = comparedListing === 'autoselects' && gap.items.some(({ isEmpty }) => isEmpty);
+    const isFilledAutoselect = part === 'autoselects' && gap.items.some(({ isEmpty }) => isEmpty);
     return dataFlag(testCase, 'hasOnlyMore') || isFilledAutoselect;
   });
 }

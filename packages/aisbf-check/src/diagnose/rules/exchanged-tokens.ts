@@ -32,7 +32,7 @@ function cycleFrom(start: string, realOwners: ReadonlyMap<string, string>): read
 
 /** Swapped tokens are a single mistake in the secrets. `claims` has one claim for each rejected identity. */
 export function claimsForSwappedTokens(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const claimByIdentity = new Map(claims.flatMap((claim) => claim.finding.culprits.map(({ level: id }) => [id, claim] as const)));
+  const claimByIdentity = new Map(claims.flatMap((claim) => claim.finding.culprits.map(({ level }) => [level, claim] as const)));
   const ids = [...claimByIdentity.keys()];
   const realOwners = new Map<string, string>();
   for (const [id, claim] of claimByIdentity) {

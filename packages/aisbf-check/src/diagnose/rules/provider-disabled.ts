@@ -9,9 +9,9 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
 function directCallsTo(view: RunView, provider: string, nodes: readonly string[]): readonly Observation[] {
-  return [...view.seen.all()].filter(({ question: request, outcome }) => {
-    if (request.kind !== 'http' || request.chat?.kind !== 'direct' || request.to.kind !== 'node') return false;
-    return outcome.kind === 'answered' && request.factors.provider === provider && nodes.includes(request.to.id);
+  return [...view.seen.all()].filter(({ question, outcome }) => {
+    if (question.kind !== 'http' || question.chat?.kind !== 'direct' || question.to.kind !== 'node') return false;
+    return outcome.kind === 'answered' && question.factors.provider === provider && nodes.includes(question.to.id);
   });
 }
 

@@ -21,29 +21,29 @@ import { asWarningIfSpareServes } from '../policy/declared-routes.js';
 import type { Claim, Rule } from '../rule.js';
 
 /** @param broken all providers that complete no chat through any node */
-function claimFor(view: RunView, { provider, cooling: refusingNodes }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
+function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
   const refusals = directCallsToProvider(view, provider).filter(({ reading }) => saysDisabled(reading.meaning));
   const [first] = refusals;
   if (first === undefined) return [];
-  const { by: disabledBy, facts } = whyDisabled(view.ctx, first.request, first.reading.meaning, view.seen);
+  const { by, facts } = whyDisabled(view.ctx, first.request, first.reading.meaning, view.seen);
   const routes = routesCallingDirectly(view, provider);
   // A chat that completed on another node was not skipped because of this provider, since this provider is disabled on every node.
   const wasSkippedForOtherProvider = (testCase: JudgedCase): boolean =>
     dataString(testCase, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, testCase).some(isPassedCase);
   const affectedCases = casesExplainedByProvider(view, provider).filter((testCase) => !wasSkippedForOtherProvider(testCase));
   const claim = makeClaim('provider-unavailable', {
-    finding: { id: 'provider-unavailable', variant: disabledBy },
+    finding: { id: 'provider-unavailable', variant: by },
     isHarmless: routesSurviveWithout(view, provider, broken),
     suspects: [{ factor: 'provider', level: provider }],
     facts: [
-      `${plural(refusingNodes.length, 'node')} refused ${provider} without calling it: ${quoteResponses(refusals)}`,
+      `${plural(cooling.length, 'node')} refused ${provider} without calling it: ${quoteResponses(refusals)}`,
       ...facts,
       ...(routes.length > 0 ? [`declared routes that call it directly: ${routes.join(', ')}`] : []),
     ],
     next: uncachedChatCommand(view, first.request),
     explains: affectedCases.filter((testCase) => !isFailedCase(testCase) || failedWith(testCase, 'all-providers-failed')),
   });
-  return [disabledBy === 'hand' ? claim : asWarningIfSpareServes(view, claim)];
+  return [by === 'hand' ? claim : asWarningIfSpareServes(view, claim)];
 }
 
 /** Proposes a finding for a provider that every node refuses to call, unless a response of this run shows how it failed. */

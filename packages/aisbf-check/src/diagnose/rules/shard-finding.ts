@@ -6,8 +6,8 @@ import { describeFinding } from '../describe/describe-finding.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import type { Cause, Diagnosis } from '../diagnosis.js';
 
-function findingFor({ index, of: shardCount }: Shard, failureCount: number): NamedFinding {
-  const values = { shard: `${index} of ${shardCount}` };
+function findingFor(shard: Shard, failureCount: number): NamedFinding {
+  const values = { shard: `${shard.index} of ${shard.of}` };
   return failureCount === 1
     ? { id: 'shard-fails', variant: 'one-failure', values }
     : { id: 'shard-fails', variant: undefined, values: { ...values, count: failureCount } };
@@ -15,10 +15,9 @@ function findingFor({ index, of: shardCount }: Shard, failureCount: number): Nam
 
 /** The finding names no suspects, because finding the cause takes a comparison with the other shards. */
 export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readonly causes: readonly Cause[] } {
-  const { cells: testCases } = view;
-  const failures = testCases.filter(isFailedCase);
+  const failures = view.cells.filter(isFailedCase);
   if (failures.length === 0) return { findings: [], explained: new Set(), causes: [] };
-  const codes = failures.map(({ verdict: result }) => result.code);
+  const codes = failures.map(({ verdict }) => verdict.code);
   const codeCounts = unique(codes).map((code) => `${codes.filter((other) => other === code).length} x ${code}`);
   const noSuspects: Finding['culprits'] = [];
   const finding: Finding = {
@@ -26,7 +25,7 @@ export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readon
     culprits: noSuspects,
     evidence: {
       // Without suspects there is no control group (`outside`), so all test cases count as `inside`.
-      inside: { failed: failures.length, of: testCases.length },
+      inside: { failed: failures.length, of: view.cells.length },
       outside: { failed: 0, of: 0 },
       facts: [codeCounts.join(', ')],
     },
@@ -36,6 +35,6 @@ export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readon
     rivals: [],
     waived: null,
   };
-  const explainedIds = testCases.filter(didNotPass).map(({ id }) => id);
+  const explainedIds = view.cells.filter(didNotPass).map(({ id }) => id);
   return { findings: [finding], explained: new Set(explainedIds), causes: [{ finding, cells: explainedIds }] };
 }

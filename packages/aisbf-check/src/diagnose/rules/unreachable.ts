@@ -42,8 +42,8 @@ const balancerFailuresCausedBy = (view: RunView, node: string): readonly JudgedC
 ];
 
 function isServedThroughBalancer(view: RunView, node: string): boolean {
-  const { of: sentRequests, failed: failedRequests } = balancerRequestCountsOf(view, node);
-  return sentRequests > failedRequests;
+  const counts = balancerRequestCountsOf(view, node);
+  return counts.of > counts.failed;
 }
 
 const isUnknownName = (view: RunView, node: string): boolean => errorClassesOn(view, node) === 'dns';
@@ -53,7 +53,7 @@ const PLAIN_TEXT_ERROR = 'WRONG_VERSION_NUMBER';
 
 function errorMessageOn(view: RunView, node: string): string {
   const observations = directCasesOn(view, node).flatMap(({ verdict }) => view.seen.get(verdict.evidence[0] ?? '') ?? []);
-  const firstUnanswered = httpExchanges(observations).find(({ lost: networkError }) => networkError !== undefined);
+  const firstUnanswered = httpExchanges(observations).find(({ lost }) => lost !== undefined);
   return firstUnanswered?.reading.words ?? '';
 }
 

@@ -122,8 +122,7 @@ export const nodeAcceptsForbiddenCallers = {
     where: (testCase, view) =>
       isOfCheck(testCase, 'auth-matrix') && hasAcceptedIdentity(view, testCase) && !isOnNodeWithoutAuth(view, testCase),
     comparable: (testCase, view) => isOnTokenCheckingNode(view, testCase),
-    facts: ({ failures }) =>
-      failures.map(({ cell: { identity, part: endpoint } }) => factIfDefined`${identity} is accepted at ${endpoint}`),
+    facts: ({ failures }) => failures.map(({ cell: { identity, part } }) => factIfDefined`${identity} is accepted at ${part}`),
   },
 } as const satisfies FindingDefinition;
 

@@ -27,9 +27,9 @@ const UNREACHABLE_CAUSES: Wording['likely'] = [
   },
 ];
 
-const needsRedis = ({ seen: observations }: RunView, { verdict: result }: JudgedCase): boolean =>
-  result.evidence.some((requestKey) => {
-    const request = observations.get(requestKey)?.question;
+const needsRedis = ({ seen }: RunView, { verdict }: JudgedCase): boolean =>
+  verdict.evidence.some((requestKey) => {
+    const request = seen.get(requestKey)?.question;
     return request?.kind === 'http' && request.needsCache === true;
   });
 

@@ -26,9 +26,9 @@ function describeSkew(testCase: JudgedCase): string {
 const skewFacts = ({ failures }: Match) =>
   failures.map((testCase) => {
     // The clock belongs to a node or to a store. For a store, `part` is `mysql` or `redis`.
-    const { node, part: store } = testCase.cell;
+    const { node, part } = testCase.cell;
     const referenceClocks = joinDistinct(testCase, 'against');
-    return factIfDefined`by the Date of its responses ${node ?? store} is ${describeSkew(testCase)} ${referenceClocks}`;
+    return factIfDefined`by the Date of its responses ${node ?? part} is ${describeSkew(testCase)} ${referenceClocks}`;
   });
 
 const effectsOfForeignNode = (match: Match): readonly JudgedCase[] => [

@@ -31,7 +31,7 @@ const isHealthProbe = (testCase: JudgedCase): boolean => isOfCheck(testCase, 'no
 function isProxyError(view: RunView, testCase: JudgedCase): boolean {
   if (!areMadeByGateway([testCase])) return false;
   const exchanges = exchangesWith(view, testCase.cell.node ?? '');
-  return exchanges.some(({ reading: response }) => !response.isFromGateway);
+  return exchanges.some(({ reading }) => !reading.isFromGateway);
 }
 
 /** True if the node fails every chat. Errors of a proxy do not count, because they say nothing about the node behind it. */

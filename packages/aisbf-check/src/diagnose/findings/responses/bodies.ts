@@ -35,7 +35,7 @@ const isRefusedWith =
 
 const allSizeCases = ({ view }: Match): readonly JudgedCase[] => casesOfCheck(view, 'request-size');
 
-const endlessResponses = ({ view: { cells: allTestCases } }: Match): readonly JudgedCase[] => allTestCases.filter(failsWith('too-long'));
+const endlessResponses = ({ view: { cells } }: Match): readonly JudgedCase[] => cells.filter(failsWith('too-long'));
 
 const MAX_QUOTED_MESSAGES = 3;
 
@@ -45,11 +45,10 @@ const endlessEvidence: Explanation = {
     return firstDistinctLines(MAX_QUOTED_MESSAGES, messages);
   },
   next({ view, failures }) {
-    const { seen: observationsByKey } = view;
     const requests = failures.flatMap(({ verdict }) => {
       const [firstRequestKey = ''] = verdict.evidence;
-      const { question: request } = observationsByKey.get(firstRequestKey) ?? {};
-      return request ?? [];
+      const { question } = view.seen.get(firstRequestKey) ?? {};
+      return question ?? [];
     });
     // Only a GET request is suggested, because a chat costs money.
     const getRequest = requests.find((request) => request.kind === 'http' && request.method === 'GET');

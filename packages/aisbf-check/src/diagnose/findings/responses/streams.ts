@@ -16,8 +16,7 @@ const isCausedByBalancer = (testCase: JudgedCase, view: RunView): boolean =>
   passesOnSomeNode(view, testCase) && !failsDirectlyToo(view, testCase);
 
 function relayedByBalancer(view: RunView, hasSameFailure: (testCase: JudgedCase) => boolean): readonly JudgedCase[] {
-  const { cells: allTestCases } = view;
-  return allTestCases.filter((testCase) => isThroughBalancer(testCase) && hasSameFailure(testCase) && failsDirectlyToo(view, testCase));
+  return view.cells.filter((testCase) => isThroughBalancer(testCase) && hasSameFailure(testCase) && failsDirectlyToo(view, testCase));
 }
 
 /** `spreadMs` is the time over which the chunks of the stream arrived. `elsewhereMs`, used below, is that time on the nodes that serve as reference. */

@@ -3,8 +3,8 @@ import {
   dataObject,
   dataString,
   hasCode,
-  isFailedCase as hasFailed,
   isConclusive,
+  isFailedCase,
   numberAtKey,
   type ResultCode,
   servingNodeOf,
@@ -60,10 +60,10 @@ function exposuresOf(testCase: JudgedCase, node: string | undefined, paths: Path
     return factorLevels.map((level) => ({ factor, level, share: 1 / factorLevels.length }));
   });
   const { check, part = '' } = testCase.cell;
-  const { byCheck: checkStores, byToken: tokenStores } = paths.storesOf(testCase);
+  const { byCheck, byToken } = paths.storesOf(testCase);
   return [
     ...levels,
-    ...unique([...checkStores, ...tokenStores]).map((level) => ({ factor: 'store' as const, level })),
+    ...unique([...byCheck, ...byToken]).map((level) => ({ factor: 'store' as const, level })),
     { factor: 'check', level: check },
     // A check may have several parts, and a cause may affect only one of them.
     { factor: 'check', level: `${check}/${part}` },
@@ -129,7 +129,7 @@ const isSkippedAsSlow = (testCase: JudgedCase): boolean => dataString(testCase, 
 const impliesFailure = (testCase: JudgedCase): boolean =>
   isStoreFailure(testCase) || isBlockedByCooldown(testCase) || isSkippedAsSlow(testCase);
 
-export const isFailure = (testCase: JudgedCase): boolean => hasFailed(testCase) || impliesFailure(testCase);
+export const isFailure = (testCase: JudgedCase): boolean => isFailedCase(testCase) || impliesFailure(testCase);
 
 export const isInformativeCase = (testCase: JudgedCase): boolean => isConclusive(testCase) || impliesFailure(testCase);
 

@@ -15,17 +15,16 @@ import { type Attribution, attributeRemainder, mergeBySuspects } from './attribu
 import { isBlockedByCooldown, isFailure, isInformativeCase } from './observations.js';
 
 /** Returns the unexplained test cases of each check that has an unexplained failure. Passed test cases are included for comparison. */
-export function unexplainedCasesOf({ cells: testCases }: RunView, explained: ReadonlySet<CaseId>): readonly JudgedCase[] {
-  const unexplained = testCases.filter(({ id }) => !explained.has(id));
+export function unexplainedCasesOf({ cells }: RunView, explained: ReadonlySet<CaseId>): readonly JudgedCase[] {
+  const unexplained = cells.filter(({ id }) => !explained.has(id));
   const failingChecks = new Set(unexplained.filter(isFailure).map(({ cell }) => cell.check));
   return unexplained.filter((testCase) => isInformativeCase(testCase) && failingChecks.has(testCase.cell.check));
 }
 
 /** True if an attribution is worth reporting although its test cases are only inconclusive. */
-function isWorthReporting({ kind, culprits, rivals, cells: testCases }: Attribution): boolean {
+function isWorthReporting({ kind, culprits, rivals, cells }: Attribution): boolean {
   // A cooldown is reported only if every possible cause involves a node.
-  if (testCases.every(isBlockedByCooldown))
-    return [culprits, ...rivals].every((suspects) => suspects.some(({ factor }) => factor === 'node'));
+  if (cells.every(isBlockedByCooldown)) return [culprits, ...rivals].every((suspects) => suspects.some(({ factor }) => factor === 'node'));
   // The other inconclusive test cases, such as a failed query, are reported only if MySQL or Redis is certainly the cause.
   const isCertain = kind === 'attributed';
   return isCertain && culprits.every(({ factor }) => factor === 'store');
