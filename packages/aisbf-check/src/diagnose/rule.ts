@@ -1,7 +1,7 @@
 import type { RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
+import type { QuotedErrorClass } from '../model/error-classes.js';
 import type { Finding } from '../model/finding.js';
-import type { QuotedErrorClass } from './errors/error-classes.js';
 
 /** A finding that a rule proposes. */
 export interface Claim {

@@ -1,5 +1,5 @@
+import type { QuotedErrorClass } from '../../model/error-classes.js';
 import type { LikelyCause } from '../../model/finding.js';
-import type { QuotedErrorClass } from './error-classes.js';
 
 /** The names of the components that take part in an error, for use in a sentence. */
 export interface Parties {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { checksNamed } from '../../../testing/stored/checks-named.js';
 import { diagnosedRerun } from '../../../testing/stored/diagnosed.js';
 import { http, patched } from '../../../testing/stored/edits.js';
-import { classifyError } from './error-classes.js';
+import { classifyError } from '../../model/error-classes.js';
 import { fieldsInText } from './stated-error.js';
 
 it.each([

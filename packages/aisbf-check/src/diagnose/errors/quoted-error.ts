@@ -3,6 +3,7 @@ import type { Author } from '../../contracts/author.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { casesWithIds, didNotPass, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
+import { classifyError, type QuotedErrorClass } from '../../model/error-classes.js';
 import type { FactorName, Fix } from '../../model/finding.js';
 import { quoteResponses } from '../describe/quote-responses.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
@@ -11,7 +12,6 @@ import type { Claim } from '../rule.js';
 import { hasError } from '../specs/spec-cases.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
 import { ERROR_ADVICE, type Parties } from './error-advice.js';
-import { classifyError, type QuotedErrorClass } from './error-classes.js';
 import { errorTextOf, fieldsOf, majorityErrorClass, quotedStatusIn } from './stated-error.js';
 import { storeRepliesOf } from './store-replies.js';
 

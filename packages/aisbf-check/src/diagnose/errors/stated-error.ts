@@ -1,7 +1,7 @@
 import type { Exchange } from '../../contracts/exchange.js';
 import { storeReplyIn } from '../../contracts/store-errors.js';
 import { unique } from '../../judge/result-queries.js';
-import { classifyError, type ErrorFields, type QuotedErrorClass } from './error-classes.js';
+import { classifyError, type ErrorFields, type QuotedErrorClass } from '../../model/error-classes.js';
 
 /** Matches a provider's status as a node quotes it: `Error code: 404 - ...`, `Client error '404 Not Found' for url ...`, `... error (404)`. */
 const QUOTED_STATUS = /(?:Error code: |(?:(?:Client|Server) error|Redirect response) '|error \()(\d{3})/;

@@ -14,10 +14,10 @@ import {
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { classifyError } from '../../model/error-classes.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import { memoizePerObject } from '../../model/once.js';
-import { classifyError } from '../errors/error-classes.js';
 import { errorTextOf, quotedStatusIn } from '../errors/stated-error.js';
 import { decisiveExchange } from './gateway-responses.js';
 

@@ -1,8 +1,8 @@
 import type { ResultCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { QuotedErrorClass } from '../../model/error-classes.js';
 import type { AttributionKind, Fix, Suspect, Symptom } from '../../model/finding.js';
 import type { Layer, Severity } from '../../model/test-case.js';
-import type { QuotedErrorClass } from '../errors/error-classes.js';
 import type { Claim } from '../rule.js';
 
 /**
