@@ -5,7 +5,7 @@ import { responseView } from './http-response.js';
 import { classifyChatResponse } from './meaning.js';
 import { isMadeByGateway } from './node-grammar.js';
 import { responseMessageOf } from './response-message.js';
-import { STORE_ERROR } from './store-errors.js';
+import { isStoreError } from './store-errors.js';
 
 /** The author of a response is the component that produced it. The diagnosis uses it to attribute an error to the right component. */
 export type Author =
@@ -44,7 +44,7 @@ const UNEXPECTED_SHAPE = 'object has no attribute';
 export function authorOfHttp(request: ProbeRequest, http: HttpResponse): Author {
   if (request.kind !== 'http' || !showsAuthor(request)) return 'unknown';
   if (isFromGateway(request, http)) return request.to.kind === 'balancer' ? 'balancer' : 'proxy';
-  if (http.status >= 500 && STORE_ERROR.test(responseMessageOf(http))) return 'store';
+  if (http.status >= 500 && isStoreError(responseMessageOf(http))) return 'store';
   if (request.chat === undefined) return 'node';
   const { code, reachedProvider, detail } = classifyChatResponse(responseView(http));
   const reportsProviderResult = CODES_AFTER_PROVIDER_CALL.has(code) || detail.includes(UNEXPECTED_SHAPE);

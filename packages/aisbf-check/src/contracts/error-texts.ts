@@ -1,9 +1,9 @@
 import type { ChatMeaning } from './contract.js';
-import { STORE_ERROR } from './store-errors.js';
+import { isStoreError } from './store-errors.js';
 
 interface TextRule {
   readonly statuses: readonly number[];
-  readonly text: RegExp;
+  readonly text: Pick<RegExp, 'test'>;
   readonly code: ChatMeaning['code'];
   readonly reachedProvider: boolean;
 }
@@ -37,7 +37,7 @@ export const DETAIL_RULES: readonly TextRule[] = [
   { statuses: [508], text: /[Ll]oop detected|depth limit/, code: 'all-providers-failed', reachedProvider: true },
   // These are Python errors in the node's own code, or in its tokenizer library.
   { statuses: [500], text: /tiktoken|object has no attribute|is not defined/, code: 'internal-error', reachedProvider: true },
-  { statuses: [500], text: STORE_ERROR, code: 'internal-error', reachedProvider: true },
+  { statuses: [500], text: { test: isStoreError }, code: 'internal-error', reachedProvider: true },
   // The node's machine failed. The errno values mean: no memory, no permission, no file descriptors (23 and 24), disk full, disk read-only.
   { statuses: [500], text: /^\[Errno (12|13|23|24|28|30)\] /, code: 'internal-error', reachedProvider: true },
   // The node's JSON parsers return these errors if a provider's response is not JSON.

@@ -9,10 +9,10 @@ import {
   isOfCheck,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { knownStoreError } from '../../model/error-classes.js';
 import { isMissingTableOrColumnError } from '../../model/mysql-missing.js';
 import type { ErrorClass } from '../../model/observation.js';
 import { memoizePerObject } from '../../model/once.js';
-import { REDIS_CLUSTER_ERROR } from '../../model/redis-cluster-errors.js';
 import { hasNode } from './case-kinds.js';
 import { requestSeriesOfComponent } from './failure-patterns.js';
 
@@ -24,7 +24,8 @@ export const isAccessError = (testCase: JudgedCase, ...classes: readonly ErrorCl
 
 export const storeErrorMatches = (testCase: JudgedCase, pattern: RegExp): boolean => pattern.test(dataString(testCase, 'message') ?? '');
 
-export const isRedisClusterError = (testCase: JudgedCase): boolean => storeErrorMatches(testCase, REDIS_CLUSTER_ERROR);
+export const isRedisClusterError = (testCase: JudgedCase): boolean =>
+  knownStoreError(dataString(testCase, 'message') ?? '')?.id === 'redis-cluster';
 
 export const isMissingInSchema = (testCase: JudgedCase): boolean => isMissingTableOrColumnError(dataString(testCase, 'message'));
 

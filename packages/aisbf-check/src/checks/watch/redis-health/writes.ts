@@ -2,26 +2,28 @@ import type { CheckContext } from '../../../engine/check.js';
 import type { Judging } from '../../../engine/judging.js';
 import { isEffectAllowed } from '../../../engine/nodes.js';
 import { fail, mutatesNotAllowed, notApplicable, pass } from '../../../engine/results.js';
+import { knownStoreError, type QuotedErrorClass } from '../../../model/error-classes.js';
 import type { StoreWatch } from '../../../model/observation.js';
-import { ACCOUNT_DENIED, ACCOUNT_REJECTED } from '../../../model/redis-account-errors.js';
-import { REDIS_CLUSTER_ERROR } from '../../../model/redis-cluster-errors.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { cacheEntriesIn } from './entries.js';
 import type { RedisHealthKind, WriteRefusal } from './kind.js';
 import { watchedSoFar, watchRedis, watchUntilRunEnds } from './watch.js';
 
-const CAUSES: readonly { readonly pattern: RegExp; readonly cause: WriteRefusal }[] = [
-  { pattern: REDIS_CLUSTER_ERROR, cause: 'cluster' },
-  { pattern: /\bOOM\b/, cause: 'full' },
-  { pattern: /\bREADONLY\b/, cause: 'read-only' },
-  { pattern: /\bMISCONF\b/, cause: 'cannot-save' },
+const CAUSES: readonly { readonly errorClass: QuotedErrorClass; readonly cause: WriteRefusal }[] = [
+  { errorClass: 'redis-cluster', cause: 'cluster' },
+  { errorClass: 'memory', cause: 'full' },
+  { errorClass: 'read-only', cause: 'read-only' },
+  { errorClass: 'disk', cause: 'cannot-save' },
 ];
 
 /** Whether an error concerns only this tool's Redis account. Such an error does not prove that Redis refuses the nodes' writes. */
-const isAccountError = (message: string): boolean => ACCOUNT_REJECTED.test(message) || ACCOUNT_DENIED.test(message);
+function isAccountError(message: string): boolean {
+  const outcome = knownStoreError(message)?.outcome;
+  return outcome === 'store-rejected' || outcome === 'store-denied';
+}
 
 const causeOf = (messages: readonly string[]): WriteRefusal =>
-  CAUSES.find(({ pattern }) => messages.some((message) => pattern.test(message)))?.cause ?? 'unknown';
+  CAUSES.find(({ errorClass }) => messages.some((message) => knownStoreError(message)?.id === errorClass))?.cause ?? 'unknown';
 
 /** Returns why Redis rejects writes: from its error messages, or from its INFO fields if this run may not write. */
 function refusalOf({ writes, said }: StoreWatch): { readonly cause: WriteRefusal; readonly words: string } | undefined {

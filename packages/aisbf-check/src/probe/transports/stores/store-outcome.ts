@@ -1,5 +1,5 @@
+import { knownStoreError } from '../../../model/error-classes.js';
 import type { ErrorClass, Outcome } from '../../../model/observation.js';
-import { ACCOUNT_DENIED, ACCOUNT_REJECTED } from '../../../model/redis-account-errors.js';
 import { codesOf, describeThrown, isLocalFailure, TLS_CODE } from '../error-codes.js';
 
 export class StoreTimeout extends Error {
@@ -46,46 +46,8 @@ const CLASS_OF_CODE: Readonly<Record<string, ErrorClass>> = {
   EPROTO: 'store-tls',
 };
 
-/** MySQL and MariaDB name their errors differently, and mysql2 knows only some of the names. */
-const CLASS_OF_NUMBER: ReadonlyMap<number, ErrorClass> = new Map<number, ErrorClass>([
-  // The login failed. A connection without TLS to an account with `REQUIRE SSL` also gets 1045.
-  [1045, 'store-rejected'],
-  [1130, 'store-rejected'],
-  [1698, 'store-rejected'],
-  [1820, 'store-rejected'],
-  [1862, 'store-rejected'],
-  [3118, 'store-rejected'],
-  [3955, 'store-rejected'],
-  [4151, 'store-rejected'],
-  // The account lacks a permission.
-  [1044, 'store-denied'],
-  [1142, 'store-denied'],
-  [1143, 'store-denied'],
-  [1227, 'store-denied'],
-  [1370, 'store-denied'],
-  [1251, 'store-tls'],
-  [3159, 'store-tls'],
-  [1046, 'store-unknown-database'],
-  [1049, 'store-unknown-database'],
-  [1040, 'store-connection-limit'],
-  [1203, 'store-connection-limit'],
-  [1226, 'store-connection-limit'],
-  [1053, 'store-unready'],
-  [1129, 'store-unready'],
-  [1205, 'store-locked'],
-  [1290, 'store-read-only'],
-  [1836, 'store-read-only'],
-]);
-
-/** Redis errors have no codes, so they are matched by their message. The first match wins. */
+/** These errors of the Redis client have no code. */
 const CLASS_OF_MESSAGE: readonly (readonly [RegExp, ErrorClass])[] = [
-  [ACCOUNT_REJECTED, 'store-rejected'],
-  [ACCOUNT_DENIED, 'store-denied'],
-  [/^ERR (DB index is out of range|invalid DB index|SELECT is not allowed)/, 'store-unknown-database'],
-  [
-    /^(LOADING|MASTERDOWN|OOM|MISCONF|READONLY|BUSY|CLUSTERDOWN|MOVED |ASK |TRYAGAIN|NOREPLICAS|ERR max number of clients)/,
-    'store-unready',
-  ],
   // A server that requires TLS responds to plain text with a TLS alert. Its first byte, 0x15, is invalid in the Redis protocol.
   [/^Protocol error, got "\\u0015"/, 'store-tls'],
   [/before secure TLS connection was established/, 'store-tls'],
@@ -102,10 +64,10 @@ export function classifyStoreError(thrown: unknown): ErrorClass {
   if (thrown instanceof TlsMismatch) return 'store-tls';
   if (thrown instanceof StoreLocked) return 'store-locked';
   if (isLocalFailure(thrown)) return 'observer';
-  const byNumber = CLASS_OF_NUMBER.get(errnoOf(thrown));
-  if (byNumber !== undefined) return byNumber;
-  const codes = codesOf(thrown);
   const message = thrown instanceof Error ? thrown.message : '';
+  const byReply = knownStoreError(message, errnoOf(thrown))?.outcome;
+  if (byReply !== undefined) return byReply;
+  const codes = codesOf(thrown);
   const byMessage = CLASS_OF_MESSAGE.find(([pattern]) => pattern.test(message))?.[1];
   if (codes.some((code) => TLS_CODE.test(code))) return 'store-tls';
   const byCode = codes.map((code) => CLASS_OF_CODE[code]).find((errorClass) => errorClass !== undefined);
