@@ -14,6 +14,9 @@ interface Subject {
   readonly hasPassingTests: boolean;
 }
 
+const INTERNAL_CODE =
+  /\b(garbage|no-answer|too-slow|unknown-token|(upstream|balancer|providers)-failed|(internal|gateway)-error|(headers|body|connect|store)-timeout)\b/;
+
 const responseOf = (outcome: Outcome) => (outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined);
 
 const isBareServerError = (outcome: Outcome): boolean => responseOf(outcome)?.body.trim() === 'Internal Server Error';
@@ -42,6 +45,7 @@ const MISTAKES: Readonly<Record<string, (subject: Subject) => boolean>> = {
     evidence.outside.failed > 0 && evidence.facts.some((fact) => /; the same \w+ succeeds? /.test(fact)),
   'says that every other request fails, although all or none do': ({ finding: { symptom, pattern }, hasPassingTests }) =>
     symptom === 'every-other-request-fails' && (!hasPassingTests || pattern === 'slow'),
+  'prints an internal code': ({ finding }) => finding.evidence.facts.some((fact) => INTERNAL_CODE.test(fact)),
   'names the same diagnosis as the next command': ({ finding }) => /^aisbf-check diagnose(?! --spec)/.test(finding.next),
 };
 

@@ -1,6 +1,7 @@
 import type { Endpoint } from '../contracts/contract.js';
 import type { ExchangeWithResponse } from '../contracts/exchange.js';
 import { describeResponseBody, mayBeJsonContentType, responseView } from '../contracts/http-response.js';
+import { refusalText } from '../contracts/refusals.js';
 import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
 import type { ProbeResult } from '../model/test-result.js';
 import { fail, unknown } from './results.js';
@@ -20,7 +21,10 @@ export function judgeJson(request: HttpRequest, response: ExchangeWithResponse<P
   const refusal = http.status === 200 ? undefined : reading.refusal;
   if (refusal !== undefined)
     return asVerdict(
-      fail('refused', `${request.method} ${request.path} was rejected: ${refusal}`, evidence, { refusal, status: http.status }),
+      fail('refused', `${request.method} ${request.path} was rejected: ${refusalText(refusal)}`, evidence, {
+        refusal,
+        status: http.status,
+      }),
     );
   if (http.status !== 200) {
     const reason = `${request.path} returned ${http.status} instead of 200`;

@@ -1,11 +1,11 @@
 import type { ResponseView } from '../contracts/contract.js';
 import { clientRateLimitSchema } from '../contracts/schemas.js';
+import { failureText } from '../model/failure-text.js';
 import { destinationName } from '../model/key.js';
 import type { ErrorClass, Outcome } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import type { ProbeResult } from '../model/test-result.js';
-
 import { fail, needMissing, notEvaluated, unknown } from './results.js';
 
 const targetName = (request: ProbeRequest): string => {
@@ -46,7 +46,7 @@ function storeResult(outcome: Extract<Outcome, { kind: 'unanswered' }>, defaultN
   if (QUERY_FAILED.has(outcome.class)) return unknown('query-failed', `${store} failed the query: ${message}`, evidence, data);
   return unknown(
     'store-unreachable',
-    `${store} ${OUTAGE_DESCRIPTIONS[outcome.class] ?? `did not respond (${outcome.class})`}: ${message}`,
+    `${store} ${OUTAGE_DESCRIPTIONS[outcome.class] ?? `did not respond (${failureText(outcome.class)})`}: ${message}`,
     evidence,
     data,
   );
@@ -75,7 +75,7 @@ export function withoutResponse(request: ProbeRequest, outcome: Outcome | undefi
     const message = `${request.method} ${request.path} of ${targetName(request)}: ${outcome.message}`;
     return fail('too-long', `a response is too long or never ends: ${message}`, evidence, { class: outcome.class, message });
   }
-  return fail('no-answer', `${targetName(request)} did not respond (${outcome.class})`, evidence, { class: outcome.class });
+  return fail('no-answer', `${targetName(request)} did not respond (${failureText(outcome.class)})`, evidence, { class: outcome.class });
 }
 
 export function rateLimitResult(request: ProbeRequest, view: ResponseView): ProbeResult | undefined {

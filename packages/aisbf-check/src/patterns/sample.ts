@@ -1,4 +1,5 @@
 import type { Exchange } from '../contracts/exchange.js';
+import { failureText } from '../model/failure-text.js';
 import { pathRoot } from '../model/path-root.js';
 import type { PatternName } from '../model/pattern-name.js';
 import type { HttpRequest } from '../model/probe-request.js';
@@ -46,7 +47,7 @@ const kindsOf = ({ method, path }: HttpRequest): readonly string[] => [
 ];
 
 function describeFailure({ lost, reading }: Exchange): string {
-  if (lost !== undefined) return `no response (${lost})`;
+  if (lost !== undefined) return `no response (${failureText(lost)})`;
   return `HTTP ${reading.status} "${reading.words}"`;
 }
 

@@ -4,6 +4,7 @@ import { blockingProviders } from '../diagnose/facts/blocking-providers.js';
 import { unreportedFailures } from '../diagnose/facts/failed-probes.js';
 import { groupedBy } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
+import { failureText } from '../model/failure-text.js';
 import type { Finding } from '../model/finding.js';
 import { destinationName } from '../model/key.js';
 import type { Observation } from '../model/observation.js';
@@ -13,7 +14,7 @@ const MAX_KINDS = 2;
 
 function describeFailure({ question, outcome }: Observation): string {
   const { author, status, words } = interpretResponse(question, outcome);
-  const result = outcome.kind === 'unanswered' ? outcome.class : `HTTP ${status}`;
+  const result = outcome.kind === 'unanswered' ? failureText(outcome.class) : `HTTP ${status}`;
   // Only requests to the stores have no destination.
   if (!('to' in question)) return `${author === 'store' ? `"${words}"` : result} from ${question.kind === 'redis' ? 'Redis' : 'MySQL'}`;
   const target = destinationName(question.to);

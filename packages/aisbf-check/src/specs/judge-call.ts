@@ -5,6 +5,7 @@ import { attempt, type Judging, observe } from '../engine/judging.js';
 import { timeoutsOf } from '../engine/probes/request-timeouts.js';
 import { pass } from '../engine/results.js';
 import { withoutResponse } from '../engine/without-response.js';
+import { failureText } from '../model/failure-text.js';
 import { isTimeout } from '../model/lost-connection.js';
 import type { Observation, Response } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
@@ -30,7 +31,7 @@ const NO_REASON = '';
 /** Returns the "got ..." part of the message "expected a response, got ...". */
 function describeMissingResponse({ ctx }: StepCall, request: ProbeRequest, { outcome }: Observation): string {
   if (outcome.kind !== 'unanswered' || request.kind !== 'http') return 'none';
-  if (!isTimeout(outcome.class) || outcome.class === 'connect-timeout') return `none (${outcome.class})`;
+  if (!isTimeout(outcome.class) || outcome.class === 'connect-timeout') return `none (${failureText(outcome.class)})`;
   const { headersTimeoutMs, requestTimeoutMs } = timeoutsOf(ctx, request);
   const limit = outcome.class === 'headers-timeout' ? headersTimeoutMs : requestTimeoutMs;
   return `none in time (timeoutMs of the spec: ${limit.ms})`;

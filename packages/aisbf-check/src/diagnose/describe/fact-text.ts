@@ -1,5 +1,6 @@
-import { type DataField, isList, isMap, plural, unique } from '../../judge/result-queries.js';
+import { type DataField, groupedBy, isList, isMap, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
+import { failureText } from '../../model/failure-text.js';
 import type { Json } from '../../model/test-result.js';
 import { joinAllNames } from './suspect-names.js';
 
@@ -74,7 +75,11 @@ export const nodeNames = (cases: Cases): string | undefined => joinDistinct(case
 
 export const identityNames = (cases: Cases): string | undefined => joinDistinct(cases, ({ cell }) => cell.identity);
 
-export const resultCodes = (cases: Cases): string | undefined => joinDistinct(cases, ({ verdict }) => verdict.code);
+export const failureKinds = (cases: Cases): string | undefined => joinDistinct(cases, ({ verdict }) => failureText(verdict.code));
+
+/** Example: `3 x too slow, 1 x no response`. */
+export const failureCounts = (cases: readonly JudgedCase[]): string =>
+  [...groupedBy(cases, ({ verdict }) => failureText(verdict.code))].map(([text, { length }]) => `${length} x ${text}`).join(', ');
 
 export const reasonsOf = (cases: readonly JudgedCase[]): readonly string[] => unique(cases.map(({ verdict }) => verdict.reason));
 

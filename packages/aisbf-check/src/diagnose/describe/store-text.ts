@@ -1,13 +1,14 @@
 import { dataString, plural } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { failureText } from '../../model/failure-text.js';
 import { failedDatabaseLookups } from '../facts/look-ups.js';
-import { joinDistinct, nodeNames } from './fact-text.js';
+import { distinctValues, joinDistinct, nodeNames } from './fact-text.js';
 
 export const storeMessages = (cases: readonly JudgedCase[]): string | undefined => joinDistinct(cases, 'message', '; ');
 
 /** Like {@link storeMessages}, but uses the class of an error where its message is missing. */
 export const storeErrors = (cases: readonly JudgedCase[]): string | undefined =>
-  joinDistinct(cases, (testCase) => dataString(testCase, 'message') ?? dataString(testCase, 'class'), '; ');
+  joinDistinct(cases, (testCase) => dataString(testCase, 'message') ?? distinctValues(testCase, 'class').map(failureText), '; ');
 
 export function failedLookUpsFact(view: RunView, failedLookups: readonly JudgedCase[] = failedDatabaseLookups(view)): string {
   if (failedLookups.length === 0) return 'no request of this run failed because of it';

@@ -1,3 +1,4 @@
+import { refusalText } from '../../contracts/refusals.js';
 import {
   casesOfCheck,
   dataString,
@@ -119,12 +120,12 @@ function claimFor(
   { mayBeClusterWide }: { readonly mayBeClusterWide: boolean },
 ): Claim {
   const [node = ''] = probedNodesOf(view);
-  const refusals = unique(cases.flatMap((testCase) => dataString(testCase, 'refusal') ?? []));
+  const refusals = mistake.refusals.filter((refusal) => cases.some((testCase) => wasRejectedAs(testCase, refusal)));
   return makeClaim('credentials', {
     finding: findingFor(view, id, mistake),
     suspects: [{ factor: 'identity', level: id }],
     facts: [
-      `${plural(cases.length, 'node')} of ${probedNodesOf(view).length} reject ${id} as it is declared (${refusals.join(', ')}); none accepts it`,
+      `${plural(cases.length, 'node')} of ${probedNodesOf(view).length} reject ${id} as it is declared (${refusals.map(refusalText).join(', ')}); none accepts it`,
       ...ownerFacts(view, id),
     ],
     next: identityProbeCommand(view, node, id),

@@ -1,5 +1,6 @@
 import { directChats, failedWith, hasCode, isPassedCase, plural, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { failureCounts } from '../describe/fact-text.js';
 import { errorResponseFacts } from '../describe/quote-responses.js';
 import { majorityErrorClass } from '../errors/stated-error.js';
 import { balancerReadsExplainedBy, isBlockedByOtherFailure } from '../facts/consequences.js';
@@ -42,11 +43,6 @@ function alternativeSuspects(
   return { attribution: 'aliased', rivals: [providers.map((provider) => ({ factor: 'provider', level: provider }))] };
 }
 
-const formatCodeCounts = (cases: readonly JudgedCase[]): string =>
-  unique(cases.map(({ verdict }) => verdict.code))
-    .map((code) => `${cases.filter(({ verdict }) => verdict.code === code).length} x ${code}`)
-    .join(', ');
-
 function propose(view: RunView): readonly Claim[] {
   const faultyNodes = brokenNodes(view);
   const healthyNodes = probedNodesOf(view).filter((node) => !faultyNodes.has(node));
@@ -66,7 +62,7 @@ function propose(view: RunView): readonly Claim[] {
       finding: { id: 'every-chat-fails', variant },
       suspects: [wholeClusterSuspect],
       facts: [
-        `${plural(failures.length, 'chat')} over ${providers.join(', ')} failed on every node, and none was completed (${formatCodeCounts(failures)})`,
+        `${plural(failures.length, 'chat')} over ${providers.join(', ')} failed on every node, and none was completed (${failureCounts(failures)})`,
         ...errorResponseFacts(view, failures),
       ],
       explains: [

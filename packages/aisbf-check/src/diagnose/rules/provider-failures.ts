@@ -1,5 +1,6 @@
 import { isFailedCase, plural, probedNodesOf, type ResultCode, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
+import { failureList } from '../../model/failure-text.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { errorResponseFacts, quoteResponses } from '../describe/quote-responses.js';
 import { joinAllNames } from '../describe/suspect-names.js';
@@ -86,7 +87,7 @@ function findingFor(kind: FailureKind, hasSubstitute: boolean, isCalledDirectly:
 function probesFact(group: readonly ProviderStatus[], { id, isUserOwned }: FailureKind): string {
   const names = joinAllNames(group.map(({ provider }) => provider));
   const nodes = plural(unique(group.flatMap(({ failing }) => failing)).length, 'node');
-  const codes = unique(group.flatMap((status) => status.codes)).join(', ');
+  const codes = failureList(group.flatMap((status) => status.codes));
   if (id === 'provider-too-expensive')
     return `probed directly, ${names} exceeds the cost limit through ${nodes}, and stays below it through none`;
   if (group.length === 1) return `probed directly, ${names} fails through ${nodes} and completes through none (${codes})`;

@@ -2,6 +2,7 @@ import { partition } from 'es-toolkit';
 import { type Exchange, hasResponse } from '../../contracts/exchange.js';
 import { failedWith, isFailedCase, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
+import { failureText } from '../../model/failure-text.js';
 import type { Suspect } from '../../model/finding.js';
 import { uncachedChatCommand } from '../describe/follow-up.js';
 import { providerControlsOf, providerStatuses, streamControlsOf } from '../facts/controls.js';
@@ -111,7 +112,7 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
       isHarmless: routesSurviveWithout(view, provider, new Set()),
       suspects: suspectedNode === undefined ? providerOnly : linkSuspects,
       facts: [
-        `${failures.length} of ${calls.length} direct calls failed, the first with "${firstFailure.lost ?? firstFailure.reading.meaning.detail}"`,
+        `${failures.length} of ${calls.length} direct calls failed, the first with "${firstFailure.lost === undefined ? firstFailure.reading.meaning.detail : failureText(firstFailure.lost)}"`,
         `${provider} failed through ${failingNodes.join(', ')}, and completed through ${nodesIn(completed).join(', ')}`,
         ...(suspectedNode === undefined
           ? []

@@ -1,5 +1,6 @@
-import { failedWith, isFailedCase, plural, unique } from '../../judge/result-queries.js';
+import { failedWith, isFailedCase, plural } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
+import { failureList } from '../../model/failure-text.js';
 import { errorResponseFacts } from '../describe/quote-responses.js';
 import { type ProviderStatus, providerControlsOf, providerStatuses, separateOverpriced, streamControlsOf } from '../facts/controls.js';
 import { brokenNodes } from '../facts/node-states.js';
@@ -15,8 +16,6 @@ import { failingProvidersClaim, groupsByCause } from './provider-failures.js';
 const failsEverywhere = ({ failing, working }: ProviderStatus): boolean => failing.length > 0 && working.length === 0;
 const failsOnSomeNodes = ({ failing, working }: ProviderStatus): boolean => failing.length > 0 && working.length > 0;
 
-const codeList = (codes: readonly string[]): string => unique(codes).join(', ');
-
 /** Limits the claim to the test cases that exceeded a cost limit, because a high price explains no other failure. */
 function overpricedClaim(view: RunView, claim: Claim): Claim {
   const overpriced = new Set(view.cells.filter((testCase) => failedWith(testCase, 'too-expensive')).map(({ id }) => id));
@@ -29,7 +28,7 @@ function streamClaim(view: RunView, status: ProviderStatus): Claim {
     finding: { id: 'provider-malformed-responses', variant: 'streams', refinement: isRejected ? 'rejected-streams' : undefined },
     suspects: [providerSuspect(status.provider)],
     facts: [
-      `streams of ${status.provider} fail through ${plural(status.failing.length, 'node')} and complete through none (${codeList(status.codes)}); its plain chats complete`,
+      `streams of ${status.provider} fail through ${plural(status.failing.length, 'node')} and complete through none (${failureList(status.codes)}); its plain chats complete`,
     ],
     explains: casesExplainedByProvider(view, status.provider),
   });
@@ -44,7 +43,7 @@ function linkClaim(view: RunView, status: ProviderStatus, node: string): Claim {
     },
     suspects: [nodeSuspect(node), providerSuspect(status.provider)],
     facts: [
-      `${status.provider} fails through ${node} (${codeList(status.codes)}) and completes through ${status.working.join(', ')}`,
+      `${status.provider} fails through ${node} (${failureList(status.codes)}) and completes through ${status.working.join(', ')}`,
       ...errorResponseFacts(view, casesExplainedByProvider(view, status.provider, node).filter(isFailedCase)),
     ],
     explains: casesExplainedByProvider(view, status.provider, node),

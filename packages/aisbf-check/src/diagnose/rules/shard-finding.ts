@@ -3,6 +3,7 @@ import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import type { Shard } from '../../record/events.js';
 import { describeFinding } from '../describe/describe-finding.js';
+import { failureCounts } from '../describe/fact-text.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import type { Cause, Diagnosis } from '../diagnosis.js';
 
@@ -17,8 +18,6 @@ function findingFor(shard: Shard, failureCount: number): NamedFinding {
 export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readonly causes: readonly Cause[] } {
   const failures = view.cells.filter(isFailedCase);
   if (failures.length === 0) return { findings: [], explained: new Set(), causes: [] };
-  const codes = failures.map(({ verdict }) => verdict.code);
-  const codeCounts = unique(codes).map((code) => `${codes.filter((other) => other === code).length} x ${code}`);
   const noSuspects: Finding['culprits'] = [];
   const finding: Finding = {
     ...describeFinding(findingFor(shard, failures.length), noSuspects),
@@ -27,7 +26,7 @@ export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readon
       // Without suspects there is no control group (`outside`), so all test cases count as `inside`.
       inside: { failed: failures.length, of: view.cells.length },
       outside: { failed: 0, of: 0 },
-      facts: [codeCounts.join(', ')],
+      facts: [failureCounts(failures)],
     },
     next: 'aisbf-check merge RECORD...',
     checks: unique(failures.map(({ cell }) => cell.check)),

@@ -2,6 +2,7 @@ import { type Exchange, hasResponse } from '../../contracts/exchange.js';
 import { groupedBy, plural, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
+import { failureList } from '../../model/failure-text.js';
 import { destinationName } from '../../model/key.js';
 import { sentExchanges } from '../describe/expectation.js';
 import { repeatRequestCommand } from '../describe/failed-request.js';
@@ -46,7 +47,7 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
     facts: [
       `${failures.length} of ${plural(calls.length, 'direct chat')} over ${provider} failed, on ${nodes.join(', ')}`,
       ...(networkErrors.length < failures.length ? [`responses: ${quoteResponses(failures.filter(hasResponse))}`] : []),
-      ...(networkErrors.length > 0 ? [`${networkErrors.length} got no response (${unique(networkErrors).join(', ')})`] : []),
+      ...(networkErrors.length > 0 ? [`${networkErrors.length} got no response (${failureList(networkErrors)})`] : []),
       ...(workingNodes.length > 0 ? [`it completed on ${workingNodes.join(', ')}`] : []),
       ...(routes.length > 0 ? [`declared routes that depend on it: ${routes.join(', ')}`] : []),
     ],

@@ -15,6 +15,7 @@ import {
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { failureList } from '../../model/failure-text.js';
 import { dnsLookupCommand, healthCommand } from '../describe/follow-up.js';
 import { balancerTrafficCases } from '../facts/case-kinds.js';
 import {
@@ -30,8 +31,8 @@ import { nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-const errorClassesOn = (view: RunView, node: string): string =>
-  unique(directCasesOn(view, node).flatMap((testCase) => dataString(testCase, 'class') ?? [])).join(', ');
+const errorClassesOn = (view: RunView, node: string): readonly string[] =>
+  unique(directCasesOn(view, node).flatMap((testCase) => dataString(testCase, 'class') ?? []));
 
 const failedAsIfNodeIsDown = (testCase: JudgedCase): boolean => failedWith(testCase, 'gateway-error', 'no-answer', 'unexpected-status');
 
@@ -46,7 +47,7 @@ function isServedThroughBalancer(view: RunView, node: string): boolean {
   return counts.of > counts.failed;
 }
 
-const isUnknownName = (view: RunView, node: string): boolean => errorClassesOn(view, node) === 'dns';
+const isUnknownName = (view: RunView, node: string): boolean => errorClassesOn(view, node).join() === 'dns';
 
 /** OpenSSL reports this error if the server responds in plain text. */
 const PLAIN_TEXT_ERROR = 'WRONG_VERSION_NUMBER';
@@ -58,7 +59,7 @@ function errorMessageOn(view: RunView, node: string): string {
 }
 
 const speaksNoTls = (view: RunView, node: string): boolean =>
-  errorClassesOn(view, node) === 'tls' && errorMessageOn(view, node).includes(PLAIN_TEXT_ERROR);
+  errorClassesOn(view, node).join() === 'tls' && errorMessageOn(view, node).includes(PLAIN_TEXT_ERROR);
 
 /** Returns the TLS alert in the error message, such as `handshake failure`. It says why the other side ended the handshake. */
 const tlsAlertOf = (view: RunView, node: string): string | undefined =>
@@ -66,7 +67,8 @@ const tlsAlertOf = (view: RunView, node: string): string | undefined =>
 
 /** True if the node asked for a client certificate and then closed the connection. With TLS 1.3, the alert is often lost in that case. */
 const closesAfterCertificateRequest = (view: RunView, node: string): boolean =>
-  directCasesOn(view, node).some((testCase) => dataFlag(testCase, 'asksForCertificate')) && !errorClassesOn(view, node).includes('timeout');
+  directCasesOn(view, node).some((testCase) => dataFlag(testCase, 'asksForCertificate')) &&
+  !errorClassesOn(view, node).some((errorClass) => errorClass.endsWith('timeout'));
 
 function requiresClientCertificate(view: RunView, node: string): boolean {
   const alert = tlsAlertOf(view, node);
@@ -92,8 +94,8 @@ function variantOf(view: RunView, node: string): 'no-address' | 'no-tls' | 'only
   if (isUnknownName(view, node)) return 'no-address';
   if (speaksNoTls(view, node)) return 'no-tls';
   if (isServedThroughBalancer(view, node)) return 'only-from-here';
-  const errorClasses = errorClassesOn(view, node).split(', ');
-  return errorClasses.every((name) => name === 'closed' || name === 'reset') ? 'hangs-up' : undefined;
+  const errorClasses = errorClassesOn(view, node);
+  return errorClasses.length > 0 && errorClasses.every((name) => name === 'closed' || name === 'reset') ? 'hangs-up' : undefined;
 }
 
 /** True if all requests through the balancer succeed. Only the direct probes from this machine then show that the node is down. */
@@ -111,7 +113,7 @@ function claimForNode(view: RunView, node: string, unreachableNodeIds: readonly 
     finding: { id: 'node-unreachable', variant, refinement: tlsVariantOf(view, node) ?? (isUnconfirmed ? 'unconfirmed' : undefined) },
     suspects: [nodeSuspect(node)],
     facts: [
-      `no request to ${node} got a response (${errorClassesOn(view, node)})`,
+      `no request to ${node} got a response (${failureList(errorClassesOn(view, node))})`,
       ...tlsFacts(view, node),
       ...(isUnconfirmed ? ['requests through the balancer succeed'] : []),
       ...(variant !== 'no-tls' && isServedThroughBalancer(view, node)
@@ -138,7 +140,7 @@ function claimForAllNodes(view: RunView, nodes: readonly string[]): Claim {
     finding: { id: 'nothing-responds', variant, refinement: requiresClientCertificate(view, firstNode) ? 'client-certificate' : undefined },
     suspects: [wholeClusterSuspect],
     facts: [
-      `none of ${plural(nodes.length, 'node')} responded (${unique(nodes.map((node) => errorClassesOn(view, node))).join('; ')})`,
+      `none of ${plural(nodes.length, 'node')} responded (${unique(nodes.map((node) => failureList(errorClassesOn(view, node)))).join('; ')})`,
       ...tlsFacts(view, firstNode),
       ...(variant === undefined
         ? [balancerResponds ? 'the balancer responds: the link from here to the nodes is the cause' : 'this machine may be the cause']

@@ -1,6 +1,7 @@
 import type { Expectation } from '../../cluster-file/cluster.js';
 import type { ChatMeaning } from '../../contracts/contract.js';
 import { matchEach, orSlowPattern, SlowPatternError } from '../../contracts/user-pattern.js';
+import { failureText } from '../../model/failure-text.js';
 import type { HttpResponse } from '../../model/observation.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -104,7 +105,7 @@ function judgeFailedChat(
   evidence: readonly string[],
   data: Data,
 ): TestResult<ChatKind> {
-  const reason = `the chat did not complete (${code}): ${meaning.detail}`;
+  const reason = `the chat did not complete (${failureText(code)}): ${meaning.detail}`;
   if (RESULT_CODES[code] === 'in-cooldown') return unknown('in-cooldown', reason, evidence, data);
   return fail(RESULT_CODES[code], reason, evidence, { ...data, ...originOf(code) });
 }

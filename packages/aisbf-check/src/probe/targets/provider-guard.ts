@@ -1,3 +1,4 @@
+import { failureText } from '../../model/failure-text.js';
 import { destinationName } from '../../model/key.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
@@ -7,7 +8,7 @@ import { UnknownProviderGuard } from './unknown-provider-guard.js';
 
 const describeResult = (result: ChatResult): string =>
   result.kind === 'unanswered'
-    ? `no response (${result.class})`
+    ? `no response (${failureText(result.class)})`
     : `${result.code === 'completed' ? 'completed' : 'no completion'}${result.late ? ' too late' : ''}, status ${result.status}`;
 
 /** Whether the chat failed or was late in a way that its provider may have caused. */

@@ -44,7 +44,7 @@ describe('chats over a rotation whose members are unknown', () => {
     ledger.record('rotation/support', 'POST x', meaning('upstream-failed'));
     expect(ledger.forbids('autoselect/chat')).toBeUndefined();
     expect(ledger.forbids('rotation/support')).toBe(
-      'the members of rotation/support are unknown, and one of them failed: upstream-failed, status 500, to POST x',
+      'the members of rotation/support are unknown, and one of them failed: call to the provider failed, status 500, to POST x',
     );
   });
 });

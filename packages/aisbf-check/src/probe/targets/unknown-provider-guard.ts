@@ -1,3 +1,4 @@
+import { failureText } from '../../model/failure-text.js';
 import { type ChatResult, NEVER_SENT } from './chat-result.js';
 
 /** A provider certainly caused these failures. */
@@ -49,15 +50,17 @@ export class UnknownProviderGuard {
 /** In the reasons, "them" refers to the route's providers. */
 function withResult(state: RouteState, requestKey: string, result: ChatResult): RouteState {
   if (result.kind === 'unanswered')
-    return NEVER_SENT.has(result.class) ? state : withAmbiguousFailure(state, requestKey, `no response (${result.class})`);
+    return NEVER_SENT.has(result.class) ? state : withAmbiguousFailure(state, requestKey, `no response (${failureText(result.class)})`);
   if (result.code === 'completed') {
     return result.failedOver === true
       ? { ...state, stopReason: `the response to ${requestKey} says that one of them failed` }
       : { ...state, hasCompletedChat: true };
   }
   if (PROVIDER_FAILURES.has(result.code))
-    return { ...state, stopReason: `one of them failed: ${result.code}, status ${result.status}, to ${requestKey}` };
-  return AMBIGUOUS_FAILURES.has(result.code) ? withAmbiguousFailure(state, requestKey, `${result.code}, status ${result.status}`) : state;
+    return { ...state, stopReason: `one of them failed: ${failureText(result.code)}, status ${result.status}, to ${requestKey}` };
+  return AMBIGUOUS_FAILURES.has(result.code)
+    ? withAmbiguousFailure(state, requestKey, `${failureText(result.code)}, status ${result.status}`)
+    : state;
 }
 
 function withAmbiguousFailure(state: RouteState, requestKey: string, failure: string): RouteState {

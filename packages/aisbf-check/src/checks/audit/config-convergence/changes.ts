@@ -1,3 +1,4 @@
+import { refusalText } from '../../../contracts/refusals.js';
 import { type Judging, observe, valueOrEarlyResult } from '../../../engine/judging.js';
 import { meetsResponseCondition } from '../../../engine/response-condition.js';
 import { fail, notEvaluated, pass, unknown } from '../../../engine/results.js';
@@ -84,7 +85,11 @@ function* judgeMissedChange(
   if (unexpected !== undefined) return unexpected;
   const { refusal } = reading;
   if (rules.requiresAccess === true && refusal !== undefined)
-    return fail('refused', `${node} rejected the request for the change: ${refusal}`, evidence, { refusal, status, kind: 'user' });
+    return fail('refused', `${node} rejected the request for the change: ${refusalText(refusal)}`, evidence, {
+      refusal,
+      status,
+      kind: 'user',
+    });
   const statusReason = `${node} returned ${status} to the request for the change`;
   // A poll normally gets 200 or 403, so with these statuses only the body can be wrong.
   return status === 200 || status === 403

@@ -10,6 +10,7 @@ import { toNode } from '../../../engine/probes/http.js';
 import { answered } from '../../../engine/responses.js';
 import { fail, needMissing, pass, spendsNotAllowed, unknown, worst } from '../../../engine/results.js';
 import { withoutResponse } from '../../../engine/without-response.js';
+import { failureText } from '../../../model/failure-text.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import type { TestResult } from '../../../model/test-result.js';
 import type { IsolationKind } from './kind.js';
@@ -111,7 +112,7 @@ function* judgeTenant(ctx: CheckContext, globalRoute: GlobalRoute, tenant: Tenan
   }
   if (tenantResponse.code === 'completed') return pass(`${identity.id} gets its own response`, evidence, data);
   if (tenantResponse.code === 'internal-error' || tenantResponse.code === 'route-unknown')
-    return pass(`${identity.id} is not served what others got (${tenantResponse.code})`, evidence, {
+    return pass(`${identity.id} is not served what others got (${failureText(tenantResponse.code)})`, evidence, {
       ...data,
       meaning: tenantResponse.code,
     });

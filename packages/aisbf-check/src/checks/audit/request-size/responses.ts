@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { httpResponseOf, responseView } from '../../../contracts/http-response.js';
 import { interpretResponse } from '../../../contracts/reading.js';
 import { unknown } from '../../../engine/results.js';
+import { failureText } from '../../../model/failure-text.js';
 import { isTimeout } from '../../../model/lost-connection.js';
 import type { Observation } from '../../../model/observation.js';
 import { shortenInMiddle } from '../../../model/shortened.js';
@@ -61,5 +62,5 @@ export function describeSizeResponse(observation: Observation): string {
   const { question, outcome } = observation;
   const { status, words } = interpretResponse(question, outcome);
   if (status !== undefined) return `HTTP ${status} ${shortenInMiddle(words, MAX_QUOTED_CHARS)}`.trim();
-  return outcome.kind === 'unanswered' ? `no response (${outcome.class})` : 'not sent';
+  return outcome.kind === 'unanswered' ? `no response (${failureText(outcome.class)})` : 'not sent';
 }

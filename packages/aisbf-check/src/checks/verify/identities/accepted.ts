@@ -1,4 +1,5 @@
 import type { Identity } from '../../../cluster-file/cluster.js';
+import { refusalText } from '../../../contracts/refusals.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, valueOrEarlyResult } from '../../../engine/judging.js';
 import { asIdentity, getRequest, tokenProbe, toNode } from '../../../engine/probes/http.js';
@@ -25,7 +26,7 @@ function* judgeUser(ctx: CheckContext, node: string, { id, scope }: Identity, us
   const isMcpOnly = scope === 'mcp';
   if (isMcpOnly && refusal === 'scope-lacks-api')
     return pass(`${id} has the scope mcp and the API rejects it, as expected`, evidence, { status, refusal });
-  if (refusal !== undefined) return fail('refused', `${id} is rejected: ${refusal}`, evidence, { refusal, status });
+  if (refusal !== undefined) return fail('refused', `${id} is rejected: ${refusalText(refusal)}`, evidence, { refusal, status });
   if (status !== accepted) return fail('unexpected-status', `${id} gets ${status}`, evidence, { status, expected: accepted });
   // The expected status may be a plain 400, which a proxy could send too, so the body must be the node's own JSON.
   if (ctx.contract.schemas['error-detail']?.safeParse(view.json).success === false)

@@ -14,9 +14,10 @@ import {
   servingNodeOf,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { failureList } from '../../../model/failure-text.js';
 import { memoizePerObject } from '../../../model/once.js';
 import { balancerVsDirectFacts, constantDelayFacts } from '../../describe/balancer-text.js';
-import { factIfDefined, joinDistinct, resultCodes } from '../../describe/fact-text.js';
+import { distinctValues, factIfDefined, failureKinds } from '../../describe/fact-text.js';
 import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { scopeFacts } from '../../describe/scope-text.js';
 import { balancerRedirect, classifyBalancerErrors, shareOfNodeErrors } from '../../facts/balancer-errors.js';
@@ -101,7 +102,7 @@ export const balancerFails = {
       return [...lostChats, ...blockedCases(match).filter(isBalancerReachCase), ...casesOfCheck(view, 'request-size').filter(isFailedCase)];
     },
     facts: (match) => [
-      factIfDefined`codes through the balancer: ${resultCodes(match.failures)}; the same requests sent directly pass`,
+      factIfDefined`through the balancer: ${failureKinds(match.failures)}; the same requests sent directly pass`,
       ...errorResponseFacts(match.view, match.failures),
       ...constantDelayFacts(errorResponsesOf(match.view, match.failures)),
       ...scopeFacts(scopeOfFailingChats(match)),
@@ -217,7 +218,7 @@ export const balancerUnreachable = {
       ...cases.filter(isBalancerReachCase).filter(isFailedOrBlocked),
     ],
     facts: ({ failures }) => [
-      factIfDefined`no request to the balancer got a response (${joinDistinct(failures, 'class')}); the nodes respond when probed directly`,
+      factIfDefined`no request to the balancer got a response (${failureList(distinctValues(failures, 'class')) || undefined}); the nodes respond when probed directly`,
     ],
   },
   variants: {

@@ -1,6 +1,6 @@
 import { dataString, directChatsOn, isChat, isFailedCase, isOfCheck, isPassedCase } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { distinctValues, factIf, factIfDefined, joinDistinct, nodeNames, resultCodes } from '../../describe/fact-text.js';
+import { distinctValues, factIf, factIfDefined, failureKinds, joinDistinct, nodeNames } from '../../describe/fact-text.js';
 import { healthLoopCommand } from '../../describe/follow-up.js';
 import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { joinAllNames } from '../../describe/suspect-names.js';
@@ -77,7 +77,7 @@ export const nodeUnhealthy = {
     facts({ view, cases }) {
       const failing = cases.filter(isFailedCase);
       return [
-        factIfDefined`responses of ${nodeNames(failing)} do not match the contract: ${resultCodes(failing)}`,
+        factIfDefined`responses of ${nodeNames(failing)} do not match the contract: ${failureKinds(failing)}`,
         ...errorResponseFacts(view, failing),
       ];
     },
@@ -116,7 +116,7 @@ export const nodeCompletionsFail = {
     facts({ view, failures, cases }) {
       const failing = cases.filter(isFailedCase);
       return [
-        factIfDefined`no completion through ${nodeNames(failing)} succeeded (${resultCodes(failing)})`,
+        factIfDefined`no completion through ${nodeNames(failing)} succeeded (${failureKinds(failing)})`,
         ...errorResponseFacts(view, failing),
         factIfDefined`it fails over ${joinDistinct(failures, providerOf)}, which other nodes reach`,
       ];

@@ -4,6 +4,7 @@ import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../../model/finding.js';
 import { describeAlternatives } from '../../describe/alternatives-text.js';
 import { suspectsLocationPhrase } from '../../describe/counts-sentence.js';
+import { failureCounts } from '../../describe/fact-text.js';
 import type { NamedFinding } from '../../describe/named-finding.js';
 import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { joinNamesShort } from '../../describe/suspect-names.js';
@@ -143,11 +144,6 @@ function findingOf(attribution: Attribution): NamedFinding {
     : { id: 'unattributed', values: { checks, count } };
 }
 
-const describeCodes = (attribution: Attribution): string => {
-  const codes = unique(attribution.cells.map((testCase) => testCase.verdict.code));
-  return codes.map((code) => `${attribution.cells.filter((testCase) => testCase.verdict.code === code).length} x ${code}`).join(', ');
-};
-
 /** Returns the reasons of the failures that cannot be random, one for each result code. */
 function definiteReasonsOf({ cells }: Attribution): readonly string[] {
   const definiteFailures = cells.filter((testCase) => isFailedCase(testCase) && !mayBeChance(testCase) && testCase.verdict.reason !== '');
@@ -177,7 +173,7 @@ export function attributedClaim(view: RunView, initialAttribution: Attribution):
     finding: areServerErrors(view, attribution) ? asServerError(finding) : finding,
     suspects: attribution.culprits,
     facts: [
-      describeCodes(attribution),
+      failureCounts(attribution.cells),
       ...definiteReasonsOf(attribution),
       ...errorResponseFacts(view, attribution.cells),
       ...describeRepeats(attribution),
