@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { redisHealth } from '../../packages/aisbf-check/src/checks/watch/redis-health/check.js';
 import type { Cluster } from '../../packages/aisbf-check/src/cluster-file/cluster.js';
 import { observe } from '../../packages/aisbf-check/src/engine/judging.js';
 import { bracketRequest } from '../../packages/aisbf-check/src/engine/probes/bracket.js';
@@ -9,6 +10,8 @@ import type { BracketRequest, HttpRequest, ProbeRequest } from '../../packages/a
 import type { TestDataEvent } from '../../packages/aisbf-check/src/model/test-data.js';
 import { sendBatch } from '../../packages/aisbf-check/src/probe/scheduler/send-batch.js';
 import { Session } from '../../packages/aisbf-check/src/probe/session.js';
+import { renderTerminal } from '../../packages/aisbf-check/src/report/terminal.js';
+import { runChecks } from '../../packages/aisbf-check/src/run/run-checks.js';
 import {
   checkSending,
   clusterOf,
@@ -121,6 +124,20 @@ test('the statement that is printed for a row that stays removes it, whatever ch
   expect(await rowsLeft()).toBe(1);
   await stores.mariadb.script(`USE shop; ${events[1]?.removal}`);
   expect(await rowsLeft()).toBe(0);
+});
+
+test.each([
+  ['SET', 'writes', 'writes to Redis'],
+  ['TTL', 'keys', 'loss of keys in Redis'],
+])('the report says what is not tested if Redis denies %s to the account', async (command, part, area) => {
+  await stores.redis.command('ACL', 'SETUSER', 'default', `-${command}`);
+  onTestFinished(async () => void (await stores.redis.command('ACL', 'SETUSER', 'default', `+${command}`)));
+  const { view, document } = await runChecks({ cluster: clusterAt('http://127.0.0.1:1', { allow: ['mutates'] }), checks: [redisHealth] });
+  expect(view.cells.find(({ cell }) => cell.part === part)?.verdict.status).toBe('not-applicable');
+  expect(document.findings.filter(({ layer }) => layer === 'cache')).toEqual([]);
+  expect(renderTerminal(view, document, { color: false }).replaceAll(/\s+/g, ' ')).toContain(
+    `${area} (the account in redis.url may not send ${command})`,
+  );
 });
 
 test('canary keys that Redis does not let the run delete are reported with the command that does', async () => {

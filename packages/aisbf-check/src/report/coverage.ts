@@ -4,6 +4,7 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import type { CheckContext } from '../engine/check.js';
 import { declaresSeveralWorkers, isAuthenticationOff, isResponseCacheInMysql } from '../engine/choices.js';
 import { declarationWithKey, isDeclarationName } from '../engine/declare.js';
+import { dataStrings } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Allowance } from '../model/effect.js';
 import { type Coverage, EVERY_IDENTITY, type NotCovered } from './coverage-summary.js';
@@ -52,6 +53,19 @@ function cacheCoverage(cluster: Cluster, cases: readonly JudgedCase[]): readonly
   if (redis === undefined) return [needsSetting('cache', 'redis')];
   return allow.includes('spends') ? missingSettingOf('cache', cases) : [needsPermission('cache', 'spends')];
 }
+
+const REDIS_AREAS = [
+  { part: 'writes', area: 'writes to Redis', commands: ['SET'] },
+  { part: 'keys', area: 'loss of keys in Redis', commands: ['SET', 'TTL'] },
+];
+
+/** An account that may only read is a supported setup, so its denials are gaps and no finding. */
+const redisCoverage = (cases: readonly JudgedCase[]): readonly NotCovered[] =>
+  REDIS_AREAS.flatMap(({ part, area, commands }) => {
+    const denied = cases.filter(({ cell }) => cell.part === part).flatMap((testCase) => dataStrings(testCase, 'denied'));
+    const command = commands.find((name) => denied.includes(name));
+    return command === undefined ? [] : untestable(area, `the account in redis.url may not send ${command}`, 'grants');
+  });
 
 function routeCoverage({ routes, specs = [], allow }: Cluster, cases: readonly JudgedCase[]): readonly NotCovered[] {
   const hasChatSpec = specs.some(({ steps }) => steps.some(({ action }) => action.kind === 'chat'));
@@ -104,6 +118,7 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
       ...stageCoverage(view),
       ...databaseCoverage(view.ctx),
       ...cacheCoverage(cluster, casesOfCheck('shared-cache')),
+      ...redisCoverage(casesOfCheck('redis-health')),
       ...(hasBalancer ? missingSettingOf('nodes behind the balancer', nodeViaBalancerCases) : [needsSetting('balancer', 'entry')]),
       ...routeCoverage(cluster, casesOfCheck('route-matrix')),
       ...identityCoverage(view),

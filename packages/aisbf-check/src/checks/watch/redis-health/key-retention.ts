@@ -60,6 +60,10 @@ export function* judgeKeyRetention(ctx: CheckContext): Judging<TestResult<RedisH
   const allEvidence = [...evidence, ...recheck.evidence];
   const { forMs } = watch;
   if (gone > 0 || recheck.lostAgesMs.length > 0) return keysLostResult(watch, recheck.lostAgesMs, allEvidence);
+  if (watch.denied.includes('TTL'))
+    return notApplicable('not-permitted', 'no canary key was looked up: the account in redis.url may not send TTL', allEvidence, {
+      denied: watch.denied,
+    });
   const testedKeys = written + entries.length;
   if (testedKeys > 0) return pass(`${testedKeys} keys stayed in Redis for ${forMs} ms`, allEvidence, { forMs });
   if (watch.denied.includes('SET'))

@@ -263,6 +263,7 @@ export class RedisWatch {
   #recordLookup(canary: Canary, reply: Reply | undefined): void {
     if (reply === undefined || canary.writtenMs === undefined) return;
     const [error, ttl] = reply;
+    if (error && classifyStoreError(error) === 'store-denied') this.#deniedCommands.add('TTL');
     if (error || ttl !== TTL_OF_MISSING_KEY) return;
     this.#canariesLost++;
     if (this.#goneAfterMs.length < MAX_LOST_KEYS) this.#goneAfterMs.push(Math.round(this.#elapsedMs() - canary.writtenMs));
