@@ -1,10 +1,12 @@
 import { randomUUID } from 'node:crypto';
+import { memoize } from 'es-toolkit';
 import { expect, test } from 'vitest';
 import { renderTerminal } from '../../../packages/aisbf-check/src/report/terminal.js';
-import { completion, type Received, type Reply, runSpecs } from './scripted-cluster.js';
+import { completion, type Received, type Reply, runSpecs, stream } from './scripted-cluster.js';
 
 const allow = ['spends'] as const;
 const MEMBERS = ['alpha', 'beta', 'gamma'];
+const PROVIDERS = Object.fromEntries(MEMBERS.map((id) => [id, { endpoint: null, type: 'openai' }]));
 const ROTATIONS = { r: { model_name: 'r', models: MEMBERS.map((id) => ({ name: 'm', provider_id: id, weight: 1, rate_limit: null })) } };
 
 const modelOf = ({ body }: Received): string => JSON.parse(body.toString()).model;
@@ -14,7 +16,7 @@ const nodes =
   (answer: (model: string, request: Received) => Reply) =>
   (request: Received): Reply => {
     if (request.method === 'POST') return answer(modelOf(request), request);
-    return request.url.startsWith('/api/rotations') ? { json: ROTATIONS } : { json: { status: 'ok' } };
+    return request.url.startsWith('/api/rotations') ? { json: ROTATIONS } : { json: { status: 'ok', providers: PROVIDERS } };
   };
 
 const wrongFrom = (pattern: RegExp) => nodes((model) => completion({ content: pattern.test(model) ? 'no idea' : 'heron' }));
@@ -79,6 +81,34 @@ test.each([
     { allow },
   );
   expect(findings).toMatchObject([{ title }]);
+});
+
+const capitals = (id: () => string) =>
+  nodes((model, { body }) => {
+    const content = body.includes('Spain') ? 'Madrid' : 'Paris';
+    return body.includes('"stream":true') ? stream([{ content }]) : completion({ content }, { id: id(), model });
+  });
+
+/** The key of this cache is the URL alone. */
+function cached(respond: (request: Received) => Reply) {
+  return memoize(respond, { getCacheKey: ({ url }) => url });
+}
+
+test.each([
+  ['a generated id', () => `chatcmpl-${randomUUID()}`, 'model: beta/m'],
+  ['a plain response to a streamed chat', () => `chatcmpl-${randomUUID()}`, 'model: beta/m, stream: true'],
+  ['an id from the clock that reaches a chat with another provider', () => 'ollama-m-1798396175', 'model: alpha/m'],
+])('a cache at the balancer alone is shown by %s', async (_, id, second) => {
+  const spec = TWO_QUESTIONS.replace('model: beta/m, prompt: Spain', `${second}, prompt: Spain`);
+  const { findings, document } = await runSpecs(spec, capitals(id), { allow, balancer: cached(capitals(id)) });
+  expect(findings).toMatchObject([{ title: `Spec "a" fails with the balancer's cache`, suspects: ['balancer'] }]);
+  expect(document.findings[0]?.evidence.facts.join()).toContain('seen only through the balancer');
+});
+
+test('a balancer that passes on the cached responses of the nodes is not blamed', async () => {
+  const respond = cached(capitals(randomUUID));
+  const { findings } = await runSpecs(TWO_QUESTIONS, respond, { allow, balancer: respond });
+  expect(findings).toMatchObject([{ title: 'Spec "a" fails with a cached response', suspects: ['*'] }]);
 });
 
 test('a missing tool call of an Ollama provider is explained by its type', async () => {

@@ -52,6 +52,7 @@ interface Options extends RunChecksOptions {
   /** More lines of the cluster file. */
   readonly clusterKeys?: string;
   readonly environment?: string;
+  readonly balancer?: Respond;
   readonly nodeIds?: readonly string[];
 }
 
@@ -59,10 +60,11 @@ interface Options extends RunChecksOptions {
 export async function runSpecs(
   specFile: string,
   respond: Respond,
-  { clusterKeys = '', environment = 'staging', nodeIds: ids = ['n1', 'n2', 'n3'], ...options }: Options = {},
+  { clusterKeys = '', environment = 'staging', nodeIds: ids = ['n1', 'n2', 'n3'], balancer, ...options }: Options = {},
 ) {
   const received: Received[] = [];
   const servers = await Promise.all(ids.map((id) => startNode(id, respond, received)));
+  const entry = balancer && (await startNode('balancer', balancer, received));
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-check-specs-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const cluster = join(folder, 'aisbf-check.yaml');
@@ -79,7 +81,8 @@ identities:
   - { username: alice, role: admin, token: "\${ALICE}" }
   - { username: probe, harness: true, token: "\${PROBE}" }
 specs: [app.yaml]
-${clusterKeys}`,
+${clusterKeys}
+${entry === undefined ? '' : `entry: { url: "${entry.url}" }`}`,
   );
   const env = { OPS: 'token-of-ops', ALICE: 'token-of-alice', PROBE: 'token-of-probe', ...options.env };
   const result = await runAndReplay({ cluster, checks: [specs], ...options, env });

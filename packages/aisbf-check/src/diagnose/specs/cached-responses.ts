@@ -2,7 +2,7 @@ import { isEqual, isPlainObject, omit } from 'es-toolkit';
 import { completionDetails } from '../../contracts/completion-details.js';
 import { type ExchangeWithResponse, hasResponse, httpExchanges } from '../../contracts/exchange.js';
 import { differOnlyInAttachments } from '../../contracts/release-limits.js';
-import { groupedBy, isFailedCase } from '../../judge/result-queries.js';
+import { groupedBy, hasCode, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
@@ -39,6 +39,9 @@ const answerOf = ({ http, reading: { meaning } }: ExchangeWithResponse): unknown
 /** Routes over one model share their cache entries, which is intended. */
 const questionOf = ({ request: { body } }: ExchangeWithResponse): unknown => (isPlainObject(body) ? omit(body, ['model']) : body);
 
+const isFromOtherProvider = ({ request: { chat }, reading: { meaning } }: ExchangeWithResponse): boolean =>
+  chat?.kind === 'direct' && meaning.servedBy !== undefined && chat.providers?.includes(meaning.servedBy) === false;
+
 export interface CachedResponse {
   readonly id: string;
   /** The two requests differ only in what the release leaves out of its cache key. */
@@ -47,7 +50,7 @@ export interface CachedResponse {
 
 /** Tells whether a test failed because it got the id and the answer of the response to another request. */
 export function cachedResponseOf(view: RunView, failure: JudgedCase): CachedResponse | undefined {
-  const copy = failure.verdict.code === 'unmet-expectation' ? decisiveExchange(view, failure) : undefined;
+  const copy = hasCode(failure, 'unmet-expectation', 'garbage') ? decisiveExchange(view, failure) : undefined;
   const id = copy?.request.chat && copy.reading.meaning.completionId;
   if (copy === undefined || id === undefined || !GENERATED_ID.test(id.replace(ID_PREFIX, ''))) return undefined;
   const withSameId = completionsById(view).get(id) ?? [];
@@ -57,8 +60,9 @@ export function cachedResponseOf(view: RunView, failure: JudgedCase): CachedResp
     (other) => other.fromMs < copy.toMs && !isEqual(questionOf(other), questionOf(copy)) && !failedRequestKeys(view).has(other.request.key),
   );
   const isKnownLimit = originals.some((other) => differOnlyInAttachments(view.ctx.contract, other.request.body, copy.request.body));
+  const crossedProviders = withSameAnswer.some(isFromOtherProvider) && originals.some((other) => !isFromOtherProvider(other));
   const isProven = ID_FROM_CLOCK.test(id)
-    ? isKnownLimit || originals.some(({ toMs }) => toMs + CLOCK_MARGIN_MS < copy.fromMs)
+    ? isKnownLimit || crossedProviders || originals.some(({ toMs }) => toMs + CLOCK_MARGIN_MS < copy.fromMs)
     : originals.length > 0 && withSameAnswer.length === withSameId.length;
   return isProven ? { id, isKnownLimit } : undefined;
 }

@@ -6,11 +6,22 @@ import { cachedResponseOf } from './cached-responses.js';
 import { providersAtFault } from './equal-requests.js';
 import { type FailureScope, type ScopedFailures, scopesOf } from './failure-scope.js';
 import { nodesWithOtherMembers } from './route-drift.js';
+import { casesBySpec } from './spec-cases.js';
 
-function cacheScope(failures: readonly JudgedCase[], tests: readonly JudgedCase[]): FailureScope {
+/** A spec may fail on the nodes for a reason of its own, so any spec that got the same copy serves as the control. */
+function passesOnNodes(view: RunView, failures: readonly JudgedCase[]): boolean {
+  const ids = new Set(failures.map((failure) => cachedResponseOf(view, failure)?.id));
+  return [...casesBySpec(view).values()].some(
+    (tests) =>
+      tests.some((test) => isPassedCase(test) && test.cell.entry === 'direct') &&
+      tests.some((test) => ids.has(cachedResponseOf(view, test)?.id)),
+  );
+}
+
+function cacheScope(view: RunView, failures: readonly JudgedCase[], tests: readonly JudgedCase[]): FailureScope {
   const isOnlyThroughBalancer =
     failures.flatMap((failure) => dataStrings(failure, 'failedOn')).every((target) => target === 'balancer') &&
-    tests.some((test) => isPassedCase(test) && test.cell.entry === 'direct');
+    passesOnNodes(view, failures);
   if (isOnlyThroughBalancer) return { kind: 'balancer-cache', suspects: [balancerSuspect] };
   const nodes = scopesOf(failures, tests)[0]?.scope?.suspects.filter(({ factor }) => factor === 'node') ?? [];
   return { kind: 'cache', suspects: nodes.length > 0 ? nodes : [wholeClusterSuspect] };
@@ -37,7 +48,7 @@ function byMembers(view: RunView, { failures, scope }: ScopedFailures, tests: re
 export function scopesAcrossSpecs(view: RunView, failures: readonly JudgedCase[], tests: readonly JudgedCase[]): readonly ScopedFailures[] {
   const [cached, fresh] = partition(failures, (failure) => cachedResponseOf(view, failure) !== undefined);
   return [
-    ...(cached.length === 0 ? [] : [{ failures: cached, scope: cacheScope(cached, tests) }]),
+    ...(cached.length === 0 ? [] : [{ failures: cached, scope: cacheScope(view, cached, tests) }]),
     ...scopesOf(fresh, tests).flatMap((scoped) => byMembers(view, scoped, tests)),
   ];
 }
