@@ -37,7 +37,7 @@ test('a slow read is kept if the slow request had already ended', () => {
   expect(keptPaths(exchanges, [control('n2', 600), control('n3', 650)])).toEqual(['/']);
 });
 
-test('a slow read during a dashboard login is removed, and a later one is kept', () => {
-  const exchanges = [read('n1', LOGIN, 0, 800), read('n1', '/version', 10, 790), read('n1', '/', 3000, 790)];
+test('a slow dashboard login is removed, and a later read is kept', () => {
+  const exchanges = [read('n1', LOGIN, 0, 800), read('n1', '/', 3000, 790)];
   expect(keptPaths(exchanges, [control('n2', 10)])).toEqual(['/']);
 });

@@ -1,11 +1,9 @@
-// Filters out slow responses that this run caused itself. An AISBF node serves all requests in one event loop. So a cheap request waits
-// while the node hashes a password or builds a listing for this run. Such a delay says nothing about the node, and investigating it would
-// cost 5 s and hundreds of requests.
+// A node serves all requests in one event loop, so the reads of a burst wait for each other. Such a delay says nothing about the node,
+// and investigating it would cost 5 s and hundreds of requests.
 
 import { groupBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
 import type { CheckContext } from '../../engine/check.js';
-import { destinationName } from '../../model/key.js';
 import { overlaps, overlapsOrJustPrecedes } from '../../patterns/moments.js';
 import { PAUSE_MS } from '../../patterns/pauses.js';
 
@@ -14,12 +12,6 @@ const MAX_FACTOR_OVER_CONTROLS = 2;
 
 export const requestKindOf = ({ request: { method, path, factors } }: Exchange): string =>
   `${method} ${path.split('?')[0]} ${factors.identity}`;
-
-export function overlapsLogin(ctx: CheckContext, exchanges: readonly Exchange[]): (exchange: Exchange) => boolean {
-  const logins = exchanges.filter(({ request }) => request.path === ctx.contract.dashboard.login.path);
-  const loginsByNode = groupBy(logins, ({ request }) => destinationName(request.to));
-  return (exchange) => loginsByNode[destinationName(exchange.request.to)]?.some((login) => overlaps(login, exchange)) ?? false;
-}
 
 /**
  * Returns a function that looks up how long another node took, at most, for the same kind of request.
@@ -36,7 +28,7 @@ function durationsOn(otherNodeExchanges: readonly Exchange[]): (exchange: Exchan
 }
 
 /**
- * Removes the slow requests whose delay this run caused. Such a request overlapped a login, or overlapped a request that is about as slow
+ * Removes the slow requests whose delay this run caused. Such a request is a login, or overlapped a request that is about as slow
  * on every other node.
  * @param exchanges the requests to one node, with their responses
  * @param exchangesOfOtherNodes the requests to the nodes that serve as a comparison, one list for each node
@@ -49,10 +41,9 @@ export function withoutQueuedRequests(
   if (exchangesOfOtherNodes.length === 0) return exchanges;
   // A chat is slow because it waits for its provider, which need not block the node.
   const reads = exchanges.filter(({ request }) => request.chat === undefined);
-  const isDuringLogin = overlapsLogin(ctx, reads);
   const durationsOnOtherNodes = exchangesOfOtherNodes.map(durationsOn);
   const wasQueued = (slow: Exchange): boolean => {
-    if (isDuringLogin(slow)) return true;
+    if (slow.request.path === ctx.contract.dashboard.login.path) return true;
     const inFlight = reads.filter((read) => overlaps(read, slow));
     return durationsOnOtherNodes.every((durationOf) => inFlight.some((read) => slow.tookMs < MAX_FACTOR_OVER_CONTROLS * durationOf(read)));
   };

@@ -13,7 +13,6 @@ import { quantile } from '../../../patterns/quantile.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from '../../../patterns/slow-thresholds.js';
 import type { DatabaseStateKind } from '../../verify/database-state/kind.js';
 import { repeatedTokenLookup } from '../../verify/database-state/requests.js';
-import { overlapsLogin } from '../queued-requests.js';
 import { slowNodesIn } from '../slow-nodes.js';
 import { confirmSuspect, lastResponseMs, MAX_CONFIRMATION_ROUNDS, windowEndMs } from '../window.js';
 
@@ -71,10 +70,7 @@ function suggestsStalls(ctx: CheckContext, responses: Responses): boolean {
   const lookups = exchanges.filter((exchange) => needsMysql(ctx, exchange));
   if (lookups.length === 0) return true;
   const slowNodes = slowNodesIn(exchanges);
-  const isDuringLogin = overlapsLogin(ctx, exchanges);
-  const comparable = lookups.filter(
-    (lookup) => hasResponse(lookup) && !slowNodes.has(lookup.request.factors.node ?? '') && !isDuringLogin(lookup),
-  );
+  const comparable = lookups.filter((lookup) => hasResponse(lookup) && !slowNodes.has(lookup.request.factors.node ?? ''));
   const lateThresholdMs = usualDurationMs(comparable) + LATE_NODE_MS;
   const late = comparable.filter(({ tookMs }) => tookMs >= lateThresholdMs);
   const responded = [...responses.all()].filter(({ outcome }) => outcome.kind === 'answered');
