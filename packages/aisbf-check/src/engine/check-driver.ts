@@ -98,16 +98,12 @@ export class CheckDriver {
   }
 }
 
-/** The result of a replayed generator, and the number of its probes that the record lacks. */
 export interface Replayed<T> {
   readonly value: T;
   readonly missing: number;
 }
 
-/**
- * Runs a generator against stored responses, without sending anything. `placeholderFor` supplies the observation for a missing probe.
- * @throws if the generator throws or does not finish
- */
+/** Runs a generator against stored responses. @throws if it throws or does not finish */
 export function replay<T>(
   generator: Judging<T>,
   responses: Responses,

@@ -10,21 +10,15 @@ interface Group {
 
 /** The values that all nodes return for one item. Computed once for all test cases of the item. */
 export interface Comparison {
-  /** The number of nodes that were probed. */
   readonly asked: number;
-  /** The number of nodes that returned a value. */
   readonly answered: number;
-  /** The number of processes behind the nodes that returned a value. */
   readonly processes: number;
   /** The nodes grouped by value, largest group first. */
   readonly groups: readonly Group[];
   readonly groupOf: ReadonlyMap<string, Group>;
 }
 
-/**
- * Groups nodes by their values.
- * @param processOf maps nodes that are one process to the same name
- */
+/** @param processOf maps nodes that are one process to the same name */
 export function compareValues(
   values: readonly { readonly node: string; readonly value: Json }[],
   probedCount: number,

@@ -101,7 +101,6 @@ export const declarationWithKey = (key: string): DeclarationName | undefined =>
     .filter(isDeclarationName)
     .find((name) => DECLARATIONS[name].key === key);
 
-/** Returns the end of a message that says what to add: `add mysql: { url: ... }`. */
 export const declarationHint = (name: DeclarationName): string => `add ${DECLARATIONS[name].example}`;
 
 export interface SkipReason {

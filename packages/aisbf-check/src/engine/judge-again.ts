@@ -31,7 +31,6 @@ function withKeySuffix(request: ProbeRequest, suffix: string): ProbeRequest | un
   if (isMultiStep || !isRepeatable(request)) return undefined;
   const key = `${request.key}${suffix}`;
   if (request.kind !== 'http' || request.chat?.again === undefined) return { ...request, key };
-  // A chat may carry a follow-up request (`again`), whose key needs the suffix too.
   const { again, ...chat } = request.chat;
   return { ...request, key, chat: { ...chat, again: { ...again, key: `${again.key}${suffix}` } } };
 }

@@ -136,7 +136,6 @@ function absenceIn(node: Node, inputs: readonly PlainJson[]): Absence | undefine
   }
 }
 
-/** Returns the first field, item or list that an expression reads and the JSON does not have. */
 export function absenceOf(expression: string, json: PlainJson): Absence | undefined {
   try {
     // This search tells the interpreter what `$` refers to.

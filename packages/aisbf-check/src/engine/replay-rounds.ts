@@ -9,7 +9,6 @@ export type Replayed<T> =
   | { readonly kind: 'value'; readonly value: T; readonly missing: number }
   | { readonly kind: 'threw'; readonly error: unknown };
 
-/** Holds the responses of the rounds that have been replayed so far. A request that the record lacks gets a "not sent" placeholder. */
 class ResponsesSoFar implements Responses {
   readonly #byKey = new Map<string, Observation>();
   readonly #placeholders = new Map<string, Observation>();

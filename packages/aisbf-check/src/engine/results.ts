@@ -1,7 +1,6 @@
 import type { ResultData, ResultKind, ResultStatus, TestResult } from '../model/test-result.js';
 import { DECLARATIONS, type DeclarationName, declarationHint } from './declare.js';
 
-/** The keys of the requests that a result is based on. */
 type Evidence = readonly string[];
 type NoData = Readonly<Record<never, never>>;
 

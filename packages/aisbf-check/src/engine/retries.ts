@@ -13,7 +13,6 @@ export function maxPollsWithin(withinMs: number): number {
 
 export interface PollAttempt<Result> {
   readonly result: Result;
-  /** True ends the polling with this result. */
   readonly isFinal: boolean;
   readonly pauseMs: number;
 }

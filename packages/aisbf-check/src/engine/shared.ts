@@ -31,7 +31,6 @@ function start<T>(generator: Judging<T>): SharedGenerator<T> {
   }
 }
 
-/** Follows the shared generator on behalf of one test case, and returns its value or throws its error. */
 function* join<T>(shared: SharedGenerator<T>): Judging<T> {
   for (;;) {
     const { step, failure, missingRequests } = shared;
@@ -47,12 +46,7 @@ function* join<T>(shared: SharedGenerator<T>): Judging<T> {
   }
 }
 
-/**
- * Memoizes a generator function for one run. For example, the test case of each node may need the model lists of all nodes.
- * The lists are then read once, and all test cases get the result.
- *
- * @param cacheKeyOf returns the cache key for an argument; calls with the same key share one generator
- */
+/** Memoizes a generator function for one run: calls with the same cache key share one generator. */
 export function sharedAcrossCases<S, T>(
   cacheKeyOf: (argument: S) => string,
   createGenerator: (ctx: CheckContext, argument: S) => Judging<T>,

@@ -13,7 +13,6 @@ interface PlannedCases {
   readonly completionsForAll?: number;
 }
 
-/** Returns the sole callers of a plan that was reduced to fit the budget, or undefined if every identity calls its routes. */
 export function soleCallersIn({ cells, completionsForAll }: PlannedCases): SoleCallers | undefined {
   if (completionsForAll === undefined) return undefined;
   const callers = new Map<string, string>();

@@ -9,21 +9,14 @@ export type Waiting = 'long' | 'flowing';
 export interface RunSnapshot {
   /** The record as it would be if the run were interrupted now. */
   readonly record: RunRecord;
-  /** The results of the test cases that have ended. */
   readonly verdicts: ReadonlyMap<CaseId, TestResult>;
-  /** True if no request is pending at all. */
   readonly isIdle: boolean;
   /** Undefined if no request is waiting for the cluster. */
   readonly waiting?: Waiting | undefined;
 }
 
-/** Inspects snapshots of a run before it ends, for example to report findings early. */
 export interface RunSnapshotReader {
-  /**
-   * Returns true if a snapshot should be taken now.
-   * @param atMs milliseconds since the run began
-   * @param isIdle true if no request is pending at all
-   */
+  /** @param atMs milliseconds since the run began */
   isDue(results: RunSnapshot['verdicts'], atMs: number, isIdle: boolean, waiting?: Waiting): boolean;
   /** Returns a reason to end the run now, or undefined to continue. */
   read(snapshot: RunSnapshot): string | undefined;

@@ -16,10 +16,8 @@ import { describeThrown } from './transports/error-codes.js';
 /** A run may repeat requests to tell possible causes of a failure apart. It repeats at most this many. */
 export const MAX_REPEATED_REQUESTS = 48;
 
-/** Maps fields of a test case to the wanted values. A test case that lacks a listed field is not selected. */
 export type Selection = Readonly<Record<string, readonly string[]>>;
 
-/** The test cases of a run, with upper bounds for the requests and chat completions that they need. */
 export interface Plan {
   readonly cells: readonly PlannedCase[];
   readonly notApplicable: Planned['notApplicable'];
@@ -38,7 +36,6 @@ const fieldOf = (testCase: TestCase, name: string): string | undefined => {
   return fields[name];
 };
 
-/** Returns true if the selection includes the test case. Its keys are `spec` and the fields of {@link TestCase}. */
 export function isCaseSelected(selection: Selection | undefined, testCase: TestCase): boolean {
   return Object.entries(selection ?? {}).every(([name, wanted]) => {
     const value = fieldOf(testCase, name);
@@ -124,12 +121,7 @@ function planOfShard(
   return { cells, costs: worstCaseCosts(cells, ctx, reportProblem), share: { places: indexes, of: wholePlan.cells.length } };
 }
 
-/**
- * Lists the test cases of a run and their worst-case cost, without sending anything. A check that throws keeps one test case, so that it is
- * reported as broken and does not vanish.
- *
- * @param shard the part to plan; the default is the whole run
- */
+/** A check that throws keeps one test case, so that it is reported as broken and does not vanish. */
 export function planRun(
   checks: readonly Check[],
   ctx: CheckContext,

@@ -8,7 +8,6 @@ import { specOf } from '../specs/spec-of.js';
 /** Names one shard of a run that is split across machines. `index` starts at 1. */
 export interface ShardOf {
   readonly index: number;
-  /** The number of shards. */
   readonly of: number;
 }
 
@@ -31,7 +30,6 @@ const NO_CHECK_ID = '';
 const SHARED_GROUP = '';
 const NO_PROVIDER = '';
 
-/** Returns the routes whose test cases may go to separate shards. The result is cached for each context. */
 const splittableRoutes = memoizePerObject((ctx: CheckContext) => {
   const targets = targetsByRoute(ctx);
   // One check counts the usage rows of these providers, so no other shard may send chats to them.
@@ -55,7 +53,7 @@ interface PlanToSplit {
 /**
  * Groups the test cases. In the result, the groups of one provider are adjacent.
  * - The chats of one model form a group, because a chat through the balancer is compared with the direct chats to all nodes.
- * - Each user-written test (spec) that only reads forms a group.
+ * - Each spec that only reads forms a group.
  * - All other test cases share one group, because they compare nodes or change shared state.
  */
 function groupsIn(ctx: CheckContext, { cells, costs }: PlanToSplit): readonly Group[] {

@@ -5,7 +5,6 @@ import { isInQuickRun, type Plan } from './plan.js';
 
 export interface UsualCost {
   readonly total: Cost;
-  /** The cost of each test case, in the order of the plan. */
   readonly costs: readonly Cost[];
 }
 

@@ -44,7 +44,6 @@ function statusOrNetworkError({ http, lost }: RootRequest): number | string | un
   return lost === 'reset' ? 'closed' : lost;
 }
 
-/** Whether a balancer may produce this status or connection error on purpose, to close a path. */
 function mayBeDeliberate(outcome: number | string | undefined): boolean {
   if (typeof outcome !== 'number') return outcome === 'closed';
   return outcome === 503 || (outcome < 500 && outcome !== 429);

@@ -10,9 +10,7 @@ export interface Origin {
 }
 
 export interface ResponseFingerprints {
-  /** Maps a fingerprint to the nodes that always return it. */
   readonly nodes: ReadonlyMap<string, readonly string[]>;
-  /** Whether every node has a stable fingerprint. */
   readonly coversAllNodes: boolean;
 }
 

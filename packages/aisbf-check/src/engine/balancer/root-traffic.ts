@@ -10,14 +10,11 @@ import { isEvidenceOfTarget, type RootRequest, sendRootRequests } from './root-r
 
 export type BalancedRequest = RootRequest & Origin;
 
-/** The responses to the same request (`GET /`) through the balancer and from each node directly. */
 export interface RootTraffic {
   readonly sent: readonly RootRequest[];
-  /** The requests through the balancer, except those that were skipped or failed on this machine. */
   readonly balanced: readonly BalancedRequest[];
   /** The direct requests by node. The first request of a node is shared by all checks, and the further requests use new connections. */
   readonly direct: ReadonlyMap<string, readonly RootRequest[]>;
-  /** The nodes whose response differs from that of every other node. */
   readonly unique: ReadonlySet<string>;
   /**
    * The balancer's names for backends (upstreams) that may be aliases of declared nodes. Such a name is no fault. It only shows that the

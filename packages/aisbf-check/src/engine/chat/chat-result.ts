@@ -27,7 +27,6 @@ export type ChatData = {
   readonly meaning: ChatMeaning['code'];
   /** The name of the upstream exactly as the balancer's header gives it. */
   readonly servedRaw: string;
-  /** The declared node that this name refers to. */
   readonly servedNode: string;
   readonly servedProvider: string;
   readonly failedProviders: readonly string[];
@@ -41,7 +40,6 @@ export type ChatData = {
   /** The provider of a direct chat, and all providers that a rotation or autoselect may reach. */
   readonly provider: string;
   readonly candidates: readonly string[];
-  /** The candidates of an autoselect that may write the response. */
   readonly responders: readonly string[];
 };
 

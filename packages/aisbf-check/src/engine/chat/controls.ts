@@ -63,10 +63,7 @@ function* controlChatOf(ctx: CheckContext, to: Destination, member: Member): Jud
   return request === undefined ? [] : [request];
 }
 
-/**
- * Builds the control chats of a rotation, one for each provider among its members. A declared direct route is reused if there is one.
- * Otherwise the first suitable identity requests `provider/model`. A provider that no identity can call directly gets no control chat.
- */
+/** One chat for each provider, over a declared direct route if there is one. A provider that no identity can call directly gets none. */
 export function* controlChatsFor(ctx: CheckContext, to: Destination, members: readonly Member[]): Judging<readonly HttpRequest[]> {
   // In a Map the last entry for a key wins, so the members are reversed to keep the first one of each provider.
   const memberByProvider = new Map(members.toReversed().map((member) => [member.provider, member]));

@@ -14,7 +14,6 @@ import type { RouteProviders } from './members.js';
 export interface DisabledProvider {
   /** The cause: a manual switch (`hand`), a usage limit, or a cooldown after failed calls. Undefined if it is unknown. */
   readonly by: 'hand' | 'usage-limit' | 'cooldown' | undefined;
-  /** The evidence from MySQL and Redis, as sentences for the report. */
   readonly facts: readonly string[];
 }
 
@@ -31,7 +30,6 @@ function readsFor({ cluster: { mysql, redis }, contract }: CheckContext, provide
   };
 }
 
-/** Determines the cause from the node's rejection of a direct chat and from the reads of {@link lookUpDisabled}. */
 export function whyDisabled(
   ctx: CheckContext,
   chat: HttpRequest,

@@ -1,7 +1,6 @@
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
 
-/** Describes a chat independently of its destination: which identity requests which model. */
 export interface Chat {
   readonly identity: Identity;
   readonly model: ModelRef;

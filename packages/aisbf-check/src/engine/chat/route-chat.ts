@@ -86,7 +86,6 @@ function* missingSettingResultOfNodes(
 
 const DEFAULT_EXPECTATION: Expectation = { status: 200 };
 
-/** The judged chat of a route. The checks `route-matrix`, `latency` and `cost` all use it. */
 export interface RouteChat {
   readonly verdict: TestResult<ChatKind>;
   /** Undefined if nothing was sent. */

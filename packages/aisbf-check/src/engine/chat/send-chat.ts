@@ -149,10 +149,7 @@ const provenTarget = sharedAcrossCases(chatCacheKey, function* (ctx, chat: Chat)
   return targets.find((target) => sentChats.some((sent) => sent.target === target && sent.meaning?.code === 'completed'));
 });
 
-/**
- * Sends a chat through a node, which may belong to another environment. Returns the request that was sent. Among several targets, it
- * prefers a target that is known to work. Ends the test case if the chat cannot or must not be sent (see {@link prepareChat}).
- */
+/** Returns the request that was sent, preferring a target that is known to work. It may end the test case: see {@link prepareChat}. */
 export function* sendChat(ctx: CheckContext, to: Destination, chat: Chat): Judging<HttpRequest> {
   const sent = yield* tryChat(ctx, { to, chat });
   // If the most likely target works here, no other node needs to confirm it.

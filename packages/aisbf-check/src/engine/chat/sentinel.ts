@@ -41,9 +41,7 @@ function* keysOf(request: RedisRequest | undefined): Judging<readonly string[] |
 
 export interface UnknownProvidersChat {
   readonly model: ModelRef;
-  /** The name shared by all chats that reach the same providers. */
   readonly group: string;
-  /** Sends the chat to a node. Returns undefined if there is no endpoint for it. */
   send(node: string): Judging<ChatAttempt | undefined>;
 }
 

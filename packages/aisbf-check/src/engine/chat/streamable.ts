@@ -29,7 +29,6 @@ function* respondersOn(ctx: CheckContext, node: string, { identity, model }: Cha
   return existing.map((provider) => ({ provider, type: listed.get(provider)?.type ?? UNKNOWN_TYPE }));
 }
 
-/** The responders according to the nodes behind a destination. If no node lists them, `unreadable` is the test result that says why. */
 type Listing = { readonly responders: readonly Responder[] } | { readonly unreadable: ProbeResult };
 
 function* listingBehind(ctx: CheckContext, to: Destination, chat: Chat): Judging<Listing> {

@@ -94,7 +94,6 @@ function latencyLimitMs(ctx: CheckContext, { identity, model }: Pick<ChatOptions
   return limits.length > 0 && limits.length === routes.length ? Math.max(...limits) : undefined;
 }
 
-/** Returns the route of the cluster file that declares exactly this chat. */
 export const declaredRouteOf = (
   ctx: CheckContext,
   chat: Pick<ChatOptions, 'identity' | 'model' | 'stream' | 'routePrompt'>,

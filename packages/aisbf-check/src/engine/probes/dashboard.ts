@@ -124,6 +124,5 @@ export function saveRotationRequest(
 export const removeRotationRequest = ({ contract }: CheckContext, node: string, account: DashboardAccount, id: string): HttpRequest =>
   dashboardAction(account, node, { method: 'DELETE', path: `${contract.dashboard.rotation.path}/${encodeURIComponent(id)}` });
 
-/** Builds the request that makes a node drop its cached configuration of the account's user. */
 export const reloadRequest = ({ contract }: CheckContext, node: string, account: DashboardAccount, nth: string): HttpRequest =>
   dashboardAction(account, node, { method: 'POST', path: contract.dashboard.reload, body: {} }, nth);

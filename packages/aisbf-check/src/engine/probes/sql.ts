@@ -12,19 +12,14 @@ export interface SqlOptions {
    * that results in stored records are still found. Defaults to `sql` and `params`.
    */
   readonly asks?: Pick<SqlRequest, 'sql' | 'params'>;
-  /** The MySQL account to use. */
   readonly account?: SqlRequest['account'];
-  /** Whether the statement reads or writes, which decides the permission that it needs. */
   readonly effect?: Effect;
   /** Tells repetitions of a statement apart, which would otherwise be sent only once. */
   readonly nth?: number | string;
-  /** The attributes (node, identity and so on) by which the diagnosis groups results. */
   readonly factors?: Factors;
-  /** True runs the statement on a new connection. */
   readonly fresh?: true;
 }
 
-/** Builds a probe that runs one statement on the declared database. */
 export function sqlRequest({
   title,
   sql,

@@ -29,12 +29,7 @@ export interface TokenRow {
   readonly remove: SqlRequest;
 }
 
-/**
- * Builds the statements for a canary token of a user. The token is valid only for the MCP endpoints, so nobody can chat with it.
- *
- * @param check the id of the check that owns the row
- * @param suffix distinguishes several rows of one run
- */
+/** The token is valid only for the MCP endpoints, so nobody can chat with it. `suffix` tells the rows of one run apart. */
 export function canaryTokenStatements(ctx: CheckContext, { username = '' }: Identity, check: string, suffix = ''): TokenRow {
   const ephemeral = `${check} ${username}`;
   const description = `${DESCRIPTION_PREFIX} ${ctx.seed}${suffix}`;

@@ -33,7 +33,6 @@ export class BudgetLedger {
 
   constructor(readonly limit: Budget = {}) {}
 
-  /** Returns why the budget does not cover all of these requests, or undefined if it does. */
   shortfallFor(probeRequests: readonly HttpRequest[]): string | undefined {
     const { requests, completions, tokens } = probeRequests.map(usageOf).reduce(add, this.#used);
     const { limit } = this;

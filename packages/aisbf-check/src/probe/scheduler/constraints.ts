@@ -4,7 +4,6 @@ import { lowestPhase, PHASE, phaseOf } from './phase.js';
 
 type Probes = readonly ProbeRequest[];
 
-/** What the constraints know about the probes that have started and have no outcome yet. */
 export interface Activity {
   readonly isIdle: boolean;
   /** The pending probes that new probes may have to wait for. Overdue reads are left out, so that a hanging target does not stall the run. */

@@ -10,7 +10,6 @@ function once(work: () => void): Release {
   };
 }
 
-/** Admits at most `size` holders at once, first come first served. */
 export class Semaphore {
   #free: number;
   readonly #queue: (() => void)[] = [];

@@ -15,12 +15,7 @@ import { sendAll } from './scheduler.js';
  */
 export type ChooseRepeats = (recordSoFar: RunRecord, results: ReadonlyMap<CaseId, TestResult>, maxRequests: number) => readonly CaseId[];
 
-/**
- * Runs test cases again when their results could have several causes. Stops when `choose` returns no test case or the request limit is used up.
- *
- * @param events the events that open the run record
- * @returns why the run ended early, if it did
- */
+/** Runs test cases again whose results could have several causes. Returns why the run ended early, if it did. */
 export async function repeatCases(
   session: Session,
   planned: readonly PlannedCase[],
@@ -30,7 +25,6 @@ export async function repeatCases(
 ): Promise<string | undefined> {
   const repeated: Repeated[] = [];
   let remainingRequests = MAX_REPEATED_REQUESTS;
-  // The first execution of a test case was attempt 1.
   for (let attempt = 2; remainingRequests > 0 && !session.signal.aborted; attempt += 1) {
     const recordSoFar = { ...events, repeated, observations: [...session.seen.all()] };
     const wantedIds = new Set(choose(recordSoFar, remainingRequests));

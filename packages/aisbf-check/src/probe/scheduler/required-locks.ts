@@ -13,11 +13,7 @@ export function possibleTargetsOf(request: HttpRequest, cluster: Cluster): reado
 
 export const bearerKey = (request: HttpRequest): string => `a bearer ${JSON.stringify(request.bearer)}`;
 
-/**
- * Returns the locks that a chat holds until it has ended, so that each provider gets one chat at a time from each node.
- *
- * @param isTokenLocked true if the caller already holds the lock on the chat's token
- */
+/** These locks let each provider get one chat at a time from each node. */
 export function chatLocks(request: HttpRequest, cluster: Cluster, isTokenLocked: boolean): readonly LockRequest[] {
   if (!request.chat) return [];
   const { sentinel, providers = [] } = request.chat;

@@ -14,7 +14,6 @@ const MAX_ROUNDS = 250;
 /** After each pass of its loop, the scheduler sleeps this many times as long as the pass took. That caps its share of the CPU. */
 const SLEEP_FACTOR = 10;
 
-/** Examines the results of a run in progress, and may end the run early. `isIdle` is true if no probe is pending. */
 export interface Inspector {
   isDue(isIdle: boolean): boolean;
   /** Returns a reason if the run should end now. In that case the inspector has already aborted the pending probes. */

@@ -38,7 +38,6 @@ export class StageOrder {
     readonly specProbes = new Set<string>(),
   ) {}
 
-  /** Runs a test case and notes the turn of its probes. A shared probe gets the earliest turn. */
   *track<T>(testCase: TestCase, generator: Judging<T>): Judging<T> {
     const caseTurn = declaredSpecNameOf(this.cluster, testCase) === undefined ? TURN[stageOf(testCase)] : TURN.specs;
     let isAfterLoad = false;
@@ -55,7 +54,6 @@ export class StageOrder {
     return step.value;
   }
 
-  /** Returns the wanted probes whose turn has come. */
   due(wanted: Probes, pending: Probes): Probes {
     const current = [...wanted, ...pending].reduce((earliest, probe) => Math.min(earliest, this.#turnOf(probe)), Number.POSITIVE_INFINITY);
     return wanted.filter((probe) => !this.#turns.has(probe.key) || this.#turnOf(probe) === current);

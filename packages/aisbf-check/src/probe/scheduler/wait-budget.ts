@@ -169,7 +169,6 @@ export class WaitBudget {
     return request.chat === undefined || targets.every((target) => this.#delaysOf(target).stalledChats === 0);
   }
 
-  /** Returns the name of what stalled, if the request would go to it and the run is old enough to skip it. */
   #causeToAvoid(request: Request): string | undefined {
     if (this.#stalledMs < MAX_STALLED_MS || this.#mayShowWhichProviderStalls(request)) return undefined;
     const [name] = [targetOf(request), ...providerLinksOf(request)].flatMap((part) => this.#unhealthy.get(part) ?? []);
@@ -184,7 +183,6 @@ export class WaitBudget {
     return isSlowTarget && this.#hasReachedMinAge() ? target : undefined;
   }
 
-  /** True if all nodes are slow, or if one is and the balancer has stalled too. */
   #balancerUsesSlowNodes(): boolean {
     const slowNodes = [...this.#nodes].filter((node) => hasCostMuchTime(this.#delaysOf(node)));
     const hasBalancerStalled = this.#unhealthy.has(BALANCER) || this.#delaysOf(BALANCER).stalledChats > 0;
@@ -217,10 +215,10 @@ export class WaitBudget {
     if (request.step !== undefined) return undefined;
     if (outcome.kind === 'unanswered') return isTimeout(outcome.class) || outcome.class === 'store-timeout' ? sentMs : undefined;
     if (request.kind !== 'http' || outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return undefined;
-    // Chats that are sent concurrently (`atOnce`) delay each other, so their lateness is no stall.
+    // Chats that are sent concurrently delay each other, so their lateness is no stall.
     if (request.chat !== undefined) return isLateChat && request.chat.atOnce !== true ? sentMs : undefined;
     const { status, headersMs } = outcome.answer;
-    // A request that is padded to a large size (`bodyBytes`) may be slow only because of its upload.
+    // A request that is padded to a large size may be slow only because of its upload.
     if (!isSlow(headersMs, 'stalledResponse') || request.bodyBytes !== undefined) return undefined;
     if (status >= 500 || this.health.hasOnlySlowResponses(targetOf(request))) return sentMs;
     // A healthy node takes seconds for a listing, and serves nobody while it waits for the slow model of any client.

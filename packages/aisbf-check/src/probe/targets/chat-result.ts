@@ -9,7 +9,6 @@ export type ChatResult =
       readonly code: ChatMeaning['code'];
       readonly reachedProvider: boolean;
       readonly status: number;
-      /** The chat exceeded the latency limit of its routes. */
       readonly late?: boolean;
       /** The route has several providers. The first one failed, and another responded. */
       readonly failedOver?: boolean;

@@ -7,7 +7,6 @@ import { isSlow } from '../../patterns/slow-thresholds.js';
 /** If its database hangs, a node still serves the requests that need no token lookup. So its lookups count as a target of their own. */
 export const lookupTargetOf = (target: string): string => `${target}, look-ups`;
 
-/** Returns true for a small request that a node serves without any store or provider. */
 export function needsOnlyNode(request: HttpRequest, cluster: Cluster): boolean {
   const isStepOfUserTest = request.step !== undefined;
   const usesCookies = request.jar !== undefined;

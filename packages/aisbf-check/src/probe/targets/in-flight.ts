@@ -9,7 +9,6 @@ const LONG_WAIT_MS = 500;
 /** This probe fetches the results of a background poll of Redis. It only sleeps, and waits for no response. */
 const isRedisWatch = (request: ProbeRequest): boolean => request.kind === 'redis' && request.op.name === 'watched';
 
-/** Returns how long a request must have waited before this process may pause without distorting its measurement. */
 export function safeToPauseAfterMs(request: ProbeRequest, health: TargetHealth): number {
   const chat = request.kind === 'http' ? request.chat : undefined;
   if (chat !== undefined) {
@@ -20,11 +19,6 @@ export function safeToPauseAfterMs(request: ProbeRequest, health: TargetHealth):
   return isRedisWatch(request) || health.wasLastReadSlow(request) ? 0 : LONG_WAIT_MS;
 }
 
-/**
- * Returns `long` if all requests have waited a long time, `flowing` if some were only just sent, and undefined if none is waiting.
- *
- * @param sent each request with the time when it was sent
- */
 export function waitingOf(sent: readonly (readonly [ProbeRequest, number])[], nowMs: number): Waiting | undefined {
   const waitedMs = sent.filter(([request]) => !isRedisWatch(request)).map(([, sentMs]) => nowMs - sentMs);
   if (waitedMs.length === 0) return undefined;
@@ -80,7 +74,6 @@ export class InFlight {
     return waitingOf([...this.#httpRequests, ...this.#storeReads], this.now());
   }
 
-  /** Returns the targets with a request that has waited far longer than responses take. */
   overdueTargets(): ReadonlySet<string> {
     const nowMs = this.now();
     const overdue = [...this.#httpRequests].filter(([request, sentMs]) => nowMs - sentMs >= this.health.overdueAfterMs(request));

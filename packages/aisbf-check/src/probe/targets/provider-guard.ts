@@ -11,7 +11,6 @@ const describeResult = (result: ChatResult): string =>
     ? `no response (${failureText(result.class)})`
     : `${result.code === 'completed' ? 'completed' : 'no completion'}${result.late ? ' too late' : ''}, status ${result.status}`;
 
-/** Whether the chat failed or was late in a way that its provider may have caused. */
 export function countsAgainstProvider(result: ChatResult): boolean {
   if (result.kind === 'unanswered') return !NEVER_SENT.has(result.class);
   if (result.code === 'in-cooldown' || result.late) return true;
@@ -37,7 +36,6 @@ function describeChat({ kind, stream }: NonNullable<HttpRequest['chat']>, throug
 
 const needsCache = ({ chat, needsCache }: HttpRequest): boolean => chat !== undefined || needsCache === true;
 
-/** A call that failed at a provider. If the providers of a route are unknown, `provider` is the name of that route. */
 export interface FailedCall {
   readonly node: string;
   readonly provider: string;
@@ -52,11 +50,9 @@ interface LateChat {
   readonly isFirst: boolean;
 }
 
-/** What is known about one provider on one node. */
 interface ProviderState {
   readonly isHealthy: boolean;
   readonly why?: string;
-  /** Set if the provider is blocked only because of a late chat. */
   readonly lateChat?: LateChat;
   /** A route does not call a provider in `cooldown`, and blocks its node while it waits for a `slow` one. */
   readonly trouble?: 'cooldown' | 'slow' | 'error' | 'earlier-run';
@@ -73,7 +69,6 @@ export class ProviderGuard {
   readonly #unknownProviders = new UnknownProviderGuard();
   /** Targets on which a request that needs Redis timed out. */
   readonly #hungTargets = new Set<string>();
-  /** The target that first served each declared route, and each declared call. */
   readonly #firstTargets = new Map<string, string>();
   readonly #failedRoutes = new Set<string>();
   #cacheGone: Outcome | undefined;
@@ -138,7 +133,6 @@ export class ProviderGuard {
     if (!isCompletion(result)) this.#failedRoutes.add(stateKey(route, destinationName(to)));
   }
 
-  /** Whether this declared route or call has had a real answer on any target. */
   wasServed(name: string): boolean {
     return this.#firstTargets.has(name);
   }

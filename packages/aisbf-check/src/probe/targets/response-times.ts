@@ -19,7 +19,6 @@ export const ALL_CHATS = 'chats';
 /** The query is dropped, because most probes add a random query to bypass caches. */
 export const endpointOf = ({ method, path }: HttpRequest): string => `${method} ${path.split('?', 1)[0]}`;
 
-/** Returns the groups that a request belongs to, the most specific first. */
 const groupsOf = (request: HttpRequest): readonly string[] => (request.chat === undefined ? [endpointOf(request), ALL_READS] : [ALL_CHATS]);
 
 export class ResponseTimes {

@@ -44,10 +44,7 @@ class TargetState {
   wasLastSlow = false;
 }
 
-/**
- * Tracks the health of each target, so that a run over a sick cluster ends soon. It answers 3 questions: whether a request is still worth
- * sending, how long to wait for its response, and when other probes stop waiting for it.
- */
+/** Tracks the health of each target, so that a run over a sick cluster ends soon. */
 export class TargetHealth {
   readonly #targets = new Map<string, TargetState>();
   readonly #responseTimes = new ResponseTimes();
@@ -115,7 +112,6 @@ export class TargetHealth {
     return timedResponses >= MIN_RESPONSES_TO_CALL_SLOW && isSlow(quickestMs, 'stalledResponse');
   }
 
-  /** Returns true if every response of the target took seconds, while another target responds many times faster. */
   isAlwaysSlow(target: string): boolean {
     if (!this.hasOnlySlowResponses(target)) return false;
     const { quickestMs } = this.#stateOf(target);

@@ -19,7 +19,6 @@ const MAX_AMBIGUOUS_FAILURES = 2;
 interface RouteState {
   readonly hasCompletedChat: boolean;
   readonly ambiguousFailures: number;
-  /** Set once the route must get no further chats. */
   readonly stopReason?: string;
 }
 

@@ -10,7 +10,6 @@ const CLIENT_USER_AGENT = 'OpenAI/Python 1.51.0';
 /** Firewall rules respond with these statuses. */
 const FIREWALL_STATUSES: readonly number[] = [400, 401, 403, 404, 406, 418, 451];
 
-/** Stands for the default User-Agent of aisbf-check. */
 const OUR_USER_AGENT = undefined;
 
 /**

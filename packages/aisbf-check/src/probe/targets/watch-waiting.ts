@@ -28,11 +28,7 @@ function describePending(request: ProbeRequest): string | undefined {
   return provider === undefined || anotherProvider !== undefined ? `a chat on ${target}` : `${provider} on ${target}`;
 }
 
-/**
- * Starts a timer that reports what keeps the run waiting, so that the user can investigate before the time-out. Dispose it to stop it.
- *
- * @param waitingFor returns the probes that were sent at least `ms` ago and have no response
- */
+/** Reports what keeps the run waiting, so that the user can investigate before the time-out. */
 export function watchWaiting(
   waitingFor: (ms: number) => readonly ProbeRequest[],
   { onWaiting, onPending }: { readonly onWaiting?: OnWaiting | undefined; readonly onPending?: OnPending | undefined },

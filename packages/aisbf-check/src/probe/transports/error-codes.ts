@@ -8,7 +8,6 @@ function chainOf(thrown: unknown, depth = 0): readonly Error[] {
   return [thrown, ...chainOf(thrown.cause, depth + 1), ...parts.flatMap((part) => chainOf(part, depth + 1))];
 }
 
-/** Returns the system and library error codes of a thrown value, outermost first. */
 export function codesOf(thrown: unknown): readonly string[] {
   return chainOf(thrown).flatMap((error) => ('code' in error && typeof error.code === 'string' ? [error.code] : []));
 }

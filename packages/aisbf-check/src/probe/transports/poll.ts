@@ -1,10 +1,7 @@
 import { type PollAttempt, pollUntilFinal } from '../../engine/retries.js';
 import { pause } from './pause.js';
 
-/**
- * Runs the polling loop with real pauses, until an attempt is final or the signal has aborted. Returns the last result.
- * @param attempt makes poll number `count`, from 1
- */
+/** Polls with real pauses until an attempt is final or the signal has aborted. `count` starts at 1. */
 export async function poll<T>(signal: AbortSignal, attempt: (count: number) => Promise<PollAttempt<T>>): Promise<T> {
   async function attemptAfterPause(count: number, pauseMs: number | undefined): Promise<PollAttempt<T>> {
     if (pauseMs !== undefined) await pause(pauseMs, signal);

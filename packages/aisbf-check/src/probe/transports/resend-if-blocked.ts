@@ -14,7 +14,6 @@ interface Attempt extends HttpAttempt {
   readonly failedUnderLoad: boolean;
 }
 
-/** The last attempt, whose outcome is recorded. */
 interface LastAttempt extends Attempt {
   readonly fromMs: number;
   readonly toMs: number;
@@ -59,11 +58,7 @@ function admissionOf(userAgent: string | undefined, rateLimitRejections: readonl
   return { limited: { status: first.status, by: first.by, times: rateLimitRejections.length }, ...omitUndefined({ userAgent }) };
 }
 
-/**
- * Sends a request, and sends it again if the target blocked this tool's User-Agent or request rate.
- *
- * @param maxWaitMs how long the request may wait for a rate limit
- */
+/** Sends a request again if the target blocked this tool's User-Agent or request rate. `maxWaitMs` limits the wait for a rate limit. */
 export async function sendAndResendIfBlocked(
   session: Session,
   request: HttpRequest,

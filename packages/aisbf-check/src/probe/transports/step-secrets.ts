@@ -4,7 +4,7 @@ import { replaceRedacted } from '../../model/redacted.js';
 import type { Redactor } from '../../record/redact.js';
 
 /*
- * A step of a user-written test can capture a secret from a response, such as a new token, and use it in a later step. Tests see only
+ * A step of a spec can capture a secret from a response, such as a new token, and use it in a later step. Specs see only
  * redacted responses, so they hold a marker such as `[redacted:1a2b]` instead. The real value is put back just before a request is sent,
  * and the run record keeps the marker.
  */

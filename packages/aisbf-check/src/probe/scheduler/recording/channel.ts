@@ -12,13 +12,11 @@ export class Channel<T> implements AsyncIterableIterator<T, undefined> {
     this.#wake?.();
   }
 
-  /** Ends the iteration after the queued items. */
   close(): void {
     this.#end ??= {};
     this.#wake?.();
   }
 
-  /** Makes the iteration throw after the queued items. */
   fail(error: unknown): void {
     this.#end ??= { error };
     this.#wake?.();

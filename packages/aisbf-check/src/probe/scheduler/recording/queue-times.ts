@@ -1,7 +1,6 @@
 import type { Waited } from '../../../model/observation.js';
 import type { ProbeRequest } from '../../../model/probe-request.js';
 
-/** Shorter waits are not recorded. */
 const MIN_RECORDED_WAIT_MS = 10;
 
 interface Waiting {

@@ -57,15 +57,12 @@ export class LoadMonitor {
     if (isLostConnection(outcome.class)) this.#lostConnections++;
   }
 
-  /**
-   * Returns the milliseconds since `fromMs`, minus the time in which this process waited for a CPU. That time is not the cluster's fault.
-   */
+  /** Leaves out the time in which this process waited for a CPU, which is not the cluster's fault. */
   unstarvedMsSince(fromMs: number): number {
     const { slice } = this.#openSlice();
     return slice.toMs - fromMs - waitedWithin([...this.#slices, slice], fromMs, slice.toMs);
   }
 
-  /** Returns true if this process waited for a CPU during nearly all of the last `lastMs` milliseconds. */
   wasStarvedFor(lastMs: number): boolean {
     const maxUnstarvedShare = 1 - STARVED_WAITING_SHARE;
     return this.unstarvedMsSince(this.now() - lastMs) <= maxUnstarvedShare * lastMs;

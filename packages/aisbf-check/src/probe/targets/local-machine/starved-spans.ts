@@ -1,8 +1,6 @@
-/** A short period of the run, and how well the operating system served this process in it. */
 export interface Slice {
   readonly fromMs: number;
   readonly toMs: number;
-  /** The longest event loop delay. */
   readonly delayMs: number;
   /** The time spent waiting for a CPU, or undefined if the system does not report it. */
   readonly waitedMs: number | undefined;

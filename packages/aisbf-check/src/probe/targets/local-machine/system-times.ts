@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 
 /** CPU counters since this process or the machine started. A field is absent if the system does not report it. */
 export interface SystemTimes {
-  /** How long this process has waited for a CPU. */
   readonly waitedMs?: number;
   /** The CPU time of all cores in ticks, and how much of it the hypervisor gave to other guests. */
   readonly ticks?: { readonly all: number; readonly stolen: number };

@@ -18,10 +18,7 @@ export class BodyReader {
   /** Set once reducing has begun. The chunks then go here and not into `#chunks`. */
   #listing: { readonly hash: Hash; readonly items: ItemReducer } | undefined;
 
-  /**
-   * @param maxHeldBytes the most bytes to keep in memory
-   * @param fields the fields to keep of each item in a long listing; undefined keeps the whole body
-   */
+  /** @param fields the fields to keep of each item in a long listing; undefined keeps the whole body */
   constructor(
     readonly maxHeldBytes: number,
     readonly fields: ReadonlySet<string> | undefined,
@@ -45,7 +42,6 @@ export class BodyReader {
     return fitsInMemory && this.#bytes <= MAX_LISTING_FACTOR * this.maxHeldBytes;
   }
 
-  /** The complete body, unless it was reduced. */
   get buffer(): Buffer {
     return Buffer.concat(this.#chunks);
   }

@@ -17,10 +17,6 @@ export class Deadlines {
   readonly #inFlight: (Endable | undefined)[] = [];
   readonly #freeSlots: number[] = [];
 
-  /**
-   * @param outer aborts when the run is interrupted
-   * @param wasStarvedFor returns true if this process was starved of CPU, which doubles a request's time limit
-   */
   constructor(
     readonly outer: AbortSignal,
     readonly wasStarvedFor: WasStarvedFor = () => false,
@@ -34,13 +30,7 @@ export class Deadlines {
     );
   }
 
-  /**
-   * Starts the deadline of one request, which is aborted after `ms`.
-   *
-   * @param isUninterruptible true for clean-up requests, which an interruption must not abort
-   * @param extension may grant more time when the deadline is reached
-   * @returns a function that cancels the deadline
-   */
+  /** Returns a function that cancels the deadline. */
   start(request: Endable, ms: number, isUninterruptible = false, extension?: Extension): () => void {
     if (this.outer.aborted && !isUninterruptible) request.end(new RequestAborted('interrupted'));
     const cancelTimer = startExtendableTimer(ms, this.wasStarvedFor, () => request.end(new RequestAborted('deadline')), extension);

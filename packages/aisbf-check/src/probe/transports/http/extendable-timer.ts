@@ -1,15 +1,9 @@
-/** Returns true if this process was starved of CPU during the last `lastMs` milliseconds. */
 export type WasStarvedFor = (lastMs: number) => boolean;
 
 /** Called when a time limit of `limitMs` has passed. Returns how many more milliseconds to wait, or 0 to wait no longer. */
 export type Extension = (limitMs: number) => number;
 
-/**
- * Calls `work` after `ms`, or after twice as long if this process was starved of CPU meanwhile.
- *
- * @param extension is asked each time the timer expires, and may postpone `work` further
- * @returns a function that cancels the timer
- */
+/** Calls `work` after `ms`, or twice as late if this process was starved of CPU. Returns a function that cancels the timer. */
 export function startExtendableTimer(ms: number, wasStarvedFor: WasStarvedFor, work: () => void, extension?: Extension): () => void {
   const expire = (): void => {
     const moreMs = extension?.(ms) ?? 0;

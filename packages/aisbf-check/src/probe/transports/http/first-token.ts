@@ -2,7 +2,6 @@ import { createParser } from 'eventsource-parser';
 import { hasToken } from '../../../contracts/event-stream.js';
 import { jsonOfEvent } from '../../../contracts/stream-events.js';
 
-/** Times the first token of a stream while its bytes arrive. */
 export class FirstTokenTimer {
   /** Until a token is found, this is the time of the latest bytes. So a stream without a readable token is timed at its end. */
   arrivalMs: number | undefined;

@@ -99,11 +99,7 @@ export class HttpProbe {
   readonly #deadlines: Deadlines;
   readonly #targets = new Map<string, HttpTarget>();
 
-  /**
-   * @param signal aborts the requests in flight
-   * @param readWhole returns true for paths whose responses must be kept whole; other long JSON lists keep only {@link LISTED_FIELDS}
-   * @param wasStarvedFor returns true if this process was starved of CPU, which doubles every time-out
-   */
+  /** @param readWhole false for paths whose long JSON lists keep only {@link LISTED_FIELDS} */
   constructor(
     readonly cluster: Cluster,
     readonly tokens: Tokens,
@@ -215,7 +211,6 @@ export class HttpProbe {
     return { kind: 'answered', answer: { kind: 'http', ...response, ...incomplete, ...streamed, ...served } };
   }
 
-  /** Returns the fields to keep of each item if the response is a listing that only built-in checks read. */
   #fieldsToKeep({ method, path, step }: HttpRequest): ReadonlySet<string> | undefined {
     const isStepOfUserTest = step !== undefined;
     return method !== 'GET' || isStepOfUserTest || this.readWhole(path) ? undefined : LISTED_FIELDS;

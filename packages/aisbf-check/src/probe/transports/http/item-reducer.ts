@@ -31,7 +31,6 @@ export class ItemReducer {
     this.#fields = fields;
   }
 
-  /** The approximate number of bytes in memory. */
   get held(): number {
     return this.#text.length + this.#itemBytes;
   }

@@ -39,7 +39,6 @@ export const unreachableProxy = ({ url }: ProxyServer, target: string, cause: un
     cause,
   );
 
-/** Returns the error for a proxy that accepted the connection but gave no usable response to CONNECT. */
 export function brokenTunnel({ url }: ProxyServer, target: string, cause: unknown): ProxyError {
   const isLate = codesOf(cause).includes('UND_ERR_HEADERS_TIMEOUT');
   return new ProxyError(
@@ -103,7 +102,6 @@ const PROXY_STATUS_ERRORS = [
 /** Captures the error in a header such as `proxy.example; error=dns_timeout`. */
 const PROXY_STATUS = new RegExp(String.raw`;\s*error="?(${PROXY_STATUS_ERRORS.join('|')})\b`);
 
-/** Describes a response that the proxy made itself. Returns undefined if it appears to come from the target. */
 function describeProxyResponse(status: number, headers: Readonly<Record<string, string>>): string | undefined {
   if (status === 407) return `HTTP ${status}`;
   if (status < 400) return undefined;
@@ -111,7 +109,6 @@ function describeProxyResponse(status: number, headers: Readonly<Record<string, 
   return errorName === undefined ? undefined : `HTTP ${status}, ${errorName}`;
 }
 
-/** Returns an error if the proxy itself responded to a forwarded request, or undefined if the target did. */
 export function refusedForward(
   { url, login }: ProxyServer,
   target: string,

@@ -3,7 +3,6 @@ import { isIP } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { describeThrown } from '../error-codes.js';
 
-/** The result of a lookup with the system's resolver, which all requests of this program use. */
 export interface Resolution {
   readonly name: string;
   /** The order has no meaning. The list is empty if the lookup failed. */

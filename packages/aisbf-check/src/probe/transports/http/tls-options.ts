@@ -8,7 +8,6 @@ export interface TlsFiles {
   readonly key?: string;
 }
 
-/** Reads the CA, certificate and key files that the TLS settings name. @throws if one cannot be read */
 export async function tlsOptions({ ca, cert, key }: Tls): Promise<TlsFiles> {
   const read = async (path: string | undefined): Promise<string | undefined> =>
     path === undefined ? undefined : readConfigurationText(path);

@@ -71,10 +71,7 @@ export class Transfer implements Dispatcher.DispatchHandler {
   #resolve: (received: Received) => void = () => undefined;
   #reject: (error: Error) => void = () => undefined;
 
-  /**
-   * @param onHead called when status and headers have arrived
-   * @param fields the fields to keep of each item, if the response is a long JSON list
-   */
+  /** @param fields the fields to keep of each item, if the response is a long JSON list */
   constructor(
     readonly maxBytes: number,
     readonly onHead: (head: Head) => void,

@@ -14,7 +14,6 @@ export interface TunnelOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Returns a connector to the proxy itself, whose failures are reported as an unreachable proxy. */
 export function proxyConnector(
   proxy: ProxyServer,
   target: string,

@@ -25,11 +25,7 @@ function baselineOf(bracket: BracketRequest, read: ReadRequest, index: number, b
   return before[indexOfSameRead >= 0 ? indexOfSameRead : index];
 }
 
-/**
- * Polls a store until the step's condition holds, can no longer hold, or its time is up.
- *
- * @param mayStillChange returns false if the store can no longer change, which ends the polling
- */
+/** Polls a store until the step's condition holds, can no longer hold, or its time is up. */
 function readUntil(session: Session, step: Step, baseline: Outcome | undefined, mayStillChange: () => boolean): Promise<StepResponse> {
   const startMs = session.now();
   return poll(session.signal, async (count) => {

@@ -15,17 +15,11 @@ interface BracketState {
   readonly teardown: Teardown<BracketRequest>;
   readonly problems: string[];
   meanwhile?: Promise<BracketResponse['meanwhile']>;
-  /** Set if the bracket was skipped or failed before its stimuli were sent. */
   earlyOutcome?: Outcome;
-  /** Set after the stimuli, if the bracket did not end early. */
   result?: Outcome;
 }
 
-/**
- * Runs and records a group of brackets that share stimuli. The teardown always runs, even after an interruption.
- *
- * A stimulus that already has a response is not sent again, unless a bracket needs to read the store before it.
- */
+/** The teardown always runs. A stimulus that has a response is not sent again, unless a bracket must read the store before it. */
 export async function runBrackets(session: Session, brackets: readonly BracketRequest[]): Promise<void> {
   const fromMs = session.now();
   const states = brackets.map((bracket): BracketState => ({ bracket, before: [], teardown: new Teardown(session, bracket), problems: [] }));

@@ -68,11 +68,7 @@ function tookEffect(outcome: Outcome): boolean {
   return succeeded(outcome) && !matchedNoRow;
 }
 
-/**
- * Makes the changes one by one, and watches how each change spreads.
- *
- * @param results receives the result of each change at once, so that the caller keeps the earlier results if this function throws
- */
+/** Each result goes into `results` at once, so that the caller keeps the earlier ones if this throws. */
 async function changeAll(
   session: Session,
   { changes }: ConvergenceRequest,

@@ -1,7 +1,6 @@
 import type { Outcome } from '../../../model/observation.js';
 import type { Until } from '../../../model/probe-request.js';
 
-/** Whether a polled read meets its condition, may still meet it, or can no longer meet it. */
 export type ConditionState = 'satisfied' | 'not-yet' | 'never';
 
 /** The reply of the Redis command TTL for a key that does not exist. */
@@ -23,11 +22,7 @@ function exists(outcome: Outcome): boolean {
   return (answer.keys ?? []).length > 0;
 }
 
-/**
- * Evaluates a read of MySQL or Redis against its condition.
- *
- * @param before the result of the same read before the requests under test; only a condition on a counter needs it
- */
+/** @param before the baseline, which only a condition on a counter needs */
 export function evaluateCondition(outcome: Outcome, condition: Until, before: Outcome | undefined): ConditionState {
   if (condition.kind === 'once') return outcome.kind === 'answered' ? 'satisfied' : 'never';
   if (condition.kind === 'key-exists') return exists(outcome) ? 'satisfied' : 'not-yet';

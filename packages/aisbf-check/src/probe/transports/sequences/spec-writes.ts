@@ -29,12 +29,7 @@ export class SpecWrites {
     }
   }
 
-  /**
-   * Notes that a cleanup step has ended. The data is always reported as removed, which cancels its report as written. If the step failed,
-   * a second report says that the data is left behind.
-   *
-   * @param failure why the step failed, and the request to repeat by hand; it is undefined if the step succeeded
-   */
+  /** The data is always reported as removed, which cancels its report as written. After a failure it is then reported as left behind. */
   cleanedUp(data: TestData, failure: { readonly why: string; readonly removal: string } | undefined): void {
     if (!this.#written.delete(keyOf(data))) return;
     this.report({ ...data, state: 'removed' });

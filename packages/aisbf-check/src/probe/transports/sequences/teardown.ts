@@ -34,7 +34,6 @@ export const mayHaveArrived = (outcome: Outcome): boolean =>
 export const succeeded = (outcome: Outcome): boolean =>
   outcome.kind === 'answered' && (outcome.answer.kind !== 'http' || (outcome.answer.status >= 200 && outcome.answer.status < 300));
 
-/** Whether the request may have left data in the cluster. */
 export function mayHaveWritten(outcome: Outcome): boolean {
   if (outcome.kind !== 'answered') return mayHaveArrived(outcome);
   const { answer } = outcome;
@@ -84,7 +83,6 @@ export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
     this.#isDirty = request.kind === 'bracket' && request.setup.length === 0;
   }
 
-  /** Sends a step that changes the cluster, and notes whether there is something to remove afterwards. */
   async write(step: Step, send: () => Promise<Outcome>): Promise<Outcome> {
     if (!isDelete(step)) this.#reportAll('written');
     const outcome = await send();
@@ -97,11 +95,8 @@ export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
   }
 
   /**
-   * Sends the steps of the teardown.
-   *
-   * @param send sends one step, and must work after an interruption too
-   * @param knownFailure set if the caller already knows that the data stays behind, even if the steps succeed
-   * @returns a message for each step that left data behind
+   * Returns a message for each step that left data behind. `send` must work after an interruption too. `knownFailure` says that the data
+   * stays even if the steps succeed.
    */
   async run(send: (step: Request['teardown'][number]) => Promise<Outcome>, knownFailure?: string): Promise<readonly string[]> {
     const problems: string[] = [];

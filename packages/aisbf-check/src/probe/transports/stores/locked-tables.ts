@@ -3,7 +3,6 @@ import { StoreLocked } from './store-outcome.js';
 
 const isWrite = (sql: string): boolean => !sql.startsWith('SELECT');
 
-/** A statement that timed out while it waited for a lock. */
 interface LockTimeout {
   readonly tables: readonly string[];
   readonly writing: boolean;

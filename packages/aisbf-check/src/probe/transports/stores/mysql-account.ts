@@ -39,7 +39,6 @@ interface ReusedConnection {
   readonly pingMs: number;
 }
 
-/** The result of a statement and its duration. `connectMs` is set if a connection had to be opened first. */
 export interface StatementResult {
   readonly result: QueryResult;
   readonly fields: readonly FieldPacket[];
@@ -55,12 +54,7 @@ export class MysqlAccount {
   /** Whether new connections set a lock time-out. ProxySQL may not tolerate that. */
   #setsLockTimeout = true;
 
-  /**
-   * @param readOnly true makes the server reject writes on these connections
-   * @param reachability remembers whether the server could be reached, so that later statements can fail at once
-   * @param lockedTables the tables that are known to be locked
-   * @param tls the TLS settings; without them the connection is unencrypted
-   */
+  /** @param tls without it the connection is unencrypted */
   constructor(
     readonly url: Secret,
     readonly readOnly: boolean,

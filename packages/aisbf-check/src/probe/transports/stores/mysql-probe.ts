@@ -12,10 +12,7 @@ import { StoreReachability } from './store-reachability.js';
 type AccountName = SqlRequest['account'];
 const SETTINGS = { read: 'mysql.url', write: 'mysql.writeUrl', nodes: 'mysql.nodesAccount' } as const;
 
-/**
- * Sends SQL statements to the cluster's database. Only the `write` account can write, and it is used only by probes that remove their
- * test rows afterwards.
- */
+/** Only the `write` account can write, and it is used only by probes that remove their test rows afterwards. */
 export class MysqlProbe {
   readonly #accounts = new Map<AccountName, MysqlAccount>();
   /** Reachability is a property of the server, so all accounts share it. */

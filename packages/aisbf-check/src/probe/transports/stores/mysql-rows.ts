@@ -12,7 +12,6 @@ function toRecordableValue(value: unknown): string | number | null {
   return JSON.stringify(value);
 }
 
-/** Converts a row to the values that a run record can hold: strings, numbers and null. Big integers and dates become text. */
 export function toRecordableRow(raw: object): Row {
   return Object.fromEntries(Object.entries(raw).map(([column, value]: [string, unknown]) => [column, toRecordableValue(value)]));
 }
@@ -31,7 +30,6 @@ function toTypedValue(value: unknown, type: ColumnType | undefined): Row[string]
   return type === 'json' && value !== null ? JSON.stringify(value) : toRecordableValue(value);
 }
 
-/** Converts the rows of a spec's statement, and notes the types that their texts stand for. */
 export function toTypedTable(rawRows: readonly object[], fields: readonly FieldPacket[]): Pick<SqlResponse, 'rows' | 'columnTypes'> {
   const types = new Map(fields.map((field) => [field.name, typeOf(field)]));
   const rows = rawRows.map((raw) =>

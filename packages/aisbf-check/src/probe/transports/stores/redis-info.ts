@@ -26,7 +26,6 @@ export function parseRedisInfo(info: string): Readonly<Record<string, string>> {
   return { ...Object.fromEntries(fields), flushes: String(flushes) };
 }
 
-/** Reads INFO, and adds the number of the selected database (`db`). @throws if the account may not run INFO */
 export const readRedisInfo = async (client: Redis): Promise<Readonly<Record<string, string>>> => ({
   ...parseRedisInfo(await client.info('all')),
   db: String(client.options.db ?? 0),

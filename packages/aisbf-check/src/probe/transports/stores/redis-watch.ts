@@ -35,7 +35,6 @@ const CANARY_RENEWAL_MS = (CANARY_SECONDS * 1_000) / 2;
 const TTL_OF_MISSING_KEY = -2;
 /** Every nth sample writes a key, because writes may fail or wait while reads work. */
 const SAMPLES_PER_WRITE = 5;
-/** These errors are not the fault of Redis: a missing permission, a failed login, and a failure of this machine (`observer`). */
 const NOT_FAILURES_OF_REDIS: readonly string[] = ['store-denied', 'store-rejected', 'observer'];
 const NO_REPLY_ERRORS: readonly string[] = ['store-timeout', 'store-refused'];
 

@@ -15,7 +15,6 @@ export class StoreLocked extends Error {
   }
 }
 
-/** Only one side of the connection uses TLS. */
 export class TlsMismatch extends Error {
   override readonly name = 'TlsMismatch';
 
@@ -74,14 +73,12 @@ export function classifyStoreError(thrown: unknown): ErrorClass {
   return byMessage ?? byCode ?? 'store-error';
 }
 
-/** Returns true if the server accepted the connection and then closed it. */
 export function wasClosedByServer(thrown: unknown): boolean {
   if (classifyStoreError(thrown) !== 'store-refused') return false;
   if (codesOf(thrown).some((code) => code === 'ECONNRESET' || code === 'EPIPE')) return true;
   return thrown instanceof Error && /^(Connection is closed|Stream isn't writeable|Socket closed)/.test(thrown.message);
 }
 
-/** Converts a store's error to an outcome. @param setting the key of the cluster file that holds the store's URL */
 export const outcomeOfStoreError = (thrown: unknown, setting: string): Outcome => ({
   kind: 'unanswered',
   class: classifyStoreError(thrown),
