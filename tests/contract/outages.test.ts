@@ -107,6 +107,12 @@ describe.each(oneOfEach.map((kind) => [kindName(kind), kind] as const))('an outa
     if (streamStatus === 200) expect(streamed.text).toContain(HEALTHY);
   });
 
+  it('a selection model that requires a key is never called', async () => {
+    const callsBefore = await calls(FAILING);
+    expect(servedBy(await subject.chat({ model: 'autoselect/keyed-selector' }))).toBe(HEALTHY);
+    expect(await calls(FAILING)).toBe(callsBefore);
+  });
+
   it('a node serves while another is stopped', async () => {
     await subject.second.stop();
     expect(servedBy(await subject.chat({ model: 'rotation/healthy' }))).toBe(HEALTHY);

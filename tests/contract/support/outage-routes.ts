@@ -40,7 +40,8 @@ const autoselect = (id: string, choices: readonly string[], selector = 'spare'):
 
 const PROVIDERS = [
   ...FIRST_MEMBERS.map((id) => provider(id, FAILING)),
-  provider('dead-selector', FAILING),
+  provider('dead-selector', FAILING, { api_key_required: false }),
+  provider('keyed-selector', FAILING),
   provider('spare', HEALTHY),
   provider('keyless', HEALTHY, { api_key_required: false }),
 ];
@@ -58,6 +59,7 @@ const AUTOSELECTS = [
   autoselect('direct', ['only-dead', 'spare/chat-model']),
   autoselect('direct-keyless', ['only-dead', 'keyless/chat-model']),
   autoselect('no-selector', ['healthy', 'only-dead'], 'dead-selector'),
+  autoselect('keyed-selector', ['healthy', 'only-dead'], 'keyed-selector'),
 ];
 
 export const withOutageRoutes = (setup: NodeSetup): NodeSetup => ({

@@ -97,6 +97,8 @@ function callSelectionModel(
   const cachedConfig = node.config.providers.get(providerId);
   const model = slash < 0 ? cachedConfig?.models?.[0]?.name : selectionModel.slice(slash + 1);
   if (cachedConfig === undefined || model === undefined) return undefined;
+  // The release looks for the key in an HTTP request that it has not passed on, and selects nothing.
+  if (cachedConfig.api_key_required) return undefined;
   const request = { ...selectionChat, model };
   return directChat({ node, providerId, ownerId: null, cachedConfig, request, caller: null });
 }
