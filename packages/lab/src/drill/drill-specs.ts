@@ -1,6 +1,8 @@
+import { randomUUID } from 'node:crypto';
 import type { Cluster, Route } from 'aisbf-check';
 import { parseModel } from 'aisbf-check/runs';
 import { uniq } from 'es-toolkit';
+import { z } from 'zod';
 import { omitUndefined } from '../omit-undefined.js';
 import type { LabSpec } from '../spec/spec.js';
 import { type Assertion, modelCallsInSpecs } from '../user-files/spec-calls.js';
@@ -104,3 +106,16 @@ export function throughBalancer(spec: Spec, stream: boolean): Spec {
 }
 
 const inOwnMode = (step: Step): Step => inMode(step, step.action.kind === 'chat' && step.action.fields['stream'] === true);
+
+const messagesSchema = z.array(z.record(z.string(), z.json()));
+
+/** A node remembers an autoselect's choice for an hour, even through a reload. Only a new conversation reaches the selection model. */
+export function asNewConversation(spec: Spec): Spec {
+  const steps = spec.steps.map((step): Step => {
+    if (step.action.kind !== 'chat') return step;
+    const { fields } = step.action;
+    const messages = [{ role: 'system', content: randomUUID() }, ...(messagesSchema.safeParse(fields['messages']).data ?? [])];
+    return { ...step, action: { ...step.action, fields: { ...fields, messages } } };
+  });
+  return { ...spec, steps };
+}

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { chunk, difference, groupBy, isEqual, omit, partition, range, sortBy, uniq, uniqBy } from 'es-toolkit';
 import type { DrillLab } from './drill-lab.js';
-import { routeKeyOf, type Spec } from './drill-specs.js';
+import { asNewConversation, routeKeyOf, type Spec } from './drill-specs.js';
 import { type Member, memberName, membersOf, turnsOf, upstreamsOf } from './reach.js';
 import { type Outage, type Outcome, worstOf } from './report.js';
 import { type Outcomes, untimed } from './run-specs.js';
@@ -68,7 +68,8 @@ export async function providersWithTypos(drill: DrillLab, specs: readonly Spec[]
 /** Sends specs of one route together, and notes which spares answered or rejected their model. */
 async function measure(drill: DrillLab, specs: readonly Spec[], members: readonly Member[], outage: Outage): Promise<Outcomes> {
   const since = Date.now();
-  const outcomes = await runDuring(drill, specs, outage);
+  const hitsSelector = members.some(({ selects, upstream }) => selects && upstream === outage.target);
+  const outcomes = await runDuring(drill, hitsSelector ? specs.map(asNewConversation) : specs, outage);
   const spares = members.filter(({ upstream, selects }) => upstream !== outage.target && !selects);
   const called = uniq(await calledSince(drill, spares, since));
   const [rejecting, serving] = partition(called, ({ isUnlisted, upstream }) => isUnlisted && drill.hasFault(unlistedFault(upstream)));
