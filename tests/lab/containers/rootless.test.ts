@@ -1,9 +1,11 @@
 import { chmod, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa, type Options } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { aFinding } from '../../../packages/aisbf-check/testing/report/a-view.js';
+import type { DrillReport } from '../../../packages/lab/src/drill/report.js';
 import { writeReproduction } from '../../../packages/lab/src/reproduce/write-reproduction.js';
 import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
 import { drawSample } from '../../support/sample.js';
@@ -34,12 +36,13 @@ describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason ==
   let engine: RootlessDocker;
   beforeAll(async () => {
     engine = await startRootlessDocker();
-  }, 5 * MINUTES);
+    const env = { DOCKER_HOST: engine.host };
+    await execa(process.execPath, [join(root, 'scripts/images.mjs'), 'mariadb', 'redis', 'nginx', 'node'], { env });
+  }, 10 * MINUTES);
   afterAll(() => engine?.[Symbol.asyncDispose](), MINUTES);
 
   it('the symptom scenarios run in containers to which this machine has no route', { timeout: 20 * MINUTES }, async () => {
     const env = { DOCKER_HOST: engine.host };
-    await execa(process.execPath, [join(root, 'scripts/images.mjs'), 'mariadb', 'redis', 'nginx', 'node'], { env });
     const files = drawSample(SYMPTOMS, 1, scenarioSeed()).map((name) => join(root, 'fixtures/scenarios', `${name}.yaml`));
     // Testcontainers reads DOCKER_HOST once in each process.
     const { stdout } = await execa(process.execPath, ['--input-type=module', '--eval', RUN_SCENARIOS, ...files], { cwd: root, env });
@@ -49,6 +52,21 @@ describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason ==
         expect.stringMatching(/^Failed to inject node-disk-full: it needs a mounted home folder/),
       ]),
     );
+  });
+
+  it('a drill runs there', { timeout: 20 * MINUTES }, async ({ onTestFinished }) => {
+    const out = await mkdtemp(join(tmpdir(), 'drill-'));
+    onTestFinished(() => rm(out, { recursive: true, force: true }));
+    const parts = ['provider', ...drawSample(['provider-429', 'provider-hang', 'node', 'redis', 'mysql', 'symptoms'], 1, scenarioSeed())];
+    const words = ['drill', '--config', 'aisbf', '--only', parts.join(), '--out', out, '--json'];
+    const options = { cwd: join(root, 'examples/pull-request'), env: { DOCKER_HOST: engine.host } };
+    const report: DrillReport = JSON.parse((await execa(process.execPath, [join(root, 'bin/aisbf-check.js'), ...words], options)).stdout);
+    expect(report.lab.engine).toBe('docker');
+    expect(report.rows[0]?.cells.filter(({ status }) => status !== 'pass').map(({ outage }) => outage)).toEqual(
+      report.outages.map(({ name }) => name).filter((name) => ['alpha 429', 'alpha hangs', 'MySQL down'].includes(name)),
+    );
+    expect(report.rows[0]?.cells[0]).toMatchObject({ outage: 'alpha down', servedBy: ['beta/chat'] });
+    expect(report.symptoms.filter(({ noticedBy }) => noticedBy.length === 0)).toEqual([]);
   });
 
   it('the compose file of a reproduction runs the whole lab in one container', { timeout: 5 * MINUTES }, async () => {

@@ -11,12 +11,10 @@ import { send } from '../send.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 import { type LabContainer, startContainer } from './container.js';
 import type { ContainerContext } from './container-context.js';
+import { CLOSED_ENDPOINT } from './host-link.js';
 import type { LabNetwork } from './networks.js';
 
 export const NODE_PORT = 8080;
-
-/** A closed port. It stands in for the address of a node whose container has no address. */
-const CLOSED_ENDPOINT: Endpoint = { host: LOOPBACK, port: 1 };
 
 export interface DockerNodeOptions extends Pick<LabNode, 'home' | 'wires' | 'egress'> {
   readonly lab: LabSpec;

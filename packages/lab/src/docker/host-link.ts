@@ -1,6 +1,10 @@
+import { LOOPBACK } from 'fake-aisbf/net';
 import { acceptsConnections } from '../faults/observe/tcp.js';
 import type { Endpoint } from '../net/endpoint.js';
 import type { LabNetwork } from './networks.js';
+
+/** The target of a proxy while its container has no address. */
+export const CLOSED_ENDPOINT: Endpoint = { host: LOOPBACK, port: 1 };
 
 /** Carries connections between the lab's proxies, which run in this process, and its containers. */
 export interface HostLink {

@@ -1,15 +1,14 @@
-import { LOOPBACK } from 'fake-aisbf/net';
 import type { LabPlan } from '../engine.js';
 import { buildSetup } from '../files/build-setup.js';
 import { globalTokensOf } from '../files/secrets.js';
 import { startOutboundProxy } from '../net/egress.js';
-import type { Endpoint } from '../net/endpoint.js';
 import { startTcpFaultProxy } from '../net/wire.js';
 import type { SpecNode } from '../spec/spec.js';
 import type { Upstreams } from '../upstreams/start-upstreams.js';
 import { fakeProvidersByHostName } from '../upstreams/upstream-hosts.js';
 import type { ContainerContext } from './container-context.js';
 import { createDockerNode, type DockerNode, dockerNodeHomeDir, NODE_PORT } from './docker-node.js';
+import { CLOSED_ENDPOINT } from './host-link.js';
 import type { LabNetwork } from './networks.js';
 import type { StoreContainer } from './store-container.js';
 
@@ -21,9 +20,6 @@ export interface DockerShared {
   readonly redis: StoreContainer;
   readonly upstreams: Upstreams;
 }
-
-/** A closed port, which is a proxy's target until its node has an address. */
-const CLOSED_ENDPOINT: Endpoint = { host: LOOPBACK, port: 1 };
 
 export async function setUpDockerNode(node: SpecNode, network: LabNetwork, shared: DockerShared): Promise<DockerNode> {
   const { context, plan } = shared;

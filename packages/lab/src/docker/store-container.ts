@@ -4,6 +4,7 @@ import { type StartedTcpFaultProxy, startTcpFaultProxy } from '../net/wire.js';
 import { type LabContainer, startContainer } from './container.js';
 import type { ContainerComponent, ContainerContext } from './container-context.js';
 import type { ContainerPlan } from './container-plan.js';
+import { CLOSED_ENDPOINT } from './host-link.js';
 import type { LabNetwork } from './networks.js';
 
 /** A store (MySQL or Redis) in a container. Clients reach it through a TCP proxy whose address stays the same across restarts. */
@@ -68,7 +69,7 @@ export async function startStoreContainer(
       const target = await link.reach(() => endpointIn(network));
       const address = link.localAddressFor(network);
       const nodeProxy = await startTcpFaultProxy({ name: `${nodeId}->${component.name}`, to: target(), from: address, listen: address });
-      listeners.add(() => nodeProxy.retarget(target()));
+      listeners.add(() => nodeProxy.retarget(container.alive() ? target() : CLOSED_ENDPOINT));
       await link.expose(nodeProxy.port);
       return nodeProxy;
     },
@@ -76,6 +77,8 @@ export async function startStoreContainer(
     async stop() {
       await container.stop();
       await proxy.refuse();
+      // Connections to the address of a stopped container hang, whereas a stopped server refuses them.
+      for (const listener of listeners) listener();
     },
     async start() {
       if (container.alive()) return;
