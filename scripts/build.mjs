@@ -12,10 +12,10 @@ import { writeForwardingModules } from './build/forwarding.mjs';
 /** The files that others load by name, with their sources: the command line, the library's entries, and the plugin's processes. */
 const ENTRIES = {
   'cli/main': 'cli/main',
-  index: 'cli/public/index',
+  index: 'public/index',
   'checks/toolkit': 'checks/toolkit',
-  commands: 'cli/public/commands',
-  runs: 'cli/public/runs',
+  commands: 'public/commands',
+  runs: 'public/runs',
   'vitest/index': 'run/vitest/index',
   'vitest/global-setup-entry': 'run/vitest/plugin/global-setup-entry',
   'vitest/runner-entry': 'run/vitest/plugin/runner-entry',

@@ -1,0 +1,36 @@
+/**
+ * The entry point `aisbf-check/commands`, for packages that add commands to `aisbf-check`. It loads quickly. The code that makes, reads and
+ * compares runs is in `aisbf-check/runs`, which a command should import only when it runs.
+ */
+
+// A `Complaint` is one line of the output of the command `doctor`.
+export type { Complaint } from '../cli/doctor/complaint.js';
+export { proxyOption } from '../cli/options/proxy-option.js';
+export {
+  // `allowances` parses the value of `--allow`, and `list` parses any comma-separated option value.
+  allowances,
+  list,
+  type RunCommandOptions,
+  recordPath,
+  type SelectionOptions,
+  withRunOptions,
+  withSelectionOptions,
+} from '../cli/options/run-options.js';
+export { parseDuration } from '../cli/options/timeout.js';
+export { shortPath } from '../cli/output/short-path.js';
+export { checkWritable } from '../cli/output/writable.js';
+export { UsageError } from '../cli/process/exit-codes.js';
+export { type Interrupt, onInterrupt } from '../cli/process/interrupt.js';
+export type { Io } from '../cli/process/io.js';
+export type { CommandKit, CommandPackage } from '../cli/registry/command-kit.js';
+export { NotInstalled } from '../cli/registry/not-installed.js';
+export { changeLines, periodOf } from '../model/change-lines.js';
+export { runnable } from '../model/runnable.js';
+export type { TestDataEvent } from '../model/test-data.js';
+export { messageOf } from '../record/record-error.js';
+export { durationText } from '../report/duration-text.js';
+export { markdownCode, markdownText } from '../report/markdown-text.js';
+export { readableCaseId } from '../report/specs/readable-id.js';
+export { type Style, styleOf, takesColor } from '../report/style.js';
+export { terminalText } from '../report/terminal-text.js';
+export { plural } from '../report/words.js';
