@@ -5,10 +5,6 @@ import type { ResultKind, TestResult } from '../model/test-result.js';
 import { type EarlierCheck, isLegacyCheck, type Seen } from './earlier-check.js';
 import { judgeLegacyCheck } from './judge-legacy-check.js';
 
-// A check evaluates each test case in its method `judge`, which has two forms:
-// - Current: a generator (`Judging`) that yields the requests it needs and returns the result.
-// - Legacy (`EarlierCheck`): a plain function that gets all responses in a third argument (`Seen`).
-
 /** Wraps a legacy check so that `judge` can be called in both forms. The number of arguments selects the form. */
 function wrapLegacyCheck<C extends EarlierCheck>(check: C): C & Check {
   function judge(testCase: TestCase, ctx: CheckContext): Judging<TestResult>;
@@ -22,7 +18,6 @@ function wrapLegacyCheck<C extends EarlierCheck>(check: C): C & Check {
   return wrapped;
 }
 
-/** Converts a legacy check to the current generator form. A check that already has that form is returned unchanged. */
 export const toCurrentCheck = (check: Check | EarlierCheck): Check => (isLegacyCheck(check) ? wrapLegacyCheck(check) : check);
 
 /** Defines a custom check with full type inference. `K` declares the codes and data of its results. */

@@ -4,9 +4,6 @@ import type { Factors, ProbeRequest } from '../model/probe-request.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
 
-// The types for checks in the legacy ("earlier") form. A check sends probes (requests) and evaluates each test case in `judge`.
-// A legacy check lists its probes in `asks`. A current check yields its probes from the generator `*judge`.
-
 /**
  * The responses received so far, by the key of their probe.
  * @deprecated Yield each probe in `*judge` to get its response: `const { http } = yield* answered(probe)`.
@@ -31,5 +28,5 @@ export interface EarlierCheck extends Omit<Check, 'judge' | 'kind' | 'isChatOfEa
 
 const isGenerator = (value: unknown): boolean => Object.prototype.toString.call(value) === '[object GeneratorFunction]';
 
-/** Whether a check has the legacy form. A check whose `judge` is a generator has the current form, even if it also has `asks`. */
+/** A check whose `judge` is a generator has the current form, even if it also has `asks`. */
 export const isLegacyCheck = (check: Check | EarlierCheck): check is EarlierCheck => 'asks' in check && !isGenerator(check.judge);

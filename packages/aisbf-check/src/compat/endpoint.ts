@@ -7,10 +7,6 @@ import type { Bearer, ProbeRequest } from '../model/probe-request.js';
 import type { TestResult } from '../model/test-result.js';
 import type { Seen } from './earlier-check.js';
 
-// Custom checks import the helpers `readerOf` and `nodeEndpoint` from here. Each helper has two overloads:
-// - The current overload is a generator (`Judging`). It yields probes, which are the requests to send.
-// - The legacy overload takes the responses received so far (`seen`), and returns a `State`.
-
 /** The progress of a legacy check in reading a value from a node. */
 export type State<T> =
   /* The value has arrived. `evidence` lists the keys of the probes that supplied the value. */
@@ -34,7 +30,6 @@ function stateOf<T>(helperCall: Judging<Reading<T>>, seen: Seen): State<T> {
   return outcome.kind === 'value' ? { kind: 'known', ...outcome.value } : { kind: 'lost', verdict: outcome.verdict };
 }
 
-/** Calls `readerOf`, and wraps the credentials (`Bearer`) in the `{ value, evidence }` object that `stateOf` needs. */
 function* readerAsReading(ctx: CheckContext, node: string, endpoint: EndpointId): Judging<Reading<Bearer>> {
   const bearer = yield* current.readerOf(ctx, node, endpoint);
   return { value: bearer, evidence: [] };

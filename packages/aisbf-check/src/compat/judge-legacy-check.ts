@@ -6,16 +6,11 @@ import type { TestResult } from '../model/test-result.js';
 import { phaseOf } from '../probe/scheduler/phase.js';
 import type { EarlierCheck, Seen } from './earlier-check.js';
 
-// Runs a legacy check in the current runner. A legacy check lists its probes (requests) in `asks`, and evaluates the responses (`seen`)
-// in `judge`. The runner expects a generator (`Judging`) instead, which yields probes and is resumed with the responses.
-
-// `still: true` marks the responses as a snapshot, which does not change while the check reads it.
 const NO_RESPONSES: Seen = { get: () => undefined, all: () => [], still: true };
 
 /** The runner can also replay a stored run. Only then do the responses have the method `lacks`. */
 const isReplay = (responses: Responses): boolean => responses.lacks !== undefined;
 
-/** Whether a replayed run has no stored response for this probe. */
 const isMissingFromReplay = (responses: Responses, key: string): boolean => responses.lacks?.(key) === true;
 
 /** Adapts the responses for a legacy check, which expects undefined for a missing response. The runner would return a placeholder. */
@@ -53,7 +48,6 @@ interface PendingProbes {
   readonly failure?: { readonly error: unknown };
 }
 
-/** Returns the probes that the check requests and that have no response yet. */
 function pendingProbesOf(check: EarlierCheck, testCase: TestCase, ctx: CheckContext, seen: Seen): PendingProbes {
   try {
     return { probes: check.asks(testCase, ctx, seen).filter(({ key }) => seen.get(key) === undefined) };

@@ -5,7 +5,7 @@ import type { defineFault as defineLabFault, startLab as startLabItself } from '
 import { NotInstalled, resolveFrom } from '../cli/registry/not-installed.js';
 import { packageInfo } from '../model/package-info.js';
 
-// The lab, which starts local clusters with injected faults, has moved to the optional package `aisbf-check-lab`.
+// The lab has moved to the optional package `aisbf-check-lab`.
 // These deprecated exports keep old imports from `aisbf-check` working. They load that package only when they are called.
 
 interface LabPackage {
@@ -13,7 +13,6 @@ interface LabPackage {
   readonly startLab: typeof startLabItself;
 }
 
-/** The argument of `defineFault`. */
 type FaultDefinition<S> = Parameters<typeof defineLabFault<S>>[0];
 type Fault = ReturnType<LabPackage['defineFault']>;
 

@@ -35,7 +35,6 @@ const QUOTED_LINES: readonly (readonly [DeclarationName, string])[] = [
   ['consistency', 'consistency: [{ id: rotations, request: GET /api/rotations, as: ops }]'],
 ];
 
-/** Describes the setting or option that a skip reason asks for. */
 interface LegacyReason {
   /** The setting whose example line the reason quotes. */
   readonly setting: DeclarationName | undefined;

@@ -1,8 +1,5 @@
 /**
  * The public versions of the types that users implement. They also accept everything that earlier releases accepted.
- *
- * The method `judge` of a check evaluates one test case, and has two forms. The current form is a generator (`Judging`) that yields
- * probes (requests). The deprecated form lists its probes in `asks`, gets the responses in `seen`, and returns the result directly.
  */
 
 import type { Claim as CurrentClaim, Rule as CurrentRule } from '../diagnose/rule.js';

@@ -6,7 +6,7 @@ import type { TestResult } from '../model/test-result.js';
 import type { Seen } from './earlier-check.js';
 
 /**
- * Either the response to a probe (a request), or the result (`verdict`) with which the test case should end for lack of a response.
+ * Either the response to a probe, or the result (`verdict`) with which the test case should end for lack of a response.
  * @deprecated `yield* answered(probe)` returns the response, or ends the test case if there is none.
  */
 export type Settled = ({ readonly kind: 'answered' } & Response) | { readonly kind: 'verdict'; readonly verdict: TestResult };

@@ -1,16 +1,11 @@
 import { findDefinition } from '../diagnose/findings/catalogue.js';
 import { formsOf, PLACEHOLDER } from '../diagnose/findings/definition.js';
 
-// Merges the titles that one finding (a diagnosed problem) has in several clusters. A title is made from a template in the finding's
-// definition, such as `{suspect} does not respond`, where the suspect is the component that the finding blames.
-
 /** The words for a placeholder whose value differs between the clusters. */
 const GENERIC_WORDS: Readonly<Record<string, string>> = { suspect: 'a node', node: 'a node', suspects: 'nodes' };
 
-/** The value of each placeholder, by its name. */
 type Values = Readonly<Record<string, string>>;
 
-/** Returns all title templates of a finding: its own and those of its variants, each in all its forms (such as singular and plural). */
 function templatesOf(findingId: string): readonly string[] {
   const definition = findDefinition(findingId);
   if (definition === undefined) return [];

@@ -1,4 +1,4 @@
-import type { Json } from './test-result.js';
+import type { Json } from './json.js';
 
 /** The outcome of an expectation. It holds nothing of the response. */
 export type RecordedOutcome =

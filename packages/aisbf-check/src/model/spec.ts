@@ -1,5 +1,5 @@
 import type { Effect } from './effect.js';
-import type { Json } from './test-result.js';
+import type { Json } from './json.js';
 
 /** The identity name that sends no token. */
 export const NOBODY = 'nobody';

@@ -1,6 +1,6 @@
+import type { Json } from './json.js';
 import type { Capture, Spec, SpecStep } from './spec.js';
 import type { TestData } from './test-data.js';
-import type { Json } from './test-result.js';
 
 /** What a request of a spec was built from. */
 export interface StepSource {

@@ -1,10 +1,11 @@
+import type { Json } from './json.js';
 import type { WithheldBecause } from './observation.js';
 import type { Factors } from './probe-request.js';
 
 /** When results are merged, the worst status wins: fail > unknown (inconclusive) > not-evaluated > pass. `not-applicable` is ignored. */
 export type ResultStatus = 'pass' | 'fail' | 'unknown' | 'not-evaluated' | 'not-applicable';
 
-export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
+export type { Json };
 export type ResultData = { readonly [key: string]: Json | undefined };
 
 /** The result codes and the result data that are specific to one check. The check declares them, and the diagnosis reads them. */

@@ -3,11 +3,9 @@
  * compares runs is in `aisbf-check/runs`, which a command should import only when it runs.
  */
 
-// A `Complaint` is one line of the output of the command `doctor`.
 export type { Complaint } from '../cli/doctor/complaint.js';
 export { proxyOption } from '../cli/options/proxy-option.js';
 export {
-  // `allowances` parses the value of `--allow`, and `list` parses any comma-separated option value.
   allowances,
   list,
   type RunCommandOptions,

@@ -42,7 +42,5 @@ export type { CheckSummary, Document } from '../report/document.js';
 export { documentSchema } from '../report/document-schema.js';
 export { renderJUnit } from '../report/junit.js';
 export { renderTerminal, type TerminalOptions } from '../report/terminal.js';
-// `assess` evaluates a run record. `assessOnItsDay` does so with the waivers that were valid when the run started.
 export { type Assessment, type AssessOptions, assess, assessOnItsDay } from '../run/assess.js';
-// `subjectOf` loads what a run needs: the cluster and its checks.
 export { type RunChecksOptions, type RunChecksResult, runChecks, subjectOf } from '../run/run-checks.js';

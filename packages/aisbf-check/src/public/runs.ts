@@ -1,38 +1,35 @@
 /** The entry point `aisbf-check/runs`, for packages that make, read and compare runs. */
 
-// `touchesAny` tells whether a change of the cluster concerns one of the components that a finding blames.
 export { changesBetween, touchesAny } from '../changes/changes-between.js';
 export { type ClusterState, stateOf as clusterStateOf, updatedState } from '../changes/state.js';
+export { allChecks } from '../checks/registry.js';
 export { plannedTimeout } from '../cli/cluster-run/run-command.js';
-// `narrowedBy` returns the selection of a partial run, in the form that a run record stores.
 export { narrowedBy, select } from '../cli/cluster-run/select.js';
 export { compareRuns } from '../cli/compare/compare-runs.js';
 export { areTestedAgain, type SpecsOnNodes, specsThatShow, testedSpecs } from '../cli/compare/tested-specs.js';
 export { diagnose } from '../cli/diagnose/command.js';
 export { mapTexts } from '../cli/export/map-texts.js';
-// `checksHere` and `clusterHere` load the checks and the cluster's addresses from the local cluster file, if there is one.
 export { checksHere } from '../cli/inputs/local-checks.js';
 export { clusterHere } from '../cli/inputs/local-cluster.js';
 export { type LocalNotify, notifyHere } from '../cli/inputs/local-notify.js';
 export { readNamedRecord } from '../cli/inputs/named-record.js';
 export { isConfigurationError } from '../cli/process/failure.js';
 export { addressesOf, type ClusterPlaces, isSameCluster } from '../cluster-file/addresses.js';
-// `sharedLeaves` returns the schemas of single values, such as tokens, that other YAML files share with the cluster file.
 export { type ConfigurationFile, parseConfiguration, type SharedLeaves, sharedLeaves } from '../cluster-file/configuration-file.js';
 export { readConfigurationText, readTokenText } from '../cluster-file/read-text.js';
-// `saidProxy` parses the value of `--proxy`.
 export { NO_PROXY_AT_ALL, saidProxy } from '../cluster-file/with-proxy.js';
 export { type ClusterWithoutSecrets, loadClusterWithoutSecrets, loadSpecsNamedIn } from '../cluster-file/without-secrets.js';
 export { titleForAll, titleValues } from '../compat/title-for-all.js';
 export { parseModel } from '../contracts/model-grammar.js';
-// `checksThatShow` returns the fewest checks that reproduce a finding, and `locate` finds the causes that explain failed requests.
 export { checksThatShow } from '../diagnose/diagnose.js';
 export { locate } from '../diagnose/locate/locate.js';
+export type { Finding, Suspect } from '../model/finding.js';
 export { notifySecrets, secretsOf } from '../probe/transports/tokens.js';
 export { readStart } from '../record/reader.js';
 export { Redactor } from '../record/redact.js';
 export { scopeOf } from '../record/scope-of-run.js';
 export { costOf } from '../record/tokens-of.js';
+export type { Document } from '../report/document.js';
 export { renderGrid } from '../report/grid.js';
 export { headlineOf } from '../report/headline.js';
 export { escapeControls } from '../report/html/escape-controls.js';
@@ -53,3 +50,4 @@ export {
 } from '../report/outbound/index.js';
 export { plainTable } from '../report/plain-table.js';
 export { wrap } from '../report/wrap.js';
+export { type RunChecksOptions, type RunChecksResult, runChecks } from '../run/run-checks.js';

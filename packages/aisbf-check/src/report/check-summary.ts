@@ -3,8 +3,21 @@ import { casesOfCheck } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { ResultStatus } from '../model/test-result.js';
 import { isLeftOut } from '../record/gaps.js';
-import type { CheckSummary } from './document.js';
 import { hasRemedy } from './remedies.js';
+
+/** The combined result of all test cases of one check. */
+export interface CheckSummary {
+  /** The id of the check, such as `shared-cache`. */
+  readonly id: string;
+  /** The worst result of its test cases. */
+  readonly verdict: ResultStatus;
+  /** The number of test cases ("cells") with each result. `unknown` means inconclusive, and `notEvaluated` means skipped. */
+  readonly cells: { readonly pass: number; readonly fail: number; readonly unknown: number; readonly notEvaluated: number };
+  /** Why the check was inconclusive, skipped or not applicable. It is null if the check passed or failed. */
+  readonly reason: string | null;
+  /** For a check that was inconclusive or skipped: whether `reason` names a setting or an option to add. Older documents lack it. */
+  readonly hasRemedy?: boolean;
+}
 
 const STATUSES_WORST_FIRST = ['fail', 'unknown', 'not-evaluated', 'pass'] as const satisfies readonly ResultStatus[];
 

@@ -1,8 +1,8 @@
 import type { Comparison } from '../changes/against/comparison.js';
 import type { Finding } from '../model/finding.js';
 import type { ObserverHealth } from '../model/observer-health.js';
-import type { ResultStatus } from '../model/test-result.js';
 import type { Gap } from '../record/gaps.js';
+import type { CheckSummary } from './check-summary.js';
 import type { Convergence } from './convergence.js';
 import type { Coverage } from './coverage-summary.js';
 import type { Inconclusive } from './inconclusive.js';
@@ -10,19 +10,7 @@ import type { ProxyDocument } from './proxy-text.js';
 import type { SpecSummary } from './specs/spec-summary.js';
 import type { Timing } from './timing-of.js';
 
-/** The combined result of all test cases of one check. */
-export interface CheckSummary {
-  /** The id of the check, such as `shared-cache`. */
-  readonly id: string;
-  /** The worst result of its test cases. */
-  readonly verdict: ResultStatus;
-  /** The number of test cases ("cells") with each result. `unknown` means inconclusive, and `notEvaluated` means skipped. */
-  readonly cells: { readonly pass: number; readonly fail: number; readonly unknown: number; readonly notEvaluated: number };
-  /** Why the check was inconclusive, skipped or not applicable. It is null if the check passed or failed. */
-  readonly reason: string | null;
-  /** For a check that was inconclusive or skipped: whether `reason` names a setting or an option to add. Older documents lack it. */
-  readonly hasRemedy?: boolean;
-}
+export type { CheckSummary };
 
 /** The result of a run, as `diagnose --json`, `gate --json` and `judge --json` print it. Later versions may add fields, but never change one. */
 export interface Document {

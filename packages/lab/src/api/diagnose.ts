@@ -1,4 +1,4 @@
-import type { Finding } from 'aisbf-check';
+import type { Finding } from 'aisbf-check/runs';
 import { groupBy, mapValues } from 'es-toolkit';
 import { z } from 'zod';
 import { chooseById } from '../choose-by-id.js';
@@ -16,7 +16,7 @@ const optionsSchema = z.strictObject({
 /** The checker is loaded on first use, so that a lab also runs without it. */
 async function loadChecker() {
   try {
-    const [{ allChecks }, { runChecksOnLab }] = await Promise.all([import('aisbf-check'), import('../score/diagnose-lab.js')]);
+    const [{ allChecks }, { runChecksOnLab }] = await Promise.all([import('aisbf-check/runs'), import('../score/diagnose-lab.js')]);
     return { allChecks, runChecksOnLab };
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause);

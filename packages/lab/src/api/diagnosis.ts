@@ -1,4 +1,4 @@
-import type { Document, Finding, Suspect } from 'aisbf-check';
+import type { Document, Finding, Suspect } from 'aisbf-check/runs';
 
 /** The options of `lab.diagnose()`, which runs the checker against a lab. */
 export interface DiagnoseOptions {

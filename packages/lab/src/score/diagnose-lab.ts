@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Document, type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check';
+import { type Document, type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check/runs';
 import { parseDocument } from 'yaml';
 import type { Lab } from '../lab.js';
 import { startOtherClients } from '../other-clients.js';

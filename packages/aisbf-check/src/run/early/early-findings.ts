@@ -5,7 +5,7 @@ import type { Check } from '../../engine/check.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { RunSnapshot, RunSnapshotReader, Waiting } from '../../probe/interim.js';
-import type { RunChecksOptions } from '../run-checks.js';
+import type { RunChecksOptions } from '../run-checks-options.js';
 import { candidatesIn } from './certain-findings.js';
 import { MIN_SLOW_PERIOD_MS } from './certainty.js';
 import { CertaintyTracker } from './certainty-tracker.js';

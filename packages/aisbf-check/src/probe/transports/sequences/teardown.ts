@@ -1,9 +1,14 @@
+import type { Cluster } from '../../../cluster-file/cluster.js';
 import { tablesIn } from '../../../engine/probes/sql.js';
 import { destinationName } from '../../../model/key.js';
 import type { ErrorClass, Outcome } from '../../../model/observation.js';
 import type { BracketRequest, ConvergenceRequest, SqlRequest, SqlValue, Step } from '../../../model/probe-request.js';
-import type { TestData } from '../../../model/test-data.js';
-import type { Session } from '../../session.js';
+import type { TestData, TestDataEvent } from '../../../model/test-data.js';
+
+interface TestDataTracker {
+  readonly cluster: Cluster;
+  trackTestData(event: TestDataEvent): void;
+}
 
 /** These errors prove that a request had no effect. `store-refused` is absent, because a connection may also break after the statement. */
 const ERRORS_WITHOUT_EFFECT: ReadonlySet<ErrorClass> = new Set<ErrorClass>([
@@ -76,7 +81,7 @@ export class Teardown<Request extends BracketRequest | ConvergenceRequest> {
   #isDirty: boolean;
 
   constructor(
-    readonly session: Session,
+    readonly session: TestDataTracker,
     readonly request: Request,
   ) {
     // A bracket without a setup writes through its HTTP requests. This class does not see those requests, so it assumes that data exists.
