@@ -13,11 +13,11 @@ const SOURCES = [
   'fixtures/corpus',
   'releases',
   'scripts/build',
-  'scripts/build.mjs',
+  'tools/build',
   'package.json',
   'tsconfig.json',
 ];
-/** In node_modules, so that it goes when the packages go that are bundled. */
+/** In node_modules, so that a new install builds again. */
 const STAMP = join(root, 'node_modules', '.aisbf-check-build');
 
 /** When a file was changed last, or any file below a folder. */
@@ -33,7 +33,7 @@ const sourcesNow = () => String(Math.max(...SOURCES.map((source) => newest(join(
 const isBuilt = () =>
   existsSync(STAMP) &&
   readFileSync(STAMP, 'utf8') === sourcesNow() &&
-  PACKAGES.every((name) => existsSync(join(root, 'packages', name, 'dist', 'LICENSES.txt')));
+  PACKAGES.every((name) => existsSync(join(root, 'packages', name, 'dist', 'chunks')));
 
 /**
  * Runs `npm run build` if the sources changed since the last time. Progress goes to stderr.

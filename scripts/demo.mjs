@@ -12,7 +12,7 @@ const record = join('reports', 'demo.ndjson');
 const aisbfCheck = (args, stdio) => spawnSync(process.execPath, [tool, ...args], { cwd: root, encoding: 'utf8', stdio });
 
 await main(() => {
-  setup();
+  setup({ forTests: false });
   const fault = `node-on-sqlite:${sick}`;
   process.stdout.write(`\nStarting three nodes, one of them (${sick}) with the wrong database. Then: gate, diagnose.\n\n`);
   const inside = [process.execPath, join(root, 'scripts', 'demo-inside.mjs'), tool, record];

@@ -9,4 +9,5 @@ if (existsSync(path('node_modules/rolldown'))) {
   buildOnce();
   // Cluster files and fleet files name their schema by its path in the installed package.
   for (const name of ['aisbf-check', 'nightly']) cpSync(path(`packages/${name}/schema`), path('schema'), { recursive: true });
+  await (await import('jiti')).createJiti(import.meta.url).import('../tools/build/git-install.ts');
 } else process.stderr.write('aisbf-check is not built: its development packages were left out. `npm run setup` installs and builds.\n');

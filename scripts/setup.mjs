@@ -98,10 +98,10 @@ function build() {
 }
 
 /** Everything a command of the README needs. Throws an Error made for a person. */
-export function setup() {
+export function setup({ forTests = true } = {}) {
   checkNode();
   packages('packages', '.');
-  packages('test-deps', 'tools/test-deps', '--ignore-scripts');
+  if (forTests) packages('test-deps', 'tools/test-deps', '--ignore-scripts');
   programs();
   build();
 }

@@ -1,3 +1,5 @@
+/// <reference path="../../types/without-lab.d.ts" preserve="true" />
+
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

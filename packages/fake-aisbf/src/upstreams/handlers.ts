@@ -1,4 +1,5 @@
-import { getResponse, HttpResponse, http, type RequestHandler } from 'msw';
+// The alias leaves the name `msw` to the user's own version, from which the entry point `fake-aisbf/msw` must take its handlers.
+import { getResponse, HttpResponse, http, type RequestHandler } from 'msw-2';
 import { chatAnswer } from './chat-answer.js';
 import { protocolForDialect, textInDialect, usageInDialect } from './dialects.js';
 import { embeddingList } from './embeddings.js';

@@ -1,3 +1,5 @@
+/// <reference path="../../types/without-checker.d.ts" preserve="true" />
+
 import type { Document, Finding, Suspect } from 'aisbf-check/runs';
 
 /** The options of `lab.diagnose()`, which runs the checker against a lab. */

@@ -1,7 +1,8 @@
 import type { Cluster } from 'aisbf-check';
 import { parseModel } from 'aisbf-check/runs';
 import { groupBy, mapValues, maxBy, pick } from 'es-toolkit';
-import { get, set } from 'es-toolkit/compat';
+import get from 'es-toolkit/compat/get';
+import set from 'es-toolkit/compat/set';
 import { readCompletion, type ScriptRule, scriptSchema } from 'fake-aisbf/upstreams';
 import { z } from 'zod';
 import { type JsonValue, type Matcher, textMatching, valueMatching, valueOfSchema } from './samples.js';

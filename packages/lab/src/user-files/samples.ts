@@ -1,4 +1,4 @@
-import { get } from 'es-toolkit/compat';
+import get from 'es-toolkit/compat/get';
 import { z } from 'zod';
 import type { Assertion } from './spec-calls.js';
 

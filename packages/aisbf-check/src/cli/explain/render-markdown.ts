@@ -30,7 +30,7 @@ function wrapLine(line: string, width: number): string {
 
 /** Renders Markdown for a terminal of the given width. Without colour, the text is the same but has no escape sequences. */
 export async function renderMarkdown(text: string, { color, width }: { readonly color: boolean; readonly width: number }): Promise<string> {
-  const marked = new Marked(markedTerminal({ width, reflowText: true, showSectionPrefix: false, tab: 2 }), {
+  const marked = new Marked(markedTerminal({ width, emoji: false, reflowText: true, showSectionPrefix: false, tab: 2 }), {
     renderer: {
       code: ({ text }) => renderCodeBlock(text),
       // Without this, marked-terminal prints the inline markup of list items literally. Returning false selects the default renderer.

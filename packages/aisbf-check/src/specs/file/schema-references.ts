@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { mapValues, omit } from 'es-toolkit';
-import { get } from 'es-toolkit/compat';
+import get from 'es-toolkit/compat/get';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { JsonSchema } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';

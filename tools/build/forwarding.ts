@@ -16,7 +16,7 @@ const FORWARDED = {
 };
 
 /** Writes the module and the declarations of each forwarded subpath into `dist`. */
-export function writeForwardingModules(dist) {
+export function writeForwardingModules(dist: string): void {
   for (const [subpath, target] of Object.entries(FORWARDED)) {
     const file = join(dist, subpath);
     mkdirSync(dirname(file), { recursive: true });

@@ -1,5 +1,5 @@
-// The lab is built after aisbf-check, whose compat/lab.ts names its types. `npm run check` checks that file against the lab's sources.
-declare module 'aisbf-check-lab' {
+// TypeScript uses a module name with a wildcard only if the import cannot be resolved. So these types apply only where the lab is not installed.
+declare module '*aisbf-check-lab' {
   export function defineFault<S>(record: { targets?: unknown; state?: S }): { targets: unknown; defaultTarget: unknown };
   export function startLab(options?: object): Promise<{ internals: { expected: unknown[]; startFaults: { prove(): unknown }[] } }>;
 }

@@ -1,0 +1,51 @@
+/** Maps each output in `dist` to its source in `src`. Both paths lack the extension. */
+export type Entries = Readonly<Record<string, string>>;
+
+const atSamePaths = (paths: readonly string[]): Entries => Object.fromEntries(paths.map((path) => [path, path]));
+
+/** The files that are exported, started as processes or loaded by scripts. A package comes after those whose types it needs. */
+export const ENTRIES_BY_FOLDER: Readonly<Record<string, Entries>> = {
+'fake-aisbf': atSamePaths([
+  'index',
+  'releases',
+  'conformance/index',
+  'msw/index',
+  'net/index',
+  'node/schema-sql',
+  'upstreams/index',
+  'upstreams/provider-server',
+  'cli/main',
+  'node/main',
+  'upstreams/main',
+]),
+'aisbf-check': {
+  'cli/main': 'cli/main',
+  index: 'public/index',
+  'checks/toolkit': 'checks/toolkit',
+  commands: 'public/commands',
+  runs: 'public/runs',
+  'vitest/index': 'run/vitest/index',
+  'vitest/global-setup-entry': 'run/vitest/plugin/global-setup-entry',
+  'vitest/runner-entry': 'run/vitest/plugin/runner-entry',
+  'vitest/spec-file-entry': 'run/vitest/plugin/spec-file-entry',
+},
+lab: atSamePaths([
+  'index',
+  'commands/index',
+  'faults/toolkit',
+  'reproduce/index',
+  'scenarios/index',
+  'vitest/index',
+  'process/warden-main',
+  'by-hand/prepare',
+  'by-hand/providers',
+  'docker/docker-engine',
+  'docker/labels',
+  'docker/relay-main',
+  'engines',
+  'real/install',
+  'real/places',
+  'start-lab',
+]),
+nightly: atSamePaths(['commands/index', 'fleet/cluster-process', 'history/store']),
+};
