@@ -25,9 +25,9 @@ writeGenerated({
   [`${FOLDER}/fault-list.ts`]: `// Written by \`scripts/generate.mjs\` from the files of this folder.
 ${faults.map(({ id, name }) => `import { ${name} } from './${id}.js';`).join('\n')}
 
-/** The id of a fault in ${PAGE}. */
-export type FaultId = ${[...new Set(documented)].map((id) => `'${id}'`).join(' | ')};
-
 export const faultList = [${faults.map(({ name }) => name).join(', ')}];
+`,
+  [`${FOLDER}/fault-id.ts`]: `/** The id of a fault in ${PAGE}. */
+export type FaultId = ${[...new Set(documented)].map((id) => `'${id}'`).join(' | ')};
 `,
 });

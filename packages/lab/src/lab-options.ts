@@ -1,13 +1,12 @@
 import type { ScriptRule } from 'fake-aisbf/upstreams';
-import type { FaultId } from './faults/fault-list.js';
-import type { LabSpec } from './spec/spec.js';
+import type { FaultId } from './faults/fault-id.js';
+import type { LabContract, LabSpec } from './spec/spec.js';
 
 /** Whether a lab runs as local processes (`native`) or in containers. */
 export type EngineName = 'native' | 'docker';
 /** Whether the nodes are this project's imitation of AISBF or released AISBF (`real`). */
 export type NodeKindName = 'fake' | 'real';
-/** Whether the nodes behave as AISBF was released (`aisbf-0.99`) or as it is documented (`playbook`). */
-export type LabContract = 'aisbf-0.99' | 'playbook';
+export type { LabContract };
 
 /** A fault and its target, as in `--fault ID[:TARGET]`. */
 export interface FaultRequest {

@@ -1,10 +1,10 @@
 import type { ClientOptions } from 'fake-aisbf';
 import type { DeprecatedNames } from './api/deprecated-names.js';
 import type { DiagnoseOptions, Diagnosis } from './api/diagnosis.js';
-import type { Fault } from './faults/define-fault.js';
-import type { FaultId } from './faults/fault-list.js';
-import type { DrawnParameters } from './faults/ranges.js';
-import type { NodeSetup } from './files/node-files.js';
+import type { Expected, Proof, TargetedFault } from './faults/targeted-fault.js';
+import type { TargetKind } from './faults/target-kind.js';
+import type { FaultId } from './faults/fault-id.js';
+import type { FaultParameterRanges } from './faults/ranges.js';
 import type { LabInternals } from './lab-internals.js';
 import type { EngineName, LabContract, NodeKindName } from './lab-options.js';
 import type { LabBalancer, LabNode } from './lab-parts.js';
@@ -13,26 +13,8 @@ import type { Mariadb } from './stores/mariadb.js';
 import type { RedisServer } from './stores/redis.js';
 import type { Upstreams } from './upstreams/start-upstreams.js';
 
-/** The result of testing whether a fault is active. */
-export interface Proof {
-  /** Whether the fault is active. */
-  readonly inForce: boolean;
-  /** A description of what was observed from outside. */
-  readonly seen: string;
-}
+export type { Expected, Proof, TargetedFault };
 
-/** The diagnosis that a fault should produce. Tests and `aisbf-check score` compare it with the actual diagnosis. */
-export interface Expected {
-  /** What clients notice of the fault. */
-  readonly symptom: string | null;
-  /** The part of the system that is at fault, such as `database`. */
-  readonly layer: string;
-  /** The suspects, each as a kind (`factor`, such as `node`) and an id (`level`, such as `aisbf-2`). */
-  readonly culprits: readonly { readonly factor: string; readonly level: string }[];
-  /** The kind of repair that is needed, such as `infrastructure`. */
-  readonly fix: string;
-  readonly exitCode: 0 | 1;
-}
 
 export interface TargetOptions {
   /** The id of the target: a node such as `aisbf-2` or, for some faults, an identity, a route or a provider. */
@@ -128,27 +110,30 @@ export interface Lab extends DeprecatedNames, AsyncDisposable {
   readonly internals: LabInternals;
 }
 
-/** A fault that is bound to one target in one lab. */
-export interface TargetedFault {
+/** A fault as `defineFault` returns it, with the defaults filled in. */
+export interface Fault {
   readonly id: string;
-  /** The id of the target, such as `aisbf-2`, or null for a fault without a target. A lab with random names keeps these ids. */
-  readonly place: string | null;
-  /** The values chosen for the fault's numeric parameters, such as the length of a delay. */
-  readonly drawn: DrawnParameters;
-  readonly expected: Expected;
-  /** Runs the part of the injection that must happen before the affected nodes start. */
-  prepare(): Promise<void>;
-  /** Runs the part of the injection that needs the nodes to be running. */
-  finish(): Promise<void>;
-  /** Runs `prepare` and `finish` on a running lab, and restarts the affected nodes in between. */
-  inject(): Promise<void>;
-  /** Tests from outside whether the fault is active. The test is independent of aisbf-check's diagnosis. */
-  prove(): Promise<Proof>;
-  revert(): Promise<void>;
-  /** @deprecated Use {@link revert}. */
-  heal(): Promise<void>;
-  /** The ids of the nodes that the fault breaks. The lab skips their readiness test. */
-  readonly touches: readonly string[];
-  /** Returns the files that such a node would get, or undefined if only an injection can tell. */
-  readonly previewSetup?: (setup: NodeSetup) => NodeSetup | undefined;
+  readonly title: string;
+  /** The id of a similar fault. */
+  readonly like?: string | undefined;
+  /** True if the fault also works on released AISBF nodes. */
+  readonly released: boolean;
+  /** The only engine that can inject the fault, or undefined if any can. */
+  readonly engine: EngineName | undefined;
+  readonly at: TargetKind;
+  /** True if diagnosing the fault mostly waits for timeouts. */
+  readonly waits: boolean;
+  /** Whether a lab has what the fault needs besides its target. */
+  isPossible(spec: LabSpec): boolean;
+  /** Returns the lab's ids of the possible targets, or an empty list if the fault takes none. */
+  targets(spec: LabSpec): readonly string[];
+  /** Returns the target to use if none is given, or undefined if the fault has none. */
+  defaultTarget(spec: LabSpec): string | undefined;
+  expect(spec: LabSpec, target: string): Expected;
+  readonly ranges: FaultParameterRanges;
+  /**
+   * Binds the fault to a lab and a target, without injecting it yet. `target` is one of `targets`, or empty.
+   * @param random chooses the values of `ranges`. By default each is the geometric mean of its range.
+   */
+  on(lab: Lab, target: string, random?: () => number): TargetedFault;
 }

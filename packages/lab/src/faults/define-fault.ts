@@ -1,38 +1,11 @@
 import { mapValues } from 'es-toolkit';
-import type { Expected, Lab, TargetedFault } from '../lab.js';
-import type { EngineName } from '../lab-options.js';
+import type { Fault, TargetedFault } from '../lab.js';
 import type { LabSpec } from '../spec/spec.js';
 import { type FaultRecord, withCurrentKeys } from './deprecated-keys.js';
 import type { FaultContext, FaultDefinition, TargetKind } from './fault-definition.js';
-import { type DrawnParameters, drawFromRanges, drawnValue, type FaultParameterRanges } from './ranges.js';
+import { type DrawnParameters, drawFromRanges, drawnValue } from './ranges.js';
 
-/** A fault as `defineFault` returns it, with the defaults filled in. */
-export interface Fault {
-  readonly id: string;
-  readonly title: string;
-  /** The id of a similar fault. */
-  readonly like?: string | undefined;
-  /** True if the fault also works on released AISBF nodes. */
-  readonly released: boolean;
-  /** The only engine that can inject the fault, or undefined if any can. */
-  readonly engine: EngineName | undefined;
-  readonly at: TargetKind;
-  /** True if diagnosing the fault mostly waits for timeouts. */
-  readonly waits: boolean;
-  /** Whether a lab has what the fault needs besides its target. */
-  isPossible(spec: LabSpec): boolean;
-  /** Returns the lab's ids of the possible targets, or an empty list if the fault takes none. */
-  targets(spec: LabSpec): readonly string[];
-  /** Returns the target to use if none is given, or undefined if the fault has none. */
-  defaultTarget(spec: LabSpec): string | undefined;
-  expect(spec: LabSpec, target: string): Expected;
-  readonly ranges: FaultParameterRanges;
-  /**
-   * Binds the fault to a lab and a target, without injecting it yet. `target` is one of `targets`, or empty.
-   * @param random chooses the values of `ranges`. By default each is the geometric mean of its range.
-   */
-  on(lab: Lab, target: string, random?: () => number): TargetedFault;
-}
+export type { Fault };
 
 const TARGETS_BY_KIND: Readonly<Record<TargetKind, (spec: LabSpec) => readonly string[]>> = {
   node: (spec) => spec.nodes.map(({ id }) => id),

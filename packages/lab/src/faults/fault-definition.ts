@@ -1,11 +1,11 @@
+import type { TargetKind } from './target-kind.js';
 import type { ClusterDocument } from '../files/cluster-document.js';
 import type { NodeSetup } from '../files/node-files.js';
 import type { Expected, Lab } from '../lab.js';
 import type { EngineName } from '../lab-options.js';
 import type { LabSpec } from '../spec/spec.js';
 
-/** The kind of component that a fault is injected into. */
-export type TargetKind = 'node' | 'identity' | 'user' | 'route' | 'provider' | 'environment' | 'node/provider' | 'table' | 'none';
+export type { TargetKind };
 
 /** What every hook of a fault receives. */
 export interface FaultContext {

@@ -4,7 +4,6 @@
  * cluster file. The name equals the id, except in a lab with random names.
  */
 import type { TeamFiles } from '../files/node-files.js';
-import type { LabContract } from '../lab-options.js';
 
 export type EnvironmentName = 'production' | 'staging';
 
@@ -172,3 +171,6 @@ export function nodeOf(spec: LabSpec, id: string): SpecNode {
   if (found === undefined) throw new Error(`Failed to find the node ${id}: the lab has none of that id. Please use one of its own.`);
   return found;
 }
+
+/** Whether the nodes behave as AISBF was released (`aisbf-0.99`) or as it is documented (`playbook`). */
+export type LabContract = 'aisbf-0.99' | 'playbook';
