@@ -42,19 +42,29 @@ async function loadedBy(...words: readonly string[]): Promise<Loaded> {
   return { packages: [...new Set(packages)].toSorted(), own: urls.filter((url) => !url.includes('/node_modules/')).length, stdout };
 }
 
+const FOR_EVERY_COMMAND = ['commander', 'fastest-levenshtein', 'find-up-simple'];
+const FOR_CHECKS = [...FOR_EVERY_COMMAND, 'es-toolkit', 'eventsource-parser', 'fast-json-stable-stringify', 'picocolors', 'zod'];
+
 describe('a command loads only what it needs', () => {
-  test.each([['--help'], ['--version'], ['diagnose --help'], ['explain --raw node-health']])('%s loads no package', async (line) => {
+  test.each([['--help'], ['--version'], ['diagnose --help']])('%s loads only what reads the command line', async (line) => {
     const { packages, own, stdout } = await loadedBy(...line.split(' '));
     expect(stdout).not.toBe('');
-    expect(packages).toEqual([]);
+    expect(packages).toEqual(FOR_EVERY_COMMAND);
     // A few bundled files; the program itself has hundreds.
+    expect(own).toBeLessThan(30);
+  });
+
+  test('explain --raw loads no HTTP client and no renderer for terminals', async () => {
+    const { packages, own, stdout } = await loadedBy('explain', '--raw', 'node-health');
+    expect(stdout).not.toBe('');
+    expect(packages).toEqual([...FOR_CHECKS, 'marked'].toSorted());
     expect(own).toBeLessThan(30);
   });
 
   test('diagnose without stores loads no database driver, test runner or loader of custom checks', async () => {
     const { packages, own, stdout } = await loadedBy('diagnose', '--json');
     expect(JSON.parse(stdout)).toMatchObject({ contract: 'aisbf-0.99', spent: { completions: 0 } });
-    expect(packages).toEqual(['@jmespath-community/jmespath']);
+    expect(packages).toEqual([...FOR_CHECKS, '@jmespath-community/jmespath', 'cli-table3', 'semver', 'undici', 'yaml'].toSorted());
     expect(own).toBeLessThan(60);
   });
 });

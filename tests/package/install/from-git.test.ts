@@ -11,6 +11,7 @@ import { install } from '../../support/tarballs.js';
 import { expectDocumentedImportsToResolve } from './documented-imports.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
+const lockfile = z.object({ packages: z.record(z.string(), z.object({ inBundle: z.boolean().optional() })) });
 const manifest = z.object({ exports: z.record(z.string(), z.unknown()) });
 
 let folder: string;
@@ -35,6 +36,16 @@ test('installing from a git URL provides the program', async () => {
   const { stdout, exitCode } = await aisbfCheck('--version');
   expect(core).toMatchObject({ version: stdout });
   expect(exitCode).toBe(0);
+});
+
+test("the drivers are packages of the user's project, and only our own packages are bundled", async () => {
+  const drivers = ['ioredis', 'mysql2', 'testcontainers'];
+  const { stdout, exitCode } = await run('npm', 'ls', '--parseable', ...drivers);
+  expect(stdout.split('\n').map((path) => basename(path)).toSorted()).toEqual(drivers);
+  expect(exitCode).toBe(0);
+  const { packages } = lockfile.parse(JSON.parse(await readFile(join(project, 'package-lock.json'), 'utf8')));
+  const bundled = Object.keys(packages).filter((path) => packages[path]?.inBundle === true);
+  expect(bundled.map((path) => basename(path))).toEqual(['aisbf-check-lab', 'aisbf-check-nightly', 'fake-aisbf']);
 });
 
 test('every entry point can be imported', async () => {

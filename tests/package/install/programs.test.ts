@@ -62,6 +62,11 @@ test('the root package.json matches that of packages/aisbf-check', async () => {
   expect(rootManifest).toMatchObject({ version: core.version, engines: core.engines, dependencies: core.dependencies });
 });
 
+test.each(['fake-aisbf', 'lab', 'nightly'])('the root package.json declares the dependencies of packages/%s', async (name) => {
+  const text = await readFile(join(root, 'packages', name, 'package.json'), 'utf8');
+  expect(await manifestIn('.')).toMatchObject(manifest.pick({ dependencies: true }).parse(JSON.parse(text)));
+});
+
 test('the docs and generated files import only what an install from git exports', async () => {
   const exported = Object.keys((await manifestIn('.')).exports).map((subpath) => `aisbf-check${subpath.slice(1)}`);
   const specifiers = documentedImports.map(({ specifier }) => specifier);

@@ -1,3 +1,6 @@
+import { readFileSync, realpathSync } from 'node:fs';
+import { findUpSync } from 'find-up-simple';
+import { z } from 'zod';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { releasesFolder } from 'fake-aisbf/releases';
@@ -22,15 +25,40 @@ export function packageMounts(): readonly string[] {
   return folders.filter((folder) => !isInsideAnother(folder));
 }
 
-/** Returns the least that must be copied into a container to run a fake node. SQLite is its only dependency that is not bundled. */
-export function fakeNodeFiles(): readonly { readonly path: string; readonly at?: string }[] {
+interface Copy {
+  readonly path: string;
+  readonly at?: string;
+}
+
+/** A node's process loads only these dependencies of fake-aisbf. The others would add thousands of files to each copy. */
+const NODE_PACKAGES = ['@hono/node-server', 'commander', 'hono', 'ioredis', 'mysql2', 'node-sqlite3-wasm', 'semver', 'undici', 'zod'];
+
+const manifestSchema = z.object({ dependencies: z.record(z.string(), z.string()).default({}) });
+
+/** Searches the folders itself, because a package need not export its `package.json`. */
+function findPackage(name: string, dependent: string): string {
+  const folder = findUpSync(path.join('node_modules', name), { cwd: dependent, type: 'directory' });
+  if (folder === undefined) throw new Error(`Failed to find ${name}, which ${dependent} needs. Please run npm install.`);
+  return realpathSync(folder);
+}
+
+/** Nests each package below the one that needs it, so that the copy does not depend on the package manager's layout. */
+function copiesOfPackages(names: readonly string[], dependent: Required<Copy>, ancestors: readonly string[] = []): readonly Copy[] {
+  return names.flatMap((name) => {
+    const copy = { path: findPackage(name, dependent.path), at: `${dependent.at}/node_modules/${name}` };
+    if (ancestors.includes(copy.path)) return [];
+    const { dependencies } = manifestSchema.parse(JSON.parse(readFileSync(path.join(copy.path, 'package.json'), 'utf8')));
+    return [copy, ...copiesOfPackages(Object.keys(dependencies), copy, [...ancestors, copy.path])];
+  });
+}
+
+/** Returns the least that must be copied into a container to run a fake node. */
+export function fakeNodeFiles(): readonly Copy[] {
   const packageFolder = fakeAisbfPackageFolder();
-  const manifest = path.join(packageFolder, 'package.json');
-  const sqliteFolder = path.dirname(createRequire(manifest).resolve('node-sqlite3-wasm/package.json'));
   return [
-    { path: manifest },
+    { path: path.join(packageFolder, 'package.json') },
     { path: path.join(packageFolder, 'dist') },
     { path: releasesFolder() },
-    { path: sqliteFolder, at: '/node_modules/node-sqlite3-wasm' },
+    ...copiesOfPackages(NODE_PACKAGES, { path: packageFolder, at: '' }),
   ];
 }

@@ -7,6 +7,7 @@ declare module 'marked-terminal' {
     /** Break lines at `width`. */
     readonly reflowText?: boolean;
     readonly showSectionPrefix?: boolean;
+    readonly emoji?: boolean;
     readonly tab?: number;
   }
 
