@@ -23,7 +23,7 @@ const CONTAINERS = 'tests/lab/containers/**/*.test.ts';
 const RELEASED = 'tests/lab/released/**/*.test.ts';
 const RELEASED_CONTAINERS = 'tests/lab/released/in-containers.test.ts';
 const PAIRS = 'tests/diagnosis/pairs/**/*.test.ts';
-/** Helm, kubeconform and Prometheus: `npm run setup -- --deploy`. */
+/** Helm, kubernetes-validate and Prometheus: `npm run setup -- --deploy`. */
 const DEPLOY = 'tests/integrations/deploy/**/*.test.ts';
 /** Each fault of the lab's catalogue: a sample, except in the nightly run. */
 const FAULTS = 'tests/diagnosis/faults/**/*.test.ts';

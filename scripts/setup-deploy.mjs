@@ -16,12 +16,11 @@ const DEBIAN = {
 /** No distribution has them: conda-forge has Helm, and Go builds both from the Go module proxy. */
 const BUILT = {
   helm: { conda: 'kubernetes-helm', go: 'helm.sh/helm/v3/cmd/helm@v3.19.5' },
-  kubeconform: { go: 'github.com/yannh/kubeconform/cmd/kubeconform@v0.7.0' },
   actionlint: { conda: 'actionlint', go: 'github.com/rhysd/actionlint/cmd/actionlint@v1.7.12' },
 };
+const VALIDATOR = 'kubernetes-validate';
 const HOMES = {
   helm: 'https://helm.sh/docs/intro/install',
-  kubeconform: 'https://github.com/yannh/kubeconform',
   actionlint: 'https://github.com/rhysd/actionlint',
 };
 
@@ -33,13 +32,14 @@ export function programPath(name) {
     '/usr/local/go/bin',
     join(TOOLS, 'conda', 'bin'),
     join(TOOLS, 'bin'),
+    join(TOOLS, 'python', 'bin'),
   ];
   return folders.map((folder) => join(folder, name)).find(existsSync);
 }
 
 /** True, or what to install. */
 export function canTestDeployment() {
-  const missing = [...Object.keys(DEBIAN), ...Object.keys(BUILT)].filter((name) => programPath(name) === undefined);
+  const missing = [...Object.keys(DEBIAN), ...Object.keys(BUILT), VALIDATOR].filter((name) => programPath(name) === undefined);
   return missing.length === 0 || `there is no ${missing.join(', ')}. Please run npm run setup -- --deploy`;
 }
 
@@ -79,8 +79,16 @@ function build(name) {
   throw new SetupError(`Failed to install ${name}: neither conda-forge nor Go gives it here. Please install it: ${HOMES[name]}`);
 }
 
+function installValidator() {
+  const folder = join(TOOLS, 'python');
+  talk(`installing ${VALIDATOR} from PyPI`);
+  if (ran('python3', ['-m', 'venv', folder]) && ran(join(folder, 'bin', 'pip'), ['install', '-q', `${VALIDATOR}==1.37.0`])) return;
+  throw new SetupError(`Failed to install ${VALIDATOR}: see above. Please install Python 3 with venv.`);
+}
+
 /** Everything that `npm test -- --with deploy` needs. */
 export function setupDeploy() {
   installFromDebian();
+  if (programPath(VALIDATOR) === undefined) installValidator();
   for (const name of Object.keys(BUILT)) if (programPath(name) === undefined) build(name);
 }

@@ -11,8 +11,13 @@ import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.
 import { chart, MIN, podOf, resourcesIn, root, template } from './support/chart.js';
 import { runProgram } from './support/programs.js';
 
-const SCHEMAS = `${join(root, 'fixtures/kubernetes-schemas')}/{{.ResourceKind}}{{.KindSuffix}}.json`;
-const kubeconform = (manifest: string) => runProgram('kubeconform', ['-strict', '-summary', '-schema-location', SCHEMAS], manifest);
+const validate = (manifest: string) => runProgram('kubernetes-validate', ['--strict', '--kubernetes-version', '1.33', '-'], manifest);
+
+async function expectValidObjects(manifest: string, count: number): Promise<void> {
+  const { stdout, exitCode } = await validate(manifest);
+  expect(stdout.split('\n')).toEqual(Array.from({ length: count }, () => expect.stringContaining('passed for resource')));
+  expect(exitCode).toBe(0);
+}
 
 /** Sets every chart value that changes the rendered manifest. */
 const MAX = {
@@ -48,14 +53,14 @@ test.each([
 ])('with %s, every object matches the Kubernetes schemas', async (_name, values, count) => {
   const { stdout, stderr } = await template(values);
   expect(stderr).toBe('');
-  expect((await kubeconform(stdout)).stdout).toContain(`${count} resources found parsing stdin - Valid: ${count}, Invalid: 0, Errors: 0`);
+  await expectValidObjects(stdout, count);
 });
 
-test('kubeconform finds a misspelt key with these schemas', async () => {
+test('the validator finds a misspelt key with these schemas', async () => {
   const { stdout } = await template(MIN);
-  expect(await kubeconform(stdout.replace('backoffLimit', 'backofLimit'))).toMatchObject({
+  expect(await validate(stdout.replace('backoffLimit', 'backofLimit'))).toMatchObject({
     exitCode: 1,
-    stdout: expect.stringContaining("additional properties 'backofLimit' not allowed"),
+    stdout: expect.stringContaining("'backofLimit' was unexpected"),
   });
 });
 
@@ -86,7 +91,7 @@ test('the nightly run and the gate both read an existing ConfigMap', async () =>
 test('the plain manifest equals the rendered chart (if not, run node scripts/plain-manifest.mjs)', async () => {
   const written = readFileSync(join(root, 'deploy/kubernetes/aisbf-check.yaml'), 'utf8');
   expect(written).toBe(plainManifest());
-  expect((await kubeconform(written)).stdout).toContain('3 resources found parsing stdin - Valid: 3');
+  await expectValidObjects(written, 3);
 });
 
 describe('the pod command', () => {

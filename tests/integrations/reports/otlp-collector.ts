@@ -1,22 +1,20 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { buffer } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
-import { Server, ServerCredentials } from '@grpc/grpc-js';
-import { loadSync, type MethodDefinition } from '@grpc/proto-loader';
+import { type MethodDefinition, Server, ServerCredentials } from '@grpc/grpc-js';
+import { ExportTraceServiceRequest, ExportTraceServiceResponse } from '../../../tools/test-deps/otlp-messages.js';
 import { httpServer } from '../../probe/support/servers.js';
 import { type ExportedSpan, spansIn } from './otlp-spans.js';
 
-const SERVICE = 'opentelemetry.proto.collector.trace.v1.TraceService';
-
-/** Loads the `Export` method from the official protocol definition, which provides the message codecs. */
-function exportMethod(): MethodDefinition<object, object> {
-  const includeDirs = [fileURLToPath(new URL('../../../fixtures/opentelemetry-proto', import.meta.url))];
-  const definition = loadSync('opentelemetry/proto/collector/trace/v1/trace_service.proto', { includeDirs, longs: String });
-  const service = definition[SERVICE];
-  if (service === undefined || 'format' in service || !('Export' in service)) throw new Error(`there is no ${SERVICE}`);
-  return service['Export'];
-}
+const exportMethod: MethodDefinition<object, object> = {
+  path: '/opentelemetry.proto.collector.trace.v1.TraceService/Export',
+  requestStream: false,
+  responseStream: false,
+  requestSerialize: (request) => Buffer.from(ExportTraceServiceRequest.encode(request).finish()),
+  requestDeserialize: (bytes) => ExportTraceServiceRequest.toObject(ExportTraceServiceRequest.decode(bytes), { longs: String }),
+  responseSerialize: (response) => Buffer.from(ExportTraceServiceResponse.encode(response).finish()),
+  responseDeserialize: (bytes) => ExportTraceServiceResponse.decode(bytes),
+};
 
 /** A server that receives traces as an OpenTelemetry collector does. */
 export interface Collector extends AsyncDisposable {
@@ -38,7 +36,6 @@ export interface CollectorOptions {
 
 /** Starts a collector that accepts protobuf and JSON over HTTP. */
 export async function startCollector({ status = 200, rejectedSpans = 0 }: CollectorOptions = {}): Promise<Collector> {
-  const method = exportMethod();
   const spans: ExportedSpan[] = [];
   const batches: number[] = [];
   const headers: IncomingHttpHeaders[] = [];
@@ -50,13 +47,13 @@ export async function startCollector({ status = 200, rejectedSpans = 0 }: Collec
     bodies.push(body);
     const isJson = request.headers['content-type'] === 'application/json';
     if (request.url !== '/v1/traces' || status !== 200) return response.writeHead(status === 200 ? 404 : status).end();
-    const received = spansIn(isJson ? JSON.parse(body.toString()) : method.requestDeserialize(body));
+    const received = spansIn(isJson ? JSON.parse(body.toString()) : exportMethod.requestDeserialize(body));
     spans.push(...received);
     batches.push(received.length);
     const reply = rejectedSpans === 0 ? {} : { partialSuccess: { rejectedSpans, errorMessage: 'too old' } };
     return response
       .writeHead(200, { 'content-type': isJson ? 'application/json' : 'application/x-protobuf' })
-      .end(isJson ? JSON.stringify(reply) : method.responseSerialize(reply));
+      .end(isJson ? JSON.stringify(reply) : exportMethod.responseSerialize(reply));
   });
   return {
     url: server.url,
@@ -73,7 +70,7 @@ export async function startGrpcCollector(): Promise<AsyncDisposable & Pick<Colle
   const spans: ExportedSpan[] = [];
   const server = new Server();
   server.addService(
-    { Export: exportMethod() },
+    { Export: exportMethod },
     {
       Export: (call: { readonly request: unknown }, respond: (error: null, response: object) => void) => {
         spans.push(...spansIn(call.request));
