@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { mapValues } from 'es-toolkit';
-import { type Plugin, rolldown } from 'rolldown';
+import { type ChunkingContext, type CodeSplittingGroup, type Plugin, rolldown } from 'rolldown';
 import { RELEASES } from '../../packages/fake-aisbf/src/release-list.js';
 import type { Entries } from './entries.js';
 import { readManifest, root } from './manifest.js';
@@ -38,6 +38,19 @@ function externalPackages(folder: string): Plugin {
   };
 }
 
+function importsNoPackage(id: string, context: ChunkingContext): boolean {
+  if (!id.endsWith('.ts')) return id.startsWith('node:');
+  return context.getModuleInfo(id)?.importedIds.every((imported) => importsNoPackage(imported, context)) ?? false;
+}
+
+/** Rolldown would make a file of each helper that several commands share, at 2 ms a file. `--help` loads this group too. */
+const SHARED_HELPERS: CodeSplittingGroup = {
+  test: /aisbf-check[\\/]src[\\/](?!checks|diagnose)/,
+  minShareCount: 2,
+  debugName: 'helpers',
+  name: (id, context) => (importsNoPackage(id, context) ? 'helpers' : null),
+};
+
 /** Joins our own modules into a few files, because Node takes longer to load hundreds of modules than to test a small cluster. */
 export async function bundle(folder: string, entries: Entries): Promise<void> {
   const build = await rolldown({
@@ -49,6 +62,12 @@ export async function bundle(folder: string, entries: Entries): Promise<void> {
     // This keeps the code that reads the releases' files out of aisbf-check's start.
     treeshake: { moduleSideEffects: [{ test: /fake-aisbf[\\/]src/, sideEffects: false }] },
   });
-  await build.write({ dir: join(folder, 'dist'), format: 'esm', chunkFileNames: 'chunks/[name].js', comments: false });
+  await build.write({
+    dir: join(folder, 'dist'),
+    format: 'esm',
+    chunkFileNames: 'chunks/[name].js',
+    comments: false,
+    codeSplitting: { groups: [SHARED_HELPERS] },
+  });
   await build.close();
 }

@@ -1,4 +1,4 @@
 // No package exports the collector's side of OTLP. This pinned version contains codecs that were generated from the official protocol.
-import generated from '@opentelemetry/otlp-transformer/build/src/generated/root.js';
+import { opentelemetry } from '@opentelemetry/otlp-transformer/build/src/generated/root.js';
 
-export const { ExportTraceServiceRequest, ExportTraceServiceResponse } = generated.opentelemetry.proto.collector.trace.v1;
+export const { ExportTraceServiceRequest, ExportTraceServiceResponse } = opentelemetry.proto.collector.trace.v1;

@@ -1,8 +1,8 @@
 import type { DockerHandles } from './docker/handles.js';
 import type { EditableValue } from './edits.js';
+import type { Expected, TargetedFault } from './faults/targeted-fault.js';
 import type { ClusterDocument } from './files/cluster-document.js';
 import type { LabSecrets } from './files/secrets.js';
-import type { Expected, TargetedFault } from './faults/targeted-fault.js';
 import type { LabNode, SecondMysql } from './lab-parts.js';
 import type { LabWatchdog } from './process/warden.js';
 import type { ProviderSettings } from './upstreams/provider-settings.js';

@@ -1,10 +1,10 @@
 import type { ClientOptions } from 'fake-aisbf';
 import type { DeprecatedNames } from './api/deprecated-names.js';
 import type { DiagnoseOptions, Diagnosis } from './api/diagnosis.js';
-import type { Expected, Proof, TargetedFault } from './faults/targeted-fault.js';
-import type { TargetKind } from './faults/target-kind.js';
 import type { FaultId } from './faults/fault-id.js';
 import type { FaultParameterRanges } from './faults/ranges.js';
+import type { TargetKind } from './faults/target-kind.js';
+import type { Expected, Proof, TargetedFault } from './faults/targeted-fault.js';
 import type { LabInternals } from './lab-internals.js';
 import type { EngineName, LabContract, NodeKindName } from './lab-options.js';
 import type { LabBalancer, LabNode } from './lab-parts.js';
@@ -14,7 +14,6 @@ import type { RedisServer } from './stores/redis.js';
 import type { Upstreams } from './upstreams/start-upstreams.js';
 
 export type { Expected, Proof, TargetedFault };
-
 
 export interface TargetOptions {
   /** The id of the target: a node such as `aisbf-2` or, for some faults, an identity, a route or a provider. */

@@ -1,6 +1,6 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -41,7 +41,12 @@ test('installing from a git URL provides the program', async () => {
 test("the drivers are packages of the user's project, and only our own packages are bundled", async () => {
   const drivers = ['ioredis', 'mysql2', 'testcontainers'];
   const { stdout, exitCode } = await run('npm', 'ls', '--parseable', ...drivers);
-  expect(stdout.split('\n').map((path) => basename(path)).toSorted()).toEqual(drivers);
+  expect(
+    stdout
+      .split('\n')
+      .map((path) => basename(path))
+      .toSorted(),
+  ).toEqual(drivers);
   expect(exitCode).toBe(0);
   const { packages } = lockfile.parse(JSON.parse(await readFile(join(project, 'package-lock.json'), 'utf8')));
   const bundled = Object.keys(packages).filter((path) => packages[path]?.inBundle === true);

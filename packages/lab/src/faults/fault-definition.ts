@@ -1,9 +1,9 @@
-import type { TargetKind } from './target-kind.js';
 import type { ClusterDocument } from '../files/cluster-document.js';
 import type { NodeSetup } from '../files/node-files.js';
 import type { Expected, Lab } from '../lab.js';
 import type { EngineName } from '../lab-options.js';
 import type { LabSpec } from '../spec/spec.js';
+import type { TargetKind } from './target-kind.js';
 
 export type { TargetKind };
 

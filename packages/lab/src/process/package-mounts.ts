@@ -1,9 +1,9 @@
 import { readFileSync, realpathSync } from 'node:fs';
-import { findUpSync } from 'find-up-simple';
-import { z } from 'zod';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { releasesFolder } from 'fake-aisbf/releases';
+import { findUpSync } from 'find-up-simple';
+import { z } from 'zod';
 import { fakeAisbfPackageFolder } from './package-files.js';
 
 /**
