@@ -38,17 +38,19 @@ function externalPackages(folder: string): Plugin {
   };
 }
 
-function importsNoPackage(id: string, context: ChunkingContext): boolean {
-  if (!id.endsWith('.ts')) return id.startsWith('node:');
-  return context.getModuleInfo(id)?.importedIds.every((imported) => importsNoPackage(imported, context)) ?? false;
+const ALWAYS_LOADED = ['commander', 'fastest-levenshtein', 'find-up-simple'];
+
+function isCheapToLoad(id: string, context: ChunkingContext): boolean {
+  if (!id.endsWith('.ts')) return id.startsWith('node:') || ALWAYS_LOADED.includes(id);
+  return context.getModuleInfo(id)?.importedIds.every((imported) => isCheapToLoad(imported, context)) ?? false;
 }
 
 /** Rolldown would make a file of each helper that several commands share, at 2 ms a file. `--help` loads this group too. */
 const SHARED_HELPERS: CodeSplittingGroup = {
-  test: /aisbf-check[\\/]src[\\/](?!checks|diagnose)/,
+  test: /aisbf-check[\\/]src[\\/](?!checks|diagnose.findings|report.outbound)/,
   minShareCount: 2,
   debugName: 'helpers',
-  name: (id, context) => (importsNoPackage(id, context) ? 'helpers' : null),
+  name: (id, context) => (isCheapToLoad(id, context) ? 'helpers' : null),
 };
 
 /** Joins our own modules into a few files, because Node takes longer to load hundreds of modules than to test a small cluster. */
