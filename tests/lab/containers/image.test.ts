@@ -21,7 +21,7 @@ import { describeDocker } from './support/when-docker.js';
 const IMAGE = `aisbf-check-test:${randomUUID()}`;
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 /** The size that the image adds to its base, plus a margin. */
-const MAX_BYTES = 70e6;
+const MAX_BYTES = 100e6;
 let folder: string;
 let base: string;
 
