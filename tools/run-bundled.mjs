@@ -23,6 +23,7 @@ export async function runBundled(tool, below = '.') {
       tsconfig: join(root, 'tsconfig.json'),
       transform: { target: 'node20' },
       external: ['testcontainers', 'jsonc-parser'],
+      checks: { ineffectiveDynamicImport: false },
     });
     await bundle.write({ dir: folder, format: 'esm', entryFileNames: '[name].js' });
     await bundle.close();
