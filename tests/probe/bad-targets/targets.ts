@@ -93,7 +93,7 @@ export const badTargets: readonly BadTarget[] = [
     name: 'slow drip',
     met: ['body-timeout'],
     endless: true,
-    says: /(body|headers)-timeout/,
+    says: /did not respond \(timeout/,
     open: (good) =>
       rawPlace((socket) => {
         socket.write(`HTTP/1.1 200 OK\r\n${JSON_TYPE}\r\n\r\n`);
