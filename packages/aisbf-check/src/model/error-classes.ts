@@ -148,6 +148,8 @@ const TABLE = [
   { id: 'no-connection', words: /connection refused|all connection attempts failed|no route to host|network is unreachable/i },
   { id: 'broken-connection', words: /connection reset|server disconnected|peer closed connection|broken pipe/i },
   { id: 'timeout', http: [408, 504, 524], words: /timed out|(Connect|Read)Timeout/i },
+  // A node puts these words before the cause, which is empty if the connection was cut.
+  { id: 'no-connection', words: /cannot connect to \S+ at \S+:\s*$/i },
   // No advice fits all errors of one of these rows.
   { outcome: 'store-rejected', mysql: [1130, 1820, 1862, 3118, 3955, 4151] },
   { outcome: 'store-denied', redis: ['DENIED'] },

@@ -15,6 +15,7 @@ it.each([
   ['1040 (08004): Too many connections', 'connection-limit'],
   ["Client.__init__() got an unexpected keyword argument 'proxies'", 'software'],
   ['All connection attempts failed', 'no-connection'],
+  ['Cannot connect to Ollama at http://alpha.internal: ', 'no-connection'],
   ['Connection error.', undefined],
   ['Error code: 500 - 407 tokens', 'server-error'],
 ])('%s has the class %s', (words, errorClass) => {
