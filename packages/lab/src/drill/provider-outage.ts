@@ -74,7 +74,7 @@ async function measure(drill: DrillLab, specs: readonly Spec[], members: readonl
   const called = uniq(await calledSince(drill, spares, since));
   const [rejecting, serving] = partition(called, ({ isUnlisted, upstream }) => isUnlisted && drill.hasFault(unlistedFault(upstream)));
   const unlisted = rejecting.map(({ provider, model, upstream }) => ({ provider, model, fault: unlistedFault(upstream) }));
-  // Calls cannot be told apart by spec, so several specs get a server only if it served them all.
+  // A call does not name its spec, so several specs get a server only if it served them all.
   const servers = specs.length === 1 ? serving.slice(-1) : serving;
   const served = servers.length === 1 ? { servedBy: servers.map(memberName) } : {};
   const rejected = unlisted.length === 0 ? {} : { unlisted };

@@ -2,7 +2,7 @@ import { isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { nodesOfFailedStep, specOfCase } from './spec-cases.js';
 
-/** The balancer has the members of all nodes, whichever node it chose. */
+/** A test through the balancer lists the members of all nodes, so it cannot show which node differs. */
 const isDirect = ({ cell }: JudgedCase): boolean => cell.entry === 'direct';
 
 const membersOf = ({ factors }: JudgedCase): string | undefined => factors.candidates?.toSorted().join() ?? factors.provider;

@@ -35,7 +35,7 @@ function sharedComponentOf(cases: readonly JudgedCase[], storesOf: StoresOf): Su
   );
 }
 
-/** Of a node with a store, only the node is blamed, because the store works for the other nodes. */
+/** If a node fails with a store, only the node is blamed, because the store works for the other nodes. */
 export function componentsOf(cause: Levels, cases: readonly JudgedCase[], storesOf: StoresOf): readonly Suspect[] {
   const componentLevels = cause.filter(isComponent);
   const hasNode = componentLevels.some(({ factor }) => factor === 'node');
