@@ -15,10 +15,10 @@ const repeatOver = (provider: string): HttpRequest => ({
 });
 
 /** A run on a simulated clock. `cpuShare` is the share of the time in which this process is not starved. */
-function simulatedRun({ observeMs = 10_000, cpuShare = 1 } = {}) {
+function simulatedRun({ observeMs = 10_000, cpuShare = 1, hasTimedOut = false } = {}) {
   let nowMs = 0;
   const clock = { now: () => nowMs, unstarvedMsSince: (fromMs: number) => cpuShare * (nowMs - fromMs) };
-  const budget = new WaitBudget(observeMs, { hasOnlySlowResponses: () => false }, clock);
+  const budget = new WaitBudget(observeMs, { hasOnlySlowResponses: () => false, hasTimedOut: () => hasTimedOut }, clock);
   const wait = (ms: number): void => {
     nowMs += ms;
   };
@@ -116,6 +116,19 @@ describe('an overdue run', () => {
     expect(skips(throughBalancer)).toBe(false);
     send(throughBalancer, 3000);
     expect(skips(throughBalancer)).toBe(true);
+  });
+
+  it.each([
+    ['a slow node', 6, node('n1'), false],
+    ['a slow balancer', 6, { kind: 'balancer' } as const, false],
+    ['a node that timed out', 0, node('n1'), true],
+  ])('times %s on %i new connections before it gives up', (_, expected, to, hasTimedOut) => {
+    const { send, skips } = simulatedRun({ hasTimedOut });
+    const fresh = { ...get(to, '/'), fresh: true };
+    for (let count = 0; count < 20; count++) send(get(to, '/'), 5000);
+    let sent = 0;
+    for (; sent < 20 && !skips(fresh); sent++) send(fresh, 5000);
+    expect(sent).toBe(expected);
   });
 
   it('still sends the chat during which a store is timed', () => {

@@ -3,6 +3,7 @@ import { isTimeout } from '../../model/lost-connection.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest, ReadRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
+import { MIN_SLOW_RESPONSES } from '../../patterns/slowness.js';
 import { CommonDelay } from '../targets/common-delay.js';
 import type { LoadMonitor } from '../targets/local-machine/load-monitor.js';
 import type { TargetHealth } from '../targets/target-health.js';
@@ -52,7 +53,10 @@ interface TargetDelays {
   chats: number;
   stalledChats: number;
   lostChats: number;
+  readsOnNewConnections: number;
 }
+
+const isReadOnNewConnection = (request: Request): boolean => request.kind === 'http' && request.method === 'GET' && request.fresh === true;
 
 /** True if a target stalled for long, or if most of its chats were late whatever their provider, as they are behind a slow database. */
 function hasCostMuchTime({ stalledMs, chats, stalledChats, lostChats }: TargetDelays): boolean {
@@ -98,7 +102,7 @@ export class WaitBudget {
   /** @param clock gives the time since the run began, with and without the time in which this machine was starved of CPU */
   constructor(
     observeMs: number,
-    readonly health: Pick<TargetHealth, 'hasOnlySlowResponses'>,
+    readonly health: Pick<TargetHealth, 'hasOnlySlowResponses' | 'hasTimedOut'>,
     readonly clock: Pick<LoadMonitor, 'now' | 'unstarvedMsSince'>,
   ) {
     this.#minRunMs = Math.max(MIN_RUN_MS, observeMs + MIN_MS_BEYOND_OBSERVATION);
@@ -113,6 +117,7 @@ export class WaitBudget {
     for (const link of links) this.#triedLinks.add(link);
     if (request.kind === 'http' && request.to.kind === 'node') this.#nodes.add(targetOf(request));
     if (links.length > 0) this.#countChat(targetOf(request), stallStartMs !== undefined);
+    if (isReadOnNewConnection(request)) this.#delaysOf(targetOf(request)).readsOnNewConnections++;
     if (outcome.kind === 'answered') this.#lastResponseMs = nowMs;
     if (stallStartMs === undefined) {
       for (const link of links) this.#linksThatJustStalled.delete(link);
@@ -154,7 +159,7 @@ export class WaitBudget {
   skipIfUsedUp(request: Request): Outcome | undefined {
     if (this.#stalledMs < MAX_STALLED_WHEN_OVERDUE_MS || isAlwaysSent(request) || this.#isOwedToSpec(request)) return undefined;
     const stalledName = this.#causeToAvoid(request) ?? this.#targetToAvoidWhenOverdue(request);
-    if (stalledName === undefined) return undefined;
+    if (stalledName === undefined || this.#mayProveSlowness(request)) return undefined;
     const lostSeconds = (this.#stalledMs < MAX_STALLED_MS ? MAX_STALLED_WHEN_OVERDUE_MS : MAX_STALLED_MS) / 1000;
     return withheldOutcome(
       'waited-too-long',
@@ -196,7 +201,7 @@ export class WaitBudget {
   }
 
   #delaysOf(target: string): TargetDelays {
-    const delays = this.#delaysByTarget.get(target) ?? { stalledMs: 0, chats: 0, stalledChats: 0, lostChats: 0 };
+    const delays = this.#delaysByTarget.get(target) ?? { stalledMs: 0, chats: 0, stalledChats: 0, lostChats: 0, readsOnNewConnections: 0 };
     this.#delaysByTarget.set(target, delays);
     return delays;
   }
@@ -208,6 +213,13 @@ export class WaitBudget {
     if (links.some((link) => this.#unhealthy.has(link))) return false;
     const isRepeat = request.chat.confirms !== undefined;
     return isRepeat || links.some((link) => !this.#triedLinks.has(link));
+  }
+
+  /** The watchers time a target in the last stage. Without these reads, one that is slow but never times out would get no finding. */
+  #mayProveSlowness(request: Request): boolean {
+    const target = targetOf(request);
+    const isTimed = this.#delaysOf(target).readsOnNewConnections >= MIN_SLOW_RESPONSES;
+    return isReadOnNewConnection(request) && !isTimed && !this.health.hasTimedOut(target);
   }
 
   /** Returns when the request began to stall the run, or undefined if it did not. */
