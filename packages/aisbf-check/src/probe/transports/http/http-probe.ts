@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { setImmediate } from 'node:timers/promises';
 import type { Dispatcher } from 'undici';
 import type { Cluster, ClusterNode } from '../../../cluster-file/cluster.js';
 import { nonChatTimeouts, type Timeouts } from '../../../cluster-file/timeouts.js';
@@ -149,7 +150,8 @@ export class HttpProbe {
         return { outcome: this.#outcomeOf(request, target, received) };
       } finally {
         cancelDeadline();
-        if (request.fresh) await dispatcher.destroy();
+        // undici frees a connection one turn of the event loop after its response. An earlier request would open another one.
+        await (request.fresh ? dispatcher.destroy() : setImmediate());
       }
     } catch (thrown) {
       return { outcome: unanswered(thrown, transfer.headersSeen), thrown };
