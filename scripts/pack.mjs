@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { buildOnce } from './build-once.mjs';
 import { spawnNpm } from './npm.mjs';
+import { ensureDevPackages } from './setup.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** Beside its own files, by folder in `packages`. */
@@ -113,6 +114,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   // Tests pack side by side, and run what a build would take away for a while.
   const { values, positionals } = parseArgs({ options: { 'as-built': { type: 'boolean' } }, allowPositionals: true });
   try {
+    ensureDevPackages();
     if (!values['as-built']) buildOnce(() => process.stderr.write('pack: building\n'));
     const destination = resolve(positionals[0] ?? 'reports/packages');
     mkdirSync(destination, { recursive: true });

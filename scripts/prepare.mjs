@@ -1,13 +1,11 @@
 // npm runs it after `npm ci` in a clone, and in a clone of its own when a project installs this repository by its git URL.
-import { cpSync, existsSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { buildOnce } from './build-once.mjs';
 
 const path = (name) => fileURLToPath(new URL(`../${name}`, import.meta.url));
 
-if (existsSync(path('node_modules/rolldown'))) {
-  buildOnce();
-  // Cluster files and fleet files name their schema by its path in the installed package.
-  for (const name of ['aisbf-check', 'nightly']) cpSync(path(`packages/${name}/schema`), path('schema'), { recursive: true });
-  await (await import('jiti')).createJiti(import.meta.url).import('../tools/build/git-install.ts');
-} else process.stderr.write('aisbf-check is not built: its development packages were left out. `npm run setup` installs and builds.\n');
+buildOnce();
+// Cluster files and fleet files name their schema by its path in the installed package.
+for (const name of ['aisbf-check', 'nightly']) cpSync(path(`packages/${name}/schema`), path('schema'), { recursive: true });
+await (await import('jiti')).createJiti(import.meta.url).import('../tools/build/git-install.ts');

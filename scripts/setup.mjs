@@ -52,6 +52,7 @@ function packages(stamp, folder, ...options) {
   const cwd = join(root, folder);
   const lock = createHash('sha256')
     .update(readFileSync(join(cwd, 'package-lock.json')))
+    .update(options.join(' '))
     .digest('hex');
   once(stamp, lock, () => {
     talk(`setup: installing npm packages (npm ci${folder === '.' ? '' : ` in ${folder}`})`);
@@ -61,6 +62,12 @@ function packages(stamp, folder, ...options) {
       );
     }
   });
+}
+
+const hasDevPackages = () => existsSync(join(root, 'node_modules', 'vitest'));
+
+export function ensureDevPackages() {
+  if (!hasDevPackages()) packages('packages', '.', '--include=dev');
 }
 
 /** Installs the programs that the lab needs, or says how. */
@@ -100,7 +107,7 @@ function build() {
 /** Everything a command of the README needs. Throws an Error made for a person. */
 export function setup({ forTests = true } = {}) {
   checkNode();
-  packages('packages', '.');
+  packages('packages', '.', forTests || hasDevPackages() ? '--include=dev' : '--omit=dev');
   if (forTests) packages('test-deps', 'tools/test-deps', '--ignore-scripts');
   programs();
   build();

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundle } from './bundle.js';
 import { keepReachable } from './declarations.js';
@@ -15,11 +15,16 @@ function writeDeclarations(folder: string): void {
   if (status !== 0) throw new Error(`Failed to build ${folder}: tsc ended with an error, see above. Please correct the sources.`);
 }
 
+// The declarations refer to Vitest's types. The demo installs no development packages, and needs no declarations.
+const hasTypes = existsSync(join(root, 'node_modules', 'vitest'));
+
 for (const name of Object.keys(ENTRIES_BY_FOLDER)) rmSync(join(root, 'packages', name, 'dist'), { recursive: true, force: true });
 for (const [name, entries] of Object.entries(ENTRIES_BY_FOLDER)) {
   const folder = join(root, 'packages', name);
-  writeDeclarations(folder);
-  keepReachable(join(folder, 'dist'), Object.values(entries));
+  if (hasTypes) {
+    writeDeclarations(folder);
+    keepReachable(join(folder, 'dist'), Object.values(entries));
+  }
   await bundle(folder, entries);
 }
 writeForwardingModules(join(root, 'packages', 'aisbf-check', 'dist'));
