@@ -1,4 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
 import { confirmationRequest } from '../../engine/probes/confirmation-request.js';
 import { destinationName } from '../../model/key.js';
 import type { Observation, Outcome } from '../../model/observation.js';
@@ -85,8 +84,6 @@ async function sendInTurn(session: Session, request: HttpRequest, options: SendO
   if (forbidden) return { outcome: forbidden, fromMs: sinceMs, sent: { attempt: 1 } };
   const isAlone = options.isAlone === true || request.chat?.confirms !== undefined || request.step?.isTimed === true;
   const endTurn = await session.turns.acquire(request, isAlone);
-  // undici frees a connection one turn of the event loop after its response. An earlier request would open another one.
-  if (isAlone || isExpensive(request)) await setImmediate();
   if (isExpensive(request) && !session.turns.allowsOverlap && !request.step?.isFollowUp) await session.backlogs.waitFor(request);
   await session.ownLoad.waitForAbandonedWork(request);
   session.queueTimes.locked(request, sinceMs);
