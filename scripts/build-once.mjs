@@ -28,7 +28,10 @@ function newest(path) {
   return Math.max(...files.map((file) => statSync(join(file.parentPath, file.name)).mtimeMs));
 }
 
-const sourcesNow = () => String(Math.max(...SOURCES.map((source) => newest(join(root, source)))));
+export const hasDevPackages = () => existsSync(join(root, 'node_modules', 'vitest'));
+
+/** A build without the development packages lacks the declarations, so it is repeated once they are there. */
+const sourcesNow = () => `${Math.max(...SOURCES.map((source) => newest(join(root, source))))} ${hasDevPackages()}`;
 
 const isBuilt = () =>
   existsSync(STAMP) &&

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { buildOnce } from './build-once.mjs';
+import { buildOnce, hasDevPackages } from './build-once.mjs';
 import { spawnNpm } from './npm.mjs';
 import { SetupError } from './setup-error.mjs';
 
@@ -63,8 +63,6 @@ function packages(stamp, folder, ...options) {
     }
   });
 }
-
-const hasDevPackages = () => existsSync(join(root, 'node_modules', 'vitest'));
 
 export function ensureDevPackages() {
   if (!hasDevPackages()) packages('packages', '.', '--include=dev');
