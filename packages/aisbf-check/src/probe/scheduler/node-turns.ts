@@ -28,6 +28,8 @@ interface Turn {
   readonly begin: () => void;
 }
 
+const isExclusive = (turn: Turn): boolean => turn.isExpensive || turn.isAlone;
+
 /** What the run has learned from its chats so far. */
 export interface ChatLoad {
   leavesNodeResponsive(request: HttpRequest): boolean;
@@ -41,6 +43,8 @@ export interface ChatLoad {
 export class NodeTurns {
   readonly #waiting = new Set<Turn>();
   readonly #running = new Set<Turn>();
+  /** Only these can hold up a cheap request. Comparing it with all the others would slow down a large cluster. */
+  readonly #runningExclusive = new Set<Turn>();
 
   /** @param allowsOverlap true if the cluster file asks for more concurrency than the default */
   constructor(
@@ -52,7 +56,7 @@ export class NodeTurns {
   acquire(request: HttpRequest, isAlone: boolean): Promise<Release> {
     return new Promise((resolve) => {
       const begin = (): void => {
-        const timer = turn.isExpensive || isAlone ? undefined : setTimeout(() => this.#end(turn), MAX_CHEAP_TURN_MS);
+        const timer = isExclusive(turn) ? undefined : setTimeout(() => this.#end(turn), MAX_CHEAP_TURN_MS);
         resolve(() => {
           clearTimeout(timer);
           this.#end(turn);
@@ -70,6 +74,7 @@ export class NodeTurns {
 
   #end(turn: Turn): void {
     if (!this.#running.delete(turn)) return;
+    this.#runningExclusive.delete(turn);
     const { request } = turn;
     const unblocked = [...this.#waiting].filter((next) => mayShareNode(request, next.request) || mayShareProvider(request, next.request));
     // The time limit of a spec's later step is already running.
@@ -78,9 +83,10 @@ export class NodeTurns {
   }
 
   #admit(turn: Turn): void {
-    for (const running of this.#running) if (this.#disturb(turn, running)) return;
+    for (const running of isExclusive(turn) ? this.#running : this.#runningExclusive) if (this.#disturb(turn, running)) return;
     if (!this.#waiting.delete(turn)) return;
     this.#running.add(turn);
+    if (isExclusive(turn)) this.#runningExclusive.add(turn);
     turn.begin();
   }
 

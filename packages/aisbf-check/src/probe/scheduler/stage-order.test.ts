@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { context } from '../../../testing/checks/context.js';
-import { afterAll, observe } from '../../engine/judging.js';
+import { afterAll, observe, observeAll } from '../../engine/judging.js';
 import { bracketRequest } from '../../engine/probes/bracket.js';
 import { asNobody, getRequest, toNode } from '../../engine/probes/http.js';
 import { redisRequest } from '../../engine/probes/redis.js';
@@ -48,4 +48,18 @@ test('the listings of other checks wait for the specs', () => {
   const order = orderOf({ 'node-models': listing, specs: spec });
   expect(order.due([listing, spec], [])).toEqual([spec]);
   expect([...order.specProbes]).toEqual([spec.key]);
+});
+
+test('a list that several test cases share is read once for each stage', () => {
+  let reads = 0;
+  const shared = Object.defineProperty([audit], 0, {
+    get() {
+      reads++;
+      return audit;
+    },
+  });
+  const order = orderOf({ 'shared-cache': proof });
+  for (const check of ['auth-matrix', 'auth-matrix', 'specs', 'specs']) order.track({ check }, observeAll(shared)).next();
+  expect(reads).toBe(2);
+  expect(order.due([proof, audit], [])).toEqual([audit]);
 });

@@ -31,6 +31,8 @@ function turnOf(probe: ProbeRequest, caseTurn: number, isAfterLoad: boolean): nu
 /** Holds back the probes of a stage until the earlier stages need none. The test cases all run from the start, as they do in a replay. */
 export class StageOrder {
   readonly #turns = new Map<string, number>();
+  /** The test cases of a comparison all yield the same list, with a probe for each node. Reading it each time would be quadratic. */
+  readonly #assigned = new WeakMap<Probes, { readonly caseTurn: number; readonly isAfterLoad: boolean }>();
 
   /** @param specProbes receives the keys of the probes that specs need */
   constructor(
@@ -44,11 +46,7 @@ export class StageOrder {
     let step = generator.next();
     while (step.done !== true) {
       isAfterLoad ||= step.value.length === 0;
-      for (const probe of step.value) {
-        if (caseTurn === TURN.specs) this.specProbes.add(probe.key);
-        const turn = turnOf(probe, caseTurn, isAfterLoad);
-        if (turn !== undefined && turn < this.#turnOfKey(probe)) this.#turns.set(probe.key, turn);
-      }
+      this.#assignTurns(step.value, caseTurn, isAfterLoad);
       step = generator.next(yield step.value);
     }
     return step.value;
@@ -57,6 +55,17 @@ export class StageOrder {
   due(wanted: Probes, pending: Probes): Probes {
     const current = [...wanted, ...pending].reduce((earliest, probe) => Math.min(earliest, this.#turnOf(probe)), Number.POSITIVE_INFINITY);
     return wanted.filter((probe) => !this.#turns.has(probe.key) || this.#turnOf(probe) === current);
+  }
+
+  #assignTurns(probes: Probes, caseTurn: number, isAfterLoad: boolean): void {
+    const assigned = this.#assigned.get(probes);
+    if (assigned?.caseTurn === caseTurn && assigned.isAfterLoad === isAfterLoad) return;
+    this.#assigned.set(probes, { caseTurn, isAfterLoad });
+    for (const probe of probes) {
+      if (caseTurn === TURN.specs) this.specProbes.add(probe.key);
+      const turn = turnOf(probe, caseTurn, isAfterLoad);
+      if (turn !== undefined && turn < this.#turnOfKey(probe)) this.#turns.set(probe.key, turn);
+    }
   }
 
   /** A bracket starts with the request that it encloses, which would otherwise be sent twice. */
