@@ -2,8 +2,9 @@ import type { ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { observe, observeAll } from '../../packages/aisbf-check/src/engine/judging.js';
+import { confirmationRequest } from '../../packages/aisbf-check/src/engine/probes/confirmation-request.js';
 import { checkSending, clusterOf, eventsOf, LIMITS, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
-import { chat, completion, get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
+import { chat, completion, get, lookedAtTwice, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { httpServer } from './support/servers.js';
 
 const listings = ['/api/models', '/v1/models'].map((path) => get(node('n1'), path));
@@ -77,4 +78,27 @@ test('after a time-out, the next request waits until the node responds again', a
   const slow = get(node('n1'), '/slow/models', { step: { timeoutMs: 2000 } });
   await eventsOf(clusterOf([server.url]), [checkSending('listings', listings.toSpliced(1, 0, slow))]);
   expect(server.requests.map(({ url }) => url)).toEqual(['/api/models', '/slow/models', '/', '/v1/models']);
+});
+
+test('the repeat of a late chat is sent once, so that no cache can make it look quick', async () => {
+  const prompts: string[] = [];
+  const completeAfter = (ms: number, response: ServerResponse) =>
+    void setTimeout(() => response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(completion)), ms);
+  await using server = await httpServer(async (request, response) => {
+    if (request.method === 'POST') prompts.push(await text(request));
+    completeAfter(prompts.length === 1 ? 900 : 300, response);
+  });
+  // While a chat is pending, the scheduler starts further ones at once.
+  await using other = await httpServer((_, response) => completeAfter(1500, response));
+  const late = lookedAtTwice(node('n1'), ['alpha'], 0, 450);
+  const check = checkSending('latency', function* () {
+    yield* observe(late);
+    yield* observe(confirmationRequest(late) ?? expect.unreachable());
+  });
+  await eventsOf(clusterOf([server.url, other.url], { allow: ['spends'] }), [
+    check,
+    checkSending('other', [chat(node('n2'), 'direct', ['beta'])]),
+  ]);
+  expect(prompts).toHaveLength(2);
+  expect(prompts[0]).not.toBe(prompts[1]);
 });

@@ -51,13 +51,13 @@ export async function sendHttp(session: Session, request: HttpRequest, options: 
   const unlock = await acquireLocks(session, request, chatLocks(request, session.cluster, holdsTokenLock));
   try {
     const { outcome, fromMs, sent, late } = await sendInTurn(session, request, options);
-    const observation = session.observe(request, outcome, fromMs, sent);
     // A late chat is repeated once, unless the caller counts completions. Waiting chats start only when that result is known.
     const repeat = late && !holdsTokenLock ? confirmationRequest(request) : undefined;
-    if (repeat !== undefined && !session.seen.has(repeat.key)) {
-      const again = await sendInTurn(session, repeat, {});
-      session.observe(repeat, again.outcome, again.fromMs, again.sent);
-    }
+    if (repeat === undefined || session.seen.has(repeat.key)) return session.observe(request, outcome, fromMs, sent);
+    const again = await sendInTurn(session, repeat, {});
+    // A check that saw the first chat alone would ask for the repeat too, and the response cache would answer that copy at once.
+    const observation = session.observe(request, outcome, fromMs, sent);
+    session.observe(repeat, again.outcome, again.fromMs, again.sent);
     return observation;
   } finally {
     unlock();
