@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { countBy } from 'es-toolkit';
+import { countBy, partition } from 'es-toolkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
@@ -115,17 +115,20 @@ test(`no mutant of a recipe or an example passes without a warning (AISBF_CHECK_
 
   const random = seededRandom(seed);
   const mutants = originals.flatMap((spec) => specMutants(spec, random)).map((mutant, index) => ({ ...mutant, id: `mutant-${index}` }));
-  let accepted = mutants;
-  let output = await diagnose(accepted);
-  while (output.stdout === '') {
-    const { stderr } = output;
-    const left = accepted.filter(({ id }) => !stderr.includes(`${id}.yaml:`));
-    expect(left.length, stderr).toBeLessThan(accepted.length);
-    accepted = left;
-    output = await diagnose(accepted);
+  // A spec that calls a route vouches for its name. So a refusal must not run beside a mutant that drew the same typo.
+  for (const group of partition(mutants, ({ spec }) => JSON.stringify(spec).includes('"refused":'))) {
+    let accepted = group;
+    let output = await diagnose(accepted);
+    while (output.stdout === '') {
+      const { stderr } = output;
+      const left = accepted.filter(({ id }) => !stderr.includes(`${id}.yaml:`));
+      expect(left.length, stderr).toBeLessThan(accepted.length);
+      accepted = left;
+      output = await diagnose(accepted);
+    }
+    const outcomeOf = outcomesIn(output.stdout);
+    results.push(...group.map((mutant) => ({ ...mutant, outcome: accepted.includes(mutant) ? outcomeOf(mutant.id) : 'refused' })));
   }
-  const outcomeOf = outcomesIn(output.stdout);
-  results.push(...mutants.map((mutant) => ({ ...mutant, outcome: accepted.includes(mutant) ? outcomeOf(mutant.id) : 'refused' })));
 
   const counts = countBy(results, ({ kind, outcome }) => `${kind}: ${outcome}`);
   process.stdout.write(`${results.length} mutants of ${originals.length} specs:\n${stringify(counts, { sortMapEntries: true })}`);
