@@ -17,7 +17,7 @@ const SOURCES = [
   'package.json',
   'tsconfig.json',
 ];
-/** In node_modules, so that a new install builds again. */
+/** In node_modules, so that it goes when that folder goes. */
 const STAMP = join(root, 'node_modules', '.aisbf-check-build');
 
 /** When a file was changed last, or any file below a folder. */
