@@ -1,7 +1,7 @@
 // Makes a fresh clone ready: packages, programs, the build. Idempotent; only Node's own modules, because nothing is there yet.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -65,7 +65,10 @@ function packages(stamp, folder, ...options) {
 }
 
 export function ensureDevPackages() {
-  if (!hasDevPackages()) packages('packages', '.', '--include=dev');
+  if (hasDevPackages()) return;
+  // The stamp outlives an `npm ci --omit=dev` by hand.
+  rmSync(join(root, 'node_modules', '.aisbf-check-packages'), { force: true });
+  packages('packages', '.', '--include=dev');
 }
 
 /** Installs the programs that the lab needs, or says how. */
