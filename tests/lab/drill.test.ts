@@ -51,6 +51,15 @@ test('measures each route and spec in each outage', () => {
   expect(cell('route support', 'alpha 429')).toMatchObject({ required: false, streamed: true, httpStatus: 429 });
 });
 
+test('drill.json keeps the fields that it had in 2711c907', async () => {
+  const fieldsOf = (value: unknown, path = ''): readonly string[] =>
+    typeof value === 'object' && value !== null
+      ? Object.entries(value).flatMap(([key, item]) => fieldsOf(item, Array.isArray(value) ? `${path}[]` : `${path}.${key}`))
+      : [`${path}: ${typeof value}`];
+  const released = JSON.parse(await readFile(join(ROOT, 'fixtures/released/2711c907/drill/drill.json'), 'utf8'));
+  expect(fieldsOf(report)).toEqual(expect.arrayContaining([...new Set(fieldsOf(released))]));
+});
+
 test('a spec has a result of its own, whatever its route gets', () => {
   expect(cell('only alpha', 'alpha down')).toMatchObject({ status: 'fail', failure: 'expectation' });
   expect(cell('only alpha', 'alpha down')?.command).toContain('--script script.yaml');

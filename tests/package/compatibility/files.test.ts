@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { loadCluster } from '../../../packages/aisbf-check/src/cluster-file/load.js';
 import { recordOf } from '../../../packages/aisbf-check/src/record/reader.js';
+import { exitCodeOf } from '../../../packages/lab/src/drill/report.js';
 import { readScenario } from '../../../packages/lab/src/scenarios/index.js';
 
 const RELEASED = join(import.meta.dirname, '../../../fixtures/released');
@@ -33,4 +34,10 @@ test.each(readdirSync(SCENARIOS))('the scenario %s of 6247466b opens whole', asy
   const scenario = await readScenario(file);
   expect(scenario).toMatchObject({ name: written.name, fault: [written.fault].flat(), finding: [written.finding].flat() });
   expect(scenario.fails).toHaveLength(written.fails.length);
+});
+
+test('the rows of the drill.json of 2711c907 still give its exit code', () => {
+  const { rows, exitCode } = JSON.parse(readFileSync(join(RELEASED, '2711c907/drill/drill.json'), 'utf8'));
+  expect(rows).toHaveLength(4);
+  expect(exitCodeOf(rows)).toBe(exitCode);
 });
