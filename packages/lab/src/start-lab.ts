@@ -2,6 +2,7 @@ import { limitAsync } from 'es-toolkit';
 import { RELEASES, releaseLike } from 'fake-aisbf/releases';
 import { parseScript, type ScriptRule } from 'fake-aisbf/upstreams';
 import { UPSTREAM_HEADER } from './balancer-upstreams.js';
+import { withProviderTypes } from './config/provider-types.js';
 import { withConfig, withRoutesOfConfig } from './config/with-config.js';
 import type { RunningLab } from './engine.js';
 import { chooseEngine } from './engines.js';
@@ -45,7 +46,7 @@ export function labSpecForOptions(
   const { contract = 'aisbf-0.99', release } = options;
   const latencyLimit = options.nodeKind === 'real' ? { maxLatencyMs: RELEASED_NODE_MAX_LATENCY_MS } : {};
   const specOptions = { nodes, contract, ...omitUndefined({ release }) };
-  const fullSpec = { ...configuredSpec(options, labSpec(specOptions)), ...latencyLimit };
+  const fullSpec = { ...withProviderTypes(configuredSpec(options, labSpec(specOptions)), options.nodeKind ?? 'fake'), ...latencyLimit };
   const { identities, routes } = options;
   const spec = narrowLabSpec(fullSpec, omitUndefined({ identities, routes }));
   return options.disguise === undefined ? spec : randomizeNames(spec, options.disguise.seed);

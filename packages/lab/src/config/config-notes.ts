@@ -1,6 +1,5 @@
-import { RELEASES, releaseLike } from 'fake-aisbf/releases';
 import type { WrittenFiles } from './file-schemas.js';
-import { labTypeOf, lacksKey } from './lab-copy.js';
+import { lacksKey } from './lab-copy.js';
 
 const noteOn = (text: string, items: readonly string[]): readonly string[] => (items.length === 0 ? [] : [`${text}: ${items.join(', ')}.`]);
 
@@ -14,16 +13,11 @@ function otherStores({ settings }: WrittenFiles): readonly string[] {
 }
 
 /** Says where the lab departs from a team's files, and which of their providers cannot work. */
-export function configNotes(files: WrittenFiles, release: string): readonly string[] {
+export function configNotes(files: WrittenFiles): readonly string[] {
   const providers = Object.entries(files.providers).map(([id, provider]) => ({ ...provider, id }));
-  const replaced = providers.filter(({ type }) => labTypeOf(type) !== type).map(({ id, type }) => `${id} (${type} as ${labTypeOf(type)})`);
-  const hasDefect = releaseLike(release, RELEASES)?.quirks.includes('openai-type-fails') === true;
-  const defective = providers.filter(({ type }) => hasDefect && labTypeOf(type) === 'openai').map(({ id }) => id);
   const keyless = providers.filter((provider) => lacksKey(provider, files)).map(({ id }) => id);
   const missing = [...(files.rotations ? [] : ['rotations.json']), ...(files.autoselects ? [] : ['autoselect.json'])];
   return [
-    ...noteOn('Replaced, because the lab cannot imitate their type', replaced),
-    ...noteOn(`AISBF ${release} fails every chat with providers of this type`, defective),
     ...noteOn('These providers require a key and have none, so they have none in the lab', keyless),
     ...noteOn('Missing, so without routes', missing),
     ...noteOn("The lab's MySQL and Redis replace other kinds of store in aisbf.json", otherStores(files)),

@@ -8,19 +8,10 @@ const DEFAULT_COOLDOWN_SECONDS = 300;
 const KEPT_TEXTS = new Set(['description', 'capabilities', 'mode', 'risk_threshold', 'condense_method', 'default_condense_method']);
 const CREDENTIAL_FIELD = /(^|_)(config|key|secret|password|token)$/i;
 
-const IMITATED_TYPES = ['ollama', 'kilo', 'kilocode', 'openai'];
-const TYPES_WITH_OWN_CLIENT = ['google', 'claude', 'codex', 'kiro', 'qwen', 'coderai', 'runpod'];
-
 /** A node that lacks autoselect.json copies one like this from its package. */
 const SHIPPED_AUTOSELECTS = {
   autoselect: { model_name: 'autoselect', description: '', selection_model: 'general', fallback: 'general', available_models: [] },
 };
-
-/** The remaining types, such as `anthropic` and `groq`, share the defects of `openai`, which a working type would hide. */
-export function labTypeOf(type: string): string {
-  if (IMITATED_TYPES.includes(type)) return type;
-  return TYPES_WITH_OWN_CLIENT.includes(type) ? 'kilo' : 'openai';
-}
 
 /** Keeps numbers and switches. Any text that is not known to be harmless may be a key, an address or a path. */
 function withoutTexts(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
@@ -38,7 +29,7 @@ export function lacksKey(provider: WrittenProvider, { providers }: WrittenFiles)
 }
 
 function copyProvider(provider: WrittenProvider, files: WrittenFiles, host: string): ProviderJson {
-  const type = labTypeOf(provider.type);
+  const { type } = provider;
   return {
     ...withoutTexts(provider),
     id: provider.id,

@@ -48,7 +48,7 @@ test('keeps settings, and no key, address or path', () => {
   expect(withRoutesOfConfig(spec).routes.map(({ model }) => model)).toEqual(['rotation:main']);
 });
 
-test('providers on one server share a fake provider, and a replaced type is named', () => {
+test('providers on one server share a fake provider', () => {
   const providers = {
     a: provider('http://h.invalid/v1'),
     b: provider('http://H.invalid:80/'),
@@ -56,7 +56,6 @@ test('providers on one server share a fake provider, and a replaced type is name
   };
   const spec = load(folderWith({ providers: { providers } }));
   expect(['a', 'b', 'c'].map((id) => upstreamNameOf(spec, id))).toEqual(['a', 'a', 'c']);
-  expect(spec.config?.notes[0]).toContain('c (google as kilo)');
 });
 
 test('a missing key stays missing, unless all keys were stripped', () => {

@@ -63,7 +63,8 @@ function specProvider(id: string, { type, endpoint, models }: ProviderJson): Spe
 
 function specProviders(shared: TeamFiles, byNode: Readonly<Record<string, TeamFiles>>): readonly SpecProvider[] {
   // Faults prove themselves with a chat to the first provider, so it should be one that works.
-  const mayFail = ({ type, api_key, models }: ProviderJson): boolean => type === 'openai' || api_key === undefined || models.length === 0;
+  const mayFail = ({ type, api_key, models }: ProviderJson): boolean =>
+    !/^(ollama|kilo|kilocode)$/.test(type) || api_key === undefined || models.length === 0;
   const sorted = sortBy(Object.entries(shared.providers), [([, provider]) => Number(mayFail(provider))]);
   const providers = sorted.map(([id, provider]) => specProvider(id, provider));
   for (const [node, files] of Object.entries(byNode)) {
@@ -85,7 +86,7 @@ export function withConfig(spec: LabSpec, config: LabConfig): LabSpec {
   const hostOf = createHostNamer();
   const shared = labCopy(written.shared, hostOf);
   const byNode = mapValues(written.byNode, (files) => labCopy(files, hostOf));
-  const notes = uniq([written.shared, ...Object.values(written.byNode)].flatMap((files) => configNotes(files, spec.release)));
+  const notes = uniq([written.shared, ...Object.values(written.byNode)].flatMap((files) => configNotes(files)));
   return {
     ...spec,
     providers: specProviders(shared, byNode),

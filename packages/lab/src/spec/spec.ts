@@ -35,6 +35,20 @@ export interface SpecProvider {
   readonly model: string;
   /** Further models of this provider that the nodes list. */
   readonly otherModels?: readonly string[];
+  /** How long a node waits for this provider if it hangs, for one attempt of a chat. It is absent if the type sets no such limit. */
+  readonly timeoutSeconds?: number;
+}
+
+/** A provider that does not run as itself, or whose state the files do not show. A chat that can reach it measures an assumption. */
+export interface StandIn {
+  /** The provider's id in `providers.json`. */
+  readonly provider: string;
+  /** Its type as written. */
+  readonly type: string;
+  /** A clause that follows "The lab assumes that". */
+  readonly assumed: string;
+  /** A clause that follows "Otherwise,". */
+  readonly otherwise: string;
 }
 
 /** One provider of a rotation. */
@@ -116,6 +130,8 @@ export interface LabSpec {
     readonly byNode: Readonly<Record<string, TeamFiles>>;
     /** Sentences on where the lab departs from the files. */
     readonly notes: readonly string[];
+    /** It is absent until the kind of node is known. Every started lab has it. */
+    readonly standIns?: readonly StandIn[];
   };
   readonly identities: readonly SpecIdentity[];
   /** The identity that holds the staging node's global token. */
