@@ -1,4 +1,5 @@
 import { Hono } from 'hono';
+import { z } from 'zod';
 import { authorize, isTierExempt } from './auth.js';
 import { HttpError } from './http-error.js';
 import type { FakeNode } from './node.js';
@@ -48,11 +49,23 @@ function addFallbackRoutes(app: Hono<NodeHonoEnv>): void {
   app.all('*', () => Response.json({ detail: 'Not found' }, { status: 404 }));
 }
 
+const skipSchema = z.object({ hosts: z.array(z.string()), ms: z.number() });
+
+/** A drill uses this route instead of waiting for a time-out. It comes before all middleware, because the waiting call may block the node. */
+function addSkipWaitRoute(app: Hono<NodeHonoEnv>, { upstream: { skipWait } }: FakeNode): void {
+  if (skipWait === undefined) return;
+  app.post('/fake/skip-wait', async (c) => {
+    const { hosts, ms } = skipSchema.parse(await c.req.json());
+    return c.json({ isWaiting: skipWait(hosts, ms) });
+  });
+}
+
 /** As in real AISBF, a request passes authentication, the tier check and the rate limit, in that order. */
 export function makeApp(node: FakeNode): Hono<NodeHonoEnv> {
   const app = new Hono<NodeHonoEnv>();
   const limiter = new RateLimiter(node.config.aisbf.client_rate_limiting);
   const settings = { ...node.config.aisbf.auth, openHealth: node.options.contract === 'playbook' };
+  addSkipWaitRoute(app, node);
   app.use('*', async (c, next) => {
     // Waits while another request blocks the node, as a synchronous provider call does in real AISBF.
     await node.gate.pass();

@@ -42,7 +42,7 @@ export function readOptions(argv: readonly string[]): FakeNodeOptions {
     .option('--release <version>', 'release to behave like', DEFAULT_RELEASE)
     .option('--quirk <id>', 'switch a quirk or a fault on (repeatable)', oneOf(allIds), [])
     .option('--without-quirk <id>', 'switch a quirk of the release off (repeatable)', oneOf(allIds.filter(canBeSwitchedOff)), [])
-    .option('--no-retry-delays', 'retry a provider or Redis without waiting')
+    .option('--no-retry-delays', 'retry a provider or Redis without waiting, and let a drill skip time-outs')
     .parse([...argv]);
   const parsed = command.opts<{
     port: number;

@@ -38,6 +38,9 @@ const manualKey = (userId: number | null, id: string): string => `aisbf:provider
 const disabledKey = (userId: number | null, id: string): string =>
   `aisbf:provider_disabled:${userId === null ? '' : `user:${userId}:`}${id}`;
 
+export const endCooldown = (cache: CacheManager, userId: number | null, id: string): Promise<void> =>
+  orElse(cache.delete(disabledKey(userId, id)), undefined);
+
 export async function isDisabledInSharedCache(
   cache: CacheManager,
   database: NodeDatabase,
@@ -98,7 +101,7 @@ export class ProviderState {
   async recordSuccess(): Promise<void> {
     this.parts.tracking.failures = 0;
     this.parts.tracking.disabledUntil = null;
-    await orElse(this.parts.cache.delete(this.key), undefined);
+    await endCooldown(this.parts.cache, this.parts.userId, this.parts.providerId);
   }
 
   /** Starts a cooldown in this process, and shares it with other nodes through the cache. */

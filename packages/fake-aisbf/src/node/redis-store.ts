@@ -21,7 +21,7 @@ export async function openRedis(settings: RedisSettings, retryDelays: boolean): 
     connectTimeout: 5_000,
     maxRetriesPerRequest: retryDelays ? 2 : 0,
     // During an outage each cache call is slow, but the client keeps reconnecting and recovers by itself.
-    retryStrategy: (times) => (retryDelays ? Math.min(times * 200, 1_000) : 20),
+    retryStrategy: (times) => (retryDelays ? Math.min(times * 200, 1_000) : 2),
   });
   // Each failed command rejects anyway. Without a listener, ioredis would also print the error.
   redis.on('error', () => {});

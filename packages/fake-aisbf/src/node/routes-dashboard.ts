@@ -3,6 +3,7 @@ import type { Hono } from 'hono';
 import { methodOrder } from './method-order.js';
 import type { FakeNode } from './node.js';
 import type { NodeContext, NodeHonoEnv } from './node-context.js';
+import { endCooldown } from './provider-state.js';
 import { addUserConfigRoutes } from './routes-saving.js';
 import { readSession, type SessionData, sessionCookie } from './session-cookie.js';
 
@@ -74,7 +75,16 @@ function reload(node: FakeNode, { user_id }: SessionData): Response {
   return Response.json({ error: `Failed to reload configuration: ${why}` }, { status: 500, headers });
 }
 
-/** Adds the dashboard routes that the fake node supports: login, sessions and saving a user's configuration. They use cookies, not tokens. */
+/** Ends a provider's cooldown, and forgets its failures on this node. */
+async function enableProvider(node: FakeNode, id: string, session: SessionData | undefined): Promise<Response> {
+  if (session === undefined) return Response.json({ success: false, error: 'Not authenticated' }, { status: 401 });
+  const userId = session['user_id'];
+  if (typeof userId !== 'number') node.tracking.delete(id);
+  await endCooldown(node.cache, typeof userId === 'number' ? userId : null, id);
+  return Response.json({ success: true, manual_disabled: false });
+}
+
+/** Adds the dashboard routes that the fake node supports: login, sessions, ending a cooldown and saving a user's configuration. They use cookies, not tokens. */
 export function dashboardRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   const behindLogin = (c: NodeContext, response: (session: SessionData) => Response): Response => {
     const session = sessionOf(node, c);
@@ -90,6 +100,7 @@ export function dashboardRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   // A 405 response lists this route's methods in its Allow header. Each real process has its own order, which `methodOrder` imitates.
   const studioMethods = [...methodOrder(STUDIO_ROUTE.methods, node.options.port)];
   app.on(studioMethods, STUDIO_ROUTE.path, (c) => behindLogin(c, () => Response.json({ detail: 'Not found' }, { status: 404 })));
+  app.post('/dashboard/api/provider/:id/manual-enable', (c) => enableProvider(node, c.req.param('id'), sessionOf(node, c)));
   addUserConfigRoutes(app, node, (c) => sessionOf(node, c));
   app.post('/dashboard/user/reload-config', (c) => behindLogin(c, (session) => reload(node, session)));
 }

@@ -29,6 +29,11 @@ export interface UpstreamClient {
   open(call: UpstreamCall): Promise<UpstreamStream>;
   /** Waits before a call is repeated. */
   pause(ms: number): Promise<void>;
+  /**
+   * Lets `ms` pass at once for the calls that wait for these hosts. Returns whether a call still waits after that.
+   * Only a node without retry delays has it.
+   */
+  skipWait?(hosts: readonly string[], ms: number): boolean;
   close(): Promise<void>;
 }
 
@@ -50,13 +55,22 @@ async function loadUndici() {
 /** With HTTP_PROXY or http_proxy, plain requests go to that proxy, without a CONNECT tunnel. */
 export function upstreamClient(retryDelays = true): UpstreamClient {
   let undici: ReturnType<typeof loadUndici> | undefined;
+  const waiting = new Map<AbortController, UpstreamCall>();
+  const skipWait = (hosts: readonly string[], ms: number): boolean => {
+    const affected = [...waiting].filter(([, { url }]) => URL.canParse(url) && hosts.includes(new URL(url).host));
+    for (const [controller, { timeoutMs }] of affected) if (timeoutMs <= ms) controller.abort(new DOMException('', 'TimeoutError'));
+    return affected.some(([{ signal }]) => !signal.aborted);
+  };
   const open = async (call: UpstreamCall): Promise<UpstreamStream> => {
     undici ??= loadUndici();
     const { request, dispatcher } = await undici;
+    const controller = new AbortController();
+    waiting.set(controller, call);
     try {
       const response = await request(call.url, {
         method: call.method,
         dispatcher,
+        signal: controller.signal,
         // Real AISBF opens a new connection for every call.
         reset: true,
         headers: { ...(call.body === undefined ? {} : { 'content-type': 'application/json' }), ...call.headers },
@@ -67,10 +81,13 @@ export function upstreamClient(retryDelays = true): UpstreamClient {
       return { status: response.statusCode, body: response.body, header: createHeaderReader(response.headers) };
     } catch (cause) {
       throw new UpstreamError(isTimeout(cause) ? 'Request timed out.' : 'All connection attempts failed', undefined, { cause });
+    } finally {
+      waiting.delete(controller);
     }
   };
   return {
     open,
+    ...(!retryDelays && { skipWait }),
     async send(call) {
       const response = await open(call);
       try {
@@ -79,7 +96,7 @@ export function upstreamClient(retryDelays = true): UpstreamClient {
         throw new UpstreamError('peer closed connection without sending complete message body', undefined, { cause });
       }
     },
-    pause: (ms) => sleep(retryDelays ? ms : 0),
+    pause: async (ms) => (retryDelays ? sleep(ms) : undefined),
     close: async () => (await undici)?.dispatcher.close(),
   };
 }
