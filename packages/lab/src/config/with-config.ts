@@ -77,6 +77,16 @@ function specProviders(shared: TeamFiles, byNode: Readonly<Record<string, TeamFi
   return providers;
 }
 
+const specRoutes = (files: TeamFiles): Pick<LabSpec, 'rotations' | 'autoselects'> => ({
+  rotations: Object.keys(files.rotations).map((id) => ({ id, members: rotationMembers(files, id) })),
+  autoselects: Object.entries(files.autoselects).map(([id, autoselect]) => ({
+    id,
+    selectionModel: autoselect.selection_model,
+    choices: autoselect.available_models.map((choice) => choice.model_id),
+    fallback: autoselect.fallback,
+  })),
+});
+
 /**
  * Replaces the lab's providers, rotations and autoselects by those of the files. Its routes stay, also if no file has them.
  * @throws if a folder or node is unknown, or if AISBF would reject a file
@@ -90,12 +100,8 @@ export function withConfig(spec: LabSpec, config: LabConfig): LabSpec {
   return {
     ...spec,
     providers: specProviders(shared, byNode),
-    rotations: Object.keys(shared.rotations).map((id) => ({ id, members: rotationMembers(shared, id) })),
-    autoselects: Object.entries(shared.autoselects).map(([id, autoselect]) => ({
-      id,
-      selectionModel: autoselect.selection_model,
-      choices: autoselect.available_models.map((choice) => choice.model_id),
-    })),
+    ...specRoutes(shared),
+    nodeRoutes: Object.entries(byNode).map(([node, files]) => ({ node, providers: specProviders(files, {}), ...specRoutes(files) })),
     responseTtl: shared.settings?.responseCache.ttl ?? spec.responseTtl,
     config: { shared, byNode, notes },
   };
