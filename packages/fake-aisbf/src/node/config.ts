@@ -2,10 +2,19 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { isList, jsonProperty, stringOrEmpty } from './json.js';
 
 // These schemas cover the parts of AISBF's configuration files that the fake reads. They keep unknown keys, because some listings show them.
 
-const model = z.looseObject({ name: z.string(), context_size: z.number().nullish(), context_length: z.number().nullish() });
+// Pydantic also takes numbers and booleans in quotes, and each for the other.
+const number = z.union([z.number(), z.boolean(), z.string().transform((text) => text.replaceAll('_', ''))]).transform(Number);
+const boolean = z.union([
+  z.boolean(),
+  z.literal([0, 1]).transform(Boolean),
+  z.stringbool({ truthy: ['1', 'on', 't', 'true', 'y', 'yes'], falsy: ['0', 'off', 'f', 'false', 'n', 'no'] }),
+]);
+
+const model = z.looseObject({ name: z.string(), context_size: number.nullish(), context_length: number.nullish() });
 
 const provider = z.looseObject({
   id: z.string(),
@@ -13,25 +22,19 @@ const provider = z.looseObject({
   type: z.string(),
   endpoint: z.string().default(''),
   api_key: z.string().nullish(),
-  api_key_required: z.boolean(),
-  default_error_cooldown: z.number().nullish(),
-  default_context_size: z.number().nullish(),
+  api_key_required: boolean,
+  default_error_cooldown: number.nullish(),
+  default_context_size: number.nullish(),
   models: z.array(model).nullish(),
 });
 
-const rotationModel = z.looseObject({ name: z.string(), weight: z.number().optional(), rate_limit: z.number().nullish() });
-
-const rotationMember = z.looseObject({
-  provider_id: z.string(),
-  weight: z.number().optional(),
-  models: z.array(rotationModel).optional(),
-});
+const rotationMember = z.looseObject({ provider_id: z.json(), weight: z.json().optional(), models: z.json().optional() });
 
 const rotation = z.looseObject({
   model_name: z.string().default(''),
   providers: z.array(rotationMember).default([]),
-  notifyerrors: z.boolean().optional(),
-  notify_on_failover: z.boolean().optional(),
+  notifyerrors: boolean.optional(),
+  notify_on_failover: boolean.optional(),
 });
 
 const autoselect = z.looseObject({
@@ -39,20 +42,30 @@ const autoselect = z.looseObject({
   description: z.string().default(''),
   selection_model: z.string().nullish(),
   fallback: z.string().default(''),
-  available_models: z
-    .array(z.looseObject({ model_id: z.string(), description: z.string().default(''), priority: z.number().default(0) }))
-    .default([]),
+  // The loader drops a choice without an id, whatever else is in it.
+  available_models: z.preprocess(
+    (choices) => (isList(choices) ? choices.filter((choice) => stringOrEmpty(jsonProperty(choice, 'model_id')).trim() !== '') : []),
+    z.array(z.looseObject({ model_id: z.string(), description: z.string().default(''), priority: number.default(0) })),
+  ),
 });
+
+/** No server listens on port 0, so a node with a port that is no number does without that store. */
+const port = (usual: number) => z.number().default(usual).catch(0);
+
+const storeType = z.string().toLowerCase().catch('sqlite').default('sqlite');
 
 const redis = {
   redis_host: z.string().default('localhost'),
-  redis_port: z.number().default(6379),
+  redis_port: port(6379),
   redis_db: z.number().default(0),
   redis_password: z.string().nullish(),
 };
 
 const limits = (perMinute: number, perHour: number) =>
-  z.looseObject({ requests_per_minute: z.number().default(perMinute), requests_per_hour: z.number().default(perHour) }).prefault({});
+  z
+    .looseObject({ requests_per_minute: number.default(perMinute), requests_per_hour: number.default(perHour) })
+    .prefault({})
+    .catch({ requests_per_minute: 0, requests_per_hour: 0 });
 
 const aisbf = z.looseObject({
   server: z.looseObject({ host: z.string().default('127.0.0.1') }).prefault({}),
@@ -60,16 +73,16 @@ const aisbf = z.looseObject({
   dashboard: z.looseObject({ username: z.string().default('admin'), password: z.string().default('') }).prefault({}),
   database: z
     .looseObject({
-      type: z.string().default('sqlite'),
+      type: storeType,
       sqlite_path: z.string().nullish(),
       mysql_host: z.string().nullish(),
-      mysql_port: z.number().default(3306),
+      mysql_port: port(3306),
       mysql_user: z.string().nullish(),
       mysql_password: z.string().nullish(),
       mysql_database: z.string().nullish(),
     })
     .prefault({}),
-  cache: z.looseObject({ type: z.string().default('sqlite'), redis_key_prefix: z.string().default('aisbf:'), ...redis }).prefault({}),
+  cache: z.looseObject({ type: storeType, redis_key_prefix: z.coerce.string().default('aisbf:'), ...redis }).prefault({}),
   response_cache: z
     .looseObject({
       enabled: z.boolean().default(true),
@@ -80,9 +93,10 @@ const aisbf = z.looseObject({
       ...redis,
     })
     .prefault({}),
-  client_rate_limiting: z
-    .looseObject({ enabled: z.boolean().default(false), api: limits(60, 1000), general: limits(120, 3000) })
-    .prefault({}),
+  client_rate_limiting: z.preprocess(
+    (section) => section ?? {},
+    z.looseObject({ enabled: boolean.default(false), api: limits(60, 1000), general: limits(120, 3000) }),
+  ),
 });
 
 export type ProviderConfig = z.infer<typeof provider>;
@@ -102,7 +116,11 @@ export interface NodeConfig {
 
 const providersFile = z.looseObject({ providers: z.record(z.string(), provider).default({}) });
 
-const rotationsFile = z.looseObject({ notifyerrors: z.boolean().optional(), rotations: z.record(z.string(), rotation).default({}) });
+const rotationsFile = z.looseObject({
+  notifyerrors: boolean.catch(false),
+  notify_on_failover: boolean.catch(false),
+  rotations: z.record(z.string(), rotation).default({}),
+});
 
 function readJson(path: string): unknown {
   try {
@@ -148,16 +166,14 @@ export function readNodeFiles(home: string): NodeFiles {
 
 /** @throws if a file is invalid */
 export function toNodeConfig(files: NodeFiles, { home, sessionSecret }: Pick<NodeConfig, 'home' | 'sessionSecret'>): NodeConfig {
-  const { rotations, notifyerrors } = rotationsFile.parse(files.rotations);
-  // The top-level setting `notifyerrors` is the default for each rotation. A rotation's own setting overrides it.
+  // The settings at the top of the file are the defaults of each rotation.
+  const { rotations, notifyerrors, notify_on_failover } = rotationsFile.parse(files.rotations);
   return {
     home,
     aisbf: aisbf.parse(files.aisbf),
     sessionSecret,
     providers: new Map(Object.entries(providersFile.parse(files.providers).providers)),
-    rotations: new Map(
-      Object.entries(rotations).map(([id, value]) => [id, notifyerrors === undefined ? value : { notifyerrors, ...value }] as const),
-    ),
+    rotations: new Map(Object.entries(rotations).map(([id, value]) => [id, { notifyerrors, notify_on_failover, ...value }] as const)),
     autoselects: new Map(Object.entries(z.record(z.string(), autoselect).parse(files.autoselect))),
   };
 }

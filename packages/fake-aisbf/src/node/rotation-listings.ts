@@ -1,24 +1,25 @@
 import { unixNow } from './chat/chat-types.js';
+import { modelsOfMember } from './chat/member-values.js';
 import type { RotationConfig } from './config.js';
 import { HttpError } from './http-error.js';
-import type { JsonObject } from './json.js';
+import type { Json, JsonObject } from './json.js';
 import type { FakeNode } from './node.js';
 import { asJson } from './provider-dump.js';
 
 interface RotationModel {
-  readonly name: string;
+  readonly name: Json;
   readonly provider_id: string;
-  readonly weight: number;
-  readonly rate_limit: number | null;
+  readonly weight: Json;
+  readonly rate_limit: Json;
 }
 
 /** @throws the message of Python's KeyError, as real nodes do, if a provider has no `models` or a model has no `weight` */
 export function rotationModels(rotation: RotationConfig): readonly RotationModel[] {
   return rotation.providers.flatMap((provider) => {
     if (provider.models === undefined) throw new Error("'models'");
-    return provider.models.map(({ name, weight, rate_limit }) => {
-      if (weight === undefined) throw new Error("'weight'");
-      return { name, provider_id: provider.provider_id, weight, rate_limit: rate_limit ?? null };
+    return modelsOfMember(provider.models).map(({ name, weight, rate_limit }) => {
+      if (name === undefined || weight === undefined) throw new Error(name === undefined ? "'name'" : "'weight'");
+      return { name, provider_id: String(provider.provider_id), weight, rate_limit: rate_limit ?? null };
     });
   });
 }

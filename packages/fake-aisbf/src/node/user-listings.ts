@@ -1,5 +1,6 @@
 import type { Session } from './auth.js';
 import { unixNow } from './chat/chat-types.js';
+import { modelsOfMember } from './chat/member-values.js';
 import { HttpError, messageOf } from './http-error.js';
 import type { JsonObject } from './json.js';
 import type { FakeNode } from './node.js';
@@ -128,7 +129,7 @@ export async function userAutoselects(node: FakeNode, session: Session): Promise
 async function rotationModels(node: FakeNode, userId: number): Promise<readonly JsonObject[]> {
   return [...(await node.users.rotations(userId))].flatMap(([id, rotation]) =>
     rotation.providers.flatMap(({ provider_id, models }) =>
-      (models ?? []).map(({ name, weight }) => ({
+      modelsOfMember(models).map(({ name, weight }) => ({
         id: `rotation/${id}/${name}`,
         name: id,
         object: 'model',

@@ -20,7 +20,7 @@ test('rotations and autoselects lead to providers that exist', () => {
   expect([...autoselects.keys()]).toEqual(['auto', 'coding']);
   for (const { providers: members } of rotations.values()) {
     for (const { provider_id, models } of members) {
-      expect(providers.get(provider_id)?.models?.map(({ name }) => name)).toEqual(models?.map(({ name }) => name));
+      expect(models).toMatchObject([{ name: providers.get(String(provider_id))?.models?.[0]?.name }]);
     }
   }
   for (const { available_models } of autoselects.values()) {

@@ -63,10 +63,7 @@ interface Outcome {
  * @throws the error of the last rotation
  */
 async function tryChoices(chat: AutoselectChat): Promise<Outcome> {
-  const idsByPriority = chat.autoselect.available_models
-    .filter((model) => model.model_id.trim() !== '')
-    .sort((a, b) => a.priority - b.priority)
-    .map((model) => model.model_id);
+  const idsByPriority = chat.autoselect.available_models.toSorted((a, b) => a.priority - b.priority).map((model) => model.model_id);
   const failed: string[] = [];
   for (;;) {
     const remaining = idsByPriority.filter((id) => !failed.includes(id));

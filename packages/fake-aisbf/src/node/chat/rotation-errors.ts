@@ -84,7 +84,7 @@ export function allAttemptsFailedResponse(failure: FailedChat, tried: readonly s
     lastError ?? 'None',
     '',
     '**Provider status:**',
-    ...rotation.providers.map((member) => providerStatusLine(node, member.provider_id, 'Available')),
+    ...rotation.providers.map((member) => providerStatusLine(node, String(member.provider_id), 'Available')),
   ];
   const extraFields = { attempted_models: tried, attempted_count: tried.length, max_retries: maxAttempts, last_error: lastError };
   return errorCompletion(failure, headline, details, extraFields);

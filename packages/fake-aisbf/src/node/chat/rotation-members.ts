@@ -1,15 +1,19 @@
 import type { ProviderConfig, RotationConfig } from '../config.js';
+import type { Json, JsonObject } from '../json.js';
 import type { FakeNode } from '../node.js';
 import { buildProvider } from '../provider-handler.js';
 import { isDisabledInSharedCache } from '../provider-state.js';
 import type { ChatRequest, ChatResult } from './chat-types.js';
 import { canEnter, type NestedRoute, nestedRouteKind } from './delegation.js';
+import { compareWeights, isTruthy, modelsOfMember, textOrBlank } from './member-values.js';
 
 /** A model that a rotation can send a chat to. */
 export interface Candidate {
   readonly provider: string;
   readonly model: string;
-  readonly weight: number;
+  readonly weight: Json;
+  /** The model's entry in the rotation. */
+  readonly fields: JsonObject;
   readonly route?: NestedRoute;
 }
 
@@ -30,13 +34,13 @@ export async function availableMembers(
 ): Promise<{ readonly candidates: readonly Candidate[]; readonly skipped: readonly string[] }> {
   const candidates: Candidate[] = [];
   const skipped: string[] = [];
-  for (const member of rotation.providers) {
-    const id = member.provider_id;
+  for (const { provider_id, weight: memberWeight = 1, models: written } of rotation.providers) {
+    const id = textOrBlank(provider_id);
     const kind = nestedRouteKind(id);
     if (kind !== undefined) {
-      for (const { name, weight = member.weight ?? 1 } of member.models ?? []) {
-        const route = { kind, id: name.trim() };
-        if (canEnter(request, route)) candidates.push({ provider: id, model: route.id, weight, route });
+      for (const { name, weight = memberWeight } of modelsOfMember(written)) {
+        const route = { kind, id: textOrBlank(name).trim() };
+        if (route.id !== '' && canEnter(request, route)) candidates.push({ provider: id, model: route.id, weight, fields: {}, route });
       }
       continue;
     }
@@ -48,15 +52,17 @@ export async function availableMembers(
     // If a provider cannot be built, this throws, and the whole rotation returns a plain-text 500, as on real AISBF.
     const provider = await buildProvider(node, id, owner.ownerId);
     // A member that lists no models uses all models of its provider.
-    const providerModels = (config.models ?? []).map((model) => ({ name: model.name, weight: member.weight ?? 1 }));
-    const models: readonly { readonly name: string; readonly weight?: number | undefined }[] = member.models?.length
-      ? member.models
-      : providerModels;
+    const models = isTruthy(written) ? modelsOfMember(written) : (config.models ?? []).map(({ name }) => ({ name, weight: memberWeight }));
     if (provider.state.disabledReason() || models.length === 0) {
       skipped.push(id);
       continue;
     }
-    candidates.push(...models.map((model) => ({ provider: id, model: model.name, weight: model.weight ?? member.weight ?? 1 })));
+    for (const fields of models) {
+      const model = textOrBlank(fields.name);
+      if (model.trim() === '') continue;
+      if (fields.weight === undefined) throw new Error("'weight'");
+      candidates.push({ provider: id, model, weight: fields.weight, fields });
+    }
   }
   return { candidates, skipped };
 }
@@ -66,7 +72,7 @@ export async function availableMembers(
  * turns (round-robin). Each process keeps its own position, so every node starts with the first candidate.
  */
 export function orderByPriority(node: FakeNode, roundRobinKey: string, candidates: readonly Candidate[]): readonly Candidate[] {
-  const sorted = [...candidates].sort((a, b) => b.weight - a.weight);
+  const sorted = [...candidates].sort((a, b) => compareWeights(b.weight, a.weight));
   const topCandidates = sorted.filter((candidate) => candidate.weight === sorted[0]?.weight);
   if (topCandidates.length < 2) return sorted;
   const position = (node.roundRobin.get(roundRobinKey) ?? 0) % topCandidates.length;

@@ -9,6 +9,7 @@ import type { Caller, ChatRequest, ChatResult } from './chat-types.js';
 import { enterRoute, isRouteFailure } from './delegation.js';
 import { withPromptSize } from './direct.js';
 import { type FailoverNotice, failoverHeaders, failoverNotice, noticeChunk, withFailoverNotice } from './failover.js';
+import { assertUsableLimits } from './member-values.js';
 import { allAttemptsFailedResponse, maxAttempts, noProviderAvailableResponse } from './rotation-errors.js';
 import { availableMembers, type Candidate, orderByPriority, type RotationOwner } from './rotation-members.js';
 import { recordEstimatedUsage, recordResponseUsage } from './usage.js';
@@ -112,6 +113,7 @@ async function tryCandidates(chat: RotationChat, startedAt: number): Promise<Cha
     const notice = rotation.notify_on_failover ? failoverNotice(chat.rotationId, preferred, candidate) : undefined;
     const current: Attempt = { chat, candidate, provider, notice, startedAt };
     try {
+      assertUsableLimits(candidate.fields);
       return await (request.stream ? attemptStream(current) : attemptCompletion(current));
     } catch (error) {
       lastError = messageOf(error);
