@@ -12,6 +12,8 @@ describe('a model in either grammar', () => {
     ['user-provider:mine', { kind: 'user-provider', id: 'mine' }],
     ['user-rotation/mine', { kind: 'user-rotation', id: 'mine' }],
     ['user-autoselect:mine', { kind: 'user-autoselect', id: 'mine' }],
+    ['rotation:Customer Support', { kind: 'rotation', id: 'Customer Support' }],
+    ['Café eu.1/my model', { kind: 'provider', id: 'Café eu.1', model: 'my model' }],
     ['alpha/m1', { kind: 'provider', id: 'alpha', model: 'm1' }],
     ['kilo/org/model:free', { kind: 'provider', id: 'kilo', model: 'org/model:free' }],
     ['host:8080/m1', { kind: 'provider', id: 'host:8080', model: 'm1' }],

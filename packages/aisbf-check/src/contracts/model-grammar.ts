@@ -24,7 +24,8 @@ const isKind = (word: string): word is keyof typeof KINDS => Object.hasOwn(KINDS
  */
 export function parseModel(text: string): ModelRef | undefined {
   const separatorIndex = /[:/]/.exec(text)?.index;
-  if (separatorIndex === undefined || /\s/.test(text)) return undefined;
+  // Ids may contain spaces, but one right after the colon is a typing mistake.
+  if (separatorIndex === undefined || /^[\w-]+:\s|[\r\n]/.test(text)) return undefined;
   const prefix = text.slice(0, separatorIndex);
   const id = text.slice(separatorIndex + 1);
   if (isKind(prefix)) return id === '' ? undefined : { kind: KINDS[prefix], id };
