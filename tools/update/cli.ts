@@ -26,6 +26,10 @@ const UPDATES: Tasks = {
     description: 'the results of the contract suite in releases/ and docs/internals/contracts.md',
     steps: [BUILD_STEP, ['scripts/contracts-table.mjs']],
   },
+  'config-schemas': {
+    description: "the JSON Schemas of AISBF's files in releases/, from the models of the installed releases",
+    steps: [['tools/config-schemas/run.mjs']],
+  },
   surface: { description: 'the public surface of this commit in fixtures/released', steps: [BUILD_STEP, ['scripts/surface.mjs']] },
 };
 

@@ -16,6 +16,9 @@ const CACHE_LOG_PATTERNS = [
 
 /** A node that cannot reach Redis at startup falls back to local caches for good, and only its log shows that. */
 async function findRedisProblem(node: LabNode, lab: Lab): Promise<string | undefined> {
+  const { cache, response_cache: responses } = node.setup.current().aisbf;
+  // A team's files may choose other caches.
+  if (cache.type !== 'redis' || responses.backend !== 'redis' || !Number.isInteger(cache.redis_port)) return undefined;
   const log = node.log();
   const hasLocalCache = CACHE_LOG_PATTERNS.some((pattern) => {
     const lastMatch = [...log.matchAll(pattern)].at(-1);
@@ -35,15 +38,16 @@ async function findTokenProblem(node: LabNode, lab: Lab): Promise<string | undef
   const rootResponse = await send(`${node.url}/`);
   if (rootResponse.status !== 200) return `GET / returns ${rootResponse.status}`;
   const globalIdentity = node === lab.staging ? lab.spec.stagingIdentity : lab.spec.identities.find(({ kind }) => kind === 'global');
+  const { auth, database } = node.setup.current().aisbf;
   const checkUrl = `${node.url}${tokenCheckPath(lab)}`;
-  if (globalIdentity !== undefined) {
+  if (globalIdentity !== undefined && auth.tokens.includes(lab.token(globalIdentity.id))) {
     const globalResponse = await send(checkUrl, { token: lab.token(globalIdentity.id) });
     if (globalResponse.status !== 200)
       return `the global token of ${globalIdentity.id} gets ${globalResponse.status} ${globalResponse.text}`;
   }
   const testUser = lab.spec.identities.find(({ harness }) => harness === true);
   if (testUser === undefined) return undefined;
-  if (node === lab.staging || !node.setup.current().aisbf.auth.enabled) return undefined;
+  if (node === lab.staging || !auth.enabled || database.type !== 'mysql' || !Number.isInteger(database.mysql_port)) return undefined;
   const userResponse = await send(checkUrl, { token: lab.token(testUser.id) });
   // Users may not access this path. A 403 with this text shows that the node found the token in MySQL.
   if (userResponse.status === 403 && userResponse.text.includes('User tokens cannot access')) return undefined;

@@ -29,9 +29,11 @@ import type { PlannedVariation } from './variations/plan-variation.js';
 /** The latency limit for released nodes. Their first call to a provider loads a library, which blocks other requests too. */
 const RELEASED_NODE_MAX_LATENCY_MS = 5000;
 
-function configuredSpec({ shape, config }: Pick<LabOptions, 'shape' | 'config'>, defaultSpec: LabSpec): LabSpec {
+function configuredSpec({ shape, config, nodeKind }: Pick<LabOptions, 'shape' | 'config' | 'nodeKind'>, defaultSpec: LabSpec): LabSpec {
   if (config === undefined) return shape?.spec ?? defaultSpec;
-  return shape === undefined ? withRoutesOfConfig(withConfig(defaultSpec, config)) : withConfig(shape.spec, config);
+  return shape === undefined
+    ? withRoutesOfConfig(withConfig(defaultSpec, config, { nodeKind }))
+    : withConfig(shape.spec, config, { nodeKind });
 }
 
 export function labSpecForOptions(

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { plural } from 'aisbf-check/commands';
 import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
 import { LabUsageError } from '../errors.js';
-import type { LabOptions } from '../lab-options.js';
+import type { LabOptions, NodeKindName } from '../lab-options.js';
 import type { UserClusterFile } from '../user-files/lab-cluster-file.js';
 import { planLabFor } from '../user-files/user-lab.js';
 
@@ -13,6 +13,7 @@ export interface UserLab {
 
 interface RelatedOptions {
   readonly config?: readonly string[];
+  readonly nodeKind?: NodeKindName;
   readonly release?: string;
   readonly writeCluster?: string;
 }
@@ -31,7 +32,7 @@ function usesRealClusterFile(command: readonly string[], path: string): boolean 
  */
 export async function planLabFromClusterFile(
   path: string,
-  { config, release, writeCluster }: RelatedOptions,
+  { config, nodeKind, release, writeCluster }: RelatedOptions,
   command: readonly string[],
   log: (line: string) => void,
 ): Promise<UserLab> {
@@ -44,7 +45,7 @@ export async function planLabFromClusterFile(
     throw new LabUsageError(`Failed to write the lab's cluster file: it would replace ${path}. Please give --write-cluster another path.`);
   }
   const file = { ...(await loadClusterWithoutSecrets(path)), path };
-  const { options, madeUp } = planLabFor(release === undefined ? file.cluster : { ...file.cluster, release }, config);
+  const { options, madeUp } = planLabFor(release === undefined ? file.cluster : { ...file.cluster, release }, config, nodeKind);
   log(`The command gets a copy of ${path} with the lab's addresses and tokens, and ${plural(file.cluster.specs?.length ?? 0, 'spec')}.`);
   if (config === undefined) log(`Made up: ${['the providers', ...madeUp].join('; ')}. To run your own routes, add --config DIR.`);
   else if (madeUp.length > 0) log(`Unlike your cluster: ${madeUp.join('; ')}.`);

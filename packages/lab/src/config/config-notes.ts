@@ -1,26 +1,59 @@
-import type { WrittenFiles } from './file-schemas.js';
-import { lacksKey } from './lab-copy.js';
+import { z } from 'zod';
+import type { TeamFiles } from '../files/node-files.js';
+import { addressesIn, isUsableAddress } from './lab-copy.js';
+import { fieldsOf, itemsOf, type WrittenFiles } from './loader-rules.js';
+import type { FieldPath } from './pydantic.js';
+import { delegationKind } from './route-members.js';
+import { storesIn } from './team-settings.js';
 
 const noteOn = (text: string, items: readonly string[]): readonly string[] => (items.length === 0 ? [] : [`${text}: ${items.join(', ')}.`]);
 
-function otherStores({ settings }: WrittenFiles): readonly string[] {
-  if (settings === undefined) return [];
-  return [
-    ...(settings.database?.type === 'mysql' ? [] : ['database']),
-    ...(settings.cache?.type === 'redis' ? [] : ['cache']),
-    ...(settings.response_cache?.backend === 'redis' ? [] : ['response_cache']),
-  ];
+function replacedStores(files: WrittenFiles, { settings }: TeamFiles): readonly string[] {
+  if (files['aisbf.json'] === undefined) return [];
+  const { mysql, redis } = storesIn(files['aisbf.json']);
+  const isShared = {
+    database: mysql.database.type === 'mysql' || 'type' in (settings?.stores?.database ?? {}),
+    cache: redis.cache.type === 'redis' || 'type' in (settings?.stores?.cache ?? {}),
+    response_cache: redis.response_cache.backend === 'redis' || 'backend' in (settings?.stores?.response_cache ?? {}),
+  };
+  return Object.entries(isShared).flatMap(([section, isKept]) => (isKept ? [] : [section]));
 }
 
-/** Says where the lab departs from a team's files, and which of their providers cannot work. */
-export function configNotes(files: WrittenFiles): readonly string[] {
-  const providers = Object.entries(files.providers).map(([id, provider]) => ({ ...provider, id }));
-  const keyless = providers.filter((provider) => lacksKey(provider, files)).map(({ id }) => id);
-  const missing = [...(files.rotations ? [] : ['rotations.json']), ...(files.autoselects ? [] : ['autoselect.json'])];
+/** The loader does not look into a rotation's members, so a wrong weight shows only when a chat sorts them. */
+function oddWeights(files: WrittenFiles): readonly string[] {
+  const paths = Object.entries(fieldsOf(files['rotations.json']?.['rotations'])).flatMap(([id, rotation]) =>
+    itemsOf(fieldsOf(rotation)['providers']).flatMap((member, index): readonly FieldPath[] => {
+      const { provider_id, models, weight = 1 } = fieldsOf(member);
+      const path = [id, 'providers', index];
+      if (itemsOf(models).length === 0) return typeof weight === 'number' ? [] : [path];
+      const inherited = delegationKind(String(provider_id)) === undefined ? undefined : weight;
+      return itemsOf(models).flatMap((model, at) =>
+        typeof (fieldsOf(model)['weight'] ?? inherited) === 'number' ? [] : [[...path, 'models', at]],
+      );
+    }),
+  );
+  return paths.map((path) => z.core.toDotPath(path));
+}
+
+/** Says where the lab departs from a team's files, and what in them is likely to fail a chat. */
+export function configNotes(files: WrittenFiles, copy: TeamFiles): readonly string[] {
+  const keyless = Object.entries(copy.providers).filter(([, { api_key_required, api_key }]) => api_key_required && !api_key?.trim());
+  const unusable = addressesIn(files).filter((address) => !isUsableAddress(address));
+  const missing = (['rotations.json', 'autoselect.json'] as const).filter((name) => files[name] === undefined);
+  const { settings } = copy;
   return [
-    ...noteOn('These providers require a key and have none, so they have none in the lab', keyless),
+    ...noteOn(
+      'These providers require a key and have none, so they have none in the lab. If you add it on deployment, write any text in its place',
+      keyless.map(([id]) => id),
+    ),
+    ...noteOn(
+      'The endpoint of these providers is no URL, so it is none in the lab',
+      unusable.map(({ id }) => id),
+    ),
+    ...noteOn('In rotations.json, these have no number as their weight, which can fail every chat of the rotation', oddWeights(files)),
     ...noteOn('Missing, so without routes', missing),
-    ...noteOn("The lab's MySQL and Redis replace other kinds of store in aisbf.json", otherStores(files)),
-    ...(files.settings !== undefined && files.settings.auth?.enabled !== true ? ['aisbf.json does not enable authentication.'] : []),
+    ...noteOn("The lab's MySQL and Redis replace other kinds of store in aisbf.json", replacedStores(files, copy)),
+    ...(settings?.requiresToken === false ? ['aisbf.json does not enable authentication.'] : []),
+    ...(settings?.requiresToken && settings.lacksTokens ? ['aisbf.json lists no token, so the nodes accept no global one.'] : []),
   ];
 }

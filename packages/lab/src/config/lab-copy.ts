@@ -1,97 +1,119 @@
-/** Copies a team's files for the lab's nodes, without their keys, addresses and paths. */
-import { isPlainObject, mapValues, omit } from 'es-toolkit';
-import { LAB_PROVIDER_KEY } from '../files/build-setup.js';
+/** Turns a team's files into those of the lab's nodes, and into the typed summary that faults and the drill work with. */
+import { mapValues, pick } from 'es-toolkit';
 import type { AutoselectJson, ProviderJson, RotationJson, TeamFiles } from '../files/node-files.js';
-import type { WrittenFiles, WrittenProvider } from './file-schemas.js';
+import { harmlessCopy } from './harmless-copy.js';
+import { FILE_SCHEMAS, type Fields, type FileName, fieldsOf, isBlankChoice, itemsOf, type WrittenFiles } from './loader-rules.js';
+import { asBoolean, asNumber } from './pydantic.js';
+import type { ReleaseModels } from './release-models.js';
 
 const DEFAULT_COOLDOWN_SECONDS = 300;
-const KEPT_TEXTS = new Set(['description', 'capabilities', 'mode', 'risk_threshold', 'condense_method', 'default_condense_method']);
-const CREDENTIAL_FIELD = /(^|_)(config|key|secret|password|token)$/i;
 
 /** A node that lacks autoselect.json copies one like this from its package. */
 const SHIPPED_AUTOSELECTS = {
   autoselect: { model_name: 'autoselect', description: '', selection_model: 'general', fallback: 'general', available_models: [] },
 };
 
-/** Keeps numbers and switches. Any text that is not known to be harmless may be a key, an address or a path. */
-function withoutTexts(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
-  const kept = Object.entries(fields).flatMap(([key, value]): (readonly [string, unknown])[] => {
-    if (CREDENTIAL_FIELD.test(key)) return [];
-    if (isPlainObject(value)) return [[key, withoutTexts(value)]];
-    return typeof value === 'number' || typeof value === 'boolean' || KEPT_TEXTS.has(key) ? [[key, value]] : [];
+/** The fields that decide which server a provider calls. */
+export interface ProviderAddress {
+  readonly id: string;
+  readonly type: string;
+  readonly endpoint: string;
+}
+
+const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
+
+export const addressesIn = (files: WrittenFiles): readonly ProviderAddress[] =>
+  Object.entries(fieldsOf(files['providers.json']?.['providers'])).map(([id, provider]) => {
+    const { type, endpoint } = fieldsOf(provider);
+    return { id, type: textOf(type), endpoint: textOf(endpoint) };
   });
-  return Object.fromEntries(kept);
+
+/** An empty endpoint means the default of the type, and Ollama has none. */
+export const isUsableAddress = ({ type, endpoint }: ProviderAddress): boolean =>
+  endpoint === '' ? type !== 'ollama' : /^(http|ws)s?:\/\/[^/]/i.test(endpoint) && URL.canParse(endpoint);
+
+function labEndpoint({ type, endpoint }: ProviderAddress, host: string): string {
+  const scheme = /^wss?:/i.test(endpoint) ? 'ws' : 'http';
+  // Ollama has no /v1 before the paths that a node calls, so that mistake must stay.
+  return `${scheme}://${host}${type === 'ollama' && !/\/v1\/?$/.test(endpoint) ? '' : '/v1'}`;
 }
 
-/** A forgotten key breaks routes, so it stays missing. Files without any key were stripped for version control. */
-export function lacksKey(provider: WrittenProvider, { providers }: WrittenFiles): boolean {
-  return provider.api_key_required && !provider.api_key && Object.values(providers).some((other) => Boolean(other.api_key));
-}
-
-function copyProvider(provider: WrittenProvider, files: WrittenFiles, host: string): ProviderJson {
-  const { type } = provider;
+function summarizeProvider(provider: Fields, endpoint: string): ProviderJson {
+  const { id, name, type, api_key, api_key_required, rate_limit, default_error_cooldown, models, ...rest } = provider;
   return {
-    ...withoutTexts(provider),
-    id: provider.id,
-    name: provider.name,
-    type,
-    endpoint: type === 'ollama' ? `http://${host}` : `http://${host}/v1`,
-    api_key_required: provider.api_key_required,
-    ...(lacksKey(provider, files) ? {} : { api_key: LAB_PROVIDER_KEY }),
-    default_error_cooldown: provider.default_error_cooldown ?? DEFAULT_COOLDOWN_SECONDS,
-    models: (provider.models ?? []).map((model) => ({ ...withoutTexts(model), name: model.name })),
+    ...rest,
+    id: textOf(id),
+    name: textOf(name),
+    type: textOf(type),
+    endpoint,
+    api_key_required: asBoolean(api_key_required) === true,
+    ...(typeof api_key === 'string' && { api_key }),
+    rate_limit: asNumber(rate_limit) ?? 0,
+    default_error_cooldown: asNumber(default_error_cooldown) ?? DEFAULT_COOLDOWN_SECONDS,
+    models: itemsOf(models).map((model) => ({ ...fieldsOf(model), name: textOf(fieldsOf(model)['name']) })),
   };
 }
 
-function copyRotations({ rotations, ...notices }: NonNullable<WrittenFiles['rotations']>): Record<string, RotationJson> {
-  return mapValues(rotations, (rotation) => ({
-    ...notices,
-    ...withoutTexts(rotation),
-    model_name: rotation.model_name,
-    providers: rotation.providers.map((member) => ({
-      ...withoutTexts(member),
-      provider_id: member.provider_id,
-      ...(member.api_key ? { api_key: LAB_PROVIDER_KEY } : {}),
-      models: (member.models ?? []).map((model) => ({
-        ...withoutTexts(model),
-        name: model.name,
-        weight: model.weight ?? member.weight ?? 1,
-      })),
+function summarizeMember({ provider_id, weight, models, ...rest }: Fields): RotationJson['providers'][number] {
+  const memberWeight = asNumber(weight) ?? 1;
+  return {
+    ...rest,
+    provider_id: String(provider_id),
+    weight: memberWeight,
+    models: itemsOf(models)
+      .map(fieldsOf)
+      .map((model) => ({ ...model, name: textOf(model['name']), weight: asNumber(model['weight']) ?? memberWeight })),
+  };
+}
+
+const summarizeRotation = ({ model_name, providers, notify_on_failover, ...rest }: Fields): RotationJson => ({
+  ...rest,
+  model_name: textOf(model_name),
+  notify_on_failover: asBoolean(notify_on_failover) === true,
+  providers: itemsOf(providers).map(fieldsOf).map(summarizeMember),
+});
+
+const summarizeAutoselect = (autoselect: Fields): AutoselectJson => ({
+  ...autoselect,
+  model_name: textOf(autoselect['model_name']),
+  description: textOf(autoselect['description']),
+  selection_model: textOf(autoselect['selection_model']).trim() === '' ? 'internal' : textOf(autoselect['selection_model']),
+  fallback: textOf(autoselect['fallback']),
+  available_models: itemsOf(autoselect['available_models'])
+    .filter((choice) => !isBlankChoice(choice))
+    .map(fieldsOf)
+    .map(({ model_id, description, priority, ...rest }) => ({
+      ...rest,
+      model_id: textOf(model_id),
+      description: textOf(description),
+      priority: asNumber(priority) ?? 0,
     })),
-  }));
-}
+});
 
-function copyAutoselects(autoselects: NonNullable<WrittenFiles['autoselects']>): Record<string, AutoselectJson> {
-  return mapValues(autoselects, ({ model_name, description, selection_model, fallback, available_models, ...rest }) => ({
-    ...withoutTexts(rest),
-    model_name,
-    description,
-    selection_model,
-    fallback,
-    available_models: available_models.map((choice) => ({
-      ...withoutTexts(choice),
-      model_id: choice.model_id,
-      description: choice.description,
-      priority: choice.priority,
-    })),
-  }));
-}
-
-function copySettings({ auth, mcp, response_cache, ...rest }: NonNullable<WrittenFiles['settings']>): NonNullable<TeamFiles['settings']> {
-  return {
-    requiresToken: auth?.enabled === true,
-    servesMcp: mcp?.enabled === true,
-    responseCache: response_cache ? omit(response_cache, ['backend']) : {},
-    sections: withoutTexts(omit(rest, ['database', 'cache'])),
+/** @param hostOf returns the host name of the fake provider that replaces a provider's server */
+export function labCopy(files: WrittenFiles, models: ReleaseModels, hostOf: (provider: ProviderAddress) => string): TeamFiles {
+  const copyOf = (name: FileName, ifMissing: Fields): Fields =>
+    fieldsOf(harmlessCopy(files[name] ?? ifMissing, FILE_SCHEMAS[name], models));
+  const providersFile = copyOf('providers.json', {});
+  const rotationsFile = copyOf('rotations.json', { rotations: {} });
+  const autoselectFile = copyOf('autoselect.json', SHIPPED_AUTOSELECTS);
+  const providers = mapValues(Object.fromEntries(addressesIn(files).map((address) => [address.id, address])), (address) => {
+    const fields = fieldsOf(fieldsOf(providersFile['providers'])[address.id]);
+    const endpoint = labEndpoint(address, hostOf(address));
+    // No client can call an endpoint without its scheme.
+    const written = { ...fields, endpoint: isUsableAddress(address) ? endpoint : address.endpoint && endpoint.replace(/^\w+:\/\//, '') };
+    return { written, summary: summarizeProvider(fields, endpoint) };
+  });
+  const notices = pick(rotationsFile, ['notifyerrors', 'notify_on_failover']);
+  const summary = {
+    providers: mapValues(providers, (provider) => provider.summary),
+    rotations: mapValues(fieldsOf(rotationsFile['rotations']), (rotation) => summarizeRotation({ ...notices, ...fieldsOf(rotation) })),
+    autoselects: mapValues(autoselectFile, (autoselect) => summarizeAutoselect(fieldsOf(autoselect))),
   };
-}
-
-/** @param hostOf returns the host name of the fake provider that replaces a provider */
-export function labCopy(files: WrittenFiles, hostOf: (provider: WrittenProvider, id: string) => string): TeamFiles {
-  return {
-    providers: mapValues(files.providers, (provider, id) => copyProvider(provider, files, hostOf(provider, id))),
-    rotations: copyRotations(files.rotations ?? { rotations: {} }),
-    autoselects: copyAutoselects(files.autoselects ?? SHIPPED_AUTOSELECTS),
-    ...(files.settings === undefined ? {} : { settings: copySettings(files.settings) }),
+  const written = {
+    providers: { ...providersFile, providers: mapValues(providers, (provider) => provider.written) },
+    rotations: rotationsFile,
+    autoselects: autoselectFile,
   };
+  return { ...summary, origin: { summary, written } };
 }

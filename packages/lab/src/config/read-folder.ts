@@ -1,15 +1,34 @@
 import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { lowerCase } from 'es-toolkit';
+import { isPlainObject, lowerCase, mapValues, uniqBy } from 'es-toolkit';
 import { findNodeAtLocation, type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
 import { z } from 'zod';
 import { LabConfigError, LabUsageError } from '../errors.js';
-import { autoselectsSchema, providersSchema, rotationsSchema, settingsSchema, type WrittenFiles } from './file-schemas.js';
+import type { NodeKindName } from '../lab-options.js';
+import { installed } from '../real/places.js';
+import { cacheProblems, checkWith, FILE_NAMES, type Fields, type FileName, problemsIn, type WrittenFiles } from './loader-rules.js';
+import type { FieldProblem } from './pydantic.js';
+import { rejectionBy } from './release-loader.js';
+import { modelsOf } from './release-models.js';
 
 const MAX_FILE_MB = 16;
 const MAX_PROBLEMS_SHOWN = 10;
 const NO_START = 'A node does not start with this file';
+const SET_ASIDE = 'A node sets this file aside and starts without its rotations';
+
+interface ParsedFile {
+  readonly path: string;
+  readonly text: string;
+  readonly tree: Node;
+  readonly fields: Fields;
+}
+
+/** The nodes whose loader judges the files. */
+export interface Loader {
+  readonly release: string;
+  readonly nodeKind: NodeKindName;
+}
 
 /** A problem never quotes the file, because any line may hold a key. */
 interface Problem {
@@ -38,12 +57,19 @@ function syntaxProblem(text: string, { error, offset }: ParseError): Problem {
   return { offset, cause: `invalid JSON: ${lowerCase(code)}` };
 }
 
-function schemaProblem(tree: Node, { path, message }: z.core.$ZodIssue): Problem {
-  const keys = path.filter((key) => typeof key !== 'symbol');
-  const value = findNodeAtLocation(tree, keys);
-  const field = z.core.toDotPath(keys) || 'the file';
-  if (value !== undefined) return { offset: value.offset, cause: `${field}: ${message}` };
-  return { offset: findNodeAtLocation(tree, keys.slice(0, -1))?.offset ?? 0, cause: `${field} is missing` };
+function locate(tree: Node, { path, cause }: FieldProblem): Problem {
+  const field = z.core.toDotPath(path) || 'the file';
+  const value = findNodeAtLocation(tree, [...path]);
+  if (value !== undefined) return { offset: value.offset, cause: `${field}: ${cause}` };
+  return { offset: findNodeAtLocation(tree, path.slice(0, -1))?.offset ?? 0, cause: `${field} is missing` };
+}
+
+function rejectionOfFields({ path, text, tree }: ParsedFile, problems: readonly FieldProblem[], consequence: string): LabConfigError {
+  const located = uniqBy(
+    problems.map((problem) => locate(tree, problem)),
+    ({ cause }) => cause,
+  );
+  return rejection(path, text, located, consequence);
 }
 
 function readBytes(path: string): Buffer {
@@ -57,46 +83,65 @@ function readBytes(path: string): Buffer {
   throw new LabConfigError(message);
 }
 
-function readFile<T>(path: string, schema: z.ZodType<T>, consequences = { syntax: NO_START, field: NO_START }): T | undefined {
-  if (!existsSync(path)) return undefined;
+/** Python also reads `NaN` and `Infinity` as numbers. Fractions of the same length take their place, so that positions stay true. */
+const withJsonNumbers = (text: string): string =>
+  text.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|NaN|Infinity/g, (token) => (token.startsWith('"') ? token : '9.5'.padStart(token.length, '9')));
+
+function parseFile(folder: string, name: FileName): ParsedFile {
+  const path = join(folder, name);
   const bytes = readBytes(path);
   const text = bytes.toString();
+  const consequence = name === 'rotations.json' ? SET_ASIDE : NO_START;
   if (!isUtf8(bytes) || bytes.includes(0)) {
     const cause = `it is ${bytes.includes(0) ? 'UTF-16 or binary' : 'in another encoding'}; save it as UTF-8`;
-    throw rejection(path, text, [{ offset: Math.max(0, text.indexOf('\uFFFD')), cause }], NO_START);
+    throw rejection(path, text, [{ offset: Math.max(0, text.indexOf('\uFFFD')), cause }], isUtf8(bytes) ? consequence : NO_START);
   }
   const errors: ParseError[] = [];
-  const tree = parseTree(text, errors, { disallowComments: true });
+  const json = withJsonNumbers(text);
+  const tree = parseTree(json, errors, { disallowComments: true });
   if (tree === undefined || errors.length > 0) {
     // Later syntax errors mostly follow from the first.
     const problems = errors.slice(0, 1).map((error) => syntaxProblem(text, error));
-    throw rejection(path, text, problems, consequences.syntax);
+    throw rejection(path, text, problems, consequence);
   }
-  const parsed = schema.safeParse(JSON.parse(text));
-  if (parsed.success) return parsed.data;
-  const problems = parsed.error.issues.map((issue) => schemaProblem(tree, issue));
-  throw rejection(path, text, problems, consequences.field);
+  const fields: unknown = JSON.parse(json);
+  if (!isPlainObject(fields)) throw rejection(path, text, [{ offset: tree.offset, cause: 'the file: expected an object' }], NO_START);
+  return { path, text, tree, fields };
+}
+
+function assertLoads(parsed: ReadonlyMap<FileName, ParsedFile>, files: WrittenFiles, { release, nodeKind }: Loader): void {
+  const models = modelsOf(release);
+  const asksRelease = nodeKind === 'real' && installed(release) === true;
+  const rejected = asksRelease
+    ? rejectionBy(
+        release,
+        mapValues(Object.fromEntries(parsed), ({ text }) => text),
+      )
+    : null;
+  for (const [name, file] of parsed) {
+    const problems = problemsIn(name, files, models);
+    if (rejected?.file === name) throw rejectionOfFields(file, problems, `${NO_START}. AISBF ${release} says "${rejected.message}"`);
+    // The release is not asked about the cache, because it would connect to it.
+    const unjudged = name === 'aisbf.json' ? cacheProblems(files, checkWith(models)) : [];
+    const decisive = asksRelease ? unjudged : problems;
+    if (decisive.length > 0) throw rejectionOfFields(file, decisive, NO_START);
+  }
 }
 
 /**
  * Reads AISBF's 4 files from a folder, or from `.aisbf` in it. No other file is opened.
- * @throws LabConfigError if a released node would reject one
+ * @throws LabConfigError if the release rejects one
  */
-export function readFolder(given: string): WrittenFiles {
+export function readFolder(given: string, loader: Loader): WrittenFiles {
   const folder = existsSync(join(given, 'providers.json')) ? given : join(given, '.aisbf');
-  const providers = readFile(join(folder, 'providers.json'), providersSchema)?.providers;
-  if (providers === undefined) {
+  const names = FILE_NAMES.filter((name) => existsSync(join(folder, name)));
+  if (!names.includes('providers.json')) {
     throw new LabUsageError(
       `Failed to read the configuration in ${given}: there is no providers.json. Please name the folder that holds AISBF's files.`,
     );
   }
-  return {
-    providers,
-    rotations: readFile(join(folder, 'rotations.json'), rotationsSchema, {
-      syntax: 'A node sets this file aside and starts without any rotation',
-      field: `${NO_START}, or fails the chats of that rotation`,
-    }),
-    autoselects: readFile(join(folder, 'autoselect.json'), autoselectsSchema),
-    settings: readFile(join(folder, 'aisbf.json'), settingsSchema),
-  };
+  const parsed = new Map(names.map((name) => [name, parseFile(folder, name)]));
+  const files = mapValues(Object.fromEntries(parsed), ({ fields }) => fields);
+  assertLoads(parsed, files, loader);
+  return files;
 }

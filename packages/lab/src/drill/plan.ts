@@ -136,7 +136,7 @@ export async function planDrill(options: DrillOptions): Promise<DrillPlan> {
   }
   const path = options.cluster ?? (process.env['AISBF_CHECK_CLUSTER'] || [DEFAULT_CLUSTER_FILE].find(existsSync));
   const userFile = path === undefined ? undefined : { ...(await loadClusterWithoutSecrets(path)), path };
-  const planned = userFile && planLabFor({ ...userFile.cluster, ...omitUndefined({ release }) }, config);
+  const planned = userFile && planLabFor({ ...userFile.cluster, ...omitUndefined({ release }) }, config, options.nodeKind);
   const lab = withoutClientLimit(labSpecForOptions({ ...(planned?.options ?? options), ...pick(options, ['nodeKind']) }));
   const rows = rowsOf(lab, userFile, options.tags);
   const drilled = rows.filter(({ isDrilled }) => isDrilled).map(({ spec }) => spec);

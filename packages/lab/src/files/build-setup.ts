@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Endpoint } from '../net/endpoint.js';
 import type { LabSpec, SpecAutoselect, SpecNode, SpecProvider, SpecRotation } from '../spec/spec.js';
 import { routesOfNode } from '../spec/spec.js';
-import type { AisbfJson, AutoselectJson, NodeSetup, ProviderJson, RotationJson, TeamFiles } from './node-files.js';
+import type { AisbfJson, AutoselectJson, NodeSetup, ProviderJson, RotationJson, TeamSettings } from './node-files.js';
 
 /** The default username of the dashboard account in the nodes' configuration files. */
 export const DASHBOARD_ACCOUNT = 'dashboard';
@@ -121,22 +121,28 @@ function byId<T extends { readonly id: string }, J>(items: readonly T[], toJson:
   return Object.fromEntries(items.map((item) => [item.id, toJson(item)]));
 }
 
-function withTeamSettings(aisbf: AisbfJson, settings: TeamFiles['settings']): AisbfJson {
+function withTeamSettings(aisbf: AisbfJson, settings: TeamSettings | undefined, { environment }: SpecNode): AisbfJson {
   if (settings === undefined) return aisbf;
-  const { tokens } = aisbf.auth;
+  // The neighbouring environment is the lab's own.
+  const { stores, lacksTokens = false } = environment === 'production' ? settings : {};
+  // The last token is the lab's own, with which it injects faults.
+  const tokens = lacksTokens ? aisbf.auth.tokens.slice(-1) : aisbf.auth.tokens;
   return {
-    ...aisbf,
     ...settings.sections,
+    dashboard: aisbf['dashboard'],
     auth: { enabled: settings.requiresToken, tokens },
     mcp: { enabled: settings.servesMcp, autoselect_tokens: [], fullconfig_tokens: tokens },
-    response_cache: { ...aisbf.response_cache, ...settings.responseCache },
+    server: aisbf.server,
+    database: { ...aisbf.database, ...stores?.database },
+    cache: { ...aisbf.cache, ...stores?.cache },
+    response_cache: { ...aisbf.response_cache, ...settings.responseCache, ...stores?.response_cache },
   };
 }
 
 export function buildSetup(spec: LabSpec, node: SpecNode, surroundings: NodeSurroundings): NodeSetup {
   if (spec.config !== undefined) {
     const { settings, ...files } = spec.config.byNode[node.id] ?? spec.config.shared;
-    return { ...files, aisbf: withTeamSettings(aisbfJson(spec, node, surroundings), settings), quirks: [] };
+    return { ...files, aisbf: withTeamSettings(aisbfJson(spec, node, surroundings), settings, node), quirks: [] };
   }
   return {
     aisbf: aisbfJson(spec, node, surroundings),

@@ -12,6 +12,7 @@ export interface ClusterDocument {
   readonly environment: string;
   readonly contract: string;
   readonly release?: string;
+  readonly authentication?: false;
   /** The load balancer. */
   readonly entry: {
     readonly url: string;
@@ -170,6 +171,7 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
     environment: production.name,
     contract: spec.contract,
     ...(spec.contract === 'aisbf-0.99' ? { release: spec.release } : {}),
+    ...omitUndefined({ authentication: spec.authentication }),
     entry: {
       url: addresses.entry,
       ...omitUndefined({ upstreamHeader: addresses.upstreamHeader }),

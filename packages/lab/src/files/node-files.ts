@@ -75,6 +75,8 @@ export interface NodeSetup {
   readonly providers: Readonly<Record<string, ProviderJson>>;
   readonly rotations: Readonly<Record<string, RotationJson>>;
   readonly autoselects: Readonly<Record<string, AutoselectJson>>;
+  /** Set if the 3 fields above summarize a team's own files. */
+  readonly origin?: FilesOrigin;
   /** Raw text that replaces the content of rotations.json. It need not be valid JSON. */
   readonly rotationsText?: string;
   /** The key that signs dashboard sessions. By default all nodes share the lab's key. */
@@ -87,13 +89,29 @@ export interface NodeSetup {
   readonly release?: string;
 }
 
+type Fields = Readonly<Record<string, unknown>>;
+
+/** A team's files can hold values that the types above exclude, such as a weight in quotes. */
+export interface FilesOrigin {
+  /** The content of each file, with the lab's keys and addresses. */
+  readonly written: { readonly providers: Fields; readonly rotations: Fields; readonly autoselects: Fields };
+  /** The typed summary before any change. */
+  readonly summary: Pick<NodeSetup, 'providers' | 'rotations' | 'autoselects'>;
+}
+
+/** The part of a team's `aisbf.json` that the lab's nodes get. */
+export interface TeamSettings {
+  readonly requiresToken: boolean;
+  /** True if `auth.tokens` has none. */
+  readonly lacksTokens?: boolean;
+  readonly servesMcp: boolean;
+  readonly responseCache: Partial<Pick<AisbfJson['response_cache'], 'enabled' | 'ttl' | 'max_memory_cache'>>;
+  readonly sections: Fields;
+  /** The fields that replace the lab's in the sections of the stores. */
+  readonly stores?: Readonly<Record<'database' | 'cache' | 'response_cache', Fields>>;
+}
+
 /** A team's own files, with the lab's keys and addresses. */
-export interface TeamFiles extends Pick<NodeSetup, 'providers' | 'rotations' | 'autoselects'> {
-  /** What the lab takes from `aisbf.json`, if there is one. */
-  readonly settings?: {
-    readonly requiresToken: boolean;
-    readonly servesMcp: boolean;
-    readonly responseCache: Partial<Pick<AisbfJson['response_cache'], 'enabled' | 'ttl' | 'max_memory_cache'>>;
-    readonly sections: Readonly<Record<string, unknown>>;
-  };
+export interface TeamFiles extends Pick<NodeSetup, 'providers' | 'rotations' | 'autoselects' | 'origin'> {
+  readonly settings?: TeamSettings;
 }

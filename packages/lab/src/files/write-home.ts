@@ -1,11 +1,23 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { NodeSetup } from './node-files.js';
+import { withChanges } from './as-written.js';
+import type { FilesOrigin, NodeSetup } from './node-files.js';
 
 /** The prompt files that AISBF would copy from its Python package if they were missing. */
 const PROMPTS = ['condensation_conversational.md', 'condensation_semantic.md', 'autoselect.md', 'STUDIO_SYSTEM.md'] as const;
 
 const toJson = (value: unknown): string => JSON.stringify(value, null, 1);
+
+const toFiles = ({ providers, rotations, autoselects }: FilesOrigin['summary']): FilesOrigin['written'] => ({
+  providers: { providers },
+  rotations: { notifyerrors: false, rotations },
+  autoselects,
+});
+
+function textOf(file: keyof FilesOrigin['written'], { origin, ...setup }: NodeSetup): string {
+  const current = toFiles(setup)[file];
+  return toJson(origin === undefined ? current : withChanges(origin.written[file], toFiles(origin.summary)[file], current));
+}
 
 /** Other files in `HOME/.aisbf` are kept, such as a SQLite database. */
 export async function writeHome(home: string, setup: NodeSetup, sessionSecret: string): Promise<void> {
@@ -13,9 +25,9 @@ export async function writeHome(home: string, setup: NodeSetup, sessionSecret: s
   await mkdir(folder, { recursive: true });
   const textByFileName = {
     'aisbf.json': toJson(setup.aisbf),
-    'providers.json': toJson({ providers: setup.providers }),
-    'rotations.json': setup.rotationsText ?? toJson({ notifyerrors: false, rotations: setup.rotations }),
-    'autoselect.json': toJson(setup.autoselects),
+    'providers.json': textOf('providers', setup),
+    'rotations.json': setup.rotationsText ?? textOf('rotations', setup),
+    'autoselect.json': textOf('autoselects', setup),
     'session_secret.key': setup.sessionSecret ?? sessionSecret,
     ...Object.fromEntries(PROMPTS.map((name) => [name, 'lab prompt\n'] as const)),
   };

@@ -1,6 +1,6 @@
 import type { Cluster } from 'aisbf-check';
 import { withConfig } from '../config/with-config.js';
-import type { LabConfig, LabOptions } from '../lab-options.js';
+import type { LabConfig, LabOptions, NodeKindName } from '../lab-options.js';
 import { upstreamNames } from '../upstreams/upstream-hosts.js';
 import { labShapeFromClusterFile } from './declared-shape.js';
 import { expectedResponses } from './expected-responses.js';
@@ -12,9 +12,10 @@ export interface PlannedLab {
 }
 
 /** Plans a lab with the nodes and identities of a user's cluster. Without `config`, its routes are made up so that the specs can pass. */
-export function planLabFor(cluster: Cluster, config?: LabConfig): PlannedLab {
+export function planLabFor(cluster: Cluster, config?: LabConfig, nodeKind?: NodeKindName): PlannedLab {
   const { undeclared, upstreamHeader, madeUp, departures = [], ...shape } = labShapeFromClusterFile(cluster);
-  const spec = config === undefined ? shape.spec : withConfig(shape.spec, config);
+  const stores = (['mysql', 'redis'] as const).filter((store) => !undeclared.includes(store));
+  const spec = config === undefined ? shape.spec : withConfig(shape.spec, config, { nodeKind, stores });
   // A spec may name a provider that the files lack. That fails the spec, not the start of the lab.
   const script = expectedResponses(cluster).filter(
     ({ when }) => when?.provider === undefined || upstreamNames(spec).includes(when.provider),
