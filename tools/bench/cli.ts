@@ -4,6 +4,10 @@ import { BUILD_STEP, runTask, type Tasks } from '../run-task.js';
 const BENCHMARKS: Tasks = {
   invent: { description: 'accuracy on failures that are composed from a seed', steps: [BUILD_STEP, ['tools/invent/run.mjs']] },
   lookalikes: { description: 'findings for faults that resemble other faults', steps: [BUILD_STEP, ['tools/lookalikes/run.mjs']] },
+  'config-differential': {
+    description: 'labs on generated AISBF files, compared with the release on the same files',
+    steps: [BUILD_STEP, ['tools/config-differential/run.mjs']],
+  },
   reproduce: {
     description: 'how many records of `aisbf-check score --records DIR` are enough to reproduce their fault',
     steps: [BUILD_STEP, ['scripts/closed-loop.mjs']],

@@ -1,0 +1,39 @@
+import { LabConfigError } from '../../packages/lab/src/errors.js';
+import type { Lab } from '../../packages/lab/src/lab.js';
+import type { NodeKindName } from '../../packages/lab/src/lab-options.js';
+import type { LabSpec } from '../../packages/lab/src/spec/spec.js';
+import { labSpecForOptions, startLab } from '../../packages/lab/src/start-lab.js';
+import { type Outcomes, REJECTED, sendFirstChats } from './first-chats.js';
+
+/** Whether a chat with this model can call a provider that the lab declares a stand-in. */
+function reachesStandIn(spec: LabSpec, model: string, visited: readonly string[] = []): boolean {
+  if (visited.includes(model)) return false;
+  const [kind = '', ...rest] = model.split('/');
+  const id = rest.join('/');
+  const members = kind === 'rotation' ? (spec.rotations.find((rotation) => rotation.id === id)?.members ?? []) : [];
+  const autoselect = kind === 'autoselect' ? spec.autoselects.find((candidate) => candidate.id === id) : undefined;
+  const choices = autoselect === undefined ? [] : [autoselect.selectionModel, ...autoselect.choices];
+  const next = [
+    ...members.map((member) => `${member.provider}/${member.model}`),
+    ...choices.flatMap((choice) => [choice, `rotation/${choice}`]),
+  ];
+  const isStandIn = spec.config?.standIns?.some(({ provider }) => provider === kind) === true;
+  return isStandIn || next.some((name) => reachesStandIn(spec, name, [...visited, model]));
+}
+
+function globalTokenOf(lab: Lab): string {
+  const identity = lab.spec.identities.find(({ kind }) => kind === 'global');
+  return identity === undefined ? 'none' : lab.token(identity.id);
+}
+
+/** Returns what a lab on the files shows. It claims nothing about a chat that can reach a stand-in, so those are left out. */
+export async function outcomesOfLab(folder: string, routes: readonly string[], nodeKind: NodeKindName, release: string): Promise<Outcomes> {
+  try {
+    const spec = { ...labSpecForOptions({ config: folder, nodes: 1, nodeKind, release }), retryDelays: false };
+    await using lab = await startLab({ shape: { spec }, nodeKind, engine: 'native' });
+    const outcomes = await sendFirstChats(lab.nodes[0]?.url ?? '', globalTokenOf(lab), routes);
+    return Object.fromEntries(Object.entries(outcomes).filter(([name]) => !reachesStandIn(spec, name.replace(/^\w+ /, ''))));
+  } catch (error) {
+    return error instanceof LabConfigError ? REJECTED : { start: String(error).slice(0, 300) };
+  }
+}
