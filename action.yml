@@ -18,6 +18,9 @@ inputs:
   fail-on:
     description: Lowest severity that fails the job, error or warning.
     default: error
+  wait:
+    description: "For gate: how long to wait first until all nodes are there, respond and run one version, such as 5m."
+    default: ""
   options:
     description: "More options of the command, separated by spaces: --route autoselect:chat-default --timeout 5m"
     default: ""
@@ -114,6 +117,7 @@ runs:
         INPUT_AGAINST: ${{ inputs.against }}
         INPUT_ALLOW: ${{ inputs.allow }}
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
+        INPUT_WAIT: ${{ inputs.wait }}
         INPUT_OPTIONS: ${{ inputs.options }}
         INPUT_VARIABLES: ${{ inputs.variables }}
         JOB_TOKEN: ${{ github.token }}
@@ -147,6 +151,7 @@ runs:
         words+=(--report "json=reports/document.json,junit=reports/junit.xml,html=reports/report.html")
         if [ -n "$INPUT_ALLOW" ]; then words+=(--allow "$INPUT_ALLOW"); fi
         if [ -n "$INPUT_AGAINST" ]; then words+=(--against "$INPUT_AGAINST"); fi
+        if [ -n "$INPUT_WAIT" ]; then words+=(--wait "$INPUT_WAIT"); fi
         # stderr goes to the log as it comes, and into a file: if aisbf-check cannot run, the reason is there.
         set +e
         # shellcheck disable=SC2086 # several words

@@ -17,7 +17,7 @@ const VALUES = {
   image: { repository: 'registry.example/aisbf-check' },
   existingSecret: 'aisbf-check',
   clusterFile: `name: shop
-nodes: ["http://aisbf-0.aisbf:17765", "http://aisbf-1.aisbf:17765", "http://aisbf-2.aisbf:17765"]
+nodes: [{ dns: "http://aisbf-headless:17765", count: 3 }]
 identities: [{ username: shop, token: "\${SHOP_TOKEN}" }]
 routes: ["autoselect:chat-default"]
 `,

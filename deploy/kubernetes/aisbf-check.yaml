@@ -16,7 +16,7 @@ metadata:
 data:
   aisbf-check.yaml: |
     name: shop
-    nodes: ["http://aisbf-0.aisbf:17765", "http://aisbf-1.aisbf:17765", "http://aisbf-2.aisbf:17765"]
+    nodes: [{ dns: "http://aisbf-headless:17765", count: 3 }]
     identities: [{ username: shop, token: "${SHOP_TOKEN}" }]
     routes: ["autoselect:chat-default"]
 ---

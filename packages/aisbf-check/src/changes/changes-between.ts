@@ -1,6 +1,7 @@
 import { groupBy, isEqual, orderBy, uniq, uniqBy } from 'es-toolkit';
 import type { ClusterChange, Suspect } from '../model/finding.js';
 import { joinFirstNames } from './listed.js';
+import { withIdsOf } from './pair-nodes.js';
 import type { ClusterState, Fact } from './state.js';
 import { type Difference, routeComponent } from './topic.js';
 import { allTopics } from './topics/registry.js';
@@ -78,10 +79,12 @@ function toDeclaredRoutes(component: Suspect, { routes }: ClusterState): readonl
  * @param between the runs in between, oldest first; they narrow the period of each change
  */
 export function changesBetween(before: ClusterState, after: ClusterState, between: readonly ClusterState[] = []): readonly ClusterChange[] {
+  const earlierFacts = withIdsOf(after, before).facts;
+  const statesBetween = between.map((state) => withIdsOf(after, state));
   const found = Object.entries(after.facts).flatMap(([key, now]) => {
-    const was = before.facts[key];
+    const was = earlierFacts[key];
     if (was === undefined || was.at > now.at) return [];
-    const intermediate = between.flatMap(({ facts }) => facts[key] ?? []);
+    const intermediate = statesBetween.flatMap(({ facts }) => facts[key] ?? []);
     return datedDifferences(was, intermediate, now);
   });
   // Responses arrive in any order, so sorting makes the output stable.

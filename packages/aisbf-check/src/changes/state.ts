@@ -2,25 +2,11 @@ import { groupBy, isEqual, mapKeys, mapValues } from 'es-toolkit';
 import { addressesOf } from '../cluster-file/addresses.js';
 import type { RunView } from '../judge/run-view.js';
 import { withoutDigests } from '../model/redacted.js';
-import type { Sighting } from './topic.js';
+import { factKey, withIdsOf } from './pair-nodes.js';
+import type { ClusterState, Fact, Sighting } from './topic.js';
 import { allTopics } from './topics/registry.js';
 
-/** The values that a run saw on one component, such as the release of a node. */
-export interface Fact extends Sighting {
-  /** The property that the values describe, such as `release`. */
-  readonly topic: string;
-  /** The start time of the run. */
-  readonly at: string;
-}
-
-/** Everything that is known about a cluster, for detecting changes between runs. It is plain JSON, because the history stores it. */
-export interface ClusterState {
-  /** The key consists of topic, component and name. */
-  readonly facts: Readonly<Record<string, Fact>>;
-  readonly nodes: readonly string[];
-  /** Declared routes, each with the id of the rotation, autoselect or provider that it calls. */
-  readonly routes: readonly { readonly id: string; readonly calls: string }[];
-}
+export type { ClusterState, Fact };
 
 /** Removes the hashes that stand in for redacted secrets. The hashes differ in each run, so they would always look like a change. */
 export function withoutSecretDigests({ component, name, values }: Sighting): Sighting {
@@ -39,7 +25,7 @@ export function stateOf(view: RunView): ClusterState {
       topic.read(machineView).map((sighting): Fact => ({ ...withoutSecretDigests(sighting), topic: topic.id, at })),
     ),
   );
-  const groups = groupBy(allFacts, ({ topic, component: { factor, level }, name = '' }) => JSON.stringify([topic, factor, level, name]));
+  const groups = groupBy(allFacts, factKey);
   // A fact that varies within one run (by worker or probing machine) is dropped, because it has no single value to compare.
   const steady = Object.entries(groups).flatMap(([key, [first, ...others]]) => {
     const isSteady = first !== undefined && others.every(({ values }) => isEqual(values, first.values));
@@ -48,6 +34,7 @@ export function stateOf(view: RunView): ClusterState {
   return {
     facts: Object.fromEntries(steady),
     nodes: cluster.nodes.map(({ id }) => id),
+    ...(cluster.dns && { dnsNodes: cluster.nodes.flatMap(({ id, dns, url }) => (dns === undefined ? [] : [{ id, dns, url }])) }),
     routes: cluster.routes.map(({ id, model }) => ({ id, calls: contract.parseModel(model)?.id ?? model })),
   };
 }
@@ -55,7 +42,8 @@ export function stateOf(view: RunView): ClusterState {
 /** Adds a run to the known state. Facts that the run did not see are kept, so a node that comes back is compared with its state before the outage. */
 export function updatedState(known: ClusterState | undefined, latest: ClusterState): ClusterState {
   const isOfRemovedNode = ({ component: { factor, level } }: Fact): boolean => factor === 'node' && !latest.nodes.includes(level);
-  const facts = new Map(Object.entries(known?.facts ?? {}).filter(([, fact]) => !isOfRemovedNode(fact)));
+  const knownFacts = known === undefined ? {} : withIdsOf(latest, known).facts;
+  const facts = new Map(Object.entries(knownFacts).filter(([, fact]) => !isOfRemovedNode(fact)));
   for (const [key, fact] of Object.entries(latest.facts)) {
     const knownAt = facts.get(key)?.at;
     if (knownAt === undefined || fact.at >= knownAt) facts.set(key, fact);

@@ -12,6 +12,25 @@ export interface Sighting {
   readonly values: Values;
 }
 
+/** The values that a run saw on one component, such as the release of a node. */
+export interface Fact extends Sighting {
+  /** The property that the values describe, such as `release`. */
+  readonly topic: string;
+  /** The start time of the run. */
+  readonly at: string;
+}
+
+/** Everything that is known about a cluster, for detecting changes between runs. It is plain JSON, because the history stores it. */
+export interface ClusterState {
+  /** The key consists of topic, component and name. */
+  readonly facts: Readonly<Record<string, Fact>>;
+  readonly nodes: readonly string[];
+  /** The nodes that come from DNS names. */
+  readonly dnsNodes?: readonly { readonly id: string; readonly dns: string; readonly url: string }[];
+  /** Declared routes, each with the id of the rotation, autoselect or provider that it calls. */
+  readonly routes: readonly { readonly id: string; readonly calls: string }[];
+}
+
 export interface Difference {
   /** A sentence without its subject, which is the component: `runs 0.99.92 (was 0.99.87)`. */
   readonly says: string;

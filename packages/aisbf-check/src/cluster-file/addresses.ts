@@ -21,7 +21,8 @@ export interface ClusterPlaces {
   readonly name: string;
   /** The load balancer. */
   readonly entry?: DeclaredAddress;
-  readonly nodes: readonly (DeclaredAddress & Pick<ClusterNode, 'id'>)[];
+  readonly nodes: readonly (DeclaredAddress & Pick<ClusterNode, 'id' | 'dns'>)[];
+  readonly dns?: readonly DeclaredAddress[];
 }
 
 /** Appends the Host header to the address, because several nodes may share one address and differ only in that header. */
@@ -31,9 +32,16 @@ const addressWithHost = ({ url, host }: DeclaredAddress): string =>
 /** False for a placeholder. `aisbf-check export` anonymises a run record by replacing every host with a name that ends in `.invalid`. */
 const isRealAddress = (address: string): boolean => !/^[^/]*\.invalid:/.test(address);
 
-/** Returns the addresses of the balancer and the nodes, the balancer first. The list is empty for an anonymised run record. */
-export function addressesOf({ entry, nodes }: Pick<ClusterPlaces, 'entry' | 'nodes'>): readonly string[] {
-  const targets: readonly DeclaredAddress[] = entry === undefined ? nodes : [entry, ...nodes];
+/**
+ * Returns the addresses of the balancer and the nodes, the balancer first. A DNS name stands for its nodes, whose addresses change with each
+ * rollout. The list is empty for an anonymised run record.
+ */
+export function addressesOf({ entry, nodes, dns = [] }: Omit<ClusterPlaces, 'name'>): readonly string[] {
+  const targets: readonly DeclaredAddress[] = [
+    ...(entry === undefined ? [] : [entry]),
+    ...nodes.filter((node) => node.dns === undefined),
+    ...dns,
+  ];
   const distinctAddresses = new Set(targets.map(addressWithHost));
   return [...distinctAddresses].filter(isRealAddress);
 }

@@ -29,6 +29,8 @@ const DEFAULT_RESPONSE_PREFIX = 'aisbf:response:';
 /** The upper limit of the key `entry.maxBodyBytes`. It exceeds any real chat request, and still fits into the memory of a run. */
 const MAX_REQUEST_BODY_BYTES = 64 * 1024 * 1024;
 
+const MAX_DNS_COUNT = 1_000;
+
 const optional = z.exactOptional;
 
 const exemptionKeys = {
@@ -187,8 +189,12 @@ export function clusterSchema(sources: ValueSources) {
     nodes: z
       .array(
         z.strictObject({
-          id: idSchema.describe('The name of the node in tests and findings.'),
-          url: httpUrl.describe('The address of the node.'),
+          id: idSchema.describe('The name of the node in tests and findings. With dns, the nodes are named ID-1, ID-2 ...'),
+          url: optional(httpUrl).describe('The address of the node.'),
+          dns: optional(httpUrl).describe('In place of url: a URL whose host name has one address for each node.'),
+          count: optional(positiveInteger.max(MAX_DNS_COUNT)).describe(
+            'With dns: the run fails if the name has fewer addresses. Default: 1.',
+          ),
           host: optional(nonEmptyString).describe('The Host header to send in place of the host of the address.'),
           tls: optional(tls).describe('TLS settings for this address.'),
           drain: optional(z.strictObject(exemptionKeys)).describe(

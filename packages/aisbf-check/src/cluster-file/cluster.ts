@@ -29,6 +29,18 @@ export interface ClusterNode {
   readonly mysqlHost?: string;
   /** The node's name in the balancer's header, if that is neither its id nor its host:port. */
   readonly upstream?: string;
+  /** The id of the DNS name that has this node's address. */
+  readonly dns?: string;
+}
+
+/** A host name that has one address for each node. Its nodes are named `ID-1`, `ID-2` ... in the order of their addresses. */
+export interface DnsName extends Pick<ClusterNode, 'id' | 'url' | 'host' | 'tls' | 'standby' | 'workers'> {
+  /** The least number of addresses. The default is 1. */
+  readonly count?: number;
+  /** One address for each node. It is absent until the name is resolved. */
+  readonly addresses?: readonly string[];
+  /** The error code of a lookup that failed. */
+  readonly problem?: string;
 }
 
 /** A caller with an API token. */
@@ -279,6 +291,8 @@ export interface Cluster {
   readonly madeUpRoutes?: boolean;
   readonly entry?: Entry;
   readonly nodes: readonly ClusterNode[];
+  /** The `dns` entries under `nodes` in the file. `nodes` holds a node for each of their addresses. */
+  readonly dns?: readonly DnsName[];
   readonly identities: readonly Identity[];
   /** The identities of kind `dashboard`. */
   readonly dashboards?: readonly DashboardAccount[];

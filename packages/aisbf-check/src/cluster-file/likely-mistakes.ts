@@ -1,6 +1,7 @@
 import { unescape as percentDecode } from 'node:querystring';
 import type { z } from 'zod';
 import type { ClusterSchema } from './cluster-schema.js';
+import { urlOfEntry } from './node-entries.js';
 import { unquoted } from './typing-mistakes.js';
 import type { Path } from './yaml-source.js';
 import type { ValidationError } from './zod-problems.js';
@@ -14,12 +15,12 @@ const ENDPOINT = /\/((api\/)?v1(\/(models|chat\/completions))?|api\/u\/.+|dashbo
 
 function findEndpointPaths({ entry, nodes }: ClusterFile): readonly ValidationError[] {
   const targets = [
-    ...(entry === undefined ? [] : [{ url: entry.url, path: ['entry'] }]),
-    ...nodes.map(({ url }, index) => ({ url, path: ['nodes', index] })),
+    ...(entry === undefined ? [] : [{ url: entry.url, path: ['entry', 'url'] }]),
+    ...nodes.map((node, index) => ({ url: urlOfEntry(node), path: ['nodes', index, node.dns === undefined ? 'url' : 'dns'] })),
   ];
   return targets.flatMap(({ url, path }) => {
     const end = ENDPOINT.exec(new URL(url).pathname)?.[0];
-    return end === undefined ? [] : [problemAt([...path, 'url'], `remove ${end}: probes add AISBF's own paths to this address`)];
+    return end === undefined ? [] : [problemAt(path, `remove ${end}: probes add AISBF's own paths to this address`)];
   });
 }
 
@@ -28,13 +29,26 @@ const DEFAULT_PORT = '17765';
 const MISTYPED_PORTS = ['17756', '17675', '1776', '1775', '1765', '7765'];
 
 function findMistypedPorts({ nodes }: ClusterFile): readonly ValidationError[] {
-  const ports = nodes.map(({ url }) => new URL(url).port);
+  const ports = nodes.map((node) => new URL(urlOfEntry(node)).port);
   const [deviatingPort, ...otherDeviatingPorts] = ports.filter((port) => port !== DEFAULT_PORT);
   const isOnlyDeviation = deviatingPort !== undefined && otherDeviatingPorts.length === 0 && ports.length >= 2;
   if (!isOnlyDeviation || !MISTYPED_PORTS.includes(deviatingPort)) return [];
   return [
     problemAt(['nodes', ports.indexOf(deviatingPort), 'url'], `is port ${deviatingPort} a typo? Every other node uses ${DEFAULT_PORT}`),
   ];
+}
+
+/** After a rollout, such a waiver would apply to another node. */
+function findWaiversOfPositions({ nodes, waivers }: ClusterFile): readonly ValidationError[] {
+  const dnsIds = nodes.filter(({ dns }) => dns !== undefined).map(({ id }) => id);
+  return waivers.flatMap(({ culprits }, index) =>
+    culprits.flatMap((culprit, position) => {
+      const id = /^(?:node:)?(.+)-\d+$/.exec(culprit)?.[1];
+      if (id === undefined || !dnsIds.includes(id)) return [];
+      const message = `${culprit} is another node after each rollout: write its address, or ${id} for any node of that name`;
+      return [problemAt(['waivers', index, 'culprits', position], message)];
+    }),
+  );
 }
 
 function storeUrls({ mysql, redis }: ClusterFile) {
@@ -77,6 +91,7 @@ function findQuotedPasswords(file: ClusterFile): readonly ValidationError[] {
 export const likelyMistakes = (file: ClusterFile): readonly ValidationError[] => [
   ...findEndpointPaths(file),
   ...findMistypedPorts(file),
+  ...findWaiversOfPositions(file),
   ...findTlsParameters(file, TLS_PARAMETER),
   ...findQuotedPasswords(file),
 ];

@@ -6,10 +6,13 @@ import type { Cluster, DashboardAccount, Identity } from './cluster.js';
 import { type ClusterSchema, clusterSchema } from './cluster-schema.js';
 import { crossCheck } from './cross-checks.js';
 import { didYouMean } from './did-you-mean.js';
+import { withPlaceholderNodes } from './dns-names.js';
 import { likelyMistakes, unusableParameters } from './likely-mistakes.js';
+import { checkNodeEntries, type NodeEntry, splitNodeEntries, urlOfEntry } from './node-entries.js';
 import { ClusterFileError, type Problem } from './problem.js';
 import { locateProblems } from './problems-in.js';
 import { readConfigurationText, readTokenText, whyUnreadable } from './read-text.js';
+import { withCurrentNodes } from './resolve-nodes.js';
 import { expandShortForms } from './short-forms.js';
 import { isComposed, type ValueSources } from './value-sources.js';
 import { withWrittenKeys } from './written-keys.js';
@@ -32,13 +35,12 @@ function findUnknownChecks(value: unknown, checks: readonly string[] | undefined
 }
 
 /** A run would compare one server with itself, and wrongly conclude that 2 nodes agree. */
-function findDuplicateAddresses(
-  nodes: readonly { readonly id: string; readonly url: string; readonly host?: string }[],
-): readonly ValidationError[] {
+function findDuplicateAddresses(nodes: readonly NodeEntry[]): readonly ValidationError[] {
   const firstNodeIdByAddress = new Map<string, string>();
-  return nodes.flatMap(({ id, url, host }, index): readonly ValidationError[] => {
+  return nodes.flatMap((entry, index): readonly ValidationError[] => {
+    const { id, host } = entry;
     // Nodes may share one address and differ only in the Host header.
-    const address = `${normalizedAddress(url)} ${host ?? ''}`;
+    const address = `${normalizedAddress(urlOfEntry(entry))} ${host ?? ''}`;
     const firstNodeId = firstNodeIdByAddress.get(address);
     if (firstNodeId === undefined) firstNodeIdByAddress.set(address, id);
     return firstNodeId === undefined
@@ -61,7 +63,7 @@ export interface ParseOptions {
 }
 
 /**
- * Reads, checks and resolves a cluster file, and the specs that it names.
+ * Reads, checks and resolves a cluster file, and the specs that it names. It looks up the addresses of its `dns` entries.
  * @param checks the check ids that `require` may name; the default accepts any
  * @param warn receives probable mistakes that do not stop a run
  * @throws {ClusterFileError} with all problems of the file, or if it cannot be read
@@ -83,14 +85,15 @@ export async function loadCluster(
   }
   const source = readYaml(text);
   const { cluster, hasSpecs } = readCluster(source, { file: path, env, readFile: readTokenText, checks, warn });
-  if (!hasSpecs) return cluster;
+  if (!hasSpecs) return withCurrentNodes(cluster);
   const { loadSpecs } = await import('../specs/file/load-specs.js');
   const { readShortForms } = await import('../specs/file/read-short-forms.js');
-  return { ...cluster, specs: await loadSpecs(path, source, cluster, warn), shortForms: readShortForms(path, source, cluster) };
+  const specs = await loadSpecs(path, source, cluster, warn);
+  return withCurrentNodes({ ...cluster, specs, shortForms: readShortForms(path, source, cluster) });
 }
 
 /**
- * Parses and validates the text of a cluster file. It does no I/O of its own, so it loads no specs.
+ * Parses and validates the text of a cluster file. It does no I/O of its own, so it loads no specs and resolves no DNS name.
  * @throws {ClusterFileError} with all problems, in the order of the file
  */
 export function parseCluster(text: string, options: ParseOptions): Cluster {
@@ -109,6 +112,7 @@ function readCluster(source: YamlSource, options: ParseOptions): { readonly clus
   const unknownChecks = findUnknownChecks(value, options.checks);
   const errors = [
     ...toValidationErrors(parsed.success ? [] : parsed.error.issues, schema, value),
+    ...checkNodeEntries(value),
     ...crossCheck(value),
     ...(parsed.success ? unusableParameters(parsed.data) : []),
     ...(options.warn === undefined ? unknownChecks : []),
@@ -134,5 +138,6 @@ function toCluster({ identities: listedIdentities, specs: _specs, ...otherKeys }
   );
   const redisOverride =
     otherKeys.redis !== undefined && isComposed(otherKeys.redis.url, sources) ? { redis: { ...otherKeys.redis, isUrlComposed: true } } : {};
-  return { ...otherKeys, ...redisOverride, identities, ...(dashboards.length === 0 ? {} : { dashboards }) };
+  const nodes = splitNodeEntries(otherKeys.nodes);
+  return withPlaceholderNodes({ ...otherKeys, ...nodes, ...redisOverride, identities, ...(dashboards.length === 0 ? {} : { dashboards }) });
 }

@@ -20,10 +20,12 @@ const idsOf = (list: readonly unknown[]): Set<string> =>
 function expandNodes(list: readonly unknown[]): readonly unknown[] {
   const taken = idsOf(list);
   return list.map((node, index) => {
-    if (typeof node !== 'string') return node;
-    const id = uniqueId(`node-${index + 1}`, taken);
+    const isUnnamedDns = isObject(node) && 'dns' in node && !('id' in node);
+    if (typeof node !== 'string' && !isUnnamedDns) return node;
+    // The nodes of a sole DNS name get the ids that a list of addresses would get.
+    const id = isUnnamedDns && list.length === 1 ? 'node' : uniqueId(`node-${index + 1}`, taken);
     taken.add(id);
-    return { id, url: node };
+    return isUnnamedDns ? { id, ...node } : { id, url: node };
   });
 }
 
@@ -115,11 +117,17 @@ interface JsonSchema {
   readonly properties?: Readonly<Record<string, unknown>>;
   readonly required?: readonly string[];
   readonly items?: unknown;
+  readonly oneOf?: readonly JsonSchema[];
 }
 
 const withOptionalKeys = (schema: JsonSchema, keys: readonly string[]): JsonSchema => ({
   ...schema,
   ...(schema.required === undefined ? {} : { required: schema.required.filter((key) => !keys.includes(key)) }),
+});
+
+const withUrlOrDns = (node: JsonSchema): JsonSchema => ({
+  ...withOptionalKeys(node, ['id']),
+  oneOf: [{ required: ['id', 'url'] }, { required: ['dns'] }],
 });
 
 /** Extends the JSON Schema of the long form so that editors accept the short forms too. */
@@ -135,7 +143,9 @@ export function withShortForms(schema: Readonly<Record<string, unknown>>): Reado
     ...schema,
     properties: {
       ...properties,
-      ...widenItems('nodes', (long) => orPlainString(long, 'An address. The node is named node-1, node-2 ... by its position.')),
+      ...widenItems('nodes', (long) =>
+        orPlainString(withUrlOrDns(long), 'An address. The node is named node-1, node-2 ... by its position.'),
+      ),
       ...widenItems('identities', (long) => withOptionalKeys(long, ['id', 'kind'])),
       ...widenItems('routes', (long) =>
         orPlainString(withOptionalKeys(long, ['identities']), 'A model. The route is named after it, and tested with every identity.'),

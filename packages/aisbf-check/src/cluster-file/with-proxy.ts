@@ -1,4 +1,5 @@
 import type { Cluster, ProxySetting } from './cluster.js';
+import { withDirectAddresses } from './dns-names.js';
 import { resolveProxy } from './proxy-setting.js';
 
 export class ProxyOptionError extends Error {
@@ -21,7 +22,7 @@ export function withProxy(cluster: Cluster, option: string | undefined, env: Rea
     const { proxy: _, ...withoutProxy } = cluster;
     return withoutProxy;
   }
-  return { ...cluster, proxy: saidProxy(option, env) };
+  return withDirectAddresses({ ...cluster, proxy: saidProxy(option, env) });
 }
 
 /** Parses a value of `--proxy` other than `none`. @throws {ProxyOptionError} */

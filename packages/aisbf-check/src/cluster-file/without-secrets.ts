@@ -1,14 +1,18 @@
 import type { Spec } from '../model/spec.js';
 import type { Cluster } from './cluster.js';
+import { withPlaceholderNodes } from './dns-names.js';
 import { ClusterFileError, parseCluster } from './load.js';
 import { readConfigurationText, whyUnreadable } from './read-text.js';
 import { readYaml } from './yaml-source.js';
 
 const STORE_SCHEMES: Readonly<Record<string, string>> = { mysql: 'mysql', redis: 'redis' };
-const ADDRESS_KEYS = new Set(['nodes', 'url', 'writeUrl', 'nodesAccount', 'proxy']);
+const ADDRESS_KEYS = new Set(['nodes', 'url', 'dns', 'writeUrl', 'nodesAccount', 'proxy']);
 const PLACEHOLDER = 'placeholder';
 
 const PLACEHOLDER_PORT = '1';
+
+/** The number of nodes that stand in for a DNS name without `count`. */
+const USUAL_NODE_COUNT = 3;
 
 /**
  * Returns a placeholder that is valid at the position of a variable: a whole URL, its scheme, its port, or any other text.
@@ -73,6 +77,6 @@ export async function loadClusterWithoutSecrets(path: string): Promise<ClusterWi
   const text = await readText(path);
   const written = readYaml(text).value;
   const env = Object.fromEntries(placeholdersIn(written));
-  const cluster = parseCluster(text, { file: path, env, readFile: () => PLACEHOLDER });
+  const cluster = withPlaceholderNodes(parseCluster(text, { file: path, env, readFile: () => PLACEHOLDER }), USUAL_NODE_COUNT);
   return { cluster: { ...cluster, specs: await loadSpecsNamedIn(path, cluster) }, written, variables: Object.keys(env) };
 }

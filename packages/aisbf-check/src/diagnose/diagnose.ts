@@ -29,6 +29,7 @@ import { missingResults } from './resolve/missing-results.js';
 import { resolveClaims } from './resolve/resolve.js';
 import type { Claim, Rule } from './rule.js';
 import { coverageFindingsOf } from './rules/coverage.js';
+import { findingsOfMissingNodes, withDnsNodes, withoutClaimsOnDeparted } from './rules/dns-nodes.js';
 import { claimsForExceededLimits } from './rules/exceeded-limits.js';
 import { claimsForFlakyTests } from './rules/flaky-tests.js';
 import { allRules } from './rules/registry.js';
@@ -144,13 +145,19 @@ export function diagnoseFully(
 ): Diagnosis & { readonly causes: readonly Cause[] } {
   // The results of a shard are incomplete, so it is diagnosed differently.
   if (view.record.started.shard !== undefined) return diagnoseShard(view, view.record.started.shard);
-  const claims = claimsIn(view, rules).all();
+  const claims = withoutClaimsOnDeparted(view, claimsIn(view, rules).all());
   const builtInView = withoutSpecs(view);
   const describeClaim = (claim: Claim): Finding => {
     const detailed = isSpecClaim(claim) ? withErrors(view, claim) : withFailurePattern(builtInView, withErrors(builtInView, claim));
     return findingOf(view, withSparedTargets(view, withTimeouts(view, detailed)));
   };
-  const beforeWaivers = [...claims.map(describeClaim), ...coverageFindingsOf(view), ...findingsOfUnclearSpecs(view)];
+  const described = withDnsNodes(view.ctx.cluster, claims.map(describeClaim));
+  const beforeWaivers = [
+    ...described,
+    ...findingsOfMissingNodes(view.ctx.cluster),
+    ...coverageFindingsOf(view),
+    ...findingsOfUnclearSpecs(view),
+  ];
   const findings = applyWaivers(view.ctx.cluster, beforeWaivers, now, (waiver) => isUntested(view, waiver));
   // applyWaivers keeps the order and only appends findings, so each claim has the index of its finding.
   const causes = claims.flatMap((claim, index): readonly Cause[] => {

@@ -12,6 +12,7 @@ import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
 import { basisOf } from './basis.js';
+import { withoutDepartedNodes } from './departed-nodes.js';
 import { hasLegacyWrites } from './legacy-writes.js';
 import { mergedView } from './merged-view.js';
 import { withoutOwnDelays } from './observer/without-own-delays.js';
@@ -140,7 +141,7 @@ export function judgeRecord(
     const testCase = { id, cell, factors: factorsOf(cell, verdict), verdict };
     return check === undefined ? testCase : withRepeats(testCase, repeatedResultsOf(check, cell));
   });
-  const reliableCases = withoutOwnDelays(cases, firstResponses, record.ended?.observer);
+  const reliableCases = withoutOwnDelays(withoutDepartedNodes(cases, record, allResponses), firstResponses, record.ended?.observer);
   return {
     record,
     ctx,

@@ -103,7 +103,7 @@ export interface Finding {
   readonly fix: Fix | null;
   /** The components that are suspected of causing the problem. */
   readonly culprits: readonly Suspect[];
-  /** The subject of a finding that has no suspects. It tells such findings apart when they have the same id. */
+  /** What identifies the finding across runs, if it has no suspects, or if they are nodes of a DNS name. */
   readonly about?: string;
   /** The pattern of the failed or slow requests, such as `every-nth`. It is absent for a wrong setting or content, or with too few requests. */
   readonly pattern?: PatternName;

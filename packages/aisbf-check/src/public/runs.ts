@@ -17,6 +17,7 @@ export { isConfigurationError } from '../cli/process/failure.js';
 export { addressesOf, type ClusterPlaces, isSameCluster } from '../cluster-file/addresses.js';
 export { type ConfigurationFile, parseConfiguration, type SharedLeaves, sharedLeaves } from '../cluster-file/configuration-file.js';
 export { readConfigurationText, readTokenText } from '../cluster-file/read-text.js';
+export { withCurrentNodes } from '../cluster-file/resolve-nodes.js';
 export { NO_PROXY_AT_ALL, saidProxy } from '../cluster-file/with-proxy.js';
 export { type ClusterWithoutSecrets, loadClusterWithoutSecrets, loadSpecsNamedIn } from '../cluster-file/without-secrets.js';
 export { titleForAll, titleValues } from '../compat/title-for-all.js';

@@ -1,4 +1,5 @@
 import type { Cluster } from '../cluster-file/cluster.js';
+import type { DnsChange } from '../cluster-file/resolve-nodes.js';
 import type { CaseId } from '../model/case-id.js';
 import type { ComparedClusters } from '../model/configuration-snapshot.js';
 import type { Observation } from '../model/observation.js';
@@ -128,6 +129,8 @@ export interface RunEnded {
   readonly interrupted?: string;
   /** If the run stopped at its first finding: the fingerprints of the findings that were certain by then. */
   readonly certain?: readonly string[];
+  /** The DNS names whose addresses at the end of the run differ from those at its start. */
+  readonly dnsChanges?: readonly DnsChange[];
   /** The messages of internal errors in this program or its checks during the run. */
   readonly problems?: readonly string[];
 }

@@ -1,4 +1,5 @@
 import { omit } from 'es-toolkit';
+import { hostOf } from '../cluster-file/dns-names.js';
 import type { RunRecord } from './events.js';
 import { RecordError } from './record-error.js';
 
@@ -29,6 +30,19 @@ function differenceOf({ started: a, planned: plannedA }: RunRecord, { started: b
   return differingKeys.length === 0 ? undefined : `their cluster files differ in ${differingKeys.join(', ')}`;
 }
 
+/** The nodes of a DNS name are named by their position, so equal ids are the same nodes only if the addresses are equal. */
+function assertSameAddresses(first: RunRecord, other: RunRecord): void {
+  for (const { id, url, addresses = [] } of first.started.cluster.dns ?? []) {
+    const otherAddresses = other.started.cluster.dns?.find((name) => name.id === id)?.addresses ?? addresses;
+    const [here, there] = [addresses, otherAddresses].map((list) => list.join(', ') || 'no address');
+    if (here !== there)
+      throw cannotMerge(
+        `${hostOf(url)} had ${here} in ${describeRecord(first)}, but ${there} in ${describeRecord(other)}`,
+        'run all parts again when the rollout is over (gate --wait 5m)',
+      );
+  }
+}
+
 /** @throws {RecordError} unless the records are different shards of one run */
 export function assertShardsOfOneRun(records: readonly RunRecord[]): void {
   const [first, ...others] = records;
@@ -50,6 +64,7 @@ export function assertShardsOfOneRun(records: readonly RunRecord[]): void {
   }
   if (first === undefined) return;
   for (const other of others) {
+    assertSameAddresses(first, other);
     const difference = differenceOf(first, other);
     if (difference !== undefined)
       throw cannotMerge(
@@ -73,6 +88,7 @@ export function assertSameCluster(records: readonly RunRecord[]): void {
   const [first, ...others] = records;
   if (first === undefined) return;
   for (const other of others) {
+    assertSameAddresses(first, other);
     if (clusterIdentity(first) !== clusterIdentity(other))
       throw cannotMerge(
         `${describeRecord(first)} and ${describeRecord(other)} come from different clusters`,

@@ -1,3 +1,5 @@
+import { groupBy, uniq } from 'es-toolkit';
+import type { DnsChange } from '../cluster-file/resolve-nodes.js';
 import type { RunEnded, RunRecord, Spent } from './events.js';
 import { describeRecord } from './mergeable.js';
 
@@ -34,6 +36,15 @@ function contractProblems(parts: readonly RunRecord[]): readonly string[] {
     : [`The parts were judged by different contracts: ${[...contracts].join(', ')}. Please name one in the cluster file.`];
 }
 
+function mergedDnsChanges(ends: readonly RunEnded[]): readonly DnsChange[] {
+  const changes = ends.flatMap(({ dnsChanges = [] }) => dnsChanges);
+  return Object.entries(groupBy(changes, ({ id }) => id)).map(([id, group]) => ({
+    id,
+    left: uniq(group.flatMap(({ left }) => left)),
+    joined: uniq(group.flatMap(({ joined }) => joined)),
+  }));
+}
+
 /**
  * Builds the `run-ended` event of a merged record, or returns undefined if a part was killed. Measurements of the machines that sent the
  * probes are not merged: each part keeps its own.
@@ -46,12 +57,14 @@ export function mergedEnd(parts: readonly RunRecord[]): RunEnded | undefined {
     part.ended?.interrupted === undefined ? [] : [`${describeRecord(part)}: ${part.ended.interrupted}`],
   );
   const problems = [...new Set([...ends.flatMap((end) => end.problems ?? []), ...timeProblems(parts), ...contractProblems(parts)])];
+  const dnsChanges = mergedDnsChanges(ends);
   return {
     type: 'run-ended',
     at: new Date(endMs).toISOString(),
     durationMs: endMs - Math.min(...parts.map(({ started }) => Date.parse(started.at))),
     spent: sumSpent(ends.map(({ spent }) => spent)),
     ...(interrupted.length === 0 ? {} : { interrupted: interrupted.join('; ') }),
+    ...(dnsChanges.length === 0 ? {} : { dnsChanges }),
     ...(problems.length === 0 ? {} : { problems }),
   };
 }

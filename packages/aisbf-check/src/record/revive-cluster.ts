@@ -13,6 +13,7 @@ const storedClusterSchema = z.looseObject({
   environment: z.string(),
   contract: z.string(),
   nodes: z.array(z.looseObject({ id: z.string(), url: z.string() })),
+  dns: z.array(z.looseObject({ id: z.string(), url: z.url(), addresses: z.array(z.string()).exactOptional() })).exactOptional(),
   identities: z.array(identity),
   dashboards: z.array(z.looseObject({ id: z.string(), username: z.string(), password: secret })).exactOptional(),
   mysql: z.looseObject({ url: secret, writeUrl: secret.exactOptional(), nodesAccount: secret.exactOptional() }).exactOptional(),

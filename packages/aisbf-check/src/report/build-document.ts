@@ -13,6 +13,7 @@ import { summarizeChecks } from './check-summary.js';
 import { inconclusiveComparison } from './comparison/comparison-rows.js';
 import { convergenceOf } from './convergence.js';
 import { coverageOf } from './coverage.js';
+import { inconclusiveDnsChanges, remarksOnDnsChanges } from './dns-changes.js';
 import type { CheckSummary, Document } from './document.js';
 import { inconclusiveChecksOf } from './inconclusive.js';
 import { proxyDocument } from './proxy-text.js';
@@ -56,9 +57,9 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
   const { findings, explained } = diagnosis;
   const { checks, failOn = 'error', comparison } = options;
   const exitCodeOfChecks = exitCodeOf({ view, findings, explained, checks, failOn });
-  const notCompared = inconclusiveComparison(comparison);
-  // A run that would pass is inconclusive (exit code 2) if a required part of the comparison could not be made.
-  const exitCode = exitCodeOfChecks === 0 && notCompared.length > 0 ? 2 : exitCodeOfChecks;
+  const untested = [...inconclusiveDnsChanges(view, explained), ...inconclusiveComparison(comparison)];
+  // A run that would pass is inconclusive (exit code 2) if its nodes changed, or a required part of the comparison could not be made.
+  const exitCode = exitCodeOfChecks === 0 && untested.length > 0 ? 2 : exitCodeOfChecks;
   const { started, decided, ended } = view.record;
   const convergence = convergenceOf(view);
   const summaries = summarizeChecks(view, checks);
@@ -66,7 +67,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
   const proxy = proxyDocument(started.cluster);
   const missingShards = missingShardsIn(view.record);
   // A single shard has no diagnosis, so it gets no remarks.
-  const remarks = started.shard === undefined ? remarksOf(view, diagnosis) : [];
+  const remarks = [...remarksOnDnsChanges(view), ...(started.shard === undefined ? remarksOf(view, diagnosis) : [])];
   return {
     version: 1,
     cluster: started.cluster.name,
@@ -79,7 +80,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
     ...omitUndefined({ comparison }),
     ...(convergence.length === 0 ? {} : { convergence }),
     coverage: coverageOf(view, summaries),
-    inconclusive: exitCode === 2 ? [...notCompared, ...inconclusiveChecksOf(view, checks, explained)] : [],
+    inconclusive: exitCode === 2 ? [...untested, ...inconclusiveChecksOf(view, checks, explained)] : [],
     ...(remarks.length === 0 ? {} : { remarks }),
     spent: spentWithoutDuplicates(view.record),
     // The document omits `timing.path`, which lists individual probes.

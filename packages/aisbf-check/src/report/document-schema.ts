@@ -47,7 +47,7 @@ const finding = z.looseObject({
   about: z
     .string()
     .exactOptional()
-    .describe('The subject of a finding without suspects, such as a waiver. It distinguishes findings with the same id.'),
+    .describe('What identifies the finding across runs, if it has no suspects, or if they are nodes of a DNS name.'),
   failedChecks: z.array(z.string()).exactOptional().describe('Only for unattributed: the checks whose failures the title counts.'),
   pattern: z.enum(PATTERN_NAMES).exactOptional().describe('Which requests of the suspects fail or are slow.'),
   evidence: z.looseObject({

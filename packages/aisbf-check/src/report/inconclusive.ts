@@ -20,6 +20,7 @@ export interface Inconclusive {
   readonly hint: string;
 }
 
+export const RERUN_AFTER_ROLLOUT = 'Run it again when the rollout is over: gate --wait 5m waits for that.';
 const RETRY_HINT = 'Run it again: another run may have a result.';
 
 /** A retry is suggested only if the cause is temporary. */
@@ -38,6 +39,7 @@ const HINTS: Readonly<Record<string, string>> = {
   'not-asked': 'The record lacks its probes: make a new one with aisbf-check diagnose --record FILE.',
   busy: 'Run it again when this machine is less busy, or on another one.',
   interrupted: 'Run it again and let it finish. Raise --timeout if it needs more time.',
+  'node-left': RERUN_AFTER_ROLLOUT,
   'used-before': 'Run it again when the window of rateLimit has passed.',
   'others-used-the-token': RETRY_HINT,
   'not-at-once': RETRY_HINT,

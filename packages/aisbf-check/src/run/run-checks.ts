@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import { findClusterFile } from '../cluster-file/find-cluster-file.js';
 import { loadCluster } from '../cluster-file/load.js';
 import { formatProblem } from '../cluster-file/problem.js';
+import { dnsChangesOf } from '../cluster-file/resolve-nodes.js';
 import { withProxy } from '../cluster-file/with-proxy.js';
 import { toCurrentCheck } from '../compat/current-check.js';
 import type { Check } from '../engine/check.js';
@@ -17,7 +18,7 @@ import type { TestResult } from '../model/test-result.js';
 import type { Selection } from '../probe/plan.js';
 import { timeLimit } from '../probe/time-limit.js';
 import { BestEffortRecord } from '../record/best-effort-record.js';
-import type { RunEvent, RunRecord } from '../record/events.js';
+import type { RunEnded, RunEvent, RunRecord } from '../record/events.js';
 import type { Assessment } from '../report/assessment.js';
 import { checksOfSpecs, selectedSpecs } from '../specs/select-specs.js';
 import { reusableResults } from './reusable-results.js';
@@ -117,6 +118,10 @@ const withCompared = (event: RunEvent, { compared }: RunChecksOptions): RunEvent
 const withCertainFindings = (event: RunEvent, certain: readonly string[] | undefined): RunEvent =>
   event.type === 'run-ended' && certain !== undefined ? { ...event, certain } : event;
 
+async function withDnsChanges(event: RunEnded, cluster: Cluster): Promise<RunEvent> {
+  return { ...event, ...omitUndefined({ dnsChanges: await dnsChangesOf(cluster) }) };
+}
+
 async function recordRun(
   { cluster, checks }: Subject,
   options: RunChecksOptions,
@@ -150,7 +155,8 @@ async function recordRun(
     signal: options.signal === undefined ? limit.signal : AbortSignal.any([options.signal, limit.signal]),
   };
   for await (const rawEvent of run(cluster, checks, runOptions)) {
-    const annotated = withUnknownChecks(withCompared(rawEvent, options), options);
+    const completed = rawEvent.type === 'run-ended' ? await withDnsChanges(rawEvent, cluster) : rawEvent;
+    const annotated = withUnknownChecks(withCompared(completed, options), options);
     const event = withCertainFindings(annotated, earlyFindings?.endedWith);
     recordFile.write(event);
     events.push(event);

@@ -14,7 +14,7 @@ const nodeIds = ({ cluster }: CheckContext): readonly string[] => probedNodes(cl
 
 /** Draining nodes are excluded. */
 function targetsNamed(ctx: CheckContext, names: readonly string[]): readonly Destination[] {
-  const nodes = nodeIds(ctx).filter((id) => names.includes(id));
+  const nodes = nodeIds(ctx).filter((id) => names.includes(id) || (ctx.cluster.dns !== undefined && names.includes('nodes')));
   const includesBalancer = names.includes('balancer') && hasBalancer(ctx);
   return [...nodes.map(toNode), ...(includesBalancer ? [BALANCER] : [])];
 }

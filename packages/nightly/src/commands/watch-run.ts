@@ -2,7 +2,16 @@ import { rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type RunChecksResult, runChecks, subjectOf } from 'aisbf-check';
 import { type Io, onInterrupt, plural, recordPath, shortPath, styleOf, takesColor } from 'aisbf-check/commands';
-import { type ClusterState, changesBetween, clusterStateOf, headlineOf, renderGrid, select, updatedState } from 'aisbf-check/runs';
+import {
+  type ClusterState,
+  changesBetween,
+  clusterStateOf,
+  headlineOf,
+  renderGrid,
+  select,
+  updatedState,
+  withCurrentNodes,
+} from 'aisbf-check/runs';
 import { addRunToSpent, budgetLeft, isUsedUp, NOTHING_SPENT } from '../watch/budget-left.js';
 import { createWatchScreen } from '../watch/screen.js';
 import { clockTime, WatchLog } from '../watch/watch-log.js';
@@ -59,7 +68,7 @@ export async function watch(options: WatchOptions, io: Io): Promise<void> {
     const record = path === undefined ? undefined : shortPath(path, io.cwd);
     const logLinesBeforeRun = log.lines;
     const result = await runChecks({
-      cluster: { ...cluster, budget },
+      cluster: { ...(await withCurrentNodes(cluster)), budget },
       ...selected,
       record,
       signal,

@@ -7,7 +7,10 @@ export interface ClusterTitle {
 
 function withoutNodeName({ title, nodes: [node] }: ClusterTitle): string {
   if (node === undefined) return title;
-  const name = new RegExp(`(?:\\bnode )?(?<![\\w-])${escapeRegExp(node)}(?![\\w-])`);
+  // A node of a DNS name is `pods-*` in a fingerprint, and `pods-2 (10.0.0.7)` in a title.
+  const dnsId = /^(.+)-\*\d*$/.exec(node)?.[1];
+  const pattern = dnsId === undefined ? escapeRegExp(node) : `${escapeRegExp(dnsId)}-\\d+(?: \\([\\da-f.:]+\\))?`;
+  const name = new RegExp(`(?:\\bnode )?(?<![\\w-])${pattern}(?![\\w-])`);
   return title.replace(name, (_name, offset: number) => (offset === 0 ? 'A node' : 'a node'));
 }
 

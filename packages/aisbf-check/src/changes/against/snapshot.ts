@@ -3,6 +3,7 @@ import stringify from 'fast-json-stable-stringify';
 import { settingsRequest } from '../../checks/verify/database-state/requests.js';
 import { columnsRequest } from '../../checks/verify/migration-level/columns.js';
 import { prefixesOf } from '../../checks/verify/prefix-isolation/declared.js';
+import { missingNodeIds } from '../../cluster-file/dns-names.js';
 import { globalIdentities, probedNodes } from '../../engine/nodes.js';
 import type { RunView } from '../../judge/run-view.js';
 import {
@@ -76,7 +77,7 @@ export function configurationSnapshotOf(view: RunView): ConfigurationSnapshot {
     cluster: cluster.name,
     environment: cluster.environment,
     at: view.record.started.at,
-    nodes: probedNodes(cluster).map(({ id }) => id),
+    nodes: [...probedNodes(cluster).map(({ id }) => id), ...missingNodeIds(cluster)],
     declares,
     topics: readingsOf(view, TOPIC_READERS),
     names: readingsOf(view, NAME_READERS),

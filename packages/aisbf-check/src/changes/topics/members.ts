@@ -1,6 +1,7 @@
 import { countBy, mapValues, sumBy } from 'es-toolkit';
 import { normalizedAddress } from '../../cluster-file/addresses.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { fixedNodes, hostOf } from '../../cluster-file/dns-names.js';
 import { methodOrder } from '../../contracts/dashboard.js';
 import type { ErrorClass, Observation } from '../../model/observation.js';
 import { exchangesOf, groupProbesByComponent, isRedisMonitor, targetOf } from '../sources.js';
@@ -11,6 +12,7 @@ import {
   differingEntries,
   nodeComponent,
   type Sighting,
+  settingComponent,
   singleSighting,
   type Topic,
   type Values,
@@ -29,9 +31,10 @@ const hasMoved = ({ was, now }: ChangedEntry): boolean => was !== undefined && n
 
 const declaredNodes: Topic = {
   id: 'nodes',
-  read: ({ ctx }) => [
-    { component: WHOLE_CLUSTER, values: Object.fromEntries(ctx.cluster.nodes.map(({ id, url }) => [id, `at ${normalizedAddress(url)}`])) },
-  ],
+  read({ ctx: { cluster } }) {
+    const entries = [...fixedNodes(cluster), ...(cluster.dns ?? [])];
+    return [{ component: WHOLE_CLUSTER, values: Object.fromEntries(entries.map(({ id, url }) => [id, `at ${normalizedAddress(url)}`])) }];
+  },
   compare(was, now) {
     const entries = differingEntries(was, now);
     const omitAddresses = entries.filter(hasMoved).length > MAX_LISTED_ADDRESSES;
@@ -40,6 +43,18 @@ const declaredNodes: Topic = {
       says: omitAddresses && hasMoved(entry) ? 'has another address in the cluster file' : describeDeclarationChange(entry),
     }));
   },
+};
+
+/** The addresses of a DNS name are new after each rollout, so only their number counts. */
+const nodeCounts: Topic = {
+  id: 'node-count',
+  read: ({ ctx: { cluster } }) =>
+    (cluster.dns ?? []).flatMap(({ id, url, addresses = [] }) =>
+      singleSighting(settingComponent(id), String(addresses.length), hostOf(url)),
+    ),
+  compare: compareSingleValue((now, was, name) => ({
+    says: `resolves ${name} to ${now} ${now === '1' ? 'address' : 'addresses'} (was ${was})`,
+  })),
 };
 
 const UNREACHABLE_ERRORS: readonly ErrorClass[] = [
@@ -103,7 +118,9 @@ const upstreams: Topic = {
   read(view) {
     const served = exchangesOf(view).flatMap(({ request, http }) => (request.to.kind === 'balancer' ? (http?.servedBy ?? []) : []));
     if (served.length === 0) return [];
-    const requestsByUpstream = countBy(served, (upstream) => upstream.node ?? upstream.raw);
+    // The nodes of a DNS name count as one upstream, because their ids change with each rollout.
+    const dnsOf = (node: string | undefined): string | undefined => view.ctx.cluster.nodes.find(({ id }) => id === node)?.dns;
+    const requestsByUpstream = countBy(served, ({ node, raw }) => dnsOf(node) ?? node ?? raw);
     return [{ component: BALANCER, values: mapValues(requestsByUpstream, String) }];
   },
   compare(before, after) {
@@ -148,4 +165,4 @@ const certificates: Topic = {
   },
 };
 
-export const memberTopics = [declaredNodes, presence, upstreams, certificates];
+export const memberTopics = [declaredNodes, nodeCounts, presence, upstreams, certificates];

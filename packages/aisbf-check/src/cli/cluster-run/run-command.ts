@@ -1,5 +1,8 @@
 import { channel } from 'node:diagnostics_channel';
+import { omit } from 'es-toolkit';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import { withPlaceholderNodes } from '../../cluster-file/dns-names.js';
+import { withCurrentNodes } from '../../cluster-file/resolve-nodes.js';
 import type { ShardOf } from '../../probe/shard.js';
 import { createProgress } from '../../report/progress.js';
 import type { ReportFormat } from '../../report/registry.js';
@@ -17,6 +20,7 @@ import { checkOutputs, describeWrittenFiles, printReports, sendReports, writeFil
 import { onInterrupt } from '../process/interrupt.js';
 import type { Io } from '../process/io.js';
 import { addressLines } from './address-lines.js';
+import type { Reference } from './against/reference.js';
 import type { SeparateClusters } from './against/separate-clusters.js';
 import { narrowedBy, type Selected, select } from './select.js';
 
@@ -35,14 +39,31 @@ interface TestSetup extends Subject {
   readonly against?: SeparateClusters;
 }
 
-async function withReference(setup: Subject, options: RunCommandOptions, io: Io): Promise<TestSetup> {
-  if (options.against === undefined) return setup;
-  const [{ loadReference }, { separateClusters }] = await Promise.all([
-    import('./against/reference.js'),
-    import('./against/separate-clusters.js'),
-  ]);
-  const against = separateClusters(setup.cluster, await loadReference(options.against, options, io));
+async function referenceOf(options: RunCommandOptions, io: Io): Promise<Reference | undefined> {
+  if (options.against === undefined) return undefined;
+  const { loadReference } = await import('./against/reference.js');
+  return loadReference(options.against, options, io);
+}
+
+async function withReference(setup: Subject, reference: Reference | undefined): Promise<TestSetup> {
+  if (reference === undefined) return setup;
+  const { separateClusters } = await import('./against/separate-clusters.js');
+  // The nodes of the reference may have changed during `--wait`.
+  const current = reference.recorded === undefined ? { ...reference, cluster: await withCurrentNodes(reference.cluster) } : reference;
+  const against = separateClusters(setup.cluster, current);
   return { ...setup, cluster: against.candidate, against };
+}
+
+async function afterRollout(setup: Subject, outputs: Outputs, options: RunCommandOptions, io: Io): Promise<Subject> {
+  if (options.wait === undefined || options.plan) return setup;
+  // A mistake in the options is reported before the wait. A DNS name may still get the node that `--node` names.
+  const expected = withPlaceholderNodes(setup.cluster);
+  const filters = expected.dns === undefined ? options : omit(options, ['node']);
+  assertValidShard(expected, select(setup.checks, expected, filters), options);
+  await checkOutputs(outputs);
+  const { waitForNodes } = await import('../../run/wait-for-nodes.js');
+  const say = (line: string): void => void io.stderr.write(`${line}\n`);
+  return { ...setup, cluster: await waitForNodes(setup.cluster, { waitMs: options.wait, nodes: options.node, say }) };
 }
 
 async function readBothClusters(clusters: SeparateClusters, options: { signal: AbortSignal; timeoutMs: number; now: Date }) {
@@ -136,7 +157,8 @@ export async function runCommand(
     env: io.env,
     onWarning: (text) => io.stderr.write(`Warning: ${text}\n`),
   });
-  const setup = await withReference(declaredSetup, options, io);
+  const reference = await referenceOf(options, io);
+  const setup = await withReference(await afterRollout(declaredSetup, outputs, options, io), reference);
   const { cluster, checks } = setup;
   const selected = select(checks, cluster, options);
   assertValidShard(cluster, selected, options);

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
-import type { Cluster, ClusterNode } from '../../cluster-file/cluster.js';
+import type { Cluster, ClusterNode, DnsName } from '../../cluster-file/cluster.js';
+import { hostOf, machinesAmong, shortageOf } from '../../cluster-file/dns-names.js';
 import { proxyFor } from '../../cluster-file/proxy-for.js';
 import { type Resolution, resolveName } from '../../probe/transports/http/resolve.js';
 import type { Complaint } from './complaint.js';
@@ -8,11 +9,12 @@ interface NamedHost {
   readonly title: string;
   readonly url: string;
   readonly isSingleMachine: boolean;
+  readonly isNode?: true;
 }
 
 function allHostsOf({ nodes, entry, neighbours }: Cluster): readonly NamedHost[] {
-  const activeNodes = nodes.filter(({ drain }) => drain === undefined);
-  const hosts: NamedHost[] = activeNodes.map(({ id, url }) => ({ title: `name of ${id}`, url, isSingleMachine: true }));
+  const activeNodes = nodes.filter(({ drain, dns }) => drain === undefined && dns === undefined);
+  const hosts: NamedHost[] = activeNodes.map(({ id, url }) => ({ title: `name of ${id}`, url, isSingleMachine: true, isNode: true }));
   if (entry !== undefined) hosts.push({ title: 'name of the balancer', url: entry.url, isSingleMachine: false });
   for (const { name, probe } of neighbours) {
     if (probe !== undefined) hosts.push({ title: `name of neighbour ${name}`, url: probe.url, isSingleMachine: true });
@@ -23,9 +25,6 @@ function allHostsOf({ nodes, entry, neighbours }: Cluster): readonly NamedHost[]
 /** Skips targets behind a proxy, because the proxy resolves their names and may get other results than this machine. */
 const directHostsOf = (cluster: Cluster): readonly NamedHost[] =>
   allHostsOf(cluster).filter(({ url }) => proxyFor(url, cluster.proxy) === undefined);
-
-/** Returns the host of a URL without the brackets of an IPv6 address, which a resolver does not accept. */
-export const hostOf = (url: string): string => new URL(url).hostname.replace(/^\[(.*)\]$/, '$1');
 
 export type Resolutions = ReadonlyMap<string, readonly Resolution[]>;
 
@@ -47,13 +46,7 @@ export async function resolveHostNames(cluster: Cluster): Promise<Resolutions> {
   return new Map(entries);
 }
 
-const isVersion4 = (address: string): boolean => isIP(address) === 4;
-
-/** One IPv4 and one IPv6 address count as one machine. Two addresses of the same family may be two machines. */
-const isSeveralMachines = (addresses: readonly string[]): boolean =>
-  addresses.filter(isVersion4).length > 1 || addresses.filter((address) => !isVersion4(address)).length > 1;
-
-function nameComplaint({ title, url, isSingleMachine }: NamedHost, resolutions: readonly Resolution[]): readonly Complaint[] {
+function nameComplaint({ title, url, isSingleMachine, isNode }: NamedHost, resolutions: readonly Resolution[]): readonly Complaint[] {
   const name = hostOf(url);
   if (isIpAddress(name)) return [];
   const failedLookup = resolutions.find(({ addresses }) => addresses.length === 0);
@@ -69,15 +62,33 @@ function nameComplaint({ title, url, isSingleMachine }: NamedHost, resolutions: 
         detail: `${name} resolves to different addresses each time: ${addressSets.join('; ')}`,
       },
     ];
-  const isAmbiguous = isSingleMachine && isSeveralMachines(resolutions[0]?.addresses ?? []);
+  const count = machinesAmong(resolutions[0]?.addresses ?? []).length;
+  const isAmbiguous = isSingleMachine && count > 1;
+  const offer = isNode ? `. To test each address as a node, write { dns: ${JSON.stringify(url)}, count: ${count} } under nodes` : '';
   const detail = `${name} resolves to ${addressSets.join('')} (${slowestMs} ms at most)`;
   return [
-    { title, state: isAmbiguous ? 'problem' : 'ok', detail: isAmbiguous ? `${detail}; probes of one node may reach several` : detail },
+    {
+      title,
+      state: isAmbiguous ? 'problem' : 'ok',
+      detail: isAmbiguous ? `${detail}; probes of one node may reach several${offer}` : detail,
+    },
   ];
 }
 
-export const hostNameComplaints = (cluster: Cluster, resolutionsByHost: Resolutions): readonly Complaint[] =>
-  directHostsOf(cluster).flatMap((host) => nameComplaint(host, resolutionsByHost.get(hostOf(host.url)) ?? []));
+function dnsComplaint(name: DnsName): Complaint {
+  const { id, url, count, addresses = [] } = name;
+  const title = `nodes of ${id}`;
+  const shortage = shortageOf(name);
+  if (shortage !== undefined) return { title, state: 'problem', detail: shortage };
+  const detail = `${hostOf(url)} resolves to ${addresses.join(', ')}`;
+  if (count !== undefined) return { title, state: 'ok', detail };
+  return { title, state: 'note', detail: `${detail}; add count: ${addresses.length}, or a missing node goes unnoticed` };
+}
+
+export const hostNameComplaints = (cluster: Cluster, resolutionsByHost: Resolutions): readonly Complaint[] => [
+  ...(cluster.dns ?? []).map(dnsComplaint),
+  ...directHostsOf(cluster).flatMap((host) => nameComplaint(host, resolutionsByHost.get(hostOf(host.url)) ?? [])),
+];
 
 /** The key includes the port, path, Host header and TLS server name, because one reverse proxy may route to several nodes by any of these. */
 function endpointsOf({ url, host, tls }: ClusterNode, resolutionsByHost: Resolutions): readonly string[] {

@@ -1,6 +1,6 @@
 import { pick } from 'es-toolkit';
 import type { RunRecord } from '../../record/events.js';
-import { filteredCluster, keptClusterValues } from './filtered-cluster.js';
+import { filteredAddresses, filteredCluster, keptClusterValues } from './filtered-cluster.js';
 import { filteredOutcome } from './filtered-outcome.js';
 import { mapTexts, textsIn } from './map-texts.js';
 import { namesIn, type WordFilter, wordFilter } from './word-filter.js';
@@ -15,9 +15,16 @@ export function filterFor({ started, observations }: RunRecord, words: ReadonlyS
   return wordFilter(words, new Set(allowedTexts.flatMap(namesIn)));
 }
 
-const filteredEndEvent = (ended: NonNullable<RunRecord['ended']>, filter: WordFilter): unknown => ({
+const filteredEndEvent = (ended: NonNullable<RunRecord['ended']>, { cluster }: RunRecord['started'], filter: WordFilter): unknown => ({
   ...pick(ended, ['type', 'at', 'durationMs', 'spent', 'observer', 'interrupted']),
   ...(ended.certain === undefined ? {} : { certain: ended.certain.map(filter.text) }),
+  ...(ended.dnsChanges && {
+    dnsChanges: ended.dnsChanges.map(({ id, left, joined }) => ({
+      id,
+      left: filteredAddresses(cluster, id, left, filter),
+      joined: filteredAddresses(cluster, id, joined, filter),
+    })),
+  }),
   ...(ended.problems === undefined ? {} : { problems: ended.problems.map(filter.text) }),
 });
 
@@ -53,6 +60,6 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
       },
     })),
     ...repeated.map((event) => pick(event, ['type', 'nth', 'cells'])),
-    ...(ended === undefined ? [] : [filteredEndEvent(ended, filter)]),
+    ...(ended === undefined ? [] : [filteredEndEvent(ended, started, filter)]),
   ];
 }

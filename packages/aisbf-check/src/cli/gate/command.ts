@@ -7,6 +7,7 @@ import {
   withRunOptions,
   withShardOption,
 } from '../options/run-options.js';
+import { parseDuration } from '../options/timeout.js';
 import type { Io } from '../process/io.js';
 
 export function gateCommand(io: Io): Command {
@@ -14,6 +15,7 @@ export function gateCommand(io: Io): Command {
   return withShardOption(withRunOptions(withClusterArgument(command)))
     .addOption(quickOption())
     .addOption(stopAtFirstOption('--bail').implies({ first: true }))
+    .option('--wait <duration>', 'first wait up to a time such as 5m until all nodes are there, respond and run one version', parseDuration)
     .option('--against <file>', 'also fail for configuration that differs from this cluster file or run record; that cluster is only read')
     .option('--junit <file>', 'JUnit XML to write (default: reports/junit.xml)')
     .option('--allure <dir>', 'write Allure results too')

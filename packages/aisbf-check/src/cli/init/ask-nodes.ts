@@ -1,6 +1,8 @@
+import { hostOf } from '../../cluster-file/dns-names.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { DialogContext } from './dialog-context.js';
 import type { DiscoveredNode } from './discovery/observations.js';
+import { machineCountOf } from './dns-entries.js';
 import { countWithNoun, nodeLine } from './messages.js';
 import { type EnteredNode, parseNodeList } from './node-list.js';
 import { nodesProblem } from './validators.js';
@@ -17,7 +19,7 @@ const formatNodes = (nodes: readonly EnteredNode[]): string =>
  * Asks for the addresses of the nodes and probes them. If one does not respond, the user can keep it, remove it or correct it.
  * @param save is called with each answer, so that Ctrl-C loses no answer
  */
-export async function askForNodes(
+async function askForAddresses(
   { dialog, discovery, earlierAnswers }: DialogContext,
   save: (nodes: readonly EnteredNode[]) => void,
 ): Promise<NodesDialogResult> {
@@ -55,4 +57,20 @@ export async function askForNodes(
     }
     initial = formatNodes(enteredNodes);
   }
+}
+
+/** Asks for the nodes, and offers to make a node of each address if a name has several. */
+export async function askForNodes(context: DialogContext, save: (nodes: readonly EnteredNode[]) => void): Promise<NodesDialogResult> {
+  const { entered, discovered } = await askForAddresses(context, save);
+  const counts = discovered.map(machineCountOf);
+  if (counts.every((count) => count === undefined)) return { entered, discovered };
+  const counted: EnteredNode[] = [];
+  for (const [index, node] of entered.entries()) {
+    const count = counts[index];
+    const isDns =
+      count !== undefined && (await context.dialog.confirm(`${hostOf(node.url)} has ${count} addresses. Test each as a node?`, true));
+    counted.push(isDns ? { ...node, count } : node);
+  }
+  save(counted);
+  return { entered: counted, discovered };
 }

@@ -15,7 +15,8 @@ function tlsKey({ tls }: InitAnswers, url: string): string {
   return settings.length === 0 ? '' : `, tls: { ${settings.join(', ')} }`;
 }
 
-function nodeLine({ id, url, upstream }: NodeAnswer, answers: InitAnswers): string {
+function nodeLine({ id, url, upstream, count }: NodeAnswer, answers: InitAnswers): string {
+  if (count !== undefined) return `  - { id: ${quoted(id)}, dns: ${quoted(url)}, count: ${count}${tlsKey(answers, url)} }`;
   const upstreamKey = upstream === undefined ? '' : `, upstream: ${quoted(upstream)}`;
   return `  - { id: ${quoted(id)}, url: ${quoted(url)}${upstreamKey}${tlsKey(answers, url)} }`;
 }

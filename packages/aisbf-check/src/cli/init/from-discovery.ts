@@ -1,7 +1,9 @@
+import { hostOf } from '../../cluster-file/dns-names.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers, UserAnswer } from './answers.js';
 import type { ClusterDiscovery } from './discovery/discover-cluster.js';
 import type { DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
+import { machineCountOf } from './dns-entries.js';
 import { balancerProblem, countWithNoun, nodeLine, tokenLine, upstreamLine } from './messages.js';
 import { type EnteredNode, parseNodeList } from './node-list.js';
 import { proposeIds } from './propose-ids.js';
@@ -77,9 +79,9 @@ async function discoverBalancer({
 function namedNodes(entered: readonly EnteredNode[], upstream: UpstreamProposal | undefined): InitAnswers['nodes'] {
   const balancerNames = upstream === undefined ? new Map<string, string>() : balancerNamesByUrl(upstream);
   return proposeIds(entered, balancerNames).map((id, index) => {
-    const url = entered[index]?.url ?? '';
+    const { url = '', count } = entered[index] ?? {};
     const value = upstreamValue({ id, url }, balancerNames.get(url));
-    return { id, url, ...omitUndefined({ upstream: value }) };
+    return { id, url, ...omitUndefined({ upstream: value, count }) };
   });
 }
 
@@ -198,9 +200,15 @@ export async function answersFromDiscovery(
   discovery: ClusterDiscovery,
   report: ReportProgress,
 ): Promise<InitAnswers> {
-  const entered = parseNodeList(options.from.join(' '));
-  const nodes = await discovery.nodes(entered.map(({ url }) => url));
+  const listed = parseNodeList(options.from.join(' '));
+  const nodes = await discovery.nodes(listed.map(({ url }) => url));
+  const counts = nodes.map(machineCountOf);
+  const entered: readonly EnteredNode[] = listed.map((node, index) => ({ ...node, ...omitUndefined({ count: counts[index] }) }));
   for (const node of nodes) report(node.problem === undefined ? 'good' : 'bad', `node ${nodeLine(node)}`);
+  for (const { url, count } of entered) {
+    if (count !== undefined)
+      report('good', `${hostOf(url)} has ${count} addresses: a dns entry tests each as a node. One of them was tried.`);
+  }
   const reachableUrls = nodes.filter(({ problem }) => problem === undefined).map(({ url }) => url);
   const context: Context = { options, discovery, report, nodes, reachableUrls };
   const { entry, upstream } = await discoverBalancer(context);

@@ -3,11 +3,12 @@ export interface NodeAnswer {
   readonly url: string;
   /** The node's name in the balancer's response header, if that is neither its id nor its `host:port`. */
   readonly upstream?: string;
+  /** The number of nodes, if the host name has one address for each. */
+  readonly count?: number;
 }
 
-export interface EnteredNode {
+export interface EnteredNode extends Pick<NodeAnswer, 'url' | 'count'> {
   readonly id?: string;
-  readonly url: string;
 }
 
 export function parseNodeList(text: string): readonly EnteredNode[] {

@@ -3,9 +3,12 @@ import { z } from 'zod';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers } from './answers.js';
 
+const fixedNodeSchema = z.object({ id: z.string(), url: z.string() });
+const dnsNameSchema = z.object({ id: z.string(), dns: z.string() }).transform(({ id, dns }) => ({ id, url: dns }));
+
 const partialFileSchema = z.looseObject({
   name: z.string(),
-  nodes: z.array(z.looseObject({ id: z.string(), url: z.string() })).min(1),
+  nodes: z.array(z.union([fixedNodeSchema, dnsNameSchema])).min(1),
   entry: z.looseObject({ url: z.string() }).optional(),
   identities: z.array(z.looseObject({ kind: z.string(), username: z.string().optional(), token: z.string() })).optional(),
   mysql: z.looseObject({ url: z.string() }).optional(),

@@ -1,4 +1,5 @@
 import type { BalancerResponse, DiscoveredNode } from './discovery/observations.js';
+import { onePerMachine } from './dns-entries.js';
 
 /** A response header of the load balancer that may name the node (the "upstream") which served the request, such as `x-upstream`. */
 export interface UpstreamProposal {
@@ -107,7 +108,7 @@ export function proposeUpstream(nodes: readonly DiscoveredNode[], responses: rea
   const headers = Object.keys(successful[0]?.headers ?? {}).filter((name) => !IGNORED_HEADERS.has(name));
   const nameScore = ({ header }: UpstreamProposal): number => (LIKELY_HEADER_NAME.test(header) ? 1 : 0);
   return headers
-    .map((header) => evaluateHeader(header, nodes, successful))
+    .map((header) => evaluateHeader(header, nodes.flatMap(onePerMachine), successful))
     .filter((proposal) => proposal !== undefined)
     .sort((a, b) => b.nodeOf.size - a.nodeOf.size || nameScore(b) - nameScore(a));
 }

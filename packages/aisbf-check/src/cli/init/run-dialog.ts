@@ -21,10 +21,10 @@ function nodesWithIds(
   entered: readonly EnteredNode[],
   balancerNames: ReadonlyMap<string, string>,
 ): InitAnswers['nodes'] {
-  return entered.map(({ url }, index) => {
+  return entered.map(({ url, count }, index) => {
     const id = ids[index] ?? '';
     const value = upstreamValue({ id, url }, balancerNames.get(url));
-    return { id, url, ...omitUndefined({ upstream: value }) };
+    return { id, url, ...omitUndefined({ upstream: value, count }) };
   });
 }
 

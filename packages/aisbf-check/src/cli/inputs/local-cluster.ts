@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import { z } from 'zod';
 import type { ClusterPlaces } from '../../cluster-file/addresses.js';
 import { findClusterFile } from '../../cluster-file/find-cluster-file.js';
+import { splitNodeEntries } from '../../cluster-file/node-entries.js';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
 import { expandShortForms } from '../../cluster-file/short-forms.js';
 import { resolveHttpUrl } from '../../cluster-file/value-sources.js';
@@ -25,7 +26,10 @@ export async function clusterHere({ env, cwd }: Pick<Io, 'env' | 'cwd'>, option?
       return resolved.ok ? resolved.value : rawUrl;
     });
     const target = z.object({ url, host: z.string().exactOptional() });
-    const schema = z.object({ name: z.string(), entry: target.exactOptional(), nodes: z.array(target.extend({ id: z.string() })) });
+    const node = target.extend({ id: z.string(), url: url.exactOptional(), dns: url.exactOptional() });
+    const schema = z
+      .object({ name: z.string(), entry: target.exactOptional(), nodes: z.array(node) })
+      .transform((places) => ({ ...places, ...splitNodeEntries(places.nodes) }));
     const yaml = readYaml(await readConfigurationText(file));
     const value = expandShortForms(yaml.value ?? {});
     const exceedsLimits = valueLimitProblem(value) !== undefined;

@@ -48,6 +48,8 @@ export interface RunCommandOptions extends ReportOptions {
   readonly disambiguate?: boolean;
   /** The time limit of the run, in milliseconds. */
   readonly timeout?: number;
+  /** How long `gate` waits for a rollout before the run, in milliseconds. */
+  readonly wait?: number;
 }
 
 /** Parses a comma-separated option value and appends it to the earlier values, so that the option can be repeated. */

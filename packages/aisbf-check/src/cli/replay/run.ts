@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { minBy } from 'es-toolkit';
 import { addressesOf, isSameCluster } from '../../cluster-file/addresses.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { JudgedCase } from '../../judge/run-view.js';
@@ -17,6 +18,7 @@ import { UsageError } from '../process/exit-codes.js';
 import { onInterrupt } from '../process/interrupt.js';
 import type { Io } from '../process/io.js';
 import { type ReplayedCase, replayedCase } from './replayed-case.js';
+import { successorsOf } from './successors.js';
 
 const OUTCOME_LABELS: Readonly<Record<ReplayedCase['outcome'], string>> = {
   fixed: 'FIXED',
@@ -24,6 +26,8 @@ const OUTCOME_LABELS: Readonly<Record<ReplayedCase['outcome'], string>> = {
   different: 'DIFFERENT',
   'cannot-replay': 'CANNOT REPLAY',
 };
+/** Of several repeats, the worst counts. */
+const RANK_BY_STATUS = { fail: 0, unknown: 1, 'not-evaluated': 1, 'not-applicable': 1, pass: 2 } as const;
 const COLUMN_GAP = 2;
 const LABEL_WIDTH = Math.max(...Object.values(OUTCOME_LABELS).map((label) => label.length)) + COLUMN_GAP;
 
@@ -109,7 +113,8 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
     const why = failed.length === 0 ? 'none failed in it' : 'none of those that failed in it is selected';
     throw new UsageError(`Failed to find a test case to replay in ${path}: ${why}. Please name another record, or select more.`);
   }
-  const ids = new Set(casesToReplay.map(({ id }) => id));
+  const successors = (failedCase: JudgedCase) => successorsOf(failedCase, record.started.cluster, cluster);
+  const ids = new Set(casesToReplay.flatMap(successors));
   const newRecordPath = recordPath(options.record, cluster, io);
   io.stderr.write(`replaying ${plural(ids.size, 'test case')} on ${describeCluster(cluster)}\n`);
   using interrupt = onInterrupt(io.stderr);
@@ -123,7 +128,8 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
     onTestData: interrupt.onTestData,
   });
   const cases = casesToReplay.map((failedCase) => {
-    const replayed = view.cells.find(({ id }) => id === failedCase.id);
+    const repeats = successors(failedCase).map((successor) => view.cells.find(({ id }) => id === successor));
+    const replayed = minBy(repeats, (repeat) => RANK_BY_STATUS[repeat?.verdict.status ?? 'unknown']);
     return replayedCase(failedCase, replayed);
   });
   io.stdout.write(options.json ? `${JSON.stringify({ version: 1, cases }, null, 2)}\n` : terminalText(replayText(cases)));

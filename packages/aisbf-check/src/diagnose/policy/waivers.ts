@@ -1,5 +1,6 @@
 import type { Cluster, Waiver } from '../../cluster-file/cluster.js';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { hostOf } from '../../cluster-file/dns-names.js';
 import type { Finding, SpecFailure, Suspect } from '../../model/finding.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { describeFinding } from '../describe/describe-finding.js';
@@ -91,6 +92,21 @@ function waiverFinding(finding: NamedFinding, waiver: Waiver): Finding {
   };
 }
 
+/** A waiver may name a node of a DNS name by its address, or by the id of the name. This returns the waiver with the ids that a finding blames. */
+function withNodeIds(waiver: Waiver, { culprits }: Finding, { nodes }: Cluster): Waiver {
+  const blamed = nodes.filter(
+    ({ id, dns }) => dns !== undefined && culprits.some(({ factor, level }) => factor === 'node' && level === id),
+  );
+  if (blamed.length === 0) return waiver;
+  const idsOf = (written: string): readonly string[] => {
+    const meant = blamed.filter(({ url, dns = '' }) =>
+      [dns, hostOf(url)].some((level) => matchesSuspect(written, { factor: 'node', level })),
+    );
+    return meant.length === 0 ? [written] : meant.map(({ id }) => id);
+  };
+  return { ...waiver, culprits: waiver.culprits.flatMap(idsOf) };
+}
+
 /**
  * Marks the findings that a waiver in the cluster file tolerates; they stay listed. Adds a finding for each waiver that has expired or
  * matches nothing. A waiver whose subject was not tested is not reported as unused.
@@ -102,7 +118,8 @@ export function applyWaivers(
   isUntested: (waiver: Waiver) => boolean,
 ): readonly Finding[] {
   const active = cluster.waivers.filter((waiver) => !isExpired(waiver, now));
-  const marked = findings.map((finding) => withWaiver(finding, active, now));
+  const activeFor = (finding: Finding): readonly Waiver[] => active.map((waiver) => withNodeIds(waiver, finding, cluster));
+  const marked = findings.map((finding) => withWaiver(finding, activeFor(finding), now));
   const expiredFindings = cluster.waivers
     .filter((waiver) => isExpired(waiver, now))
     .map((waiver) =>
@@ -112,8 +129,9 @@ export function applyWaivers(
     marked.some((finding) => {
       const isLeftOver = finding.waived !== null && finding.unmet?.every((failure) => !covers(waiver, failure));
       if (isLeftOver) return false;
-      const coversAlone = waiversFor(finding, [waiver]).length > 0;
-      return coversAlone || waiversFor(finding, active).includes(waiver);
+      const all = activeFor(finding);
+      const own = all[active.indexOf(waiver)] ?? waiver;
+      return waiversFor(finding, [own]).length > 0 || waiversFor(finding, all).includes(own);
     });
   const unusedWaivers = active.filter((waiver) => !isUsed(waiver) && !isUntested(waiver));
   const unusedFindings = unusedWaivers.map((waiver) => waiverFinding({ id: 'waiver-unused', values: { finding: waiver.finding } }, waiver));

@@ -6,6 +6,7 @@ import { describeFinding } from '../describe/describe-finding.js';
 import { failureCounts } from '../describe/fact-text.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import type { Cause, Diagnosis } from '../diagnosis.js';
+import { findingsOfMissingNodes } from './dns-nodes.js';
 
 function findingFor(shard: Shard, failureCount: number): NamedFinding {
   const values = { shard: `${shard.index} of ${shard.of}` };
@@ -17,7 +18,8 @@ function findingFor(shard: Shard, failureCount: number): NamedFinding {
 /** The finding names no suspects, because finding the cause takes a comparison with the other shards. */
 export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readonly causes: readonly Cause[] } {
   const failures = view.cells.filter(isFailedCase);
-  if (failures.length === 0) return { findings: [], explained: new Set(), causes: [] };
+  const missingNodes = findingsOfMissingNodes(view.ctx.cluster);
+  if (failures.length === 0) return { findings: missingNodes, explained: new Set(), causes: [] };
   const noSuspects: Finding['culprits'] = [];
   const finding: Finding = {
     ...describeFinding(findingFor(shard, failures.length), noSuspects),
@@ -35,5 +37,5 @@ export function diagnoseShard(view: RunView, shard: Shard): Diagnosis & { readon
     waived: null,
   };
   const explainedIds = view.cells.filter(didNotPass).map(({ id }) => id);
-  return { findings: [finding], explained: new Set(explainedIds), causes: [{ finding, cells: explainedIds }] };
+  return { findings: [finding, ...missingNodes], explained: new Set(explainedIds), causes: [{ finding, cells: explainedIds }] };
 }

@@ -32,6 +32,9 @@ export function readIdentities(field: Field, cluster: Cluster): readonly string[
   return readNames(field, (name) => (validNames.includes(name) ? undefined : `no identity has the id ${name}${suggest(name, validNames)}`));
 }
 
+/** The nodes of a DNS name are not known yet, so the word `nodes` stays in the list. */
+const allNodes = ({ nodes, dns }: Cluster): readonly string[] => (dns === undefined ? nodes.map(({ id }) => id) : ['nodes']);
+
 /**
  * Reads the targets in an `on` key. Within a list, such as `[nodes, balancer]`, `nodes` is expanded to the ids of all nodes.
  * @param keywords the words that are allowed besides node ids, `nodes` and `balancer`. A keyword must be the only target.
@@ -46,10 +49,11 @@ function readTargets(field: Field, cluster: Cluster, keywords: readonly string[]
     if (keywords.includes(name) && field.items.length > 1) return `${name} cannot be combined with other targets`;
     if (validNames.includes(name)) return undefined;
     if (name === 'same' || name === 'others') return `${name} refers to the node of the first step, so only a later step can use it`;
+    if (cluster.dns?.some(({ id }) => id === name)) return `${name} is a DNS name: write nodes, or ${name}-1 for one of its nodes`;
     return `no node has the id ${name}${suggest(name, validNames)}`;
   });
   if (names.length <= 1) return names;
-  const expanded = names.flatMap((name) => (name === 'nodes' ? nodeIds : [name]));
+  const expanded = names.flatMap((name) => (name === 'nodes' ? allNodes(cluster) : [name]));
   return [...new Set(expanded)];
 }
 
@@ -64,7 +68,7 @@ export function readStepTargets(field: Field, cluster: Cluster): StepTargets {
   const [first = 'same'] = names;
   if (first === 'all') {
     const hasBalancer = cluster.entry !== undefined;
-    return hasBalancer ? [...cluster.nodes.map(({ id }) => id), BALANCER] : 'nodes';
+    return hasBalancer ? [...allNodes(cluster), BALANCER] : 'nodes';
   }
   return first === 'same' || first === 'others' || first === 'nodes' ? first : names;
 }

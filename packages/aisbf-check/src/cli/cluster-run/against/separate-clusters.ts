@@ -12,8 +12,15 @@ export interface SeparateClusters {
   readonly notes: readonly string[];
 }
 
-const sharesAddressWith = (node: ClusterNode, cluster: Pick<Cluster, 'nodes' | 'entry'>): boolean =>
-  addressesOf({ nodes: [node] }).some((address) => addressesOf(cluster).includes(address));
+type Places = Pick<Cluster, 'nodes' | 'entry' | 'dns'>;
+
+const overlap = (first: Places, second: Places): boolean => addressesOf(first).some((address) => addressesOf(second).includes(address));
+
+/** Two DNS names may have the same node, so such a node is compared by its IP address. */
+const byAddress = (node: ClusterNode): ClusterNode => (node.dns === undefined ? node : { id: node.id, url: node.url });
+
+const sharesAddressWith = (node: ClusterNode, cluster: Places): boolean =>
+  overlap({ nodes: [byAddress(node)] }, { ...cluster, nodes: cluster.nodes.map(byAddress) });
 
 /** The cluster file of production may also list the canary node under test. */
 function withoutCandidateNodes({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
@@ -48,8 +55,8 @@ function withoutSharedBalancer({ candidate, reference, notes }: SeparateClusters
  * neighbour with a `probe` gets such a chat.
  */
 function withoutNeighbourProbes({ candidate, reference, notes }: SeparateClusters): SeparateClusters {
-  const { nodes, entry, environment } = reference.cluster;
-  const addresses = [...nodes, ...(entry === undefined ? [] : [entry])].map(({ url }) => normalizedAddress(url));
+  const { nodes, dns = [], entry, environment } = reference.cluster;
+  const addresses = [...nodes, ...dns, ...(entry === undefined ? [] : [entry])].map(({ url }) => normalizedAddress(url));
   const leadsToReference = ({ name, probe }: Neighbour): boolean =>
     probe !== undefined && (name === environment || addresses.includes(normalizedAddress(probe.url)));
   const neighbours = candidate.neighbours.map((neighbour) => (leadsToReference(neighbour) ? omit(neighbour, ['probe']) : neighbour));
@@ -68,7 +75,7 @@ const withoutAccessToReference = (clusters: SeparateClusters): SeparateClusters 
 export function separateClusters(candidate: Cluster, reference: Reference): SeparateClusters {
   const clusters = { candidate, reference, notes: [] };
   if (reference.recorded === undefined) return withoutAccessToReference(withoutCandidateNodes(clusters));
-  // If the record has one of the candidate's nodes, it shows the same cluster before an in-place deployment.
-  const isSameCluster = candidate.nodes.some((node) => sharesAddressWith(node, { nodes: reference.cluster.nodes }));
+  // If the record has one of the candidate's nodes or DNS names, it shows the same cluster before an in-place deployment.
+  const isSameCluster = overlap(omit(candidate, ['entry']), omit(reference.cluster, ['entry']));
   return isSameCluster ? clusters : withoutAccessToReference(clusters);
 }

@@ -1,3 +1,5 @@
+import { sumBy } from 'es-toolkit';
+import { hostOf, machinesAmong } from '../../../cluster-file/dns-names.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import { resolveName } from '../../../probe/transports/http/resolve.js';
 import type { Io } from '../../process/io.js';
@@ -80,8 +82,10 @@ export function createDiscovery(env: Io['env'], signal: AbortSignal, { file, pro
     balancer: async (url, nodes) => {
       const problem = await establishTrust(url);
       if (problem !== undefined) return [{ headers: {}, problem }];
+      const machines = await Promise.all(nodes.map(async (node) => machinesAmong((await resolveName(hostOf(node))).addresses)));
+      const nodeCount = sumBy(machines, ({ length }) => Math.max(1, length));
       return withHttpGet(temporaryCluster({ nodes: withNumberedIds(nodes), entry: { url } }), signal, (get) =>
-        sampleBalancer(get, nodes.length),
+        sampleBalancer(get, nodeCount),
       );
     },
     globalToken: (globalToken, urls) => onEachNode(urls, { globalToken }, tryGlobalToken),

@@ -243,3 +243,13 @@ export const nodeRefusesWhenBusy = {
     },
   },
 } as const satisfies FindingDefinition;
+
+export const nodesMissing = {
+  id: 'nodes-missing',
+  title: 'Nodes are missing: {shortage}',
+  severity: 'error',
+  layer: 'node',
+  symptom: null,
+  fix: 'infrastructure',
+  firstCheck: 'Find the nodes that are not running, and look up the name on this machine. During a rollout, use gate --wait 5m.',
+} as const satisfies FindingDefinition;

@@ -43,7 +43,8 @@ const MAX_UPSTREAM_NAME_LENGTH = 200;
 function namesOf(node: ClusterNode): readonly string[] {
   const { host, hostname, port, protocol } = new URL(node.url);
   const withPort = port === '' ? `${hostname}:${protocol === 'https:' ? 443 : 80}` : host;
-  return [node.id, host, withPort, ...(node.upstream === undefined ? [] : [node.upstream])];
+  // The id of a node of a DNS name is only its position, so a balancer that uses the same word may mean another node.
+  return [...(node.dns === undefined ? [node.id] : []), host, withPort, ...(node.upstream === undefined ? [] : [node.upstream])];
 }
 
 /** Reads from the balancer's header which node responded. After a failover nginx lists every node that it tried, and the last one responded. */

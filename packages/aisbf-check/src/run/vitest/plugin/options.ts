@@ -1,3 +1,4 @@
+import { durationMs } from '../../../model/duration.js';
 import type { RunChecksOptions } from '../../run-checks.js';
 import type { BuiltInCheckName } from '../check-names.js';
 import { type OptionRule, RUN_OPTION_RULES, TEXT } from '../validate-options.js';
@@ -19,6 +20,8 @@ export interface AisbfCheckOptions<Own extends string = never>
   readonly quick?: boolean | undefined;
   /** The path of an earlier run record, or `last-green` for the latest run that passed. Findings that the earlier run also had fail no test. */
   readonly baseline?: string | undefined;
+  /** How long to wait for a rollout before the run, such as `5m`: until all nodes are there, respond and run one version. */
+  readonly wait?: string | undefined;
 }
 
 export const PLUGIN_OPTION_RULES: Readonly<Record<keyof AisbfCheckOptions, OptionRule>> = {
@@ -26,4 +29,5 @@ export const PLUGIN_OPTION_RULES: Readonly<Record<keyof AisbfCheckOptions, Optio
   cluster: TEXT,
   checks: { accepts: (value) => value === 'all' || Array.isArray(value), expected: "'all' or a list of names" },
   baseline: TEXT,
+  wait: { accepts: (value) => typeof value === 'string' && durationMs(value) > 0, expected: "a duration such as '90s' or '5m'" },
 };

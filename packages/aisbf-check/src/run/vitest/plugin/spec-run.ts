@@ -1,7 +1,9 @@
 import { groupBy } from 'es-toolkit';
 import { idsOf, narrowedBy } from '../../../cli/cluster-run/select.js';
 import { readBaseline } from '../../../cli/inputs/baseline.js';
+import { shortageOf } from '../../../cluster-file/dns-names.js';
 import type { CaseId } from '../../../model/case-id.js';
+import { durationMs } from '../../../model/duration.js';
 import { SPECS_CHECK } from '../../../model/spec.js';
 import { stageCoverage } from '../../../report/coverage.js';
 import type { Document } from '../../../report/document.js';
@@ -9,7 +11,8 @@ import { findingHeadline } from '../../../report/finding-text.js';
 import { styleOf } from '../../../report/style.js';
 import { terminalText } from '../../../report/terminal-text.js';
 import { onlyCases } from '../../only-cases.js';
-import { subjectOf } from '../../run-checks.js';
+import { type Subject, subjectOf } from '../../run-checks.js';
+import { waitForNodes } from '../../wait-for-nodes.js';
 import { CaseOutcomes, NOT_IN_RUN } from '../case-outcomes.js';
 import { findingTests } from '../finding-tests.js';
 import { createRetry } from '../retries.js';
@@ -64,6 +67,13 @@ function suitesOf(specs: readonly ListedSpec[], file: string, outcomes?: CaseOut
     }));
 }
 
+async function afterRollout(subject: Subject, wait: string | undefined, signal: AbortSignal): Promise<Subject> {
+  if (wait === undefined) return subject;
+  // Vitest shows notices only after the run, so these lines go to its stderr.
+  const say = (line: string): void => void process.stderr.write(`${line}\n`);
+  return { ...subject, cluster: await waitForNodes(subject.cluster, { waitMs: durationMs(wait), signal, say }) };
+}
+
 /**
  * Loads the cluster file and its specs, and runs the tests that Vitest has selected.
  * @throws before anything is sent, if a file or an option has a mistake
@@ -73,9 +83,13 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const { allow, proxy, record, failOn, timeoutMs } = options;
   const warnings: string[] = [];
   const onWarning = (text: string): void => void warnings.push(terminalText(`Warning: ${text}`));
-  const clusterAndChecks = await subjectOf({ cluster: options.cluster, allow, proxy, onWarning });
+  const declared = await subjectOf({ cluster: options.cluster, allow, proxy, onWarning });
+  const clusterAndChecks = await afterRollout(declared, options.wait, signal);
   const { cluster, checks } = clusterAndChecks;
   const allSpecs = listSpecs(clusterAndChecks, job.options.cluster);
+  const [shortage] = cluster.dns?.flatMap((name) => shortageOf(name) ?? []) ?? [];
+  if (cluster.nodes.length === 0)
+    throw new Error(`Failed to find a node: ${shortage}. Please look up the name on this machine, or set wait: '5m' during a rollout.`);
   if (allSpecs.length === 0)
     throw new Error(`Failed to find a spec: ${options.cluster} names none. Please add the line "specs: [specs/]", and a spec file there.`);
   const { selected, narrowed, notices } = runScopeOf(clusterAndChecks, allSpecs, job);

@@ -1,0 +1,45 @@
+import type { ClusterNode } from '../cluster-file/cluster.js';
+import { hostOf, nodeLabel } from '../cluster-file/dns-names.js';
+import { httpResponseOf } from '../contracts/http-response.js';
+import type { Responses } from '../engine/judging.js';
+import { notApplicable, notEvaluated } from '../engine/results.js';
+import type { Observation } from '../model/observation.js';
+import type { RunRecord } from '../record/events.js';
+import type { JudgedCase } from './run-view.js';
+
+/** Returns the nodes whose address left their DNS name during the run. */
+export function departedNodes({ started, ended }: RunRecord): readonly ClusterNode[] {
+  const changes = ended?.dnsChanges ?? [];
+  return started.cluster.nodes.filter(({ dns, url }) => changes.some(({ id, left }) => id === dns && left.includes(hostOf(url))));
+}
+
+const GATEWAY_ERRORS: readonly (number | undefined)[] = [502, 503, 504];
+
+/** True if the request may have failed because this node went away. A balancer that names no upstream may have tried any node. */
+function isLostAt(node: string, observation: Observation): boolean {
+  const { question, outcome } = observation;
+  const response = httpResponseOf(observation);
+  const isLost = outcome.kind !== 'answered' || GATEWAY_ERRORS.includes(response?.status);
+  if (question.factors.entry === 'balancer') return isLost && (response?.servedBy?.node ?? node) === node;
+  return isLost && question.factors.node === node;
+}
+
+/**
+ * A node that left is no longer part of the cluster, so its own failures do not count. Any other test case that lost a request with that
+ * node has no result.
+ */
+export function withoutDepartedNodes(cases: readonly JudgedCase[], record: RunRecord, responses: Responses): readonly JudgedCase[] {
+  const departed = departedNodes(record);
+  if (departed.length === 0) return cases;
+  const reasonOf = (node: ClusterNode): string => `${nodeLabel(node)} left the cluster during the run`;
+  const data = { because: 'node-left' };
+  return cases.map((testCase) => {
+    const { factors, verdict } = testCase;
+    if (verdict.status === 'not-applicable' || (verdict.status === 'pass' && verdict.flaky !== true)) return testCase;
+    const own = departed.find(({ id }) => id === factors.node);
+    if (own !== undefined) return { ...testCase, verdict: notApplicable('withheld', reasonOf(own), [], data) };
+    const evidence = verdict.status === 'pass' ? [] : verdict.evidence.flatMap((key) => responses.get(key) ?? []);
+    const involved = departed.find(({ id }) => evidence.some((observation) => isLostAt(id, observation)));
+    return involved === undefined ? testCase : { ...testCase, verdict: notEvaluated('withheld', reasonOf(involved), [], data) };
+  });
+}
