@@ -7,6 +7,7 @@ import { type PlannedCase, startTestCases } from './collect-probes.js';
 import { Constraints } from './constraints.js';
 import { declaredCallsFirst } from './declared-calls.js';
 import { PendingProbes } from './pending-probes.js';
+import { SpecOrder } from './spec-order.js';
 import { StageOrder } from './stage-order.js';
 
 /** No check needs nearly this many rounds, so the limit only stops a defective check. */
@@ -34,7 +35,8 @@ export async function sendAll(
   inspector?: Inspector,
 ): Promise<string | undefined> {
   const stages = new StageOrder(session.cluster, session.waitBudget.specProbes);
-  const collect = startTestCases(session, planned, (one) => stages.track(one.cell, createGenerator(one)));
+  const specs = new SpecOrder(session.cluster);
+  const collect = startTestCases(session, planned, (one) => stages.track(one.cell, specs.track(one.cell, createGenerator(one))));
   const pending = new PendingProbes(session);
   const constraints = new Constraints();
   const isInspectionDue = (): boolean => inspector !== undefined && mayInspect(session) && inspector.isDue(pending.isIdle);
@@ -42,7 +44,8 @@ export async function sendAll(
   const startable = (wanted: readonly ProbeRequest[]): readonly ProbeRequest[] => {
     if (wanted.length === 0 || session.signal.aborted) return wanted;
     const activity = pending.activity();
-    return constraints.startable(declaredCallsFirst(session, stages.due(wanted, activity.awaited), activity), activity);
+    const due = specs.due(stages.due(wanted, activity.awaited), activity.awaited);
+    return constraints.startable(declaredCallsFirst(session, due, activity), activity);
   };
   // False while every probe that was collected so far has been started.
   let mustCollectAll = false;

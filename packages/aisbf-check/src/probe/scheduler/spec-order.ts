@@ -1,0 +1,63 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import type { Judging } from '../../engine/judging.js';
+import type { ProbeRequest } from '../../model/probe-request.js';
+import type { Spec } from '../../model/spec.js';
+import type { TestCase } from '../../model/test-case.js';
+import { specOf } from '../../specs/spec-of.js';
+
+type Probes = readonly ProbeRequest[];
+
+/** Stands for the providers of a probe that is no chat, or whose providers are unknown. The chat that follows it may reach any. */
+const ANY_PROVIDER = '';
+
+const providersOf = (probe: ProbeRequest): readonly string[] =>
+  (probe.kind === 'http' ? probe.chat?.providers : undefined) ?? [ANY_PROVIDER];
+
+/**
+ * A failed chat can put its provider into cooldown on all nodes. So the chat of a spec waits for the earlier specs of the same provider, and
+ * the user can put a risky spec last.
+ */
+export class SpecOrder {
+  readonly #positions: ReadonlyMap<Spec, number>;
+  /** The position of the earliest spec that needs each probe. */
+  readonly #probePositions = new Map<string, number>();
+
+  constructor(readonly cluster: Cluster) {
+    const specsWithChats = (cluster.specs ?? []).filter(({ steps }) => steps.some(({ effect }) => effect === 'spends'));
+    this.#positions = new Map(specsWithChats.map((spec, index) => [spec, index]));
+  }
+
+  track<T>(testCase: TestCase, generator: Judging<T>): Judging<T> {
+    const spec = specOf(this.cluster, testCase);
+    const position = spec && this.#positions.get(spec);
+    return position === undefined ? generator : this.#withPosition(position, generator);
+  }
+
+  due(wanted: Probes, pending: Probes): Probes {
+    if (this.#positions.size < 2) return wanted;
+    const earliest = new Map<string, number>();
+    const earliestFor = (provider: string): number => earliest.get(provider) ?? Number.POSITIVE_INFINITY;
+    for (const probe of [...wanted, ...pending]) {
+      const position = this.#probePositions.get(probe.key);
+      if (position !== undefined)
+        for (const provider of providersOf(probe)) earliest.set(provider, Math.min(position, earliestFor(provider)));
+    }
+    return wanted.filter((probe) => {
+      const position = this.#probePositions.get(probe.key);
+      // The later steps of a test bypass the queue, so its first step waits in their place.
+      const isFirstStep = probe.step !== undefined && probe.step.isFollowUp !== true;
+      if (position === undefined || !isFirstStep) return true;
+      const providers = providersOf(probe).includes(ANY_PROVIDER) ? [...earliest.keys()] : providersOf(probe);
+      return providers.every((provider) => position <= Math.min(earliestFor(provider), earliestFor(ANY_PROVIDER)));
+    });
+  }
+
+  *#withPosition<T>(position: number, generator: Judging<T>): Judging<T> {
+    let step = generator.next();
+    while (step.done !== true) {
+      for (const { key } of step.value) this.#probePositions.set(key, Math.min(position, this.#probePositions.get(key) ?? position));
+      step = generator.next(yield step.value);
+    }
+    return step.value;
+  }
+}
