@@ -20,3 +20,11 @@ export interface Cause {
   /** Present if a pattern of failures points to the suspect, but the finding says only that requests fail there. */
   readonly isGeneral?: true;
 }
+
+export function findingsByCase(causes: readonly Cause[]): ReadonlyMap<CaseId, readonly Finding[]> {
+  const map = new Map<CaseId, readonly Finding[]>();
+  for (const { finding, cells } of causes) {
+    for (const id of cells) map.set(id, [...(map.get(id) ?? []), finding]);
+  }
+  return map;
+}

@@ -2,13 +2,17 @@ import type { TestCase, TestSuite } from 'junit-report-builder';
 import { acceptLine } from '../changes/against/acceptances.js';
 import type { Comparison } from '../changes/against/comparison.js';
 import { differenceText } from '../changes/against/differences.js';
+import { diagnoseFully } from '../diagnose/diagnose.js';
+import { findingsByCase } from '../diagnose/diagnosis.js';
 import { casesOfCheck } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Finding } from '../model/finding.js';
 import type { SourceLocation, Spec } from '../model/spec.js';
 import type { TestResult } from '../model/test-result.js';
+import type { Assessment } from './assessment.js';
 import type { Document } from './document.js';
-import { renderFinding, waivedText } from './finding-text.js';
+import { renderFinding } from './finding-text.js';
+import { headlineOf } from './headline.js';
 import { newJUnit } from './junit-builder.js';
 import { oneLine } from './one-line.js';
 import { repeatCommand } from './repeat.js';
@@ -18,6 +22,7 @@ import { caseFailure, failureText } from './specs/spec-failures.js';
 import { specTestName } from './specs/test-name.js';
 import { styleOf } from './style.js';
 import { terminalText } from './terminal-text.js';
+import { Tolerated } from './tolerated.js';
 
 /**
  * Matches characters that XML 1.0 forbids or discourages (https://www.w3.org/TR/xml/#charsets). They cannot be escaped, and a parser may reject a file
@@ -60,9 +65,10 @@ function skipWithReason(testCase: TestCase, reason: string): void {
 }
 
 /** The element always gets a text, because GitLab otherwise prints the raw attributes (see its lib/gitlab/ci/parsers/test/junit.rb). */
-function fillResult(testCase: TestCase, { status, reason, code, flaky }: TestResult, text: string): void {
+function fillResult(testCase: TestCase, { status, reason, code, flaky }: TestResult, text: string, excuse: string | undefined): void {
   if (flaky === true) testCase.property('flaky', 'true');
-  if (status === 'fail') testCase.failure(reason, code).stacktrace(cdataText(text));
+  if (excuse !== undefined) skipWithReason(testCase, `${excuse}: ${reason}`);
+  else if (status === 'fail') testCase.failure(reason, code).stacktrace(cdataText(text));
   else if (status === 'unknown') testCase.error(reason, code, cdataText(text));
   else if (status !== 'pass') skipWithReason(testCase, reason);
 }
@@ -72,21 +78,21 @@ function setPosition(testCase: TestCase, file: string, { line }: SourceLocation)
   onBuild(testCase, (element) => element.att('line', line));
 }
 
-function fillCheckTest(testCase: TestCase, judged: JudgedCase, view: RunView): void {
+function fillCheckTest(testCase: TestCase, judged: JudgedCase, view: RunView, excuse: string | undefined): void {
   const { verdict } = judged;
   // The first evidence is the request that decided the result.
   const [decisiveKey] = verdict.evidence;
   const decisive = decisiveKey === undefined ? undefined : view.seen.get(decisiveKey);
   testCase.className(judged.cell.check).name(judged.id);
   testCase.time((decisive?.durationMs ?? 0) / 1000);
-  fillResult(testCase, verdict, verdict.reason);
+  fillResult(testCase, verdict, verdict.reason, excuse);
   const sourceItem = specOrShortFormOf(judged, view);
   if (sourceItem !== undefined) setPosition(testCase, sourceItem.file, caseFailure(judged, view)?.at ?? sourceItem.at);
   const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
   if (command !== undefined) testCase.standardOutput(cdataText(`Repeat it with:\n${command}`));
 }
 
-function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: RunView): void {
+function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: RunView, excuse: string | undefined): void {
   const { id, cell, verdict } = judged;
   const failure = caseFailure(judged, view);
   testCase.className(spec.file).name(specTestName(cell));
@@ -95,14 +101,14 @@ function fillSpecTest(testCase: TestCase, judged: JudgedCase, spec: Spec, view: 
   // Passed tests get no properties, because thousands of properties make building the file slow. Their names have the same information.
   const properties = verdict.status === 'pass' ? {} : { id, node: cell.node, entry: cell.entry, identity: cell.identity };
   for (const [name, value] of Object.entries<string | undefined>(properties)) if (value !== undefined) testCase.property(name, value);
-  fillResult(testCase, verdict, failure === undefined ? verdict.reason : failureText(failure));
+  fillResult(testCase, verdict, failure === undefined ? verdict.reason : failureText(failure), excuse);
 }
 
-function fillFinding(testCase: TestCase, finding: Finding, recordPath: string | null): void {
-  const { id, title, waived } = finding;
+function fillFinding(testCase: TestCase, finding: Finding, recordPath: string | null, excuse: string | undefined): void {
+  const { id, title } = finding;
   testCase.className(id).name(title);
-  if (waived !== null) {
-    skipWithReason(testCase, `waived ${waivedText(waived)}`);
+  if (excuse !== undefined) {
+    skipWithReason(testCase, excuse);
     return;
   }
   const plainStyle = styleOf(/* color */ false);
@@ -132,19 +138,37 @@ function fillComparison(suite: TestSuite, comparison: Comparison): void {
     skipWithReason(add(accepted.topic, differenceText(accepted, comparison)), 'this accepted difference no longer occurs');
 }
 
+/** The skipped tests of a required check would leave the file green, although the run is inconclusive. */
+function fillInconclusive(suite: TestSuite, document: Document): void {
+  const headline = headlineOf(document);
+  if (headline?.word !== 'INCONCLUSIVE' && headline?.word !== 'INCOMPLETE') return;
+  suite
+    .testCase()
+    .className('inconclusive')
+    .name('every required check has a result')
+    .error(headline.text, 'inconclusive', cdataText(headline.text));
+}
+
+function causesOf(view: RunView, { findings }: Document): Assessment['causes'] {
+  const mayExcuseCases = findings.some(({ waived, severity }) => waived !== null || severity === 'warning');
+  return findingsByCase(mayExcuseCases ? diagnoseFully(view, new Date(view.record.started.at)).causes : []);
+}
+
 /**
  * Renders the run as JUnit XML. The first suite, `findings`, has a failed test case for each finding, so that root causes come first. Each check
  * follows as a suite whose test cases are named by their ids. An inconclusive test case becomes an error. A check that is not applicable becomes an
- * empty suite with the reason as a property.
+ * empty suite with the reason as a property. What does not fail the run is skipped, so the file is green exactly if the exit code is 0.
  */
-export function renderJUnit(view: RunView, document: Document): string {
+export function renderJUnit(view: RunView, document: Document, causes = causesOf(view, document)): string {
+  const tolerated = new Tolerated({ document, causes });
   const report = newJUnit().name(`aisbf-check ${document.cluster}`);
   const findingsSuite = report.testSuite().name('findings');
   findingsSuite.property('verdict', document.verdict).property('exitCode', String(document.exitCode));
   // Earlier versions wrote findings only as properties, and some pipelines still read those.
   for (const { id, title, severity, waived } of document.findings)
     findingsSuite.property(id, `${waived === null ? severity : 'waived'}: ${title}`);
-  for (const finding of document.findings) fillFinding(findingsSuite.testCase(), finding, document.record);
+  for (const finding of document.findings) fillFinding(findingsSuite.testCase(), finding, document.record, tolerated.finding(finding));
+  fillInconclusive(findingsSuite, document);
   if (document.comparison !== undefined) fillComparison(report.testSuite().name('comparison'), document.comparison);
   for (const { id, verdict, reason } of document.checks) {
     const suite = report.testSuite().name(id).timestamp(view.record.started.at);
@@ -153,8 +177,8 @@ export function renderJUnit(view: RunView, document: Document): string {
     for (const judged of casesOfCheck(view, id)) {
       if (judged.verdict.status === 'not-applicable') continue;
       const spec = specOf(judged, view);
-      if (spec === undefined) fillCheckTest(suite.testCase(), judged, view);
-      else fillSpecTest(suite.testCase(), judged, spec, view);
+      if (spec === undefined) fillCheckTest(suite.testCase(), judged, view, tolerated.testCase(judged));
+      else fillSpecTest(suite.testCase(), judged, spec, view, tolerated.testCase(judged));
     }
   }
   return replaceInvalidCharacters(report.build());
@@ -164,5 +188,5 @@ export const junitReporter = {
   id: 'junit',
   title: 'JUnit report',
   writesTo: { file: 'reports/junit.xml' },
-  render: ({ view, document }) => renderJUnit(view, document),
+  render: ({ view, document, causes }) => renderJUnit(view, document, causes),
 } satisfies Reporter;

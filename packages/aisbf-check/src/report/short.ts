@@ -1,7 +1,7 @@
 import type { RunView } from '../judge/run-view.js';
 import { changeLines } from '../model/change-lines.js';
 import type { Document } from './document.js';
-import { evidenceLines, explainedSpecLines, reproduceCommand } from './finding-text.js';
+import { evidenceLines, explainedSpecLines, reproduceCommand, waivedText } from './finding-text.js';
 import { headlineOf } from './headline.js';
 import { oneLine } from './one-line.js';
 import { proxyText } from './proxy-text.js';
@@ -42,7 +42,7 @@ function versionsLine({ record: { started, decided } }: RunView, document: Docum
 }
 
 /**
- * Renders a report of at most 12 lines for pasting into a ticket: the first finding in detail, the titles of the other findings, and the
+ * Renders a report of at most 12 lines for pasting into a ticket: the first finding in detail, the titles of the other and the waived findings, and the
  * versions.
  */
 export function renderShort(view: RunView, document: Document): string {
@@ -55,16 +55,14 @@ export function renderShort(view: RunView, document: Document): string {
   const recordLine = reproduce === undefined ? `record: ${document.record}` : `reproduce: ${reproduce}`;
   const footer = document.record === null ? [versionsLine(view, document)] : [recordLine, versionsLine(view, document)];
   const freeLines = MAX_LINES - header.length - details.length - footer.length;
-  // If the other findings do not all fit, one line is kept free to count the rest.
-  const listed = otherFindings.length <= freeLines ? otherFindings : otherFindings.slice(0, freeLines - 1);
-  const hiddenCount = otherFindings.length - listed.length;
-  const lines = [
-    ...header,
-    ...details,
-    ...listed.map(({ severity, title }) => `also ${severity}: ${title}`),
-    ...(hiddenCount === 0 ? [] : [`and ${plural(hiddenCount, 'more finding')}`]),
-    ...footer,
+  const others = [
+    ...otherFindings.map(({ severity, title }) => `also ${severity}: ${title}`),
+    ...document.findings.flatMap(({ title, waived }) => (waived === null ? [] : `waived: ${title} (${waivedText(waived)})`)),
   ];
+  // If the other findings do not all fit, one line is kept free to count the rest.
+  const listed = others.length <= freeLines ? others : others.slice(0, freeLines - 1);
+  const hiddenCount = others.length - listed.length;
+  const lines = [...header, ...details, ...listed, ...(hiddenCount === 0 ? [] : [`and ${plural(hiddenCount, 'more finding')}`]), ...footer];
   const singleNode = singleNodeWarningOf(view);
   if (singleNode !== undefined) lines[0] = `${lines[0]} [${singleNode.label}]`;
   return terminalText(`${lines.map((line) => oneLine(line, MAX_LINE_LENGTH)).join('\n')}\n`);

@@ -5,7 +5,7 @@ import { toCurrentCheck } from '../compat/current-check.js';
 import type { EarlierCheck } from '../compat/earlier-check.js';
 import { contractOf } from '../contracts/registry.js';
 import { diagnoseFully } from '../diagnose/diagnose.js';
-import type { Cause } from '../diagnose/diagnosis.js';
+import { findingsByCase } from '../diagnose/diagnosis.js';
 import { applyBaseline, type Baseline } from '../diagnose/policy/baseline.js';
 import type { Rule } from '../diagnose/rule.js';
 import type { Check } from '../engine/check.js';
@@ -33,14 +33,6 @@ export interface AssessOptions {
   readonly baseline?: Baseline | undefined;
   /** The diagnosis rules to apply. The default is all of them. Failures that no rule explains are attributed statistically. */
   readonly rules?: readonly Rule[] | undefined;
-}
-
-function findingsByCase(causes: readonly Cause[]): ReadonlyMap<CaseId, readonly Finding[]> {
-  const map = new Map<CaseId, readonly Finding[]>();
-  for (const { finding, cells } of causes) {
-    for (const id of cells) map.set(id, [...(map.get(id) ?? []), finding]);
-  }
-  return map;
 }
 
 type FullDiagnosis = ReturnType<typeof diagnoseFully>;
