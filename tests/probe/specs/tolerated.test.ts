@@ -1,6 +1,10 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { findDefinition } from '../../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
 import { requiredChecks } from '../../../packages/aisbf-check/src/diagnose/policy/exit-code.js';
+import { QUICK_FINDINGS } from '../../../packages/aisbf-check/src/diagnose/policy/quick-findings.js';
+import { junitReporter, renderJUnit } from '../../../packages/aisbf-check/src/report/junit.js';
+import { renderShort } from '../../../packages/aisbf-check/src/report/short.js';
 import { type RunChecksOptions, runChecks, subjectOf } from '../../../packages/aisbf-check/src/run/run-checks.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
 import { aProject } from '../../integrations/vitest/project.js';
@@ -15,9 +19,19 @@ async function run(specs: string, [page, otherPage = page]: readonly object[], c
   await using first = await startTinyNode({ pages: page === undefined ? {} : { '/shop': page } });
   await using second = await startTinyNode({ pages: otherPage === undefined ? {} : { '/shop': otherPage } });
   const { folder } = await aProject({ 'a.yaml': specs, 'c.yaml': `${tinyClusterFile([first, second])}specs: [a.yaml]\n${clusterKeys}` });
-  const { document, view } = await runChecks({ cluster: join(folder, 'c.yaml'), env: { TINY_TOKEN }, ...options });
+  const result = await runChecks({ cluster: join(folder, 'c.yaml'), env: { TINY_TOKEN }, ...options });
+  const { document, view } = result;
+  const junit = junitReporter.render(result);
+  expect(/<(failure|error) /.test(junit), 'JUnit is red exactly if the exit code is').toBe(document.exitCode !== 0);
+  expect(renderJUnit(view, document)).toBe(junit);
   const failing = document.findings.filter(({ waived, severity }) => waived === null && severity !== 'warning');
-  return { ...document, view, failing: failing.map(({ id, evidence }) => `${id}: ${evidence.facts[0]}`).join('\n') };
+  return {
+    ...document,
+    view,
+    junit,
+    short: renderShort(view, document),
+    failing: failing.map(({ id, evidence }) => `${id}: ${evidence.facts[0]}`).join('\n'),
+  };
 }
 
 const waivers = (...keys: readonly string[]): string =>
@@ -31,6 +45,13 @@ describe.each(['baseline', 'waiver'])('a %s of one expectation', (kind) => {
 
   test('covers it on another line and with another wrong value', async () => {
     expect(await runTolerating(`\n\n${SPEC}`, [{ ...GOOD, colour: 'green' }])).toMatchObject({ failing: '', exitCode: 0 });
+  });
+
+  test('is named in the short report, and as the reason of the skipped tests in JUnit', async () => {
+    const { junit, short } = await runTolerating(SPEC, [BLUE]);
+    const reason = kind === 'waiver' ? 'until 2999-01-01[^"]*: known' : 'it is not new: monday has it too';
+    expect(junit.match(new RegExp(`<skipped message="waived ${reason}: `, 'g'))).toHaveLength(2);
+    expect(short).toMatch(new RegExp(`^waived: .*shop.* \\(${reason}\\)$`, 'm'));
   });
 
   test.each([
@@ -66,6 +87,38 @@ test.each([
   ['is deleted', 1, CHAT.replace('shop', 'other')],
 ])('the waiver of a spec that %s gives the exit code %d', async (_what, exitCode, specs) => {
   expect(await run(specs, [GOOD], waivers(''))).toMatchObject({ exitCode });
+});
+
+test.each([
+  ['spec-fails', 'shop', 1],
+  ['node-on-another-database', 'n2', 1],
+  ['node-on-another-databse', 'n2', 1],
+  ['node-pauses', 'n2', 0],
+  ['balancer-buffers-streams', 'balancer', 0],
+])('in a quick run, an unused waiver of %s for %s gives the exit code %d', async (finding, culprit, exitCode) => {
+  const waiver = waivers('').replace('spec-fails, culprits: [shop]', `${finding}, culprits: [${culprit}]`);
+  const result = await run(SPEC, [GOOD], waiver, { quick: true });
+  expect(result.view.record.planned?.leftOut).toBeDefined();
+  expect(result).toMatchObject({ exitCode, failing: exitCode === 0 ? '' : expect.stringMatching(/^waiver-unused/) });
+});
+
+test('the findings of a quick run exist', () => {
+  expect([...QUICK_FINDINGS].filter((id) => findDefinition(id) === undefined)).toEqual([]);
+});
+
+test.each([
+  ['error', 0],
+  ['warning', 1],
+] as const)('a failed spec that is a warning gives, with failOn: %s, the exit code %d', async (failOn, exitCode) => {
+  expect(await run(SPEC.replace('request', 'severity: warning, request'), [BLUE], '', { failOn })).toMatchObject({ exitCode });
+});
+
+test.each([
+  ['every spec is skipped', 2, SPEC.replace('request', 'skip: later, request')],
+  ['the only spec is a warning that lacks its permission', 2, CHAT.replace('as:', 'severity: warning, as:')],
+  ['one spec runs', 0, `${SPEC}\n- { name: other, skip: later, request: GET / }`],
+])('if %s, require: [specs] gives the exit code %d', async (_what, exitCode, specs) => {
+  expect(await run(specs, [GOOD], 'require: [specs]')).toMatchObject({ exitCode });
 });
 
 test('require: [specs] keeps the other checks required', async () => {

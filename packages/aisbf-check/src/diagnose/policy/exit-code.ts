@@ -64,6 +64,9 @@ function possibleChecks(view: RunView, checks: readonly Check[]): readonly strin
     });
 }
 
+const isSkippedSpec = (testCase: JudgedCase, view: RunView): boolean =>
+  testCase.verdict.status === 'not-applicable' || (testCase.verdict.status === 'not-evaluated' && isExcused(testCase, view));
+
 /** A required check that has no test case to evaluate. */
 export interface UnmetCheck {
   readonly check: string;
@@ -86,7 +89,12 @@ export function unmetChecks(view: RunView, checks: readonly Check[]): readonly U
     if (notApplicableReason !== undefined) return [{ check: id, why: notApplicableReason }];
     if (testCases.length > 0) {
       const noneApplies = testCases.every(({ verdict }) => verdict.status === 'not-applicable');
-      return require.includes(id) && noneApplies ? [{ check: id, why: testCases[0]?.verdict.reason }] : [];
+      if (!require.includes(id)) return [];
+      if (noneApplies) return [{ check: id, why: testCases[0]?.verdict.reason }];
+      // A shard may hold only the skipped specs of a run.
+      const areAllSkipped =
+        id === SPECS_CHECK && started.shard === undefined && testCases.every((testCase) => isSkippedSpec(testCase, view));
+      return areAllSkipped ? [{ check: id, why: 'every spec is skipped' }] : [];
     }
     const isKnownCheck = started.checks.some((check) => check.id === id);
     if (!isKnownCheck) return [{ check: id, why: undefined }];

@@ -5,13 +5,15 @@ import { isFilteredOrShard, missingShardsIn } from '../../record/gaps.js';
 import { findDefinition } from '../findings/catalogue.js';
 import { casesBySpec } from '../specs/spec-cases.js';
 import { currentFindingId } from './finding-aliases.js';
+import { QUICK_FINDINGS } from './quick-findings.js';
 
 /** Whether the run left out tests that could have shown the finding of a waiver. It cannot tell then that the waiver is unused. */
 export function isUntested(view: RunView, { finding, culprits, specs }: Waiver): boolean {
   const { record } = view;
-  if (isFilteredOrShard(record.started) || record.planned?.leftOut !== undefined || missingShardsIn(record).length > 0) return true;
+  if (isFilteredOrShard(record.started) || missingShardsIn(record).length > 0) return true;
   const definition = findDefinition(currentFindingId(finding));
   if (definition === undefined) return false;
+  if (record.planned?.leftOut !== undefined && !QUICK_FINDINGS.has(definition.id)) return true;
   const names = (factor: string, name = ''): boolean => culprits.includes(name) || culprits.includes(`${factor}:${name}`);
   const concerns = (spec: string): boolean => specs?.includes(spec) ?? (definition.id === 'spec-fails-on-component' || names('spec', spec));
 
