@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type Check, type Document, type RunChecksResult, subjectOf } from 'aisbf-check';
@@ -29,6 +30,16 @@ import { bestEffort } from './best-effort.js';
 import type { NightlyOptions } from './nightly-options.js';
 
 const historyFile = (recordFile: string): string => join(dirname(recordFile), 'history.sqlite');
+
+/** The history lies beside the record. A run with `--record` would otherwise lose the cluster's open alerts in silence. */
+function noteOtherHistory(recordFile: string, { cwd, stderr }: Io): void {
+  const [used, usual] = [historyFile(recordFile), join(cwd, 'reports', 'history.sqlite')];
+  const isNew = !existsSync(used);
+  if (used === usual || !(isNew || existsSync(usual))) return;
+  stderr.write(
+    `--record ${isNew ? 'starts another' : 'uses the'} history in ${shortPath(used, cwd)}. It shares no runs or open alerts with ${shortPath(usual, cwd)}; put the record into reports/ to use that one.\n`,
+  );
+}
 
 const HTML_REPORT = { format: 'html', option: '--report html=FILE' } as const;
 const STDOUT_TARGET = '-';
@@ -69,6 +80,7 @@ async function runAndNotify({ upload, ...options }: NightlyOptions, io: Io): Pro
   const clusterAndFilter = { name: cluster.name, addresses: addressesOf(cluster), scope };
   // `--plan` only lists the probes, so there is no record.
   const recordFile = options.plan ? undefined : recordPath(options.record, cluster, io);
+  if (recordFile !== undefined) noteOtherHistory(recordFile, io);
   const defaultReportPath = CLUSTER_PAGE;
   const htmlReportPath =
     recordFile === undefined
