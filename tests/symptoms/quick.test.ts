@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { stageOf } from '../../packages/aisbf-check/src/checks/stages.js';
+import { isInQuickRun } from '../../packages/aisbf-check/src/probe/plan.js';
 import { readRecord } from '../../packages/aisbf-check/src/record/reader.js';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
@@ -16,10 +18,11 @@ async function quickGate(lab: Pick<Lab, 'clusterFile' | 'env'>, settings: object
   const document = documentSchema.parse(JSON.parse(stdout));
   const judged = await place.runWith(lab.env, 'judge', 'run.ndjson');
   expect(judged.exitCode).toBe(document.exitCode);
-  const { planned, observations } = await readRecord(join(place.folder, 'run.ndjson'));
+  const { started, planned, observations } = await readRecord(join(place.folder, 'run.ndjson'));
   // `spent` also counts the side probe of each slow chat, and so depends on the speed of the machine.
   const requests = new Set(observations.flatMap(({ question }) => (question.kind === 'http' ? [question.key] : []))).size;
-  return { ...document, requests, stderr, text: judged.stdout.replace(/\s+/g, ' '), hasStopped: planned?.leftOut !== undefined };
+  const laterChecks = [...new Set(planned?.cells.filter((cell) => !isInQuickRun(started.cluster, cell)).map(({ check }) => check))];
+  return { ...document, requests, stderr, text: judged.stdout.replace(/\s+/g, ' '), laterChecks };
 }
 
 const LEFT_OUT = /audit and watch \(--quick skipped \d+ test cases\)/;
@@ -34,9 +37,9 @@ test('a healthy lab passes with at most 150 requests, and the report says what w
 });
 
 test('a required check of a later stage still runs', async ({ lab }) => {
-  const { checks, hasStopped } = await quickGate(lab, { allow: [], require: ['auth-matrix'] });
+  const { checks, laterChecks } = await quickGate(lab, { allow: [], require: ['auth-matrix'] });
   expect(checks).toContainEqual(expect.objectContaining({ id: 'auth-matrix', verdict: 'pass' }));
-  expect(hasStopped).toBe(true);
+  expect(laterChecks).toEqual([]);
 });
 
 test.for([
@@ -46,16 +49,33 @@ test.for([
   ['token-works-here-not-there', 'token-scope-mcp', 'alice'],
 ] as const)('%s is found: %s at %s', async ([symptom, fault, on], { lab }) => {
   await lab.inject(fault, { on });
-  const { exitCode, findings, text, hasStopped } = await quickGate(lab);
+  const { exitCode, findings, text, laterChecks } = await quickGate(lab);
   expect(exitCode).toBe(1);
   expect(findings[0]).toMatchObject({ symptom, culprits: [{ level: on }] });
-  expect(LEFT_OUT.test(text)).toBe(hasStopped);
-  if (fault === 'token-scope-mcp') expect(hasStopped).toBe(true);
+  expect(text).toMatch(/audit.* \(--quick skipped \d+ test cases\)/);
+  expect(laterChecks.filter((check) => stageOf({ check }) === 'audit')).toEqual([]);
+  if (fault === 'token-scope-mcp') expect(laterChecks).toEqual([]);
+});
+
+test('three routes cost 7 completions beside their own, as the plan says', async ({ lab }) => {
+  const models = ['autoselect:chat-default', 'rotation:support-private-rotation', 'autoselect:coding-default'];
+  const routes = models.map((model) => ({ id: model.split(':')[1], model, identities: ['admin'] }));
+  const { exitCode, spent } = await quickGate(lab, { routes, allow: ['spends'] });
+  await using place = await aWorkspace();
+  await place.write('aisbf-check.yaml', stringify({ ...parse(lab.clusterFile), routes, allow: ['spends'] }));
+  const plan = await place.runWith(lab.env, 'gate', '--quick', '--plan');
+  expect({ exitCode, completions: spent.completions }).toEqual({ exitCode: 0, completions: 3 * 4 + 7 });
+  expect(plan.stdout.match(/^ +\d+ {2}[a-z].*/gm)).toEqual([
+    expect.stringMatching(/12 {2}the declared routes/),
+    expect.stringMatching(/3 {2}each node reads the cached response/),
+    expect.stringMatching(/3 {2}a control chat/),
+    expect.stringMatching(/1 {2}each neighbour/),
+  ]);
 });
 
 test('a run that only reads goes on if the balancer has a dead upstream', async ({ lab }) => {
   await lab.inject('balancer-keeps-dead-node');
-  const { exitCode, findings, hasStopped } = await quickGate(lab, { allow: [] });
-  expect({ exitCode, hasStopped }).toEqual({ exitCode: 1, hasStopped: false });
+  const { exitCode, findings, laterChecks } = await quickGate(lab, { allow: [] });
+  expect({ exitCode, laterChecks }).toEqual({ exitCode: 1, laterChecks: ['node-health', 'balancer-parity'] });
   expect(findings[0]).toMatchObject({ symptom: 'every-other-request-fails', layer: 'balancer' });
 });

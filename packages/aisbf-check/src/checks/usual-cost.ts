@@ -8,9 +8,9 @@ import { connectionRequests } from '../engine/balancer/new-connections.js';
 import { usualControlChatsCost, usualRouteChatCost } from '../engine/chat/chat-cases.js';
 import type { CheckContext, CostPart } from '../engine/check.js';
 import { whyChangesAreForbidden } from '../engine/convergence.js';
-import { costOfChats, costOfReads } from '../engine/cost-parts.js';
+import { chatsFor, costOfReads } from '../engine/cost-parts.js';
 import { globalIdentities, isEffectAllowed, probedNodes, testUserOf, userIdentities } from '../engine/nodes.js';
-import { providerRoutingKind } from '../engine/probes/chat.js';
+import { declaredRouteOf, providerRoutingKind } from '../engine/probes/chat.js';
 import { toNode } from '../engine/probes/http.js';
 import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
@@ -19,7 +19,11 @@ import { CHATS_PER_CLIENT } from './audit/isolation/marked-chats.js';
 import { protectedPaths } from './audit/private-responses/protected-paths.js';
 import { protectedPathRound, sendingOrderOf } from './audit/private-responses/rounds.js';
 import { CONNECTIONS } from './audit/separate-processes/workers.js';
+import { cacheWritingChats } from './verify/shared-cache/writers.js';
+import { mayInsertCanary } from './verify/shared-database/canary-row.js';
+import { usageProbe } from './verify/shared-database/usage-probe.js';
 import { usualSpecCost } from './verify/specs/check.js';
+import { specThatCalls } from './verify/specs/route-call.js';
 import { deliveryRequests } from './watch/delivery.js';
 import { WORKER_CONNECTIONS } from './watch/node-health/steady.js';
 import { watchRequests } from './watch/node-health/watch.js';
@@ -86,6 +90,23 @@ const routeChat: Estimate = (testCase, ctx) => {
   return [usualRouteChatCost(testCase), ...(needsControls ? usualControlChatsCost(ctx, node) : [])];
 };
 
+const sharedDatabase: Estimate = ({ node }, ctx) => {
+  if (node === undefined) return [];
+  const needsChat = !mayInsertCanary(ctx) && usageProbe(ctx, node) !== undefined;
+  if (needsChat) return [chatsFor('a usage row shows that each node uses the shared database', 1)];
+  return mayWrite(ctx) ? [costOfReads(1)] : [];
+};
+
+/** The chat that writes an entry is counted under `route-matrix`, unless a spec stands for that route. */
+const sharedCache: Estimate = (testCase, ctx) => {
+  if (testCase.part === 'read') return [chatsFor('each node reads the cached response of another; no provider is called', 1)];
+  const [writer] = cacheWritingChats(ctx);
+  const route = writer && declaredRouteOf(ctx, writer);
+  const call = writer && route && { ...testCase, identity: writer.identity.id, route: route.id };
+  if (call === undefined || specThatCalls(ctx, call) === undefined) return [];
+  return [{ ...usualRouteChatCost(call), purpose: 'each node writes to the response cache' }];
+};
+
 const privateResponses: Estimate = ({ part }, ctx) => {
   const kind = part === 'kept' ? 'kept' : 'concurrent';
   return [
@@ -113,18 +134,21 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'same-version': endpointRead,
   consistency: () => [costOfReads(1)],
   'database-state': noRequests,
-  'shared-database': ({ node }, ctx) => (node !== undefined && mayWrite(ctx) ? [costOfReads(1)] : []),
+  'shared-database': sharedDatabase,
   'migration-level': noRequests,
   'same-user-config': () => [costOfReads(1)],
   // A node gets 3 reloads, and 2 listings that show the change.
   'config-convergence': readsIfChangesAllowed(5),
   'redis-health': noRequests,
-  // The part `read` repeats a chat on another node. The first chat is counted under `route-matrix`.
-  'shared-cache': ifSpending(({ part }) => (part === 'read' ? [costOfChats(1)] : [])),
+  'shared-cache': ifSpending(sharedCache),
   // Every part other than `declared` and `strays` is the name of a neighbouring environment, which gets 1 read and 1 chat.
-  'prefix-isolation': ifSpending(({ part }) => (part === 'declared' || part === 'strays' ? [] : [costOfReads(1), costOfChats(1)])),
+  'prefix-isolation': ifSpending(({ part }) =>
+    part === 'declared' || part === 'strays' ? [] : [costOfReads(1), chatsFor('each neighbour caches under its own prefix', 1)],
+  ),
   // The test cases without a node compare chats of other checks.
-  isolation: ifSpending(({ node }, ctx) => (node === undefined ? [] : [costOfChats(concurrentClients(ctx).length * CHATS_PER_CLIENT)])),
+  isolation: ifSpending(({ node }, ctx) =>
+    node === undefined ? [] : [chatsFor('concurrent users get their own answers', concurrentClients(ctx).length * CHATS_PER_CLIENT)],
+  ),
   'balancer-parity': ({ node }, ctx) =>
     node === undefined
       ? [balancerRootCost(ctx), costOfReads(deliveryRequests(ctx, { kind: 'balancer' }).length)]
@@ -132,11 +156,11 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'private-responses': privateResponses,
   'request-size': () => [costOfReads(1)],
   'cross-origin': () => [costOfReads(1)],
-  'route-matrix': ifSpending(routeChat),
+  'route-matrix': ifSpending((testCase, ctx) => (specThatCalls(ctx, testCase) === undefined ? routeChat(testCase, ctx) : [])),
   'duplicate-chats': ifSpending(routeChat),
   latency: ifSpending(routeChat),
   cost: ifSpending(routeChat),
-  streaming: ifSpending(() => [costOfChats(1)]),
+  streaming: ifSpending(() => [chatsFor('streams arrive whole and unbuffered', 1)]),
   [SPECS_CHECK]: usualSpecCost,
 };
 

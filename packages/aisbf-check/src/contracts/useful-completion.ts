@@ -1,8 +1,11 @@
 import { z } from 'zod';
 import type { Content } from './schemas.js';
 
-/** Every chat asks for at most this many tokens: enough for a short sentence. The number is part of the response cache's key. */
+/** A built-in chat asks for at most this many tokens: enough for a short sentence. The number is part of the response cache's key. */
 export const MAX_TOKENS = 64;
+
+/** The limit of a chat that only has to complete. Some providers reject a lower one. */
+export const BRIEF_MAX_TOKENS = 16;
 
 /** A message may hold these fields in place of text: tool calls, a refusal, the thoughts of a reasoning model, or audio. */
 const FIELDS_INSTEAD_OF_TEXT = ['tool_calls', 'function_call', 'refusal', 'reasoning_content', 'reasoning', 'audio'] as const;
@@ -35,8 +38,10 @@ const hasPartsBesideText = (content: Content): boolean => Array.isArray(content)
  * Whether the usage shows that the model spent its tokens on reasoning: it reached the limit, or it reports reasoning tokens.
  * The finish reason cannot show that, because AISBF always reports `stop` for some provider types.
  */
-const spentTokensOnThinking = (usage: Usage | null | undefined): boolean =>
-  (usage?.completion_tokens ?? 0) >= MAX_TOKENS || reasoningUsage.safeParse(usage).success;
+function spentTokensOnThinking(usage: Usage | null | undefined): boolean {
+  const tokens = usage?.completion_tokens ?? 0;
+  return tokens === BRIEF_MAX_TOKENS || tokens >= MAX_TOKENS || reasoningUsage.safeParse(usage).success;
+}
 
 /** A completion is useful if it has text, a tool call, or a stated reason for having neither. A stream is useful if one of its chunks is. */
 export function hasUsefulContent(message: Message, finishReason: string | null | undefined, usage: Usage | null | undefined): boolean {

@@ -23,6 +23,15 @@ export interface CheckContext {
    * That version wrote rows for any declared user, and protected an environment only if its name was exactly `production`.
    */
   readonly legacyWrites?: true;
+  /** Set for the record of an older version, which sent no stream to a route that has an Ollama provider as a spare. */
+  readonly legacyStreams?: true;
+  /** Set in a quick run. A built-in chat then asks for fewer tokens, unless its answer is judged. */
+  readonly briefChats?: true;
+  /**
+   * Set in a quick run until a chat fails. One control chat for each provider then serves all nodes, and the chat of one of these specs may
+   * count as the call of a route.
+   */
+  readonly sharedChats?: { readonly specs: ReadonlySet<string> };
   /** Set while a test case runs again, to tell the possible causes of a failure apart. */
   readonly isRepetition?: true;
 }
@@ -36,6 +45,8 @@ export interface Cost {
 /** The cost of some of a test case's requests. Parts with the same `sharedAs` name stand for the same requests, and are counted once. */
 export interface CostPart extends Cost {
   readonly sharedAs?: string | undefined;
+  /** What the completions are for, as `--plan` says it. */
+  readonly purpose?: string;
 }
 
 /**

@@ -4,6 +4,11 @@ export const costOfReads = (requests: number, sharedAs?: string): CostPart => ({
 
 export const costOfChats = (completions: number, sharedAs?: string): CostPart => ({ requests: completions, completions, sharedAs });
 
+export const chatsFor = (purpose: string, completions: number, sharedAs?: string): CostPart => ({
+  ...costOfChats(completions, sharedAs),
+  purpose,
+});
+
 export const sumOfCosts = (costs: readonly Cost[]): Cost => ({
   requests: costs.reduce((sum, { requests }) => sum + requests, 0),
   completions: costs.reduce((sum, { completions }) => sum + completions, 0),

@@ -2,8 +2,8 @@ import type { Contract } from '../contracts/contract.js';
 import type { Check, CheckContext } from '../engine/check.js';
 import { judgeCase } from '../engine/judge-case.js';
 import type { Responses } from '../engine/judging.js';
+import { recordedChoices } from '../engine/recorded-choices.js';
 import { type Replayed, replayRounds } from '../engine/replay-rounds.js';
-import { soleCallersIn } from '../engine/sole-callers.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import type { Observation } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
@@ -112,12 +112,12 @@ export function judgeRecord(
   const { cluster, seed, salt } = record.started;
   const contract = contractOf(contractIdOf(record), record.decided?.release ?? cluster.release ?? '', record.decided?.quirks);
   // The checks must get the same context as during the run.
-  const soleCallers = record.planned === undefined ? undefined : soleCallersIn(record.planned);
   const ctx: CheckContext = {
     cluster,
     contract,
     seed,
-    ...omitUndefined({ salt, soleCallers }),
+    ...omitUndefined({ salt }),
+    ...recordedChoices(record.started, record.planned),
     ...(hasLegacyWrites(record.started) ? { legacyWrites: true } : {}),
   };
   const allResponses = seenOf(record.observations);

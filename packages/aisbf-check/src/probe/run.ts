@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { omit, partition, pick } from 'es-toolkit';
+import { omit, pick } from 'es-toolkit';
 import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
 import type { Check, CheckContext } from '../engine/check.js';
 import { judgeCase } from '../engine/judge-case.js';
-import { soleCallersIn } from '../engine/sole-callers.js';
+import { PROBE_REVISION, recordedChoices } from '../engine/recorded-choices.js';
 import { type CaseId, caseId } from '../model/case-id.js';
 import type { ObserverHealth } from '../model/observer-health.js';
 import { omitUndefined } from '../model/omit-undefined.js';
@@ -20,7 +20,8 @@ import { redactResult } from '../record/redact-stored.js';
 import { type ContractChoice, contractRequests, decidedEvent, declaredContract, detectContract, testsTokens } from './detect-contract.js';
 import { HeldOutput } from './held-output.js';
 import type { RunSnapshot, RunSnapshotReader } from './interim.js';
-import { isInQuickRun, planRun, type Selection } from './plan.js';
+import { planRun, type Selection } from './plan.js';
+import { type FindDoubt, recordedPartsOf, runQuickly } from './quick-run.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
 import { Channel } from './scheduler/recording/channel.js';
 import { type ChooseRepeats, repeatCases } from './scheduler/repeat-cases.js';
@@ -32,8 +33,6 @@ import { isBalancerFine } from './spot-check.js';
 import type { FailedCall } from './targets/provider-guard.js';
 import { type OnPending, type OnWaiting, watchWaiting } from './targets/watch-waiting.js';
 import { describeThrown } from './transports/error-codes.js';
-
-export type IsSettled = (soFar: RunRecord, results: ReadonlyMap<CaseId, TestResult>) => boolean;
 
 export interface RunOptions {
   /** Row names are derived from it. The default is random. */
@@ -66,8 +65,8 @@ export interface RunOptions {
   readonly failedProviders?: readonly FailedCall[] | undefined;
   /** Chooses the test cases to run again, once all have a result. Without it nothing is repeated. */
   readonly chooseRepeats?: ChooseRepeats;
-  /** Makes the run quick: it ends after the first stage if this returns true. */
-  readonly isSettled?: IsSettled | undefined;
+  /** Makes the run quick: after the first stage, it runs only what this function asks for. */
+  readonly findDoubt?: FindDoubt | undefined;
   /** The start time to record. The default is the current time. */
   readonly now?: Date;
 }
@@ -77,7 +76,7 @@ export interface RunOptions {
  * 1. `run-started`
  * 2. the responses that detect the contract, and then `contract-decided`
  * 3. `planned`
- * 4. all other responses, and `planned` again if a quick run goes on after its first stage
+ * 4. all other responses, and `planned` again each time a quick run goes on
  * 5. `run-ended`
  *
  * Events hold no secret. Leaving the iteration early interrupts the run and waits for the clean-up.
@@ -105,7 +104,7 @@ async function executeRun(
   signal: AbortSignal,
   emit: (event: RunEvent) => void,
 ): Promise<void> {
-  const { selection, vantage, replayOf, shard, isSettled } = options;
+  const { selection, vantage, replayOf, shard, findDoubt } = options;
   const begin = options.now ?? new Date();
   const toolVersion = packageInfo().version;
   const baseSeed = options.seed ?? randomBytes(8).toString('hex');
@@ -119,10 +118,11 @@ async function executeRun(
     at: begin.toISOString(),
     seed,
     salt,
+    probes: PROBE_REVISION,
     cluster: omit(cluster, ['notify']),
     checks: checkVersions,
     ...(selection ? { selection } : {}),
-    ...omitUndefined({ vantage, replayOf, quick: isSettled && true }),
+    ...omitUndefined({ vantage, replayOf, quick: findDoubt && true }),
     ...(shard === undefined ? {} : { shard: { ...shard, run: baseSeed } }),
   };
   const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started };
@@ -161,9 +161,6 @@ async function executeRun(
       ...pick(plan, ['completionsForAll']),
     };
     output.plan(cluster, planned.cells);
-    // If chats were dropped to fit the budget, checks must know which single identity still calls each route on each node.
-    const soleCallers = soleCallersIn(planned);
-    const ctx: CheckContext = { ...planningContext, ...omitUndefined({ soleCallers }) };
     const results = new Map<CaseId, TestResult>();
     const runTestCase = function* ({ check, cell }: PlannedCase, context: CheckContext) {
       const generator = judgeCase(check, cell, context);
@@ -175,34 +172,42 @@ async function executeRun(
       output.ended(cell);
     };
     const { chooseRepeats, interim } = options;
-    const firstEvents = { started: runStarted, decided: contractDecided, planned };
-    const inspector = interim && inspectorOf(session, interim, firstEvents, results);
-    const sendCases = (cases: readonly PlannedCase[]) => {
+    let events = { started: runStarted, decided: contractDecided, planned };
+    const contextOfPlan = (): CheckContext => ({ ...planningContext, ...recordedChoices(runStarted, events.planned) });
+    const sendPlan = async (next: Planned, cases: readonly PlannedCase[]): Promise<boolean> => {
+      // A spec that has ended learns nothing from the later stages, but its route may need further control chats.
+      const hasSameControls = next.sharesChats === events.planned.sharesChats;
+      const open = cases.filter(({ cell }) => cell.check !== SPECS_CHECK || !hasSameControls || !results.has(caseId(cell)));
+      for (const { cell } of open) results.delete(caseId(cell));
+      events = { ...events, planned: next };
+      emit(next);
+      session.providerGuard.sharesControls = next.sharesChats === true;
       // Shared generators are cached by context, and must see the responses of the later stages too.
-      const context = { ...ctx };
-      for (const { cell } of cases) results.delete(caseId(cell));
-      return sendAll(session, cases, (one) => runTestCase(one, context), inspector);
+      const context = contextOfPlan();
+      stopReason = await sendAll(
+        session,
+        open,
+        (one) => runTestCase(one, context),
+        interim && inspectorOf(session, interim, events, results),
+      );
+      return stopReason === undefined && !session.signal.aborted;
     };
-    const [first, later] = partition(cells, ({ cell }) => isSettled === undefined || isInQuickRun(cluster, cell));
-    let needsAllStages = true;
-    if (isSettled !== undefined && later.length > 0) {
-      const firstPlan = { ...planned, cells: first.map(({ cell }) => cell), leftOut: later.map(({ cell }) => cell) };
-      emit(firstPlan);
-      stopReason = await sendCases(first);
-      const ended = endedEvent(session, begin, session.loadMonitor.health(), undefined);
-      const soFar = { ...firstEvents, planned: firstPlan, observations: [...session.seen.all()], ended };
-      if (stopReason !== undefined || session.signal.aborted) needsAllStages = false;
-      else if (session.loadMonitor.runUnmeasured(() => isSettled(soFar, results)))
-        needsAllStages = !(await isBalancerFine(session, later, ctx));
-    }
-    if (needsAllStages) {
-      emit(planned);
-      // A spec that has ended learns nothing from the later stages.
-      stopReason = await sendCases(cells.filter(({ cell }) => cell.check !== SPECS_CHECK || !results.has(caseId(cell))));
-    }
-    if (needsAllStages && stopReason === undefined && chooseRepeats !== undefined) {
+    const needsRepeats =
+      findDoubt === undefined
+        ? await sendPlan(planned, cells)
+        : await runQuickly(cluster, cells, {
+            send: (quickPlan) => sendPlan({ ...planned, ...recordedPartsOf(quickPlan) }, quickPlan.cases),
+            findDoubt() {
+              const ended = endedEvent(session, begin, session.loadMonitor.health(), undefined);
+              return session.loadMonitor.runUnmeasured(() =>
+                findDoubt({ ...events, observations: [...session.seen.all()], ended }, results),
+              );
+            },
+            isBalancerFine: (leftOut) => isBalancerFine(session, leftOut, contextOfPlan()),
+          });
+    if (needsRepeats && stopReason === undefined && chooseRepeats !== undefined) {
       const choose = (soFar: RunRecord, maxRequests: number) => chooseRepeats(soFar, results, maxRequests);
-      stopReason = await repeatCases(session, cells, ctx, firstEvents, choose);
+      stopReason = await repeatCases(session, cells, contextOfPlan(), events, choose);
     }
   } finally {
     localMachineHealth = session.loadMonitor.close();

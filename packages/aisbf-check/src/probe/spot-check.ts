@@ -11,6 +11,9 @@ import type { PlannedCase } from './scheduler/collect-probes.js';
 import { sendAll } from './scheduler/scheduler.js';
 import type { Session } from './session.js';
 
+/** The full sample of the balancer, and the new connections to each node that it is compared with. */
+export const BALANCER_TESTS: readonly string[] = ['balancer-parity', 'node-health/connections'];
+
 /** These requests go twice round the nodes and one undeclared upstream. */
 const spotCheckSize = ({ cluster }: CheckContext): number => 2 * (probedNodes(cluster).length + 1);
 

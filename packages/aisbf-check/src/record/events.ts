@@ -24,6 +24,8 @@ export interface RunStarted {
   readonly seed: string;
   /** Random in each run, so that equal seeds give different prompts. Older records have none. */
   readonly salt?: string;
+  /** The revision of the probes that the run sent. Older records have none. */
+  readonly probes?: number;
   readonly cluster: Cluster;
   readonly checks: readonly { readonly id: string; readonly version: number }[];
   /** The filters of the command line. It is absent if the run covers everything. */
@@ -74,8 +76,10 @@ export interface InapplicableCheck {
 export interface Planned {
   readonly type: 'planned';
   readonly cells: readonly TestCase[];
-  /** The test cases that a quick run leaves out. If it goes on, a second plan replaces this one. */
+  /** The test cases that a quick run leaves out. If it goes on, a further plan replaces this one. */
   readonly leftOut?: readonly TestCase[];
+  /** See `CheckContext.sharedChats`. */
+  readonly sharesChats?: boolean;
   readonly notApplicable: readonly InapplicableCheck[];
   readonly worstCase: { readonly requests: number; readonly completions: number };
   /** For a shard: the indexes (`places`) of its test cases in the plan of the whole run, and the size of that plan (`of`). */

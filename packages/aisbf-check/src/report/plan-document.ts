@@ -24,6 +24,8 @@ export interface PlanDocument {
   readonly worstCase: { readonly requests: number; readonly completions: number; readonly tokens: number; readonly cost?: number };
   /** An estimate of what the run sends to nodes and balancer if the cluster is healthy and no budget ends it. */
   readonly usual: { readonly requests: number; readonly completions: number };
+  /** What the completions of that estimate are for. */
+  readonly purposes: readonly { readonly purpose: string; readonly completions: number }[];
   /** If a failure has several explanations, the run repeats requests to find the cause. This is the upper bound of those requests. */
   readonly repeats: { readonly requests: number };
   readonly budget: Budget | null;

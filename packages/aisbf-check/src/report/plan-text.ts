@@ -59,6 +59,12 @@ function specLines({ cells }: PlanDocument, showAll: boolean): readonly string[]
   ];
 }
 
+function purposeLines({ purposes }: PlanDocument): readonly string[] {
+  const width = Math.max(0, ...purposes.map(({ completions }) => String(completions).length));
+  const lines = purposes.map(({ purpose, completions }) => `  ${String(completions).padStart(width)}  ${oneLine(purpose)}`);
+  return lines.length === 0 ? [] : ['Completions of a healthy run:', ...lines];
+}
+
 const caseLines = ({ cells }: PlanDocument): readonly string[] =>
   cells.map(({ id, requests, completions }) => {
     const completionsText = completions === 0 ? '' : ` + ${plural(completions, 'completion')}`;
@@ -110,6 +116,7 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
   const allowed = document.allow.length === 0 ? 'reading only' : `reading, ${document.allow.join(', ')}`;
   const blocks = [
     `${style.bold(document.cluster)}  ${total}`,
+    purposeLines(document).join('\n'),
     (options.all ? caseLines(document) : checkLines(document)).join('\n'),
     specLines(document, options.all === true).join('\n'),
     document.notApplicable.map(({ check, why }) => `  ${style.dim(`not applicable ${check}: ${why}`)}`).join('\n'),

@@ -128,7 +128,7 @@ export function createProgress(out: ProgressStream): Progress {
         if (!kept.has(fingerprintOf(finding))) note(`revised by later responses: ${oneLine(finding.title)}`);
     },
     event(event) {
-      if (event.type === 'planned' && isPlanned) note('the first stage left a doubt, so audit and watch follow');
+      if (event.type === 'planned' && isPlanned) note('the cause is not proven yet, so further tests follow');
       else if (event.type === 'planned') {
         isPlanned = true;
         const { cells, worstCase } = event;

@@ -1,3 +1,4 @@
+import { httpExchanges } from '../contracts/exchange.js';
 import { contractOf } from '../contracts/registry.js';
 import { diagnoseFully } from '../diagnose/diagnose.js';
 import type { Cause } from '../diagnose/diagnosis.js';
@@ -5,30 +6,87 @@ import { applyBaseline } from '../diagnose/policy/baseline.js';
 import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { Check } from '../engine/check.js';
 import { judgeRecord } from '../judge/judge.js';
-import { isTimingFailure } from '../judge/observer/timing-failures.js';
-import { casesWithIds } from '../judge/result-queries.js';
-import type { RunView } from '../judge/run-view.js';
-import type { IsSettled } from '../probe/run.js';
+import { isTimingFailure, observationsOf } from '../judge/observer/timing-failures.js';
+import { casesWithIds, hasCode } from '../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../judge/run-view.js';
+import type { CaseId } from '../model/case-id.js';
+import type { Layer } from '../model/test-case.js';
+import type { FindDoubt } from '../probe/quick-run.js';
+import { BALANCER_TESTS } from '../probe/spot-check.js';
+import { declaredSpecNameOf } from '../specs/short-forms.js';
 import type { AssessOptions } from './assess.js';
 import { hasClearSuspect } from './early/certain-findings.js';
 
-/** Only watching tells what is behind delays, intermittent failures and lost cache entries. */
-function isProven(cause: Cause, view: RunView): boolean {
-  const { likely, layer, pattern = 'always' } = cause.finding;
-  const needsWatching = layer === 'cache' || pattern !== 'always' || casesWithIds(view, cause.cells).some(isTimingFailure);
-  return hasClearSuspect(cause) && cause.isGeneral !== true && likely === undefined && !needsWatching;
+const NODE_TESTS = ['node-health/connections', 'node-health/steady'];
+const WATCH_TESTS = [...NODE_TESTS, ...BALANCER_TESTS, 'redis-health', 'database-state/speed'];
+
+/** The tests of the later stages that tell the causes in a layer apart. */
+const TESTS_OF_LAYER: Readonly<Record<Layer, readonly string[]>> = {
+  // The workers of a node can disagree about a token.
+  auth: ['auth-matrix', ...NODE_TESTS],
+  balancer: BALANCER_TESTS,
+  cache: ['redis-health'],
+  database: ['database-state/speed', ...NODE_TESTS],
+  network: NODE_TESTS,
+  node: NODE_TESTS,
+  provider: [],
+  route: [],
+};
+
+/** Without a suspect, no cause is ruled out. */
+const allLeftOut = ({ record }: RunView): readonly string[] => record.planned?.leftOut?.map(({ check }) => check) ?? [];
+
+/** These findings name what a client sees. Only watching tells whether a restart, a hang or a store is behind it. */
+const SYMPTOMS: readonly string[] = ['node-drops-connections', 'every-node-drops-connections'];
+
+/** Returns the tests that can prove a cause, or undefined if it is proven. */
+function testsToProve(cause: Cause, view: RunView): readonly string[] | undefined {
+  const { id, culprits, likely, layer, pattern = 'always' } = cause.finding;
+  const cases = casesWithIds(view, cause.cells);
+  const isOfBuiltInChecks = cases.some(({ cell }) => declaredSpecNameOf(view.ctx.cluster, cell) === undefined);
+  if (isOfBuiltInChecks && culprits.length === 0) return allLeftOut(view);
+  if (isOfBuiltInChecks && cause.isCorrelation === true) return [...WATCH_TESTS, 'auth-matrix'];
+  if (cause.isGeneral === true || SYMPTOMS.includes(id)) return WATCH_TESTS;
+  const hasLostEntries = layer === 'cache' && !cases.some((testCase) => hasCode(testCase, 'store-unreachable'));
+  if (hasClearSuspect(cause) && likely === undefined && !hasLostEntries) return undefined;
+  if (cases.some(isTimingFailure)) return WATCH_TESTS;
+  const tests = layer === null ? [] : TESTS_OF_LAYER[layer];
+  // The watcher of a node also repeats the calls that fail only sometimes.
+  return tests.length === 0 && pattern !== 'always' ? NODE_TESTS : tests;
 }
 
-/** A quick run may end if its first stage tested something, and has proven the cause of whatever fails the run. */
-export const createStopRule =
-  (checks: readonly Check[], { now, baseline, failOn }: AssessOptions): IsSettled =>
+/** Whether a chat suggests that a provider fails or is slow on some node. Only a control chat on each node can tell. */
+function needsControls(view: RunView, doubtful: readonly JudgedCase[]): boolean {
+  const chats = httpExchanges(view.seen.all()).filter(({ request }) => request.chat !== undefined && !request.step?.mayFailProvider);
+  const late = doubtful.filter((testCase) => isTimingFailure(testCase) || testCase.verdict.flaky === true);
+  const lateKeys = new Set(late.flatMap((testCase) => observationsOf(testCase, view.seen)).map(({ question }) => question.key));
+  return chats.some(({ request, http, reading: { meaning } }) => {
+    const hasFailed = http !== undefined && meaning.code !== 'completed' && (meaning.reachedProvider || meaning.code === 'in-cooldown');
+    return hasFailed || meaning.failedOver === true || lateKeys.has(request.key);
+  });
+}
+
+const NOTHING_FOUND = { causes: [], explained: new Set<CaseId>() };
+
+/** A quick run has no doubt if it has tested something, and has proven the cause of whatever fails the run. */
+export const createDoubtFinder =
+  (checks: readonly Check[], { now, baseline, failOn }: AssessOptions): FindDoubt =>
   (record, results) => {
     const view = judgeRecord(record, checks, contractOf, results);
-    if (view.cells.some(({ verdict }) => verdict.flaky === true)) return false;
+    const flaky = view.cells.filter(({ verdict }) => verdict.flaky === true);
     const notPassed = view.cells.filter(({ verdict }) => verdict.status === 'fail' || verdict.status === 'unknown');
-    if (notPassed.length === 0) return view.cells.some(({ verdict }) => verdict.status === 'pass');
-    const { causes, explained } = diagnoseFully(view, now);
+    const hasTestedNothing = notPassed.length === 0 && !view.cells.some(({ verdict }) => verdict.status === 'pass');
+    const doubts: (readonly string[] | undefined)[] = [];
+    if (hasTestedNothing) doubts.push(allLeftOut(view));
+    const { causes, explained } = notPassed.length === 0 ? NOTHING_FOUND : diagnoseFully(view, now);
     const isFailing = ({ finding }: Cause): boolean =>
       (baseline === undefined ? [finding] : applyBaseline([finding], baseline, now)).some((one) => failsRun(one, failOn));
-    return notPassed.every(({ id }) => explained.has(id)) && causes.filter(isFailing).every((cause) => isProven(cause, view));
+    const ofCauses = causes.filter(isFailing).map((cause) => testsToProve(cause, view));
+    const unexplainedChecks = new Set(notPassed.filter(({ id }) => !explained.has(id)).map(({ cell }) => cell.check));
+    doubts.push(...ofCauses, ...checks.filter(({ id }) => unexplainedChecks.has(id)).map(({ layer }) => TESTS_OF_LAYER[layer]));
+    // A proven fault makes other tests flaky too.
+    if (flaky.length > 0 && !ofCauses.includes(undefined)) doubts.push(WATCH_TESTS);
+    const open = doubts.filter((tests) => tests !== undefined);
+    const doubt = { tests: open.flat(), needsControls: needsControls(view, [...notPassed, ...flaky]) };
+    return open.length > 0 || doubt.needsControls ? doubt : undefined;
   };

@@ -91,7 +91,7 @@ export interface RunChecksOptions {
   /** Stops the run at the first certain finding that fails it. A shard ignores this option, because it reports no findings of its own. */
   readonly first?: boolean | undefined;
   /**
-   * Ends the run after the stage `verify`, unless a failure needs the stages `audit` and `watch` to find its cause. If it goes on, `onJudged` is
+   * Ends the run after the stage `verify`, unless a failure needs tests of `audit` or `watch` to find its cause. If it goes on, `onJudged` is
    * called again for the first stage. A run with `shard` or `vantage` ignores this option, because merged records need equal plans.
    */
   readonly quick?: boolean | undefined;

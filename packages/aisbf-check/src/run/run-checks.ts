@@ -125,7 +125,7 @@ async function withDnsChanges(event: RunEnded, cluster: Cluster): Promise<RunEve
 async function recordRun(
   { cluster, checks }: Subject,
   options: RunChecksOptions,
-  { run, createRepeatChooser, EarlyFindings, createStopRule }: RunModule,
+  { run, createRepeatChooser, EarlyFindings, createDoubtFinder }: RunModule,
 ): Promise<RunRecord> {
   const events: RunEvent[] = [];
   using limit = timeLimit(options.timeoutMs);
@@ -136,7 +136,7 @@ async function recordRun(
   const permissionsForRepeats = options.disambiguate ? cluster.allow : [];
   const isQuick = options.quick === true && options.shard === undefined && options.vantage === undefined;
   const runOptions = {
-    isSettled: isQuick ? createStopRule(checks, { ...options, now: options.now ?? new Date() }) : undefined,
+    findDoubt: isQuick ? createDoubtFinder(checks, { ...options, now: options.now ?? new Date() }) : undefined,
     ...omitUndefined({
       now: options.now,
       seed: options.seed,

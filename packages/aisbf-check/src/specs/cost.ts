@@ -1,6 +1,6 @@
 import { MAX_MEMBERS, readCountBeforeChat, usualControlChatsCost } from '../engine/chat/chat-cases.js';
 import type { Cost, CostPart } from '../engine/check.js';
-import { costOfChats, costOfReads } from '../engine/cost-parts.js';
+import { chatsFor, costOfReads } from '../engine/cost-parts.js';
 import { nodesReachedThrough, probedNodes } from '../engine/nodes.js';
 import { providerRoutingKind } from '../engine/probes/chat.js';
 import type { Destination } from '../model/probe-request.js';
@@ -97,7 +97,7 @@ function usualCostOfStep(test: SpecTest, step: SpecStep): readonly CostPart[] {
   if (step.effect !== 'spends') return [costOfReads(requestCount)];
   const mayReachSeveralProviders = maxControlChats(test, step) === MAX_MEMBERS;
   const nodes = mayReachSeveralProviders ? targets.flatMap((to) => nodesReachedThrough(ctx, to)) : [];
-  return [costOfChats(requestCount), ...nodes.flatMap((node) => usualControlChatsCost(ctx, node))];
+  return [chatsFor('the specs', requestCount), ...nodes.flatMap((node) => usualControlChatsCost(ctx, node))];
 }
 
 /** Returns the cost of a test whose steps all pass at the first try. */

@@ -59,6 +59,7 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
       ...omitUndefined({ cost: priceOfTokens }),
     },
     usual: usual.total,
+    purposes: usual.purposes,
     repeats: { requests: mayRepeatRequests ? MAX_REPEATED_REQUESTS : 0 },
     budget: cluster.budget ?? null,
     ...pick(plan, ['completionsForAll']),

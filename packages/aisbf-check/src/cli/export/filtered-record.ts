@@ -40,6 +40,7 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
         'at',
         'seed',
         'salt',
+        'probes',
         'checks',
         'selection',
         'quick',
@@ -50,7 +51,7 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
       cluster: filteredCluster(started.cluster, filter),
     },
     ...(decided === undefined ? [] : [pick(decided, ['type', 'contract', 'release', 'quirks', 'why'])]),
-    ...(planned === undefined ? [] : [pick(planned, ['type', 'cells', 'leftOut', 'notApplicable', 'worstCase', 'share'])]),
+    ...(planned === undefined ? [] : [pick(planned, ['type', 'cells', 'leftOut', 'sharesChats', 'notApplicable', 'worstCase', 'share'])]),
     ...observations.map(({ question, outcome, ...timing }) => ({
       type: 'observed',
       observation: {

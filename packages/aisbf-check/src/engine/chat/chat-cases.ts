@@ -2,7 +2,7 @@ import type { Route } from '../../cluster-file/cluster.js';
 import { hasChosenTimeout } from '../../cluster-file/timeouts.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { CheckContext, Cost, CostPart } from '../check.js';
-import { costOfChats, costOfReads } from '../cost-parts.js';
+import { chatsFor, costOfReads } from '../cost-parts.js';
 import { globalIdentities, identityOf, isEffectAllowed, probedNodes } from '../nodes.js';
 
 /** The assumed maximum number of providers behind one route. */
@@ -62,20 +62,25 @@ export function splitOffSharedReadCost({ requests, completions }: Cost, { node }
 /** An estimate cannot know the members of a rotation. It assumes this many providers in the cluster. */
 const USUAL_PROVIDERS = 3;
 
+const CONTROL_PURPOSE = 'a control chat shows that each provider of a route works';
+
 export const usualRouteChatCost = ({ node, identity, route }: Omit<TestCase, 'check'>): CostPart =>
-  costOfChats(1, `chat ${node} ${identity} ${route}`);
+  chatsFor('the declared routes, for each identity and target', 1, `chat ${node} ${identity} ${route}`);
 
 /**
  * Returns the estimated cost of the listings and control chats before a rotation. If a provider has a declared route of its own, the chat of
  * that route also serves as the control chat, so both costs get the same label. Only the remaining providers need extra chats.
  */
-export function usualControlChatsCost({ cluster, contract }: CheckContext, node: string): readonly CostPart[] {
+export function usualControlChatsCost({ cluster, contract, sharedChats }: CheckContext, node: string): readonly CostPart[] {
   const singleProviderRoutes = cluster.routes
     .filter(({ model }) => contract.parseModel(model)?.kind === 'provider')
     .slice(0, USUAL_PROVIDERS);
+  const otherProviders = USUAL_PROVIDERS - singleProviderRoutes.length;
   return [
     ...['rotations', 'autoselects'].map((listing) => costOfReads(1, `${listing} ${node}`)),
     ...singleProviderRoutes.map(({ id, identities: [identity = ''] }) => usualRouteChatCost({ node, identity, route: id })),
-    costOfChats(USUAL_PROVIDERS - singleProviderRoutes.length, `controls ${node}`),
+    sharedChats === undefined
+      ? chatsFor(`${CONTROL_PURPOSE} on each node (${USUAL_PROVIDERS} providers assumed)`, otherProviders, `controls ${node}`)
+      : chatsFor(`${CONTROL_PURPOSE} (${USUAL_PROVIDERS} providers assumed)`, otherProviders, 'controls'),
   ];
 }

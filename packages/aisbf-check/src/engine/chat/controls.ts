@@ -1,13 +1,14 @@
-import { groupBy, partition, uniq } from 'es-toolkit';
+import { groupBy, partition, sum, uniq } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { Member, ModelRef } from '../../contracts/contract.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
-import { attempt, type Judging, observeAll, together } from '../judging.js';
-import { identityOf, nodesReachedThrough, routesExpectedToSucceed } from '../nodes.js';
+import { attempt, type Judging, observe, together } from '../judging.js';
+import { identityOf, nodesReachedThrough, probedNodes, routesExpectedToSucceed } from '../nodes.js';
 import { chatRequest } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
+import { sendAndClassifyChat } from './chat-targets.js';
 import { isIdentityRejected } from './identity-rejected.js';
 import { fetchRouteProviders } from './members.js';
 
@@ -63,13 +64,45 @@ function* controlChatOf(ctx: CheckContext, to: Destination, member: Member): Jud
   return request === undefined ? [] : [request];
 }
 
+/** The control chat of a provider on one node. If the run shares chats, `shared` is sent in its place. */
+interface Control {
+  readonly own: HttpRequest;
+  readonly shared: HttpRequest | undefined;
+}
+
+/** The provider's name chooses the node, so that all routes share its control chat, and one node does not get the chats of all providers. */
+function sharedControlNode(ctx: CheckContext, provider: string): Destination | undefined {
+  const nodes = probedNodes(ctx.cluster);
+  const node = nodes[sum([...Buffer.from(provider)]) % nodes.length];
+  return node && toNode(node.id);
+}
+
 /** One chat for each provider, over a declared direct route if there is one. A provider that no identity can call directly gets none. */
-export function* controlChatsFor(ctx: CheckContext, to: Destination, members: readonly Member[]): Judging<readonly HttpRequest[]> {
+function* controlsFor(ctx: CheckContext, to: Destination, members: readonly Member[]): Judging<readonly Control[]> {
   // In a Map the last entry for a key wins, so the members are reversed to keep the first one of each provider.
   const memberByProvider = new Map(members.toReversed().map((member) => [member.provider, member]));
   const firstMemberPerProvider = [...memberByProvider.values()].toReversed();
-  const chats = yield* together(firstMemberPerProvider.map((member) => controlChatOf(ctx, to, member)));
-  return chats.flat();
+  const controls = yield* together(
+    firstMemberPerProvider.map(function* (member): Judging<readonly Control[]> {
+      const chats = yield* controlChatOf(ctx, to, member);
+      const sharedNode = ctx.sharedChats !== undefined && to.kind === 'node' ? sharedControlNode(ctx, member.provider) : undefined;
+      const [shared] = sharedNode === undefined ? [] : yield* controlChatOf(ctx, sharedNode, member);
+      return chats.map((own) => ({ own, shared }));
+    }),
+  );
+  return controls.flat();
+}
+
+/** A shared chat that does not complete may have failed because of its node, so each node then needs its own. */
+function* sendControl({ own, shared }: Control): Judging<HttpRequest> {
+  if (shared !== undefined && (yield* sendAndClassifyChat(shared))?.code === 'completed') return shared;
+  yield* observe(own);
+  return own;
+}
+
+/** Sends the control chats of these members, and returns the chat that decided for each provider. */
+export function* sendControlChats(ctx: CheckContext, to: Destination, members: readonly Member[]): Judging<readonly HttpRequest[]> {
+  return yield* together((yield* controlsFor(ctx, to, members)).map(sendControl));
 }
 
 /** Hands a declared call to the scheduler together with the control chats of its members, so that the scheduler can send the call first. */
@@ -83,9 +116,9 @@ export function* callWithControls(
     nodesReachedThrough(ctx, to).map(function* (node) {
       const listing = yield* attempt(fetchRouteProviders(ctx, toNode(node), model, identity));
       if (listing.kind === 'ended') return [];
-      return [{ ...listing.value, controls: yield* controlChatsFor(ctx, toNode(node), listing.value.members) }];
+      return [{ ...listing.value, controls: yield* controlsFor(ctx, toNode(node), listing.value.members) }];
     }),
   );
   const providers = uniq(listings.flat().flatMap((listing) => listing.providers));
-  if (providers.length > 0) yield* together([call(providers), observeAll(listings.flat().flatMap(({ controls }) => controls))]);
+  if (providers.length > 0) yield* together([call(providers), ...listings.flat().flatMap(({ controls }) => controls.map(sendControl))]);
 }

@@ -7,7 +7,7 @@ import { identityOf } from '../nodes.js';
 import { redisRequest } from '../probes/redis.js';
 import { sqlRequest } from '../probes/sql.js';
 import { sendAndClassifyChat } from './chat-targets.js';
-import { controlChatsFor } from './controls.js';
+import { sendControlChats } from './controls.js';
 import type { RouteProviders } from './members.js';
 
 /** Why nodes reject a chat without calling its provider. Before 0.99.92 their 503 gives no reason (see docs/internals/aisbf D4). */
@@ -89,8 +89,7 @@ export function* reachableProviders(
   to: Destination,
   { members, providers }: RouteProviders,
 ): Judging<readonly string[]> {
-  const controls = yield* controlChatsFor(ctx, to, members);
-  yield* observeAll(controls);
+  const controls = yield* sendControlChats(ctx, to, members);
   if (to.kind !== 'node') return providers;
   const skipped = new Set<string | undefined>();
   for (const control of controls) {

@@ -1,3 +1,4 @@
+import { difference } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { Member, ModelRef } from '../../contracts/contract.js';
 import { fallbackOf } from '../../contracts/listings.js';
@@ -16,6 +17,8 @@ export interface RouteProviders {
   readonly providers: readonly string[];
   /** The providers that may write the response. A provider that serves only as the selector is left out. Defaults to `providers`. */
   readonly responders?: readonly string[];
+  /** The responders that get a chat only after a member with a higher weight has failed. */
+  readonly spares?: readonly string[];
   /** Every provider that an autoselect's listing names, including its fallback and its selector. Defaults to `providers`. */
   readonly listed?: readonly string[];
 }
@@ -24,6 +27,15 @@ const fromMembers = (members: readonly Member[]): RouteProviders => ({
   members,
   providers: [...new Set(members.map(({ provider }) => provider))],
 });
+
+/** A rotation calls its members of the highest weight in turns. If a weight is unknown, any member may be the first. */
+function firstChoicesOf(members: readonly Member[]): readonly Member[] {
+  const highest = Math.max(...members.map(({ weight = Number.NEGATIVE_INFINITY }) => weight));
+  return members.filter(({ weight = highest }) => weight === highest);
+}
+
+const sparesOf = (rotations: readonly (readonly Member[])[]): readonly string[] =>
+  difference(fromMembers(rotations.flat()).providers, fromMembers(rotations.flatMap(firstChoicesOf)).providers);
 
 /**
  * Returns every provider that the cluster file calls directly. If a node's listing does not name the selector, any of these providers may
@@ -46,7 +58,8 @@ function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Jud
     return to.kind === 'neighbour' ? [] : possibleSelectors(ctx);
   };
   const selectors = selectorsOf();
-  const selectableMembers = autoselect.rotations.flatMap((rotation) => rotations.get(rotation) ?? []);
+  const selectable = autoselect.rotations.map((rotation) => rotations.get(rotation) ?? []);
+  const selectableMembers = selectable.flat();
   // A route of an autoselect is a rotation's id, or a model name that refers to a provider or a rotation.
   const providersOf = (route: string): readonly string[] => {
     const model = ctx.contract.parseModel(route);
@@ -57,7 +70,8 @@ function* autoselectMembers(ctx: CheckContext, to: Destination, id: string): Jud
   const routes = [...autoselect.rotations, fallbackOf(autoselects.value, id) ?? ''];
   const listedSelectors = autoselect.selector === undefined ? [] : [autoselect.selector.provider];
   const listed = [...routes.flatMap(providersOf), ...listedSelectors];
-  return { ...fromMembers([...selectableMembers, ...selectors]), responders: fromMembers(selectableMembers).providers, listed };
+  const responders = fromMembers(selectableMembers).providers;
+  return { ...fromMembers([...selectableMembers, ...selectors]), responders, spares: sparesOf(selectable), listed };
 }
 
 /**
@@ -70,7 +84,8 @@ export function* fetchRouteProviders(ctx: CheckContext, to: Destination, model: 
     return { members: model.kind === 'provider' ? [{ provider: model.id, model: model.model }] : [], providers: direct };
   if (model.kind === 'rotation') {
     const listing = yield* fetchEndpoint(ctx, to, 'rotations');
-    return fromMembers(ctx.contract.rotationsOf(listing.value).get(model.id) ?? []);
+    const members = ctx.contract.rotationsOf(listing.value).get(model.id) ?? [];
+    return { ...fromMembers(members), spares: sparesOf([members]) };
   }
   if (model.kind === 'autoselect') return yield* autoselectMembers(ctx, to, model.id);
   const reason = `which providers ${model.kind} ${model.id} reaches is not listed anywhere`;

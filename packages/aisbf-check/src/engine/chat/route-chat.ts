@@ -8,7 +8,7 @@ import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../check.js';
 import { nodeEndpoint } from '../endpoint.js';
-import { attempt, type Judging, observe, together } from '../judging.js';
+import { type Attempt, attempt, type Judging, observe, together } from '../judging.js';
 import { identityOf, nodesReachedThrough, probedNodes } from '../nodes.js';
 import { toNode } from '../probes/http.js';
 import { isSkippedForMissingSetting, needMissing, withData } from '../results.js';
@@ -29,7 +29,7 @@ export interface RouteAndChat {
 
 const kindOf = (model: ModelRef): string => (model.kind === 'provider' ? 'direct' : model.kind);
 
-export function routeAndChatOf(ctx: CheckContext, testCase: TestCase): RouteAndChat | undefined {
+export function routeAndChatOf(ctx: CheckContext, testCase: Pick<TestCase, 'route' | 'identity'>): RouteAndChat | undefined {
   const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
   const identity = identityOf(ctx.cluster, testCase.identity ?? '');
   const model = route === undefined ? undefined : ctx.contract.parseModel(route.model);
@@ -67,7 +67,7 @@ export function* chatFactors(ctx: CheckContext, testCase: TestCase, { chat }: Ro
  */
 function* send(ctx: CheckContext, testCase: TestCase, { route, chat }: RouteAndChat): Judging<HttpRequest> {
   const to = destinationOf(testCase);
-  const isUnsafeStream = chat.stream === true && (yield* whyNoStream(ctx, to, route, chat)) !== undefined;
+  const isUnsafeStream = chat.stream === true && (yield* whyNoStream(ctx, to, route, chat, 'declared')) !== undefined;
   const safeChat = isUnsafeStream ? omit(chat, ['stream']) : chat;
   const first = to.kind === 'balancer' ? yield* sendThroughBalancer(ctx, safeChat) : yield* sendChat(ctx, to, safeChat);
   return yield* chatWithinTimeout(ctx, route, safeChat, first);
@@ -92,7 +92,8 @@ export interface RouteChat {
   readonly sent?: { readonly question: HttpRequest; readonly observation: Observation };
 }
 
-function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
+/** @param call a chat that was already sent, and counts as the route's own */
+export function* judgeRouteCall(ctx: CheckContext, testCase: TestCase, call?: HttpRequest): Judging<RouteChat> {
   const routeAndChat = routeAndChatOf(ctx, testCase);
   if (routeAndChat === undefined)
     return { verdict: needMissing('a model in a known grammar', `the model of ${testCase.route} is not a valid model name`) };
@@ -104,7 +105,7 @@ function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
     ...omitUndefined({ provider, candidates }),
     ...(yield* respondersOf(ctx, testCase, chat)),
   };
-  const sending = yield* attempt(send(ctx, testCase, routeAndChat));
+  const sending: Attempt<HttpRequest> = call ? { kind: 'value', value: call } : yield* attempt(send(ctx, testCase, routeAndChat));
   if (sending.kind === 'ended') return { verdict: { ...withData<ChatKind>(sending.verdict, data), factors } };
   const request = sending.value;
   const sent = { question: request, observation: yield* observe(request) };
@@ -128,4 +129,4 @@ function* judgeChat(ctx: CheckContext, testCase: TestCase): Judging<RouteChat> {
 const cacheKeyOf = ({ node, identity, route }: TestCase): string => JSON.stringify([node, identity, route]);
 
 /** Sends and judges the chat of one route, by one identity, through one node or the balancer. All checks share the result. */
-export const judgeRouteChat: (ctx: CheckContext, testCase: TestCase) => Judging<RouteChat> = sharedAcrossCases(cacheKeyOf, judgeChat);
+export const judgeRouteChat: (ctx: CheckContext, testCase: TestCase) => Judging<RouteChat> = sharedAcrossCases(cacheKeyOf, judgeRouteCall);

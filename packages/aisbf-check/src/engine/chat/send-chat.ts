@@ -4,7 +4,7 @@ import { memoizePerObject } from '../../model/once.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { ProbeResult } from '../../model/test-result.js';
 import type { CheckContext } from '../check.js';
-import { attempt, end, type Judging, observe, observeAll, together } from '../judging.js';
+import { attempt, end, type Judging, observe, together } from '../judging.js';
 import { identityOf, probedNodes } from '../nodes.js';
 import { chatRequest, declaredRouteOf, modelName } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
@@ -12,7 +12,7 @@ import { needMissing, skippedForMissingSetting } from '../results.js';
 import { sharedAcrossCases } from '../shared.js';
 import { soleCallerKey } from '../sole-callers.js';
 import { type ChatAttempt, type ChatRequestBuilder, tryChatTargets } from './chat-targets.js';
-import { callWithControls, controlChatsFor } from './controls.js';
+import { callWithControls, sendControlChats } from './controls.js';
 import { reachableProviders } from './disabled-providers.js';
 import type { Chat } from './identity-chat.js';
 import { isIdentityRejected } from './identity-rejected.js';
@@ -84,7 +84,7 @@ function* waitForTurn(ctx: CheckContext, { to, chat }: AddressedChat): Judging<C
 
 function* sendControls(ctx: CheckContext, { to, chat }: AddressedChat, routeProviders: RouteProviders): Judging<readonly string[]> {
   if (!isDirect(chat)) return yield* reachableProviders(ctx, to, routeProviders);
-  if (chat.stream === true) yield* observeAll(yield* controlChatsFor(ctx, to, routeProviders.members));
+  if (chat.stream === true) yield* sendControlChats(ctx, to, routeProviders.members);
   return routeProviders.providers;
 }
 

@@ -19,14 +19,15 @@ const UNKNOWN_TYPE = '';
 interface Responder {
   readonly provider: string;
   readonly type: string;
+  readonly isSpare: boolean;
 }
 
 function* respondersOn(ctx: CheckContext, node: string, { identity, model }: Chat): Judging<readonly Responder[]> {
-  const { providers, responders = providers } = yield* fetchRouteProviders(ctx, toNode(node), model, identity);
+  const { providers, responders = providers, spares = [] } = yield* fetchRouteProviders(ctx, toNode(node), model, identity);
   const listed = ctx.contract.providersOf((yield* fetchEndpoint(ctx, toNode(node), 'providers')).value);
   // A node never lists a user's own providers. Any other unlisted provider does not exist, so it gets no stream.
   const existing = responders.filter((provider) => model.kind === 'user-provider' || listed.has(provider));
-  return existing.map((provider) => ({ provider, type: listed.get(provider)?.type ?? UNKNOWN_TYPE }));
+  return existing.map((provider) => ({ provider, type: listed.get(provider)?.type ?? UNKNOWN_TYPE, isSpare: spares.includes(provider) }));
 }
 
 type Listing = { readonly responders: readonly Responder[] } | { readonly unreadable: ProbeResult };
@@ -56,12 +57,15 @@ function skippedStreamResult(ctx: CheckContext, route: Pick<Route, 'id'>, risk: 
 /**
  * Returns a "skipped" test result if the chat must not be streamed, otherwise undefined. Ends the test case if the nodes fail to list
  * their providers.
+ *
+ * @param origin a stream that the user declared is what clients send all day, so it is held back only if its first choice would fail it
  */
 export function* whyNoStream(
   ctx: CheckContext,
   to: Destination,
   route: Pick<Route, 'id' | 'forceStream'>,
   chat: Chat,
+  origin: 'declared' | 'built-in',
 ): Judging<ProbeResult | undefined> {
   // A release that can stream to a provider of unknown type can stream to all providers.
   if (route.forceStream === true || ctx.contract.streamable(UNKNOWN_TYPE)) return undefined;
@@ -71,7 +75,8 @@ export function* whyNoStream(
     if (!lacksPrerequisite) end(listing.unreadable);
     return skippedStreamResult(ctx, route, 'no declared identity can list the providers of this route');
   }
-  const unsafeResponder = listing.responders.find(({ type }) => !ctx.contract.streamable(type));
+  const ignoresSpares = origin === 'declared' && ctx.legacyStreams !== true;
+  const unsafeResponder = listing.responders.find(({ type, isSpare }) => !ctx.contract.streamable(type) && !(isSpare && ignoresSpares));
   if (unsafeResponder === undefined) return undefined;
   return skippedStreamResult(
     ctx,

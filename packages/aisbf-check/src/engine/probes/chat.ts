@@ -1,7 +1,8 @@
 import { groupBy } from 'es-toolkit';
-import type { Identity, Route } from '../../cluster-file/cluster.js';
+import type { Cluster, Identity, Route } from '../../cluster-file/cluster.js';
+import { hasChosenTimeout } from '../../cluster-file/timeouts.js';
 import type { CacheKeyParts, ChatTarget, ModelRef } from '../../contracts/contract.js';
-import { MAX_TOKENS } from '../../contracts/useful-completion.js';
+import { BRIEF_MAX_TOKENS, MAX_TOKENS } from '../../contracts/useful-completion.js';
 import { cacheMarker, saltedSeed } from '../../model/cache-marker.js';
 import { destinationName, digest, requestKey } from '../../model/key.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
@@ -30,6 +31,8 @@ export interface ChatOptions {
   readonly promptOf?: Destination;
   /** Repeats the exact prompt of another chat. By default a unique prompt is generated. */
   readonly prompt?: string;
+  /** The token limit of that other chat, which is part of its cache key. */
+  readonly maxTokens?: number;
   /** A route's `expect.prompt`: it replaces the usual words after the unique prefix. */
   readonly routePrompt?: string;
   readonly stream?: true;
@@ -94,6 +97,18 @@ function latencyLimitMs(ctx: CheckContext, { identity, model }: Pick<ChatOptions
   return limits.length > 0 && limits.length === routes.length ? Math.max(...limits) : undefined;
 }
 
+/** Whether a route expects more of its chat than a completion: a text, a size or a time. */
+export const judgesAnswer = ({ limits }: Cluster, route: Route): boolean => {
+  const { prompt, content, maxTokens, maxLatencyMs } = route.expect;
+  return (prompt ?? content ?? maxTokens ?? maxLatencyMs) !== undefined || hasChosenTimeout(limits, route);
+};
+
+/** A node is blocked while its model writes, so a quick run asks for a short answer where nothing depends on its length. */
+export function tokenLimitOf(ctx: CheckContext, { model, stream, prompt }: Pick<ChatOptions, 'model' | 'stream' | 'prompt'>): number {
+  if (ctx.briefChats !== true || stream === true || prompt !== undefined) return MAX_TOKENS;
+  return routesByModel(ctx)[modelName(model)]?.some((route) => judgesAnswer(ctx.cluster, route)) ? MAX_TOKENS : BRIEF_MAX_TOKENS;
+}
+
 export const declaredRouteOf = (
   ctx: CheckContext,
   chat: Pick<ChatOptions, 'identity' | 'model' | 'stream' | 'routePrompt'>,
@@ -114,7 +129,8 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
   const bearer: Bearer = to.kind === 'neighbour' ? { kind: 'neighbour', name: to.name } : { kind: 'identity', id: identity.id };
   const promptOptions = { to: options.promptOf ?? to, identity, model, ...omitUndefined({ nth }) };
   const prompt = options.prompt ?? withCustomPrompt(ctx, promptFor(ctx, promptOptions), options);
-  const body = { model: target.model, messages: messagesOf(prompt), max_tokens: MAX_TOKENS, ...(stream ? { stream: true } : {}) };
+  const maxTokens = options.maxTokens ?? tokenLimitOf(ctx, options);
+  const body = { model: target.model, messages: messagesOf(prompt), max_tokens: maxTokens, ...(stream ? { stream: true } : {}) };
   const httpFields = { to, bearer, method: 'POST' as const, path: target.path, body };
   const promptSource = options.promptOf === undefined ? undefined : destinationName(options.promptOf);
   // The variant tells apart chats that differ only in their prompts.
@@ -153,6 +169,6 @@ export function cacheKeyOf(ctx: CheckContext, options: Pick<ChatOptions, 'to' | 
     endpoint,
     model: options.model.kind === 'provider' ? options.model.model : options.model.id,
     messages: messagesOf(promptFor(ctx, options)),
-    maxTokens: MAX_TOKENS,
+    maxTokens: tokenLimitOf(ctx, options),
   });
 }

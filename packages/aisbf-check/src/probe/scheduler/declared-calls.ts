@@ -43,7 +43,8 @@ export function declaredCallsFirst(
     const links = precedesControls(call) ? declaredLinks : allLinks;
     const awaitsTestOn = (node: string): boolean =>
       providersOf(call).some((provider) => links.has(`${provider} on ${node}`) && !providerGuard.isTested(provider, node));
-    return !blockedTargets.has(destinationName(call.to)) && !possibleTargetsOf(call, cluster).some(awaitsTestOn);
+    const testedNodes = providerGuard.sharesControls ? cluster.nodes.map(({ id }) => id) : possibleTargetsOf(call, cluster);
+    return !blockedTargets.has(destinationName(call.to)) && !testedNodes.some(awaitsTestOn);
   };
   const isSafe = (call: RouteCall): boolean => providerGuard.failedMembers(call, possibleTargetsOf(call, cluster)).length === 0;
   const groupOf = (call: RouteCall): string => call.chat.declared[precedesControls(call) ? 'route' : 'call'];

@@ -72,6 +72,8 @@ export class ProviderGuard {
   readonly #firstTargets = new Map<string, string>();
   readonly #failedRoutes = new Set<string>();
   #cacheGone: Outcome | undefined;
+  /** True while one control chat for each provider serves all nodes. */
+  sharesControls = false;
 
   /** @param harmAllowed true if the user accepts cooldowns; the guard then forbids nothing */
   constructor(readonly harmAllowed: boolean) {}
@@ -139,11 +141,12 @@ export class ProviderGuard {
 
   /** A chat that was given up may yet fail at its provider. So it is repeated only if each of its providers is known to work. */
   allowsRepeat({ chat }: HttpRequest): boolean {
-    const works = (provider: string): boolean => {
-      const states = [...this.#respondingTargets].flatMap((target) => this.#stateOf(provider, target) ?? []);
-      return states.length > 0 && states.every(({ isHealthy }) => isHealthy);
-    };
-    return this.harmAllowed || (chat?.stream !== true && chat?.providers?.every(works) === true);
+    return this.harmAllowed || (chat?.stream !== true && chat?.providers?.every((provider) => this.#works(provider)) === true);
+  }
+
+  #works(provider: string): boolean {
+    const states = [...this.#respondingTargets].flatMap((target) => this.#stateOf(provider, target) ?? []);
+    return states.length > 0 && states.every(({ isHealthy }) => isHealthy);
   }
 
   isTested(provider: string, target: string): boolean {
@@ -205,7 +208,7 @@ export class ProviderGuard {
         }
         if (state && !state.isHealthy) return `${provider} failed on ${target} before: ${state.why}`;
         const mayReachTarget = !throughBalancer || this.#respondingTargets.has(target);
-        if (needsDirectSuccess && state === undefined && mayReachTarget) {
+        if (needsDirectSuccess && state === undefined && mayReachTarget && !(this.sharesControls && this.#works(provider))) {
           return `${provider} has not completed a direct chat on ${target}, and a failure within ${describeChat(chat, throughBalancer)} could put it into cooldown`;
         }
       }

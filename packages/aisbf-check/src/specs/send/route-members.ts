@@ -1,10 +1,10 @@
 import { uniq } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
-import { controlChatsFor } from '../../engine/chat/controls.js';
+import { sendControlChats } from '../../engine/chat/controls.js';
 import { reachableProviders } from '../../engine/chat/disabled-providers.js';
 import { fetchRouteProviders, type RouteProviders } from '../../engine/chat/members.js';
-import { attempt, end, type Judging, observeAll, together } from '../../engine/judging.js';
+import { attempt, end, type Judging, together } from '../../engine/judging.js';
 import { identityOf, nodesReachedThrough } from '../../engine/nodes.js';
 import { providerRoutingKind } from '../../engine/probes/chat.js';
 import { toNode } from '../../engine/probes/http.js';
@@ -41,8 +41,7 @@ function* membersOnNode(
   }
   if (isStream) {
     // One failed stream already starts a cooldown, so a non-streaming (control) chat must first show that the provider works.
-    const controlChats = yield* controlChatsFor(ctx, toNode(node), route.members);
-    yield* observeAll(controlChats);
+    yield* sendControlChats(ctx, toNode(node), route.members);
   }
   return { members: route, reachable: route.providers };
 }

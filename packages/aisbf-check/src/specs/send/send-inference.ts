@@ -53,7 +53,7 @@ function* isRejectedByAllNodes(call: StepCall, inference: Inference): Judging<bo
 function* streamFlags(call: StepCall, model: ModelRef, { forceStream }: Inference): Judging<Pick<ChatHarm, 'stream' | 'mayEndEarly'>> {
   const { ctx, to, spec } = call;
   const chat = { identity: callerOf(call), model, stream: true } as const;
-  const skipResult = yield* whyNoStream(ctx, to, { id: spec.name, forceStream }, chat);
+  const skipResult = yield* whyNoStream(ctx, to, { id: spec.name, forceStream }, chat, 'declared');
   if (skipResult !== undefined) end(skipResult);
   const { mayEndEarly } = yield* withStreamEnding(ctx, to, chat);
   // With `stream`, the runner first waits for a successful non-streaming chat. A user's own provider needs none, because it has no cooldown.

@@ -5,7 +5,7 @@ import type { CheckContext, Cost } from '../../../engine/check.js';
 import { missingSettingReason, type SkipReason } from '../../../engine/declare.js';
 import { attempt, type Judging, observe, together } from '../../../engine/judging.js';
 import { identityOf, isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
-import { chatRequest, promptFor } from '../../../engine/probes/chat.js';
+import { chatRequest, promptFor, tokenLimitOf } from '../../../engine/probes/chat.js';
 import { toNode } from '../../../engine/probes/http.js';
 import { answered } from '../../../engine/responses.js';
 import { fail, needMissing, pass, spendsNotAllowed, unknown, worst } from '../../../engine/results.js';
@@ -68,7 +68,7 @@ function tenantChatRequest(
 ): HttpRequest | undefined {
   const to = toNode(original.node);
   const prompt = promptFor(ctx, { to, identity: original.identity, model });
-  return chatRequest(ctx, { to, identity, model: { kind, id: model.id }, providers: [], prompt });
+  return chatRequest(ctx, { to, identity, model: { kind, id: model.id }, providers: [], prompt, maxTokens: tokenLimitOf(ctx, { model }) });
 }
 
 /** True if this AISBF release has the known defect that a user's own rotation or autoselect fails before it calls a provider. */

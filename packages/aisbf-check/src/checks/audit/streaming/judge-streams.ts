@@ -66,7 +66,8 @@ const MAX_UNDECLARED_CHAT_MS = 10_000;
 function* whyNotStreamed(ctx: CheckContext, testCase: TestCase, { route, chat }: RouteAndChat): Judging<Result | undefined> {
   if (!declaresStreaming(ctx, testCase) && globalIdentities(ctx.cluster).length === 0)
     return skippedForMissingSetting('global', 'no global identity is declared');
-  const skipResult = yield* attempt(whyNoStream(ctx, destinationOf(testCase), route, chat));
+  const origin = declaresStreaming(ctx, testCase) ? 'declared' : 'built-in';
+  const skipResult = yield* attempt(whyNoStream(ctx, destinationOf(testCase), route, chat, origin));
   if (skipResult.kind === 'ended') return asMissingNeed(skipResult.verdict, "a node's list of providers");
   if (declaresStreaming(ctx, testCase)) return skipResult.value;
   if (skipResult.value !== undefined) return notApplicable('not-declared', skipResult.value.reason);

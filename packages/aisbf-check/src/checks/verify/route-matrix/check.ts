@@ -1,10 +1,11 @@
 import { chatCases, chatCost, splitOffSharedReadCost } from '../../../engine/chat/chat-cases.js';
 import type { ChatKind } from '../../../engine/chat/chat-result.js';
-import { judgeRouteChat } from '../../../engine/chat/route-chat.js';
+import { judgeRouteCall, judgeRouteChat } from '../../../engine/chat/route-chat.js';
 import { type Check, defineCheck } from '../../../engine/check.js';
 import { missingSettingReason } from '../../../engine/declare.js';
 import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
 import { spendsNotAllowed } from '../../../engine/results.js';
+import { specChatFor } from '../specs/route-call.js';
 
 const CHECK = 'route-matrix';
 
@@ -26,7 +27,8 @@ export const routeMatrix: Check<ChatKind> = defineCheck({
   worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(chatCost(ctx, testCase), testCase, ctx),
   *judge(testCase, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return spendsNotAllowed('testing a route takes a completion');
-    const result = (yield* judgeRouteChat(ctx, testCase)).verdict;
-    return result;
+    const specChat = yield* specChatFor(ctx, testCase);
+    const { verdict } = yield* specChat === undefined ? judgeRouteChat(ctx, testCase) : judgeRouteCall(ctx, testCase, specChat);
+    return verdict;
   },
 });

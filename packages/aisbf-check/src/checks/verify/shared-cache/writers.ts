@@ -3,16 +3,18 @@ import type { ModelRef } from '../../../contracts/contract.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { identityOf, routesExpectedToSucceed } from '../../../engine/nodes.js';
 import { providerRoutingKind } from '../../../engine/probes/chat.js';
+import { specThatCalls } from '../specs/route-call.js';
 import type { CachedModel } from './cache-endpoint.js';
 
 /** The maximum number of routes to try on a node before its cache test is inconclusive. */
 export const MAX_WRITERS = 3;
 
-function kindRank(model: ModelRef): number {
+/** A route for which a spec stands would cost a further chat on each node. */
+function rankOf(model: ModelRef, isExtraChat: boolean): number {
+  if (providerRoutingKind(model) === 'autoselect') return isExtraChat ? 5 : 4;
+  if (isExtraChat) return 3;
   if (model.kind === 'provider') return 0;
-  if (model.kind === 'user-provider') return 1;
-  const isRotation = providerRoutingKind(model) === 'rotation';
-  return isRotation ? 2 : 3;
+  return model.kind === 'user-provider' ? 1 : 2;
 }
 
 /** Returns the chats ("writers") that can put an entry into the response cache: one identity for each declared route, direct routes first. */
@@ -24,7 +26,12 @@ export function cacheWritingChats(ctx: CheckContext): readonly CachedModel[] {
     const canCallModel = (caller: Identity): boolean =>
       ctx.contract.chatTarget(model, caller) !== undefined && ctx.contract.serves(model, caller);
     const identity = identities.find(canCallModel);
-    return identity === undefined ? [] : [{ identity, model }];
+    if (identity === undefined) return [];
+    const isExtraChat = specThatCalls(ctx, { route: route.id, identity: identity.id }) !== undefined;
+    return [{ writer: { identity, model }, rank: rankOf(model, isExtraChat) }];
   });
-  return writers.toSorted((a, b) => kindRank(a.model) - kindRank(b.model)).slice(0, MAX_WRITERS);
+  return writers
+    .toSorted((a, b) => a.rank - b.rank)
+    .slice(0, MAX_WRITERS)
+    .map(({ writer }) => writer);
 }

@@ -1,0 +1,34 @@
+import { omitUndefined } from '../model/omit-undefined.js';
+import { SPECS_CHECK } from '../model/spec.js';
+import type { TestCase } from '../model/test-case.js';
+import type { CheckContext } from './check.js';
+import { soleCallersIn } from './sole-callers.js';
+
+/** A record states this number. Increase it when the checks send other probes, and keep the former ones for older records. */
+export const PROBE_REVISION = 2;
+
+interface Start {
+  readonly probes?: number | undefined;
+  readonly quick?: boolean | undefined;
+}
+
+interface PlannedCases {
+  readonly cells: readonly TestCase[];
+  readonly completionsForAll?: number;
+  readonly sharesChats?: boolean;
+}
+
+type Choices = Pick<CheckContext, 'soleCallers' | 'legacyStreams' | 'briefChats' | 'sharedChats'>;
+
+const specNamesIn = ({ cells }: PlannedCases): ReadonlySet<string> =>
+  new Set(cells.flatMap(({ check, part }) => (check === SPECS_CHECK ? (part ?? []) : [])));
+
+/** Returns what decides a run's probes, beside its cluster file. A replay must yield the same probes, so both read it from the record. */
+export function recordedChoices({ probes = 1, quick }: Start, planned: PlannedCases | undefined): Choices {
+  return {
+    ...omitUndefined({ soleCallers: planned && soleCallersIn(planned) }),
+    ...(probes < 2 && { legacyStreams: true }),
+    ...(probes >= 2 && quick === true && { briefChats: true }),
+    ...(planned?.sharesChats === true && { sharedChats: { specs: specNamesIn(planned) } }),
+  };
+}

@@ -1,0 +1,64 @@
+import { partition } from 'es-toolkit';
+import type { Cluster } from '../cluster-file/cluster.js';
+import type { CaseId } from '../model/case-id.js';
+import type { TestResult } from '../model/test-result.js';
+import type { Planned, RunRecord } from '../record/events.js';
+import { isInQuickRun } from './plan.js';
+import type { PlannedCase } from './scheduler/collect-probes.js';
+import { BALANCER_TESTS } from './spot-check.js';
+
+/** What a quick run needs to find the cause of its failures. */
+export interface Doubt {
+  /** Tests of the later stages, as `CHECK` or `CHECK/PART`. */
+  readonly tests: readonly string[];
+  /** Whether each node needs control chats of its own. */
+  readonly needsControls: boolean;
+}
+
+export type FindDoubt = (soFar: RunRecord, results: ReadonlyMap<CaseId, TestResult>) => Doubt | undefined;
+
+interface QuickPlan {
+  readonly cases: readonly PlannedCase[];
+  readonly leftOut: readonly PlannedCase[];
+  readonly sharesChats: boolean;
+}
+
+export const recordedPartsOf = ({ cases, leftOut, sharesChats }: QuickPlan): Pick<Planned, 'cells' | 'leftOut' | 'sharesChats'> => ({
+  cells: cases.map(({ cell }) => cell),
+  ...(leftOut.length > 0 && { leftOut: leftOut.map(({ cell }) => cell) }),
+  sharesChats,
+});
+
+interface QuickRunner {
+  /** Returns false if the run has ended early. */
+  send(plan: QuickPlan): Promise<boolean>;
+  findDoubt(): Doubt | undefined;
+  isBalancerFine(leftOut: readonly PlannedCase[]): Promise<boolean>;
+}
+
+/** Runs the first stage, and then what each doubt calls for. Returns whether there was a doubt. */
+export async function runQuickly(cluster: Cluster, all: readonly PlannedCase[], runner: QuickRunner): Promise<boolean> {
+  const addedTests = new Set<string>();
+  let sharesChats = true;
+  let hadDoubt = false;
+  const currentPlan = (): QuickPlan => {
+    const [cases, leftOut] = partition(
+      all,
+      ({ cell }) => isInQuickRun(cluster, cell) || addedTests.has(cell.check) || addedTests.has(`${cell.check}/${cell.part}`),
+    );
+    return { cases, leftOut, sharesChats };
+  };
+  const hasGrown = (sent: QuickPlan, doubt: Doubt | undefined): boolean => {
+    if (doubt === undefined) return false;
+    hadDoubt = true;
+    for (const test of doubt.tests) addedTests.add(test);
+    if (doubt.needsControls) sharesChats = false;
+    return sharesChats !== sent.sharesChats || currentPlan().cases.length > sent.cases.length;
+  };
+  for (let plan = currentPlan(); await runner.send(plan); plan = currentPlan()) {
+    if (hasGrown(plan, runner.findDoubt())) continue;
+    if (await runner.isBalancerFine(plan.leftOut)) break;
+    if (!hasGrown(plan, { tests: BALANCER_TESTS, needsControls: false })) break;
+  }
+  return hadDoubt;
+}
