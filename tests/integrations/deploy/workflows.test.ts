@@ -22,8 +22,8 @@ const pages = ['docs/ci.md', 'docs/reference/deploy.md'].map((page) => readFileS
 const documentedWorkflows = [...pages.join('\n').matchAll(/^```yaml\n(name: .*?)^```$/gms)].map(([, text = '']) =>
   text
     .replace('OWNER/aisbf-check/.github', './.github')
-    .replace('OWNER/aisbf-check@v1', './')
-    .replace(/(check\.yml)@v1/, '$1'),
+    .replace('OWNER/aisbf-check@main', './')
+    .replace(/(check\.yml)@main/, '$1'),
 );
 
 test('actionlint reports no problem in the workflows of the manual', () => {
