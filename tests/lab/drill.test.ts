@@ -35,7 +35,7 @@ beforeAll(async () => {
     join(folder, 'aisbf/rotations.json'),
     JSON.stringify({ rotations: { ...rotations, typo: { model_name: 'typo', providers } } }),
   );
-  const words = ['drill', '--config', join(folder, 'aisbf'), '--engine', 'native', '--hang', '1s', '--script', 'script.yaml'];
+  const words = ['drill', '--config', join(folder, 'aisbf'), '--engine', 'native', '--script', 'script.yaml'];
   result = await execa(process.execPath, [BIN, ...words], { cwd: folder, reject: false });
   expect(result.stderr).toContain('Wrote');
   report = JSON.parse(await read('reports/drill.json'));
@@ -67,6 +67,7 @@ test('a spec has a result of its own, whatever its route gets', () => {
 
 test('a spare rejects a model that providers.json does not list', () => {
   expect(cell('typo', 'alpha down')).toMatchObject({ httpStatus: 429, advice: expect.stringContaining('beta/retired') });
+  expect(report.unknownNames).toContainEqual(expect.stringContaining('Did you mean beta/chat?'));
   expect(cell('typo', 'alpha down')?.command).toContain('--fault outage-unlisted-models:beta');
 });
 
@@ -76,9 +77,20 @@ test('a spec for a rotation that no file has fails without an outage', () => {
 
 test('only the unmet requirement fails the drill, and it gets advice', async () => {
   expect(result.exitCode).toBe(1);
-  expect(result.stdout).toContain('its spare support stands only under "fallback"');
+  expect(result.stdout).toContain('support is only named as "fallback"');
+  expect(result.stdout).toMatch(/^Required, but not met.*\n✗ autoselect:chat-default \(gamma down\)\n/);
+  expect(result.stdout).toContain('FAIL  1 of 11 required outage tests failed.\n');
   expect((await read('reports/drill.xml')).match(/<failure/g)).toHaveLength(1);
   expect(await read('reports/drill.md')).toContain('| ✗ streams 429 | ✗ no answer |');
+});
+
+test('the table gives a route its own providers, and a spec only where it differs', () => {
+  expect(result.stdout).toMatch(
+    /rotation:support +alpha +✓ beta +✗ streams 429 +✗ no answer\n +beta +✓ alpha +✓ alpha +✓ alpha\n +only alpha +alpha +✗/,
+  );
+  expect(result.stdout).not.toMatch(/^ +no answer comes from staging/m);
+  expect(result.stdout).toContain('\na node down  ✓ for all\n');
+  expect(result.stderr).toMatch(/\[2\/17\] alpha down \(about \d.* left\)/);
 });
 
 test('names the specs that notice each symptom', () => {

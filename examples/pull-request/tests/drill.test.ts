@@ -1,3 +1,3 @@
 import { drillTests } from 'aisbf-check/lab/vitest';
 
-await drillTests({ config: 'aisbf' });
+await drillTests({ config: 'aisbf', nodeKind: 'real' });

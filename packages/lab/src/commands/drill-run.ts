@@ -10,7 +10,7 @@ import { omitUndefined } from '../omit-undefined.js';
 import { readDataFile } from '../user-files/read-data-file.js';
 
 export interface DrillCommandOptions
-  extends Pick<DrillOptions, 'config' | 'cluster' | 'engine' | 'nodeKind' | 'release' | 'repair' | 'only'> {
+  extends Pick<DrillOptions, 'config' | 'cluster' | 'engine' | 'nodeKind' | 'release' | 'repair' | 'only' | 'assume'> {
   readonly script?: string;
   readonly tag?: readonly string[];
   readonly hang?: number;
@@ -42,7 +42,7 @@ export async function drill({ script, tag, hang, out, json, ...options }: DrillC
     const report = await runDrill(plan);
     for (const { path, render } of files) await writeFile(path, render(report));
     log(`Wrote ${files.map(({ path }) => path).join(', ')}.`);
-    io.stdout.write(json === true ? renderJson(report) : renderText(report, io.stdout.columns));
+    io.stdout.write(json === true ? renderJson(report) : renderText(report));
     return report.exitCode;
   } catch (error) {
     if (signal.aborted) return EXIT_INTERRUPTED;

@@ -16,7 +16,12 @@ export function drillCommand({ Command, io, Option }: CommandKit): Command {
     .option('--script <file>', 'rules for what the fake providers return')
     .option('--only <parts>', 'some of provider, provider-429, provider-hang, node, redis, mysql, symptoms', list)
     .option('--tag <tags>', 'only the specs with one of these tags, and all routes', list)
-    .option('--hang <duration>', 'how long a node may wait for a hanging provider (default: 3s)', parseDuration)
+    .option('--assume <providers>', 'accept the stand-ins for these providers, so that their routes have results', list)
+    .option(
+      '--hang <duration>',
+      'how long a node may wait for a hanging provider (default: 3s, or a little longer than the time-out of its type)',
+      parseDuration,
+    )
     .option('--out <dir>', 'folder for drill.json, drill.xml (JUnit) and drill.md', 'reports')
     .option('--json', 'print one JSON document on stdout instead of the text')
     .action(async (options: DrillCommandOptions) => {

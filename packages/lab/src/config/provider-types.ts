@@ -34,7 +34,7 @@ function runnableProvider(provider: ProviderJson, kind: NodeKindName): ProviderJ
 const withTimeout = (provider: SpecProvider): SpecProvider =>
   provider.type === 'ollama' ? { ...provider, timeoutSeconds: OLLAMA_TIMEOUT_SECONDS } : provider;
 
-const standInNote = ({ provider, type, assumed, otherwise }: StandIn): string =>
+export const standInNote = ({ provider, type, assumed, otherwise }: StandIn): string =>
   `Provider ${provider} (${type}) is a stand-in. The lab assumes that ${assumed}. Otherwise, ${otherwise}.`;
 
 function defectNotes(providers: readonly (readonly [string, ProviderJson])[], release: string): readonly string[] {

@@ -1,59 +1,66 @@
-import { mapValues } from 'es-toolkit';
 import { expect, test } from 'vitest';
-import { providerJson } from '../files/build-setup.js';
 import { labSpec } from '../spec/lab-spec.js';
 import type { LabSpec, SpecProvider } from '../spec/spec.js';
-import { adviceFor } from './advice.js';
+import { adviceFor, unknownNameSentences } from './advice.js';
 import { specOfRoute } from './drill-specs.js';
 import { membersOf, turnsOf, upstreamsOf } from './reach.js';
 
 const provider = (id: string, host: string): SpecProvider => ({ id, host, type: 'kilo', endpoint: `http://${host}/v1`, model: 'm' });
-const providers = { a: provider('a', 'one'), twin: provider('twin', 'one'), b: provider('b', 'two') };
-const rotation = (...members: (readonly [string, string])[]) => ({
-  model_name: '',
-  providers: members.map(([provider_id, name]) => ({ provider_id, models: [{ name, weight: 1 }] })),
+const rotation = (id: string, ...members: (readonly [string, string])[]) => ({
+  id,
+  members: members.map(([name, model]) => ({ provider: name, model, weight: 1 })),
 });
-const autoselect = (fallback: string, ...choices: string[]) => ({
-  model_name: '',
-  description: '',
-  selection_model: 'b/m',
-  fallback,
-  available_models: choices.map((model_id) => ({ model_id, description: '', priority: 0 })),
-});
-const shared = {
-  providers: mapValues(providers, providerJson),
-  rotations: {
-    alone: rotation(['a', 'm']),
-    spare: rotation(['b', 'm']),
-    twins: rotation(['a', 'm'], ['twin', 'm']),
-    loop: rotation(['rotation', 'loop'], ['rotation', 'twins'], ['b', 'retired']),
-  },
-  autoselects: {
-    fallback: autoselect('spare', 'alone'),
-    direct: autoselect('spare', 'alone', 'b/m'),
-    same: autoselect('alone', 'alone', 'twins'),
-    sound: autoselect('alone', 'alone', 'spare'),
-  },
+const autoselect = (id: string, fallback: string, ...choices: string[]) => ({ id, selectionModel: 'b/m', fallback, choices });
+const lab: LabSpec = {
+  ...labSpec({ nodes: 1 }),
+  providers: [provider('a', 'one'), provider('twin', 'one'), provider('b', 'two'), provider('cloud-us', 'three')],
+  rotations: [
+    rotation('alone', ['a', 'm']),
+    rotation('spare', ['b', 'm']),
+    rotation('twins', ['a', 'm'], ['twin', 'm']),
+    rotation('loop', ['rotation', 'loop'], ['rotation', 'twins'], ['b', 'm']),
+    rotation('misspelt', ['a', 'm'], ['cloud_us', 'm']),
+    rotation('nested', ['a', 'm'], ['rotation', 'spar']),
+  ],
+  autoselects: [
+    autoselect('fallback', 'spare', 'alone'),
+    autoselect('direct', 'spare', 'alone', 'b/m'),
+    autoselect('same', 'alone', 'alone', 'twins'),
+    autoselect('sound', 'alone', 'alone', 'spare'),
+    autoselect('wrong-choice', 'alone', 'alone', 'Spare'),
+    { ...autoselect('wrong-selector', 'twin s', 'alone', 'spare'), selectionModel: 'cloudus/m' },
+    { ...autoselect('internal', '', 'alone'), selectionModel: 'internal' },
+  ],
 };
-const lab: LabSpec = { ...labSpec({ nodes: 1 }), providers: Object.values(providers), config: { shared, byNode: {}, notes: [] } };
 const specOf = (model: string) => specOfRoute({ id: 'r', model, identities: ['ops'], expect: { status: 200 } }, lab);
 const advice = (model: string) =>
   adviceFor(lab, specOf(model), { name: '', kind: 'provider', target: 'a', fault: '' }, { status: 'fail', failure: 'error', reason: '' });
+const unknownNames = (model: string) => unknownNameSentences(lab, ['aisbf-1'], [specOf(model)]);
 
 test.each([
   ['a/m', 'calls the provider directly'],
-  ['rotation:alone', 'a is its only provider'],
+  ['rotation:alone', 'has no other provider'],
   ['rotation:twins', 'a and twin share one endpoint'],
-  ['autoselect:fallback', 'only under "fallback"'],
-  ['autoselect:direct', 'b/m is no rotation'],
-  ['autoselect:same', 'all its choices use that endpoint'],
+  ['rotation:misspelt', 'names the provider "cloud_us", which providers.json does not have. Did you mean cloud-us?'],
+  ['rotation:nested', 'names the rotation "spar", which rotations.json does not have. Did you mean spare?'],
+  ['autoselect:fallback', 'spare is only named as "fallback"'],
+  ['autoselect:direct', 'b/m is not a rotation'],
+  ['autoselect:same', 'All choices of the autoselect use that endpoint'],
+  ['autoselect:wrong-choice', 'Did you mean spare?'],
 ])('%s: %s', (model, cause) => expect(advice(model)).toContain(cause));
 
 test('gives no advice where the files show no cause', () => expect(advice('autoselect:sound')).toBeUndefined());
+
+test('reports unknown names that fail no chat', () => {
+  expect(unknownNames('autoselect:wrong-selector')).toEqual([
+    expect.stringContaining('Did you mean cloud-us?'),
+    expect.stringContaining('Did you mean twins?'),
+  ]);
+  expect(['autoselect:sound', 'autoselect:direct', 'autoselect:internal', 'rotation:loop'].flatMap(unknownNames)).toEqual([]);
+});
 
 test('follows nested rotations, also in a circle', () => {
   const members = membersOf(lab, 'aisbf-1', specOf('rotation:loop'));
   expect(upstreamsOf(members)).toEqual(['a', 'b']);
   expect(turnsOf(members)).toBe(6);
-  expect(members.filter(({ isUnlisted }) => isUnlisted)).toMatchObject([{ model: 'retired' }]);
 });

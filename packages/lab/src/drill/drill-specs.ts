@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Cluster, Route } from 'aisbf-check';
 import { parseModel } from 'aisbf-check/runs';
-import { uniq } from 'es-toolkit';
+import { uniq, uniqBy } from 'es-toolkit';
 import { z } from 'zod';
 import { omitUndefined } from '../omit-undefined.js';
 import type { LabSpec } from '../spec/spec.js';
@@ -67,11 +67,12 @@ const expectsAnswer = (spec: Spec): boolean => modelCallsInSpecs([spec]).every((
 
 export const hasChat = (spec: Spec): boolean => spec.steps.some(({ action }) => action.kind === 'chat') && expectsAnswer(spec);
 
+/** Specs with equal keys call the same models, however they spell them. */
+export const modelsKeyOf = (spec: Spec): string => JSON.stringify(modelsOf(spec).map((model) => parseModel(model) ?? model));
+
 /** Specs with equal keys are single chats with the same route. */
-export function routeKeyOf(spec: Spec): string {
-  const [model] = modelsOf(spec);
-  return JSON.stringify(spec.steps.length === 1 && hasChat(spec) && model !== undefined ? (parseModel(model) ?? model) : [spec.name]);
-}
+export const routeKeyOf = (spec: Spec): string =>
+  spec.steps.length === 1 && hasChat(spec) && modelsOf(spec).length === 1 ? modelsKeyOf(spec) : `spec ${spec.name}`;
 
 const without = (step: Step, kinds: readonly Assertion['kind'][]): Step => ({
   ...step,
@@ -98,12 +99,23 @@ function inMode(step: Step, stream: boolean): Step {
 }
 
 /** The spec as an application sends it: through the balancer, plain or streamed. */
-export function throughBalancer(spec: Spec, stream: boolean): Spec {
+function throughBalancer(spec: Spec, stream: boolean): Spec {
   const steps = asWritten(spec).steps.map((step) =>
     without(stream === isStreamed(spec) ? inOwnMode(step) : inMode(step, stream), LISTING_ASSERTIONS),
   );
   return { ...spec, on: ['balancer'], steps, isUnguarded: true };
 }
+
+/** Returns the spec as an application sends it, and its streamed form if it is plain, or the reverse. */
+export function inBothModes(spec: Spec): readonly Spec[] {
+  const forms = [isStreamed(spec), !isStreamed(spec)].map((stream) => throughBalancer(spec, stream));
+  return uniqBy(forms, isStreamed);
+}
+
+/** Whether a spec involves other nodes or the stores, or changes what other specs see. */
+export const needsWholeCluster = ({ steps, cleanup }: Spec): boolean =>
+  cleanup.length > 0 ||
+  steps.some(({ on, effect, action }) => on !== 'same' || effect === 'mutates' || (action.kind !== 'chat' && action.kind !== 'request'));
 
 const inOwnMode = (step: Step): Step => inMode(step, step.action.kind === 'chat' && step.action.fields['stream'] === true);
 

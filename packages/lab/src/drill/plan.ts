@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import process from 'node:process';
 import type { Route } from 'aisbf-check';
 import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
-import { groupBy, mapValues, omit, pick, uniq, uniqBy } from 'es-toolkit';
+import { difference, groupBy, mapValues, omit, pick, uniq } from 'es-toolkit';
 import { RELEASES, releaseLike } from 'fake-aisbf/releases';
 import { chooseById } from '../choose-by-id.js';
 import { LabUsageError } from '../errors.js';
@@ -13,9 +13,10 @@ import type { LabSpec } from '../spec/spec.js';
 import { labSpecForOptions } from '../start-lab.js';
 import type { UserClusterFile } from '../user-files/lab-cluster-file.js';
 import { planLabFor } from '../user-files/user-lab.js';
-import { hasChat, routeName, type Spec, specOfRoute } from './drill-specs.js';
-import { filesOf, membersOf } from './reach.js';
-import type { Outage, OutageKind } from './report.js';
+import { hasChat, modelsKeyOf, modelsOf, routeName, type Spec, specOfRoute } from './drill-specs.js';
+import { membersOf, upstreamsOf } from './reach.js';
+import type { Outage, OutageKind, ReportedStandIn } from './report.js';
+import { standInsOf, standInsReachedBy } from './stand-ins.js';
 
 export interface DrillOptions extends Pick<LabOptions, 'engine' | 'nodeKind' | 'release' | 'repair' | 'script' | 'log'> {
   readonly config: LabConfig;
@@ -25,7 +26,9 @@ export interface DrillOptions extends Pick<LabOptions, 'engine' | 'nodeKind' | '
   readonly only?: readonly string[];
   /** Runs only the specs with one of these tags, and all routes. */
   readonly tags?: readonly string[];
-  /** How long a node may wait for a hanging provider before the chat counts as unanswered. The default is 3 s. */
+  /** Accepts the stand-ins for these providers, so that the chats which could reach them have results. */
+  readonly assume?: readonly string[];
+  /** How long a node may wait for a hanging provider, unless that provider's type has a longer time-out. The default is 3 s. */
   readonly hangMs?: number;
   /** The file that `script` came from, for the commands of failed cells. */
   readonly scriptFile?: string;
@@ -39,6 +42,11 @@ export interface PlannedRow {
   readonly isDrilled: boolean;
   /** False for a route that lives in a user's rows of the database, which no file has. */
   readonly isInLab: boolean;
+  /** The fake providers behind its routes. */
+  readonly upstreams: readonly string[];
+  /** The stand-ins that its chats could reach, without those that the user has accepted. */
+  readonly standIns: readonly string[];
+  readonly sameRouteAs: string | undefined;
 }
 
 export interface DrillPlan {
@@ -48,6 +56,9 @@ export interface DrillPlan {
   readonly userFile: UserClusterFile | undefined;
   /** One node for each distinct set of files. */
   readonly nodes: readonly string[];
+  /** For each node, the one of `nodes` that has its files. */
+  readonly sameFilesAs: Readonly<Record<string, string>>;
+  readonly standIns: readonly ReportedStandIn[];
   readonly rows: readonly PlannedRow[];
   readonly outages: readonly Outage[];
   readonly hasSymptoms: boolean;
@@ -61,8 +72,6 @@ const PROVIDER_OUTAGES = [
   ['provider-hang', 'hangs'],
 ] as const;
 const PARTS: readonly (OutageKind | 'symptoms')[] = [...PROVIDER_OUTAGES.map(([kind]) => kind), 'node', 'mysql', 'redis', 'symptoms'];
-
-export const isProviderOutage = (outage: Outage): boolean => PROVIDER_OUTAGES.some(([kind]) => kind === outage.kind);
 
 function outagesOf(lab: LabSpec, nodes: readonly string[], specs: readonly Spec[]): readonly Outage[] {
   const members = nodes.flatMap((node) => specs.flatMap((spec) => membersOf(lab, node, spec)));
@@ -88,7 +97,12 @@ function outagesOf(lab: LabSpec, nodes: readonly string[], specs: readonly Spec[
   ];
 }
 
-function rowsOf(lab: LabSpec, userFile: UserClusterFile | undefined, tags: readonly string[] | undefined): readonly PlannedRow[] {
+function rowsOf(
+  lab: LabSpec,
+  nodes: readonly string[],
+  userFile: UserClusterFile | undefined,
+  { tags, assume = [] }: DrillOptions,
+): readonly PlannedRow[] {
   const routes: readonly Route[] =
     userFile?.cluster.routes ?? lab.routes.map((route) => ({ ...route, listsIdentities: true, expect: { status: 200 } }));
   const specs = (userFile?.cluster.specs ?? []).filter(({ skip }) => skip === undefined);
@@ -105,9 +119,27 @@ function rowsOf(lab: LabSpec, userFile: UserClusterFile | undefined, tags: reado
       .map((spec) => ({ spec, label: spec.name, isInLab: true })),
   ];
   const hasRequirement = ({ survives = [] }: Spec): boolean => survives.length > 0;
-  return rows
+  const planned = rows
     .filter(({ spec, isInLab }) => isInLab || hasRequirement(spec))
-    .map((row) => ({ ...row, isDrilled: hasChat(row.spec) || hasRequirement(row.spec) }));
+    .map((row) => ({
+      ...row,
+      isDrilled: hasChat(row.spec) || hasRequirement(row.spec),
+      upstreams: upstreamsOf(nodes.flatMap((node) => membersOf(lab, node, row.spec))),
+      standIns: row.isInLab ? difference(standInsReachedBy(row.spec, lab, nodes), assume) : [],
+    }));
+  const byModels = groupBy(
+    planned.filter(({ spec, isDrilled }) => isDrilled && modelsOf(spec).length > 0),
+    ({ spec }) => modelsKeyOf(spec),
+  );
+  return planned.map((row) => {
+    const first = byModels[modelsKeyOf(row.spec)]?.[0];
+    return { ...row, sameRouteAs: first === row || !row.isDrilled ? undefined : first?.spec.name };
+  });
+}
+
+function groupNodesByFiles({ nodes, config }: LabSpec): Readonly<Record<string, string>> {
+  const groups = Object.values(groupBy(nodes, ({ id }) => JSON.stringify(config?.byNode[id] ?? config?.shared ?? {})));
+  return Object.fromEntries(groups.flatMap((group) => group.map(({ id }) => [id, group[0]?.id ?? id])));
 }
 
 /** A drill sends hundreds of chats with one token, which a limit on clients would reject. */
@@ -138,12 +170,14 @@ export async function planDrill(options: DrillOptions): Promise<DrillPlan> {
   const userFile = path === undefined ? undefined : { ...(await loadClusterWithoutSecrets(path)), path };
   const planned = userFile && planLabFor({ ...userFile.cluster, ...omitUndefined({ release }) }, config, options.nodeKind);
   const lab = withoutClientLimit(labSpecForOptions({ ...(planned?.options ?? options), ...pick(options, ['nodeKind']) }));
-  const rows = rowsOf(lab, userFile, options.tags);
+  const standIns = standInsOf(lab, options.assume ?? []);
+  const sameFilesAs = groupNodesByFiles(lab);
+  const nodes = lab.nodes.map(({ id }) => id).filter((id) => sameFilesAs[id] === id);
+  const rows = rowsOf(lab, nodes, userFile, options);
   const drilled = rows.filter(({ isDrilled }) => isDrilled).map(({ spec }) => spec);
   if (drilled.length === 0) {
     throw new LabUsageError(`Failed to plan the drill: there is no route and no chat spec in ${path ?? 'these files'}. Please add one.`);
   }
-  const nodes = uniqBy(lab.nodes, ({ id }) => JSON.stringify(filesOf(lab, id))).map(({ id }) => id);
   const untested = uniq(drilled.flatMap(({ survives = [] }) => survives)).filter((kind) => !only.includes(kind));
   return {
     options,
@@ -155,6 +189,8 @@ export async function planDrill(options: DrillOptions): Promise<DrillPlan> {
     lab,
     userFile,
     nodes,
+    sameFilesAs,
+    standIns,
     rows,
     outages: outagesOf(lab, nodes, drilled).filter(({ kind }) => only.includes(kind)),
     hasSymptoms: only.includes('symptoms'),

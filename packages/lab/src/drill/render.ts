@@ -1,11 +1,24 @@
 import { markdownText, terminalText } from 'aisbf-check/commands';
 import { newJUnit, plainTable } from 'aisbf-check/runs';
-import { chunk, range } from 'es-toolkit';
+import { standInNote } from '../config/provider-types.js';
 import { type DrillReport, failureText, testsOf } from './report.js';
-import { cellText, commandLines, failureSentences, labSentence, limitSentences, symptomSentences, verdictSentence } from './sentences.js';
+import {
+  commandLines,
+  labSentence,
+  limitSentences,
+  otherNotes,
+  type Problem,
+  problemsOf,
+  standInSentences,
+  symptomSentences,
+  verdictSentence,
+} from './sentences.js';
+import { providerTable, sharedOutageLines } from './table.js';
 
-const DEFAULT_WIDTH = 140;
-const COLUMNS_PER_PROVIDER = 3;
+const REQUIRED_TITLE = 'Required, but not met (✗! in the table):';
+const UNREQUIRED_TITLE = 'Not required by any survives:';
+/** Commands are long, so the terminal shows only the first ones. */
+const MAX_COMMANDS = 3;
 
 const paragraphs = (blocks: readonly (readonly string[])[]): string =>
   `${blocks
@@ -13,43 +26,29 @@ const paragraphs = (blocks: readonly (readonly string[])[]): string =>
     .map((lines) => lines.join('\n'))
     .join('\n\n')}\n`;
 
-const drilledRows = ({ rows }: DrillReport) => rows.filter(({ cells }) => cells.length > 0);
+const titled = (title: string, lines: readonly string[]): readonly string[] => (lines.length === 0 ? [] : [title, ...lines]);
 
-/** Splits the table into parts that fit the width. A provider's columns stay together. */
-function tables(report: DrillReport, width: number): readonly string[] {
-  const rows = drilledRows(report);
-  const table = (columns: readonly number[]): string => {
-    const isShown = (_: unknown, index: number): boolean => columns.includes(index);
-    const headings = report.outages.filter(isShown).map(({ name }) => name);
-    return plainTable(
-      headings,
-      rows.map(({ label, cells }) => [label, ...cells.filter(isShown).map(cellText)]),
-    );
-  };
-  const fits = (columns: readonly number[]): boolean =>
-    table(columns)
-      .split('\n')
-      .every((line) => line.length <= width);
-  const parts: number[][] = [];
-  for (const columns of chunk(range(report.outages.length), COLUMNS_PER_PROVIDER)) {
-    const last = parts.at(-1);
-    if (last !== undefined && fits([...last, ...columns])) last.push(...columns);
-    else parts.push(columns);
-  }
-  return rows.length === 0 ? [] : parts.map(table);
+function problemLines(problems: readonly Problem[], maxCommands: number): readonly string[] {
+  return problems.flatMap(({ heading, cause, command }, index) => [
+    heading,
+    `  ${cause}`,
+    ...(command === undefined || index >= maxCommands ? [] : [`  $ ${command}`]),
+  ]);
 }
 
-/** The long commands come first, so that the table and the verdict stay on the screen. */
-export function renderText(report: DrillReport, width = DEFAULT_WIDTH): string {
-  const commands = commandLines(report);
+export function renderText(report: DrillReport): string {
+  const { columns, lines } = providerTable(report);
+  const hint = commandLines(report).length === 0 ? [] : ['drill.md has a command that shows each failure.'];
   return terminalText(
     paragraphs([
-      commands.length === 0 ? [] : ['To see a failure for yourself:', ...commands],
-      ...tables(report, width).map((table) => [table]),
-      limitSentences(report),
-      failureSentences(report),
+      titled(REQUIRED_TITLE, problemLines(problemsOf(report, { required: true }), MAX_COMMANDS)),
+      standInSentences(report),
+      report.unknownNames,
+      lines.length === 0 ? [] : [plainTable(columns, lines)],
+      sharedOutageLines(report),
+      titled(UNREQUIRED_TITLE, problemLines(problemsOf(report, { required: false }), 0)),
       symptomSentences(report),
-      report.notes,
+      [...limitSentences(report), ...otherNotes(report), ...hint],
       [verdictSentence(report), labSentence(report)],
     ]),
   );
@@ -57,22 +56,23 @@ export function renderText(report: DrillReport, width = DEFAULT_WIDTH): string {
 
 export function renderMarkdown(report: DrillReport): string {
   const tableRow = (cells: readonly string[]): string => `| ${cells.map((cell) => markdownText(cell)).join(' | ')} |`;
-  const list = (lines: readonly string[]) => lines.map((line) => `- ${markdownText(line)}`);
-  const headings = ['', ...report.outages.map(({ name }) => name)];
-  const rows = drilledRows(report).map(({ label, cells }) => tableRow([label, ...cells.map(cellText)]));
-  const symptoms = symptomSentences(report);
+  const list = (items: readonly string[]) => items.map((item) => `- ${markdownText(item)}`);
+  const problems = (required: boolean) => list(problemsOf(report, { required }).map(({ heading, cause }) => `${heading}: ${cause}`));
+  const { columns, lines } = providerTable(report);
+  const [symptomTitle = '', ...symptoms] = symptomSentences(report);
   const commands = commandLines(report).map((line) => line.replaceAll(/^/gm, '    '));
   return paragraphs([
     ['## Drill'],
     [markdownText(verdictSentence(report))],
-    rows.length === 0 ? [] : [tableRow(headings), `|${'---|'.repeat(headings.length)}`, ...rows],
-    limitSentences(report).map((line) => markdownText(line)),
-    list(failureSentences(report)),
-    symptoms.slice(0, 1),
-    list(symptoms.slice(1)),
+    titled(`${REQUIRED_TITLE}\n`, problems(true)),
+    list([...standInSentences(report), ...report.unknownNames]),
+    lines.length === 0 ? [] : [tableRow(['', ...columns]), `|${'---|'.repeat(columns.length + 1)}`, ...lines.map(tableRow)],
+    list(sharedOutageLines(report)),
+    titled(`${UNREQUIRED_TITLE}\n`, problems(false)),
+    titled(`${symptomTitle}\n`, list(symptoms)),
     commands.length === 0 ? [] : ['<details><summary>To see a failure for yourself</summary>', '', ...commands, '', '</details>'],
     [markdownText(labSentence(report))],
-    list(report.notes),
+    list([...limitSentences(report), ...otherNotes(report)]),
   ]);
 }
 
@@ -81,6 +81,7 @@ export function renderJUnit(report: DrillReport): string {
   const builder = newJUnit();
   for (const row of report.rows) {
     const suite = builder.testSuite().name(row.label).property('lab', labSentence(report));
+    for (const standIn of report.standIns) suite.property(standIn.isAccepted ? 'assumed' : 'stand-in', standInNote(standIn));
     for (const test of testsOf(row)) {
       const testCase = suite.testCase().className(row.label).name(test.outage);
       if (test.measuredWith !== undefined) testCase.skipped().standardOutput(test.reason);

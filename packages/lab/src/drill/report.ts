@@ -1,5 +1,6 @@
 import type { Route } from 'aisbf-check';
 import type { EngineName, NodeKindName } from '../lab-options.js';
+import type { StandIn } from '../spec/spec.js';
 
 export type OutageKind = NonNullable<Route['survives']>[number];
 
@@ -12,6 +13,8 @@ export interface Outage {
   /** The value of `lab --fault` that injects it. */
   readonly fault: string;
 }
+
+export const isProviderOutage = ({ kind }: Outage): boolean => kind === 'provider' || kind === 'provider-429' || kind === 'provider-hang';
 
 /** The chat that decided an outcome. */
 export interface SentChat {
@@ -39,6 +42,8 @@ export interface Outcome {
   /** The node behind the balancer, if the nodes have different files. */
   readonly node?: string;
   readonly chat?: SentChat;
+  /** Set if there is no result because the chat could reach these stand-ins. */
+  readonly standIns?: readonly string[];
 }
 
 export interface DrillCell extends Outcome {
@@ -56,8 +61,14 @@ export interface DrillRow {
   /** The name of a spec, or the model of a route. */
   readonly label: string;
   readonly severity: 'error' | 'warning';
+  /** The targets of the provider outages that its routes use. */
+  readonly providers: readonly string[];
+  /** The name of the first row that calls the same models. */
+  readonly sameRouteAs?: string;
   readonly healthy: Outcome & Pick<DrillCell, 'command'>;
-  /** It is empty for a spec that does not pass without an outage, or has neither a chat nor `survives`. */
+  /** Set if a plain spec fails as a stream without any outage, or the reverse. The cells then cover only its own mode. */
+  readonly otherMode?: Outcome;
+  /** It is empty for a spec that fails without an outage, is not in the lab, or has neither a chat nor `survives`. */
   readonly cells: readonly DrillCell[];
 }
 
@@ -68,6 +79,11 @@ export interface SymptomResult {
   readonly noticedBy: readonly string[];
   /** Why this lab cannot show the symptom. */
   readonly notTried?: string;
+}
+
+export interface ReportedStandIn extends StandIn {
+  /** Whether `--assume` names it. The chats that could reach it then have results. */
+  readonly isAccepted: boolean;
 }
 
 /** What `aisbf-check drill --json` prints. */
@@ -81,6 +97,9 @@ export interface DrillReport {
     readonly balancer: 'lab';
   };
   readonly notes: readonly string[];
+  readonly standIns: readonly ReportedStandIn[];
+  /** A sentence for each name in the drilled routes that the files do not define. */
+  readonly unknownNames: readonly string[];
   readonly outages: readonly Outage[];
   readonly rows: readonly DrillRow[];
   readonly symptoms: readonly SymptomResult[];

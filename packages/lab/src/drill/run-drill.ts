@@ -1,76 +1,105 @@
 import { loadCluster } from 'aisbf-check';
+import { groupBy, range } from 'es-toolkit';
 import { omitUndefined } from '../omit-undefined.js';
 import { writeClusterFile } from '../scenarios/scenario-lab.js';
 import { startLab } from '../start-lab.js';
-import { adviceFor } from './advice.js';
+import { adviceFor, unknownNameSentences } from './advice.js';
 import { DrillLab } from './drill-lab.js';
-import { asWritten, isStreamed, type Spec, throughBalancer } from './drill-specs.js';
+import { asWritten, hasChat, inBothModes, isStreamed } from './drill-specs.js';
 import type { DrillPlan, PlannedRow } from './plan.js';
+import { Progress, type Step } from './progress.js';
 import { type Measurement, rehearse } from './rehearse.js';
-import { type DrillCell, type DrillReport, type DrillRow, exitCodeOf, type Outcome, worstOf } from './report.js';
+import { type DrillCell, type DrillReport, type DrillRow, exitCodeOf, type Outage, type Outcome, worstOf } from './report.js';
 import { showCommand } from './show-command.js';
-import { trySymptoms } from './symptoms.js';
+import { endedBeforeProviders, notMeasured } from './stand-ins.js';
+import { SYMPTOM_COUNT, trySymptoms } from './symptoms.js';
 
 const NOT_IN_LAB: Outcome = { status: 'unknown', reason: "the route is in a user's rows of the database, which the lab does not have" };
 
-/** Adds the streamed form of each plain spec and the reverse, where that form works without an outage. */
-async function withOtherMode(drill: DrillLab, written: readonly Spec[]): Promise<{ specs: readonly Spec[]; notes: readonly string[] }> {
-  const notes: string[] = [];
-  let others = written.flatMap((spec) =>
-    [throughBalancer(spec, !isStreamed(spec))].filter((other) => isStreamed(other) !== isStreamed(spec)),
-  );
-  for (const node of drill.plan.nodes) {
-    using _pinned = drill.pin(node);
-    const outcomes = await drill.runApart(others);
-    for (const [name, { status, streamed, reason, httpStatus = 0 }] of outcomes) {
-      const why = httpStatus >= 400 ? `status ${httpStatus}` : reason;
-      if (status !== 'pass')
-        notes.push(`"${name}" was not drilled ${streamed ? 'streamed' : 'plain'}, because that fails without any outage: ${why}`);
-    }
-    others = others.filter(({ name }) => outcomes.get(name)?.status === 'pass');
-  }
-  return { specs: [...written.map((spec) => throughBalancer(spec, isStreamed(spec))), ...others], notes };
+function stepsOf({ rows, outages, nodes, hasSymptoms }: DrillPlan): readonly Step[] {
+  const drilled = rows.filter(({ isDrilled, standIns }) => isDrilled && standIns.length === 0);
+  const stepOf = ({ kind, target }: Outage): Step =>
+    kind === 'node' || kind === 'mysql' || kind === 'redis'
+      ? { kind, specs: drilled.length }
+      : { kind: 'provider', specs: drilled.filter(({ upstreams }) => upstreams.includes(target)).length };
+  const steps = outages.map(stepOf);
+  return [
+    { kind: 'no outage', specs: rows.length },
+    ...nodes.flatMap(() => steps.filter(({ kind }) => kind !== 'node')),
+    ...steps.filter(({ kind }) => kind === 'node'),
+    ...range(hasSymptoms ? SYMPTOM_COUNT : 0).map((): Step => ({ kind: 'symptom', specs: rows.length })),
+  ];
 }
 
-function rowOf(plan: DrillPlan, { spec, label, isDrilled }: PlannedRow, healthy: Outcome, measurements: readonly Measurement[]): DrillRow {
-  const row = { name: spec.name, label, severity: spec.severity };
+function healthyOf({ spec, standIns }: PlannedRow, outcome = NOT_IN_LAB): Outcome {
+  return standIns.length === 0 || endedBeforeProviders(spec, outcome) ? outcome : notMeasured(standIns);
+}
+
+function cellOf(plan: DrillPlan, { spec }: PlannedRow, outage: Outage, outcome: Outcome): DrillCell {
+  const cell = { outage: outage.name, required: spec.survives?.includes(outage.kind) === true, ...outcome };
+  if (outcome.status !== 'fail') return cell;
+  return {
+    ...cell,
+    ...omitUndefined({ advice: adviceFor(plan.lab, spec, outage, outcome) }),
+    command: showCommand(plan, spec, outcome, outage),
+  };
+}
+
+function rowOf(plan: DrillPlan, planned: PlannedRow, asWrittenOutcome: Outcome, measurements: readonly Measurement[]): DrillRow {
+  const { spec, label, isDrilled, upstreams, sameRouteAs } = planned;
+  const row = { name: spec.name, label, severity: spec.severity, providers: upstreams, ...omitUndefined({ sameRouteAs }) };
+  const cellsFrom = (outcomeOf: (outage: Outage) => Outcome) =>
+    isDrilled ? plan.outages.map((outage) => cellOf(plan, planned, outage, outcomeOf(outage))) : [];
+  if (asWrittenOutcome.standIns !== undefined) return { ...row, healthy: asWrittenOutcome, cells: cellsFrom(() => asWrittenOutcome) };
+  const byOutage = groupBy(measurements, ({ outage }) => outage?.fault ?? '');
+  const outcomesOf = (outage?: Outage) => (byOutage[outage?.fault ?? ''] ?? []).map(({ outcome }) => outcome);
+  const failedControls = outcomesOf().filter(({ status }) => status !== 'pass');
+  const own = failedControls.find(({ streamed }) => streamed === isStreamed(spec));
+  // The run as written reaches only the first of several members of equal weight, and the control reaches them all.
+  const healthy = own?.failure === 'error' && hasChat(spec) ? own : asWrittenOutcome;
   if (healthy.status !== 'pass') return { ...row, healthy: { ...healthy, command: showCommand(plan, spec, healthy) }, cells: [] };
-  const ofSpec = measurements.filter((measured) => measured.spec === spec.name);
-  const cells = plan.outages.map((outage): DrillCell => {
-    const outcome = worstOf(ofSpec.filter((measured) => measured.outage === outage).map((measured) => measured.outcome));
-    const cell = { outage: outage.name, required: spec.survives?.includes(outage.kind) === true, ...outcome };
-    if (outcome.status !== 'fail') return cell;
-    return {
-      ...cell,
-      ...omitUndefined({ advice: adviceFor(plan.lab, spec, outage, outcome) }),
-      command: showCommand(plan, spec, outcome, outage),
-    };
-  });
-  return { ...row, healthy, cells: isDrilled ? cells : [] };
+  if (own !== undefined) {
+    const reason = `sent as in an outage, it does not pass even without one: ${own.reason}`;
+    return { ...row, healthy, cells: cellsFrom(() => ({ status: 'unknown', reason })) };
+  }
+  return { ...row, healthy, ...omitUndefined({ otherMode: failedControls[0] }), cells: cellsFrom((outage) => worstOf(outcomesOf(outage))) };
+}
+
+function otherModeNotes({ name, otherMode }: DrillRow): readonly string[] {
+  if (otherMode === undefined) return [];
+  const { streamed, reason, httpStatus = 0 } = otherMode;
+  const why = httpStatus >= 400 ? `status ${httpStatus}` : reason;
+  return [`"${name}" was not drilled ${streamed ? 'streamed' : 'plain'}, because that fails without any outage: ${why}`];
 }
 
 /** Starts the lab of a plan, runs the specs without an outage, in each outage and with each symptom, and stops the lab. */
 export async function runDrill(plan: DrillPlan): Promise<DrillReport> {
   const startedAt = performance.now();
   await using lab = await startLab(plan.labOptions);
-  const drill = new DrillLab(lab, plan, await loadCluster(await writeClusterFile(lab, plan.userFile), lab.env));
+  const cluster = await loadCluster(await writeClusterFile(lab, plan.userFile), lab.env);
+  const drill = new DrillLab(lab, plan, cluster, new Progress(stepsOf(plan), lab.nodeKind, (line) => plan.options.log?.(line)));
 
-  drill.announce('no outage');
-  const healthy = await drill.runApart(plan.rows.filter(({ isInLab }) => isInLab).map(({ spec }) => asWritten(spec)));
-  const passing = plan.rows.filter(({ spec }) => healthy.get(spec.name)?.status === 'pass');
-  const drilled = passing.filter(({ isDrilled }) => isDrilled).map(({ spec }) => spec);
-  const { specs, notes } = await withOtherMode(drill, drilled);
-
-  const measurements: Measurement[] = [];
-  for await (const measurement of rehearse(drill, specs)) measurements.push(measurement);
+  drill.progress.begin('no outage');
+  const outcomes = await drill.runApart(plan.rows.filter(({ isInLab }) => isInLab).map(({ spec }) => asWritten(spec)));
+  const healthy = (row: PlannedRow): Outcome => healthyOf(row, outcomes.get(row.spec.name));
+  const passing = plan.rows.filter((row) => healthy(row).status === 'pass');
+  const drilled = passing.filter(({ isDrilled }) => isDrilled).flatMap(({ spec }) => inBothModes(spec));
+  const measurements = await rehearse(drill, drilled);
   const passingSpecs = passing.map(({ spec }) => asWritten(spec));
   const symptoms = plan.hasSymptoms && passing.length > 0 ? await trySymptoms(drill, passingSpecs) : [];
 
-  const rows = plan.rows.map((row) => rowOf(plan, row, healthy.get(row.spec.name) ?? NOT_IN_LAB, measurements));
+  const bySpec = groupBy(measurements, ({ spec }) => `spec ${spec}`);
+  const rows = plan.rows.map((row) => rowOf(plan, row, healthy(row), bySpec[`spec ${row.spec.name}`] ?? []));
   return {
     exitCode: exitCodeOf(rows),
     lab: { nodeKind: lab.nodeKind, release: lab.spec.release, engine: lab.engine, nodes: lab.nodes.length, balancer: 'lab' },
-    notes: [...plan.notes, ...notes],
+    notes: [...plan.notes, ...rows.flatMap(otherModeNotes)],
+    standIns: plan.standIns,
+    unknownNames: unknownNameSentences(
+      plan.lab,
+      plan.nodes,
+      plan.rows.filter(({ isInLab }) => isInLab).map(({ spec }) => spec),
+    ),
     outages: plan.outages,
     rows,
     symptoms,

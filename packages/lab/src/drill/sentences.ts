@@ -1,75 +1,86 @@
 import { durationText, plural } from 'aisbf-check/commands';
-import { groupBy, uniq } from 'es-toolkit';
-import { type DrillCell, type DrillReport, testsOf } from './report.js';
+import { difference, groupBy, uniq } from 'es-toolkit';
+import { standInNote } from '../config/provider-types.js';
+import { type DrillCell, type DrillReport, type DrillRow, NO_OUTAGE, testsOf } from './report.js';
+import { quote } from './show-command.js';
+import { isOwnResult, measuredRows, shortList } from './table.js';
 
-const MIN_SHOWN_MS = 2000;
-const MAX_SPECS_NAMED = 3;
-const FAILURE_WORDS = {
-  'no-answer': 'no answer',
-  expectation: 'wrong answer',
-  error: 'error',
-} as const;
-
-export function cellText({
-  status,
-  failure = 'error',
-  httpStatus = 0,
-  streamed,
-  servedBy = [],
-  latencyMs = 0,
-  required,
-  measuredWith,
-}: DrillCell): string {
-  if (measuredWith !== undefined) return '(✓)';
-  if (status === 'unknown') return '? no result';
-  if (status === 'fail')
-    return `✗${required ? '!' : ''} ${streamed ? 'streams ' : ''}${httpStatus >= 400 ? httpStatus : FAILURE_WORDS[failure]}`;
-  const providers = uniq(servedBy.map((member) => member.split('/')[0])).join(',');
-  return ['✓', providers, latencyMs < MIN_SHOWN_MS ? '' : `${Math.round(latencyMs / 1000)} s`].filter(Boolean).join(' ');
+/** The tests that do not pass for one reason. */
+export interface Problem {
+  /** Names the rows and outages. */
+  readonly heading: string;
+  readonly cause: string;
+  /** It shows the first of the tests. */
+  readonly command: string | undefined;
 }
 
-/** Says what the ticks of the table do not show. */
-export function limitSentences({ rows, lab }: DrillReport): readonly string[] {
+interface Test {
+  readonly row: DrillRow;
+  readonly cell: DrillCell;
+}
+
+function headingOf(tests: readonly Test[]): string {
+  const places = Object.values(groupBy(tests, ({ row }) => `row ${row.name}`)).map((ofRow) => {
+    const outages = ofRow.map(({ cell: { outage, node } }) => (node === undefined ? outage : `${outage} on ${node}`));
+    return `${ofRow[0]?.row.label} (${outages.includes(NO_OUTAGE) ? 'without any outage' : shortList(outages)})`;
+  });
+  return `${tests.some(({ cell }) => cell.status === 'fail') ? '✗' : '?'} ${shortList(places)}`;
+}
+
+/** Groups the tests that do not pass by their cause, failures first. Those that could reach a stand-in are left to {@link standInSentences}. */
+export function problemsOf(report: DrillReport, { required }: { readonly required: boolean }): readonly Problem[] {
+  const tests = report.rows
+    .flatMap((row) => testsOf(row).map((cell): Test => ({ row, cell })))
+    .filter(({ cell }) => cell.status !== 'pass' && cell.standIns === undefined && cell.required === required)
+    .filter(({ row, cell }) => required || isOwnResult(report, row, cell))
+    .toSorted((left, right) => Number(right.cell.status === 'fail') - Number(left.cell.status === 'fail'));
+  const causeOf = ({ cell }: Test): string => cell.advice ?? cell.reason;
+  return Object.values(groupBy(tests, (test) => `${test.cell.status} ${causeOf(test)}`)).flatMap((group) =>
+    group.slice(0, 1).map((first) => ({ heading: headingOf(group), cause: causeOf(first), command: first.cell.command })),
+  );
+}
+
+/** Says for each stand-in which rows have no result, or that the user has accepted it. */
+export function standInSentences({ standIns, rows }: DrillReport): readonly string[] {
+  return standIns.flatMap((standIn) => {
+    const { provider, isAccepted } = standIn;
+    if (isAccepted) return [`Results rest on --assume ${quote(provider)}. ${standInNote(standIn)}`];
+    const labels = rows.filter(({ healthy }) => healthy.standIns?.includes(provider)).map(({ label }) => label);
+    if (labels.length === 0) return [];
+    return [`? No result for ${shortList(labels)}. ${standInNote(standIn)} To accept that, add --assume ${quote(provider)}.`];
+  });
+}
+
+/** Returns the notes that {@link standInSentences} does not repeat. */
+export function otherNotes({ notes, standIns, rows }: DrillReport): readonly string[] {
+  const said = standIns.filter(
+    ({ provider, isAccepted }) => isAccepted || rows.some(({ healthy }) => healthy.standIns?.includes(provider)),
+  );
+  return difference(notes, said.map(standInNote));
+}
+
+/** Says what the table leaves out, and what its ticks do not show. */
+export function limitSentences(report: DrillReport): readonly string[] {
+  const rows = measuredRows(report);
   const cells = rows.flatMap((row) => row.cells);
-  const servers = uniq(cells.flatMap(({ servedBy = [] }) => servedBy)).sort();
-  const sentences: string[] = [];
-  if (servers.length > 0) {
-    sentences.push(
-      `Not measured: whether your real ${servers.join(', ')} would answer. The lab's fake ones did, so a spare that is dead today gets a ✓.`,
-    );
-  }
-  if (cells.some(({ measuredWith }) => measuredWith !== undefined)) {
-    sentences.push('(✓) was not sent: another spec of its route passed. Add redis to its survives to send it, which takes minutes.');
-  }
-  if (lab.nodeKind === 'fake' && cells.length > 0) {
-    sentences.push(
+  const hidden = rows.filter((row) => !row.cells.some((cell) => isOwnResult(report, row, cell))).length;
+  const notSent = rows.filter((row) => row.cells.some(({ measuredWith }) => measuredWith !== undefined)).map(({ label }) => label);
+  const sentences: readonly (readonly [boolean, string])[] = [
+    [hidden > 0, `Not shown: ${plural(hidden, 'spec')} with the same results as ${hidden === 1 ? 'its route' : 'their routes'}.`],
+    [
+      cells.some(({ servedBy }) => servedBy !== undefined),
+      "Not measured: whether your real providers would answer. The lab's fake ones did, so a spare that is dead today gets a ✓.",
+    ],
+    [
+      notSent.length > 0,
+      `Not sent without Redis, because another spec of the route passed: ${shortList(notSent)}. Add redis to a spec's survives to send it.`,
+    ],
+    [
+      report.lab.nodeKind === 'fake' && cells.length > 0,
       'Not measured: times. Released nodes need seconds to fail over, and up to a minute for a chat without Redis (--node-kind real).',
-    );
-  }
-  return sentences;
-}
-
-/** One sentence for each cause, with those that fail the drill first. */
-export function failureSentences({ rows }: DrillReport): readonly string[] {
-  const unhealthy = rows
-    .filter(({ healthy }) => healthy.status !== 'pass')
-    .map(({ label, healthy }) => `${label} ${healthy.status === 'fail' ? 'fails' : 'has no result'} without any outage: ${healthy.reason}`);
-  const causes = rows.flatMap(({ label, cells }) => {
-    const failed = cells.filter(({ status }) => status !== 'pass');
-    return Object.entries(groupBy(failed, ({ advice, reason }) => advice ?? reason)).map(([cause, group]) => ({
-      label,
-      text: `${group.map(({ outage, node }) => `"${outage}"${node === undefined ? '' : ` on ${node}`}`).join(', ')}: ${cause}`,
-      required: group.some(({ required }) => required),
-      hasFailed: group.some(({ status }) => status === 'fail'),
-    }));
-  });
-  const sorted = causes.toSorted((left, right) => Number(right.required) - Number(left.required));
-  const sentences = Object.entries(groupBy(sorted, ({ text }) => text)).map(([text, group]) => {
-    const labels = group.map(({ label }) => label).join(', ');
-    if (!group.some(({ hasFailed }) => hasFailed)) return `No result for ${labels} with ${text}`;
-    return `${labels} ${group.length === 1 ? 'does' : 'do'} not survive ${text}`;
-  });
-  return [...unhealthy, ...sentences];
+    ],
+  ];
+  return sentences.filter(([applies]) => applies).map(([, sentence]) => sentence);
 }
 
 export function symptomSentences({ symptoms }: DrillReport): readonly string[] {
@@ -77,8 +88,7 @@ export function symptomSentences({ symptoms }: DrillReport): readonly string[] {
   const lines = symptoms.map(({ symptom, noticedBy, notTried }) => {
     if (notTried !== undefined) return `? Not tried: ${symptom} (${notTried}).`;
     if (noticedBy.length === 0) return `✗ None fails when ${symptom}: see examples/pull-request/specs/shop.yaml.`;
-    const more = noticedBy.length > MAX_SPECS_NAMED ? ` and ${noticedBy.length - MAX_SPECS_NAMED} more` : '';
-    return `✓ When ${symptom}: "${noticedBy.slice(0, MAX_SPECS_NAMED).join('", "')}"${more}.`;
+    return `✓ When ${symptom}: ${shortList(noticedBy.map((name) => `"${name}"`))}.`;
   });
   const noticed = symptoms.filter(({ noticedBy }) => noticedBy.length > 0).length;
   return [`Your specs notice ${noticed} of the playbook's ${symptoms.length} failures.`, ...lines];
@@ -95,14 +105,26 @@ export function commandLines({ rows }: DrillReport): readonly string[] {
   ]);
 }
 
-export function verdictSentence({ rows, exitCode }: DrillReport): string {
-  const required = rows.flatMap(({ cells }) => cells).filter((cell) => cell.required);
-  const met = required.filter(({ status }) => status === 'pass').length;
-  const healthy = rows.filter((row) => row.healthy.status === 'pass').length;
-  const requirements =
-    required.length === 0 ? 'no outage is required (add survives:)' : `${met} of ${plural(required.length, 'required test')} passed`;
-  const legend = required.some(({ status }) => status === 'fail') ? ' (✗! marks the failed ones)' : '';
-  return `${['PASS', 'FAIL', 'INCONCLUSIVE'][exitCode]}  ${healthy} of ${rows.length} routes and specs passed without an outage; ${requirements}${legend}.`;
+/** A verdict other than PASS counts only what has caused it. */
+export function verdictSentence({ rows, exitCode, standIns }: DrillReport): string {
+  const required = rows.flatMap(testsOf).filter((test) => test.required);
+  const { true: healthy = [], false: inOutages = [] } = groupBy(required, ({ outage }) => String(outage === NO_OUTAGE));
+  const outageTests = plural(inOutages.length, 'required outage test');
+  const rowsText = (count: number): string => (count === 1 ? '1 route or spec' : `${count} routes and specs`);
+  const counted = (status: DrillCell['status'], verb: string): readonly string[] => {
+    const [rowCount, testCount] = [healthy, inOutages].map((tests) => tests.filter((test) => test.status === status).length);
+    return [
+      ...(testCount ? [`${testCount} of ${outageTests} ${verb}`] : []),
+      ...(rowCount
+        ? [`${rowCount} of ${rowsText(healthy.length)} ${verb} ${status === 'pass' ? 'without an' : 'even without an'} outage`]
+        : []),
+    ];
+  };
+  const parts = exitCode === 0 ? counted('pass', 'passed') : [...counted('fail', 'failed'), ...counted('unknown', 'had no result')];
+  const unrequired = exitCode === 0 && inOutages.length === 0 ? ['no outage is required (add survives:)'] : [];
+  const accepted = uniq(standIns.filter(({ isAccepted }) => isAccepted).map(({ provider }) => provider));
+  const assuming = accepted.length === 0 ? '' : ` Stand-ins were assumed for ${accepted.join(', ')}.`;
+  return `${['PASS', 'FAIL', 'INCONCLUSIVE'][exitCode]}  ${[...parts, ...unrequired].join('; ')}.${assuming}`;
 }
 
 export function labSentence({ lab, durationMs }: DrillReport): string {

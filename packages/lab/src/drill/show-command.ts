@@ -5,9 +5,9 @@ import type { DrillPlan } from './plan.js';
 import { membersOf, turnsOf } from './reach.js';
 import type { Outage, Outcome } from './report.js';
 
-const HANG_SECONDS = 20;
+const HANG_SECONDS = 30;
 
-const quote = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
+export const quote = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
 const option = (name: string, value: string | undefined): readonly string[] => (value === undefined ? [] : [name, value]);
 
 /** The gate would call each provider first, and the cooldown from that would hide what the first chat gets. */

@@ -6,6 +6,7 @@ import type { Spec } from './drill-specs.js';
 import type { SymptomResult } from './report.js';
 import { runSpecs } from './run-specs.js';
 
+export const SYMPTOM_COUNT = 4;
 const SHARED_PREFIX = 'shared-prefix';
 
 /** Staging answers the chats that specs take from the cache, so a shared prefix hands its answers to production. */
@@ -63,9 +64,10 @@ async function tryFault(drill: DrillLab, fault: string, specs: readonly Spec[]):
 
 /** @param specs those that pass without a fault */
 export async function trySymptoms(drill: DrillLab, specs: readonly Spec[]): Promise<readonly SymptomResult[]> {
+  await drill.lab.revert();
   const results: SymptomResult[] = [];
   for (const symptom of symptomsFor(drill, specs)) {
-    drill.announce(symptom.symptom);
+    drill.progress.begin(symptom.symptom);
     results.push({ ...symptom, ...(symptom.notTried === undefined ? await tryFault(drill, symptom.fault, specs) : { noticedBy: [] }) });
   }
   return results;

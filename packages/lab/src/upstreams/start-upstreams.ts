@@ -52,10 +52,14 @@ export interface StartedUpstreams extends Upstreams {
 const READY_TIMEOUT_MS = 30_000;
 const CONTROL_TIMEOUT_MS = 10_000;
 
-export async function startUpstreams(watchdog: LabWatchdog, names: readonly string[]): Promise<StartedUpstreams> {
-  const portsFile = join(watchdog.dir, 'upstreams.json');
+export async function startUpstreams(
+  watchdog: LabWatchdog,
+  names: readonly string[],
+  processName = 'upstreams',
+): Promise<StartedUpstreams> {
+  const portsFile = join(watchdog.dir, `${processName}.json`);
   const child = await startChild({
-    name: 'upstreams',
+    name: processName,
     command: process.execPath,
     args: [fakeAisbfScriptPath('upstreams/main.js'), portsFile, ...names],
     env: { PATH: process.env['PATH'] },

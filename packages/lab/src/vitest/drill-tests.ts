@@ -1,4 +1,5 @@
 import { beforeAll, describe, test } from 'vitest';
+import { standInNote } from '../config/provider-types.js';
 import type { DrillOptions } from '../drill/plan.js';
 import { type DrillReport, failureText, NO_OUTAGE, testsOf } from '../drill/report.js';
 
@@ -15,7 +16,9 @@ export async function drillTests(options: DrillOptions): Promise<void> {
   // A drill needs the checker, which `testWithLab` does without.
   const [{ planDrill }, { runDrill }] = await Promise.all([import('../drill/plan.js'), import('../drill/run-drill.js')]);
   const plan = await planDrill(options);
-  describe(`drill on ${options.nodeKind === 'real' ? 'released' : 'fake'} nodes`, () => {
+  const accepted = plan.standIns.filter(({ isAccepted }) => isAccepted).map(({ provider }) => provider);
+  const assuming = accepted.length === 0 ? '' : `, with stand-ins for ${accepted.join(', ')}`;
+  describe(`drill on ${options.nodeKind === 'real' ? 'released' : 'fake'} nodes${assuming}`, () => {
     let report: DrillReport;
     beforeAll(async () => {
       report = await runDrill(plan);
@@ -28,8 +31,10 @@ export async function drillTests(options: DrillOptions): Promise<void> {
           const cell = tests.find((candidate) => candidate.outage === outage) ?? skip('it does not pass without an outage');
           skip(cell.measuredWith !== undefined, cell.reason);
           if (cell.status === 'pass') return;
-          if (cell.required) throw new Error(failureText(cell));
-          skip(`fails, but is not required: ${cell.advice ?? cell.reason}`);
+          const assumptions = report.standIns.filter(({ provider }) => cell.standIns?.includes(provider));
+          const hint = assumptions.map((standIn) => `${standInNote(standIn)} To accept that, add it to the option assume.`);
+          if (cell.required) throw new Error([failureText(cell), ...hint].join('\n'));
+          skip(`${cell.status === 'fail' ? 'fails' : 'has no result'}, but is not required: ${cell.advice ?? cell.reason}`);
         });
       });
     }

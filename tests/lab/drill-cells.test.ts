@@ -1,0 +1,154 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { mapValues, pick, sortBy } from 'es-toolkit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type DrillOptions, planDrill } from '../../packages/lab/src/drill/plan.js';
+import { renderText } from '../../packages/lab/src/drill/render.js';
+import type { DrillReport } from '../../packages/lab/src/drill/report.js';
+import { runDrill } from '../../packages/lab/src/drill/run-drill.js';
+import { seededRandom } from '../../packages/lab/src/spec/seeded-random.js';
+
+const SEED = Number(process.env['AISBF_CHECK_SEED'] ?? 1);
+const TYPES = { first: 'kilo', spare: 'kilo', local: 'ollama', login: 'claude' };
+/** Each member is a provider, a model and a weight. */
+const ROTATIONS = {
+  // Both leave failure counts and turns behind: a stream to Ollama always fails, and equal weights take turns.
+  tied: [
+    ['local', 'a', 5],
+    ['spare', 'a', 5],
+  ],
+  twice: [
+    ['first', 'a', 5],
+    ['first', 'b', 5],
+    ['spare', 'a', 1],
+  ],
+  review: [
+    ['spare', 'a', 10],
+    ['login', 'a', 1],
+  ],
+  outer: [
+    ['first', 'a', 10],
+    ['rotation', 'review', 1],
+  ],
+  plain: [['spare', 'a', 1]],
+};
+const autoselect = (selection_model: string, fallback: string, ...choices: string[]) => ({
+  selection_model,
+  fallback,
+  description: '',
+  available_models: choices.map((model_id) => ({ model_id, description: '' })),
+});
+const AUTOSELECTS = {
+  choice: autoselect('spare/a', 'plain', 'plain', 'outer'),
+  selector: autoselect('login/a', 'plain', 'plain'),
+  fallback: autoselect('spare/a', 'review', 'plain'),
+};
+const CLUSTER = `
+name: team
+entry: { url: "http://127.0.0.1:9" }
+nodes: [{ id: n1, url: "http://127.0.0.1:1" }, { id: n2, url: "http://127.0.0.1:2" }]
+identities:
+  - { id: ops, kind: global, token: "\${OPS_TOKEN}" }
+  - { username: intern, role: user, token: "\${INTERN_TOKEN}" }
+routes:
+  - { id: tied, model: "rotation:tied", identities: [ops] }
+  - { id: twice, model: "rotation:twice", identities: [ops] }
+  - { id: review, model: "rotation:review", identities: [ops], survives: [provider] }
+  - { id: outer, model: "rotation:outer", identities: [ops] }
+  - { id: choice, model: "autoselect:choice", identities: [ops] }
+  - { id: selector, model: "autoselect:selector", identities: [ops] }
+  - { id: fallback, model: "autoselect:fallback", identities: [ops] }
+specs: [specs.yaml]
+`;
+const SPECS = `
+- { name: refused, as: intern, chat: { model: "rotation:review", prompt: hi }, expect: { refused: true } }
+- name: two nodes
+  as: ops
+  steps:
+    - chat: { model: "rotation:plain", prompt: hi }
+    - { on: others, chat: { model: "rotation:plain", prompt: again } }
+`;
+
+let folder: string;
+let options: DrillOptions;
+let report: DrillReport;
+
+const row = (name: string, of = report) => of.rows.find((candidate) => candidate.name === name);
+const cell = (name: string, outage: string) => row(name)?.cells.find((candidate) => candidate.outage === outage);
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'drill-'));
+  const providers = Object.entries(TYPES).map(([id, type], index) => {
+    const models = [{ name: 'a' }, { name: 'b' }];
+    return [id, { id, name: id, type, endpoint: `http://127.0.0.1:${index + 1}`, api_key_required: false, models }];
+  });
+  const rotations = mapValues(ROTATIONS, (members, model_name) => ({
+    model_name,
+    providers: members.map(([provider_id, name, weight]) => ({ provider_id, models: [{ name, weight }] })),
+  }));
+  const files = {
+    'providers.json': JSON.stringify({ providers: Object.fromEntries(providers) }),
+    'rotations.json': JSON.stringify({ rotations }),
+    'autoselect.json': JSON.stringify(mapValues(AUTOSELECTS, (fields, model_name) => ({ model_name, ...fields }))),
+    'cluster.yaml': CLUSTER,
+    'specs.yaml': SPECS,
+  };
+  for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
+  const only = ['provider', 'provider-429', 'provider-hang', 'node', 'redis', 'mysql'];
+  options = { config: folder, cluster: join(folder, 'cluster.yaml'), engine: 'native', only };
+  report = await runDrill(await planDrill(options));
+});
+
+afterAll(() => rm(folder, { recursive: true, force: true }));
+
+test.each(['review', 'outer', 'choice', 'selector'])('route %s could reach a stand-in, so none of its tests has a result', (id) => {
+  const { healthy, cells = [] } = row(`route ${id}`) ?? {};
+  expect(cells).toHaveLength(report.outages.length);
+  for (const outcome of [healthy, ...cells]) expect(outcome).toMatchObject({ status: 'unknown', standIns: ['login'] });
+});
+
+test('a chat that cannot reach the stand-in has a result', () => {
+  expect(['route fallback', 'refused'].map((name) => row(name)?.healthy.status)).toEqual(['pass', 'pass']);
+});
+
+test('the drill is inconclusive, and says what was assumed and what happens otherwise', () => {
+  expect(report.exitCode).toBe(2);
+  const text = renderText(report);
+  expect(text).toMatch(/^\? No result for rotation:review.* assumes that .* Otherwise, .* add --assume login\./);
+  expect(text).toContain('INCONCLUSIVE  4 of 4 required outage tests had no result');
+});
+
+test('a node gets to give up on a hanging provider whose type has a time-out', () => {
+  expect(cell('route tied', 'local hangs')).toMatchObject({ status: 'pass', servedBy: ['spare/a'] });
+  expect(cell('route tied', 'spare hangs')).toMatchObject({ status: 'fail', failure: 'no-answer' });
+});
+
+test('a spec that uses several nodes meets each outage too', () => {
+  const failed = row('two nodes')?.cells.flatMap(({ status, outage }) => (status === 'fail' ? [outage] : []));
+  expect(failed).toEqual(['spare down', 'spare 429', 'spare hangs']);
+});
+
+test('--assume rejects an unknown provider', () =>
+  expect(planDrill({ ...options, assume: ['logn'] })).rejects.toThrow('Did you mean login?'));
+
+test(`the order of outages changes no cell, and --assume gives results (AISBF_CHECK_SEED=${SEED})`, async () => {
+  const plan = await planDrill({ ...options, assume: ['login'] });
+  const random = seededRandom(SEED);
+  const shuffled = <T>(items: readonly T[]) =>
+    sortBy(
+      items.map((item) => ({ item, at: random() })),
+      ['at'],
+    ).map(({ item }) => item);
+  const other = await runDrill({ ...plan, outages: shuffled(plan.outages), rows: shuffled(plan.rows) });
+  const results = (name: string, of: DrillReport) =>
+    sortBy(row(name, of)?.cells ?? [], ['outage']).map((one) =>
+      pick(one, ['outage', 'status', 'failure', 'httpStatus', 'streamed', 'servedBy']),
+    );
+  for (const name of ['route tied', 'route twice', 'route fallback', 'two nodes']) {
+    expect(results(name, report)).toHaveLength(report.outages.length);
+    expect(results(name, other)).toEqual(results(name, report));
+  }
+  expect(other.exitCode).toBe(0);
+  expect(renderText(other)).toMatch(/PASS {2}4 of 4 required outage tests passed; .* Stand-ins were assumed for login\./);
+});
