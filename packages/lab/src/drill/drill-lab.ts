@@ -3,12 +3,15 @@ import { partition, uniq } from 'es-toolkit';
 import { findFault } from '../faults/find-fault.js';
 import { hasCooldown } from '../faults/provider-fault.js';
 import type { Lab } from '../lab.js';
+import type { LabNode } from '../lab-parts.js';
 import { isStreamed, type Spec } from './drill-specs.js';
 import { forgetFailures } from './forget-failures.js';
 import type { DrillPlan } from './plan.js';
 import type { Progress } from './progress.js';
 import { type Member, membersOf } from './reach.js';
 import { type Outcomes, runSpecs, untimed } from './run-specs.js';
+
+export const cacheTypeOf = (node: LabNode): string => node.setup.current().aisbf.cache.type;
 
 /** The whole cluster of a drill. */
 export class DrillLab {
@@ -36,7 +39,8 @@ export class DrillLab {
     // A stream to an Ollama provider fails on every release, and counts towards a cooldown.
     const [harmful, harmless] = partition(specs, (spec) => isStreamed(spec) && this.membersOf([spec]).some(({ isOllama }) => isOllama));
     const outcomes = new Map(await this.run(harmless));
-    const hadCooldown = await hasCooldown(this.lab);
+    // A cooldown cannot be seen in another kind of cache.
+    const hadCooldown = this.lab.nodes.some((node) => cacheTypeOf(node) !== 'redis') || (await hasCooldown(this.lab));
     if (hadCooldown) await this.reset(harmless);
     const suspected = hadCooldown ? harmless.filter(({ name }) => outcomes.get(name)?.status !== 'pass') : [];
     for (const spec of [...suspected, ...harmful]) {

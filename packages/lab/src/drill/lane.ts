@@ -9,7 +9,7 @@ import type { StartedTcpFaultProxy } from '../net/wire.js';
 import { type RedisServer, startRedis } from '../stores/redis.js';
 import { startUpstreams, type Upstreams } from '../upstreams/start-upstreams.js';
 import { fakeProvidersByHostName, upstreamNames, withSharedEndpoints } from '../upstreams/upstream-hosts.js';
-import type { DrillLab } from './drill-lab.js';
+import { cacheTypeOf, type DrillLab } from './drill-lab.js';
 import { forgetFailures, shortestUrl } from './forget-failures.js';
 import type { Member } from './reach.js';
 
@@ -97,7 +97,9 @@ async function startPrivateServers({ lab, plan }: DrillLab, name: string): Promi
 export async function openLanes(drill: DrillLab, node: string): Promise<AsyncDisposable & { readonly lanes: readonly Lane[] }> {
   const { lab, plan, cluster } = drill;
   const alike = lab.nodes.filter(({ spec }) => plan.sameFilesAs[spec.id] === node);
-  const opening = alike.slice(0, lab.engine === 'native' ? MAX_LANES : 1).map(async (own, index) => {
+  // A cache in MySQL would share the cooldowns, and a lab in containers may lack a Redis program.
+  const canSeparate = lab.engine === 'native' && cacheTypeOf(lab.node(node)) !== 'mysql';
+  const opening = alike.slice(0, canSeparate ? MAX_LANES : 1).map(async (own, index) => {
     const servers = index === 0 ? lab : await startPrivateServers(drill, String(lab.nodes.indexOf(own)));
     if (index > 0) connect(own, drill, servers);
     const alone = {

@@ -3,8 +3,10 @@ import { difference, groupBy, partition, pick } from 'es-toolkit';
 import { findFault } from '../faults/find-fault.js';
 import type { DrillLab } from './drill-lab.js';
 import { isStreamed, needsWholeCluster, routeKeyOf, type Spec } from './drill-specs.js';
+import { waitMsFor } from './hang.js';
 import { inLanes, type Lane, openLanes, pinBalancer, wholeCluster } from './lane.js';
 import { measureRoute, type Trial } from './measure-route.js';
+import type { DrillPlan } from './plan.js';
 import { type Member, membersOf, upstreamsOf } from './reach.js';
 import { isProviderOutage, type Outage, type Outcome, worstOf } from './report.js';
 import { type Outcomes, untimed } from './run-specs.js';
@@ -95,6 +97,16 @@ async function runInOutage(lane: Lane, route: Route, trial: Trial & { readonly o
   }
 }
 
+/** The outages with the longest waits begin first, so that the others run during those waits. */
+export function outagesInLanes({ outages, lab, options }: DrillPlan): readonly Outage[] {
+  const waitMs = ({ kind, target }: Outage): number => {
+    if (options.nodeKind !== 'real') return 0;
+    if (kind === 'redis') return Number.MAX_SAFE_INTEGER;
+    return kind === 'provider-hang' ? waitMsFor(lab, target, options.hangMs) : 0;
+  };
+  return outages.filter(({ kind }) => kind !== 'node').toSorted((left, right) => waitMs(right) - waitMs(left));
+}
+
 /** Runs the controls, and the outages of providers and stores, with one node's files. Returns the specs that pass their control. */
 async function rehearseIn(
   lanes: readonly Lane[],
@@ -107,7 +119,7 @@ async function rehearseIn(
   const routes = await runControls(lanes, specs, report);
   const strict = strictProviders(routes);
   function* jobs({ plan }: DrillLab) {
-    for (const outage of plan.outages.filter(({ kind }) => kind !== 'node')) {
+    for (const outage of outagesInLanes(plan)) {
       onBegin?.(outage);
       for (const route of routes) yield { route, trial: { outage, ...(isProviderOutage(outage) && { strict }) } };
     }

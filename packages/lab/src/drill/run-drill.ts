@@ -8,7 +8,7 @@ import { DrillLab } from './drill-lab.js';
 import { asWritten, hasChat, inBothModes, isStreamed } from './drill-specs.js';
 import type { DrillPlan, PlannedRow } from './plan.js';
 import { Progress, type Step } from './progress.js';
-import { type Measurement, rehearse } from './rehearse.js';
+import { type Measurement, outagesInLanes, rehearse } from './rehearse.js';
 import { type DrillCell, type DrillReport, type DrillRow, exitCodeOf, type Outage, type Outcome, worstOf } from './report.js';
 import { showCommand } from './show-command.js';
 import { endedBeforeProviders, notMeasured } from './stand-ins.js';
@@ -16,17 +16,17 @@ import { SYMPTOM_COUNT, trySymptoms } from './symptoms.js';
 
 const NOT_IN_LAB: Outcome = { status: 'unknown', reason: "the route is in a user's rows of the database, which the lab does not have" };
 
-function stepsOf({ rows, outages, nodes, hasSymptoms }: DrillPlan): readonly Step[] {
+function stepsOf(plan: DrillPlan): readonly Step[] {
+  const { rows, outages, nodes, hasSymptoms } = plan;
   const drilled = rows.filter(({ isDrilled, standIns }) => isDrilled && standIns.length === 0);
   const stepOf = ({ kind, target }: Outage): Step =>
     kind === 'node' || kind === 'mysql' || kind === 'redis'
       ? { kind, specs: drilled.length }
       : { kind: 'provider', specs: drilled.filter(({ upstreams }) => upstreams.includes(target)).length };
-  const steps = outages.map(stepOf);
   return [
     { kind: 'no outage', specs: rows.length },
-    ...nodes.flatMap(() => steps.filter(({ kind }) => kind !== 'node')),
-    ...steps.filter(({ kind }) => kind === 'node'),
+    ...nodes.flatMap(() => outagesInLanes(plan).map(stepOf)),
+    ...outages.filter(({ kind }) => kind === 'node').map(stepOf),
     ...range(hasSymptoms ? SYMPTOM_COUNT : 0).map((): Step => ({ kind: 'symptom', specs: rows.length })),
   ];
 }
