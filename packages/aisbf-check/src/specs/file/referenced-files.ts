@@ -44,18 +44,40 @@ function readSchemaFile(field: Field, path: string): JsonSchema | undefined {
   return schema;
 }
 
-/** @throws if the schema is invalid */
-function selfContained(field: Field, schema: JsonSchema, path: string): JsonSchema {
+/** Shortens a message of the validator (Ajv), such as `schema is invalid: data/type must be ..., data/type must ...`. */
+const reasonOf = (error: unknown): string =>
+  (error instanceof Error ? error.message : String(error))
+    .replace(/^(strict mode|schema is invalid): /, '')
+    // This drops all problems after the first. It also drops the word "ignored", because the schema is rejected.
+    .replace(/, data\/.*| ignored(?= in schema)/s, '')
+    .replace(/^data\//, '')
+    .replace(/(#\/)?\$defs\/referenced-\d+\/?/, (_place, hash) => (hash ? '#/' : ''));
+
+function errorOf(schema: JsonSchema): unknown {
   try {
     compileJsonSchema(schema);
-    return schema;
+    return undefined;
   } catch (error) {
-    // Only the validator knows whether a `$ref` names a file, or an `$id` within the schema.
-    if (!(error instanceof Error && 'missingRef' in error)) throw error;
-    const bundled = withReferencedSchemas(schema, path, (file) => readSchemaFile(field, file));
-    compileJsonSchema(bundled);
-    return bundled;
+    return error;
   }
+}
+
+const failAsInvalid = (field: Field, place: string, error: unknown): undefined =>
+  field.fail(`invalid JSON Schema${place === '' ? '' : ` in ${place}`}: ${reasonOf(error)}`);
+
+/** @throws if a reference cannot be followed */
+function selfContained(field: Field, schema: JsonSchema, path: string): JsonSchema | undefined {
+  const ownError = errorOf(schema);
+  if (ownError === undefined) return schema;
+  // Only the validator knows whether a `$ref` names a file, or an `$id` within the schema.
+  if (!(ownError instanceof Error && 'missingRef' in ownError)) return failAsInvalid(field, path, ownError);
+  const { places, upTo } = withReferencedSchemas(schema, path, (file) => readSchemaFile(field, file));
+  const bundled = upTo(places.length);
+  const error = errorOf(bundled);
+  if (error === undefined) return bundled;
+  // The validator does not say where a mistake is. It is in the first file with which the error appears.
+  const place = [path, ...places].find((_place, count) => reasonOf(errorOf(upTo(count))) === reasonOf(error));
+  return failAsInvalid(field, place ?? path, error);
 }
 
 /**
@@ -74,12 +96,6 @@ export function readJsonSchema(field: Field, written: string | JsonSchema, built
   try {
     return selfContained(field, schema, typeof reference === 'string' ? posix.normalize(reference.replaceAll('\\', '/')) : '');
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    // The validator (Ajv) writes messages such as `schema is invalid: data/type must be ..., data/type must ...`.
-    const withoutPrefix = reason.replace(/^(strict mode|schema is invalid): /, '');
-    // This drops all problems after the first. It also drops the word "ignored", because the schema is rejected.
-    const firstProblem = withoutPrefix.replace(/, data\/.*| ignored(?= in schema)/s, '');
-    const shortReason = firstProblem.replace(/^data\//, '');
-    return field.fail(`invalid JSON Schema: ${shortReason}`);
+    return failAsInvalid(field, '', error);
   }
 }

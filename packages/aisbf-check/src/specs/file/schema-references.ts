@@ -16,19 +16,28 @@ const keysOf = (pointer: string): readonly string[] =>
     .slice(1)
     .map((key) => decodeURIComponent(key).replaceAll('~1', '/').replaceAll('~0', '~'));
 
+export interface Bundle {
+  /** The copied schemas, such as `all.yaml#/$defs/id`. Each comes after the schema that first names it. */
+  readonly places: readonly string[];
+  /** Returns the schema with the first `count` copies. The others accept everything. */
+  upTo(count: number): JsonSchema;
+}
+
 /**
  * Copies every schema that a `$ref` names in another file into `$defs`, so that a run record can be judged without those files.
  * @param rootPath the file of the schema, or an empty text for an inline schema. Paths start from the folder of the spec file.
  * @param readFile returns undefined after it has reported why it cannot read a file
  * @throws if a reference names an address, or a place that its file does not have
  */
-export function withReferencedSchemas(root: JsonSchema, rootPath: string, readFile: (path: string) => JsonSchema | undefined): JsonSchema {
-  if (typeof root === 'boolean') return root;
+export function withReferencedSchemas(root: JsonSchema, rootPath: string, readFile: (path: string) => JsonSchema | undefined): Bundle {
+  if (typeof root === 'boolean') return { places: [], upTo: () => root };
   const names = new Map<string, string>();
   const copies: Record<string, Json> = {};
 
   function localReference(reference: string, from: string): string {
-    if (/^[a-z][\w+.-]+:/i.test(reference)) throw new Error(`$ref ${reference} is not fetched: save that schema, and name its file`);
+    const inFile = from === rootPath ? '' : ` in ${from}`;
+    if (/^[a-z][\w+.-]+:/i.test(reference))
+      throw new Error(`$ref ${reference}${inFile} is not fetched: save that schema, and name its file`);
     const [file = '', fragment = ''] = reference.split('#');
     const path = file === '' ? from : posix.join(posix.dirname(from), decodeURIComponent(file));
     if (path === rootPath) return `#${fragment}`;
@@ -40,7 +49,7 @@ export function withReferencedSchemas(root: JsonSchema, rootPath: string, readFi
       names.set(place, name);
       const document = readFile(path);
       const target: Json | undefined = pointer === '' || document === undefined ? (document ?? true) : get(document, keysOf(pointer));
-      if (target === undefined) throw new Error(`${path} has nothing at #${pointer}`);
+      if (target === undefined) throw new Error(`${path} has nothing at #${pointer}${inFile && `, which a $ref${inFile} names`}`);
       copies[name] = rewrite(isJsonObject(target) ? omit(target, ['$id', '$schema']) : target, path);
     }
     return isAnchor ? `#${fragment}` : `#/$defs/${names.get(place)}`;
@@ -60,5 +69,9 @@ export function withReferencedSchemas(root: JsonSchema, rootPath: string, readFi
   }
 
   const { $defs, ...keywords } = rewriteKeywords(root, rootPath);
-  return { ...keywords, $defs: { ...(isJsonObject($defs) ? $defs : {}), ...copies } };
+  const copiesUpTo = (count: number) => [...names.values()].map((name, index) => [name, index < count ? copies[name] : true]);
+  return {
+    places: [...names.keys()].map((place) => place.replace(/#$/, '')),
+    upTo: (count) => ({ ...keywords, $defs: { ...(isJsonObject($defs) ? $defs : {}), ...Object.fromEntries(copiesUpTo(count)) } }),
+  };
 }
