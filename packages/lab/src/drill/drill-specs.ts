@@ -5,6 +5,7 @@ import { uniq, uniqBy } from 'es-toolkit';
 import { z } from 'zod';
 import { omitUndefined } from '../omit-undefined.js';
 import type { LabSpec } from '../spec/spec.js';
+import { hasTrait, type Trait } from '../user-files/assertion-traits.js';
 import { type Assertion, modelCallsInSpecs } from '../user-files/spec-calls.js';
 
 export type Spec = NonNullable<Cluster['specs']>[number];
@@ -13,19 +14,6 @@ type Step = Spec['steps'][number];
 /** A released node without Redis needs minutes for one autoselect. */
 const STEP_TIMEOUT_MS = 600_000;
 const GENERATED = { line: 1, column: 1, text: '' };
-/** Times in a lab depend on this machine, and say nothing about the team's providers. */
-const TIME_LIMITS: readonly Assertion['kind'][] = ['maxLatencyMs', 'maxFirstTokenMs'];
-/** These read the listings of all nodes, so they are tested without an outage only. */
-const LISTING_ASSERTIONS: readonly Assertion['kind'][] = ['servedBy', 'answeredBy', 'sameOnAllNodes'];
-const VALID_IN_BOTH_MODES: readonly Assertion['kind'][] = [
-  'status',
-  'content',
-  'contentSchema',
-  'toolCall',
-  'noToolCall',
-  'finishReason',
-  'refused',
-];
 
 /** If a route lists no identities, it is enough that one can call it. */
 function callersOf({ identities, listsIdentities, model }: Route, lab: LabSpec): readonly string[] {
@@ -74,17 +62,17 @@ export const modelsKeyOf = (spec: Spec): string => JSON.stringify(modelsOf(spec)
 export const routeKeyOf = (spec: Spec): string =>
   spec.steps.length === 1 && hasChat(spec) && modelsOf(spec).length === 1 ? modelsKeyOf(spec) : `spec ${spec.name}`;
 
-const without = (step: Step, kinds: readonly Assertion['kind'][]): Step => ({
+const without = (step: Step, trait: Trait): Step => ({
   ...step,
-  expect: step.expect.filter(({ kind }) => !kinds.includes(kind)),
+  expect: step.expect.filter((assertion) => !hasTrait(assertion, trait)),
 });
 
-/** The spec on its own targets, without its time limits. */
+/** The spec on its own targets, without its time limits: times in a lab say nothing about the team's providers. */
 export function asWritten(spec: Spec): Spec {
   const needsListings = spec.steps.some(({ expect }) => expect.some(({ kind }) => kind === 'servedBy' || kind === 'answeredBy'));
   const steps = spec.steps.map((step): Step => {
     const action = step.action.kind === 'chat' ? { ...step.action, forceStream: true as const } : step.action;
-    return { ...without(step, TIME_LIMITS), action, timeoutMs: STEP_TIMEOUT_MS };
+    return { ...without(step, 'time'), action, timeoutMs: STEP_TIMEOUT_MS };
   });
   return { ...spec, steps, ...(!needsListings && { isUnguarded: true }) };
 }
@@ -94,14 +82,14 @@ function inMode(step: Step, stream: boolean): Step {
   // A cached response would hide the outage, so `cache: allow` is dropped.
   const { kind, model, fields } = step.action;
   if ((fields['stream'] === true) === stream || step.captures.length > 0) return { ...step, action: { kind, model, fields } };
-  const expect = step.expect.filter((assertion) => VALID_IN_BOTH_MODES.includes(assertion.kind));
+  const expect = step.expect.filter((assertion) => hasTrait(assertion, 'both-modes'));
   return { ...step, action: { kind, model, fields: { ...fields, stream } }, expect };
 }
 
 /** The spec as an application sends it: through the balancer, plain or streamed. */
 function throughBalancer(spec: Spec, stream: boolean): Spec {
   const steps = asWritten(spec).steps.map((step) =>
-    without(stream === isStreamed(spec) ? inOwnMode(step) : inMode(step, stream), LISTING_ASSERTIONS),
+    without(stream === isStreamed(spec) ? inOwnMode(step) : inMode(step, stream), 'listings'),
   );
   return { ...spec, on: ['balancer'], steps, isUnguarded: true };
 }

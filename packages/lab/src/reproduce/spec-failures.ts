@@ -1,4 +1,5 @@
 import type { RunView } from 'aisbf-check';
+import { hasTrait } from '../user-files/assertion-traits.js';
 import type { Assertion, Spec, Step } from '../user-files/spec-calls.js';
 
 export const SPECS_CHECK = 'specs';
@@ -25,8 +26,6 @@ export function specFailureOf({ ctx }: RunView, testCase: JudgedCase): SpecFailu
   return { testCase, spec, step, assertion: step?.expect.find(hasFailed) };
 }
 
-const MODEL_OUTPUT: readonly Assertion['kind'][] = ['content', 'contentSchema', 'toolCall', 'noToolCall', 'finishReason', 'maxTokens'];
-
 /** Whether the node delivered a completion, and the spec rejected what the model had written. */
 export const failsOnWords = ({ testCase, assertion }: SpecFailure): boolean =>
-  testCase.verdict.code === 'unmet-expectation' && assertion !== undefined && MODEL_OUTPUT.includes(assertion.kind);
+  testCase.verdict.code === 'unmet-expectation' && assertion !== undefined && hasTrait(assertion, 'model-output');

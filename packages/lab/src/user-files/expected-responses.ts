@@ -43,18 +43,48 @@ function argumentsMatching(
   return values;
 }
 
-/** Returns a provider response that satisfies the assertion, or undefined if the assertion implies none. */
+function textFor(matcher: Matcher): ScriptRule | undefined {
+  const value = valueMatching(matcher);
+  if (Array.isArray(value)) return { text: value.join(' ') };
+  return typeof value === 'string' ? { text: value } : undefined;
+}
+
+/** Returns a provider response that satisfies the assertion, if it implies one. A kind without a case here does not compile. */
 function responseFor(assertion: Assertion, tools: readonly unknown[]): ScriptRule | undefined {
-  if (assertion.kind === 'toolCall')
-    return {
-      toolCall: { name: assertion.name, arguments: argumentsMatching(requiredArguments(assertion.name, tools), assertion.arguments) },
-    };
-  if (assertion.kind === 'contentSchema') return { json: valueOfSchema(assertion.schema) };
-  const value = 'matcher' in assertion ? valueMatching(assertion.matcher) : undefined;
-  if (assertion.kind === 'content' && typeof value === 'string') return { text: value };
-  if (assertion.kind === 'content' && Array.isArray(value)) return { text: value.join(' ') };
-  const isEmbeddingSize = assertion.kind === 'json' && EMBEDDING_SIZE.test(assertion.expression);
-  return isEmbeddingSize && typeof value === 'number' ? { embedding: { size: value } } : undefined;
+  switch (assertion.kind) {
+    case 'toolCall':
+      return {
+        toolCall: { name: assertion.name, arguments: argumentsMatching(requiredArguments(assertion.name, tools), assertion.arguments) },
+      };
+    case 'contentSchema':
+      return { json: valueOfSchema(assertion.schema) };
+    case 'content':
+      return textFor(assertion.matcher);
+    case 'json': {
+      const size = EMBEDDING_SIZE.test(assertion.expression) ? valueMatching(assertion.matcher) : undefined;
+      return typeof size === 'number' ? { embedding: { size } } : undefined;
+    }
+    case 'status':
+    case 'refused':
+    case 'header':
+    case 'body':
+    case 'schema':
+    case 'shippedSchema':
+    case 'sameOnAllNodes':
+    case 'rows':
+    case 'keys':
+    case 'ttl':
+    case 'noToolCall':
+    case 'finishReason':
+    case 'servedBy':
+    case 'answeredBy':
+    case 'maxLatencyMs':
+    case 'maxFirstTokenMs':
+    case 'maxTokens':
+      return undefined;
+    default:
+      return assertion satisfies never;
+  }
 }
 
 /**

@@ -34,10 +34,30 @@ const SAMPLE_OF_TYPE: Readonly<Record<string, JsonValue>> = { string: 'text', nu
 
 const sampleOfPattern = (pattern: string | undefined) => (pattern === undefined ? undefined : textMatching(pattern));
 
+const noSample = (): undefined => undefined;
+
+/** The sample that each condition implies, the most exact first. A condition without an entry here does not compile. */
+const SAMPLE_OF_CONDITION: Readonly<Record<keyof Matcher, (matcher: Matcher) => unknown>> = {
+  equals: ({ equals }) => equals,
+  oneOf: ({ oneOf }) => oneOf?.[0],
+  contains: ({ contains }) => contains,
+  matches: ({ matches }) => sampleOfPattern(matches),
+  min: ({ min }) => min,
+  max: ({ max }) => max,
+  type: ({ type }) => SAMPLE_OF_TYPE[type ?? ''],
+  length: noSample,
+  not: noSample,
+  exists: noSample,
+  ignoreCase: noSample,
+};
+
 /** Returns a sample value for a spec's matcher, if the matcher implies one. */
-export function valueMatching({ equals, oneOf, contains, matches, min, max, type }: Matcher): JsonValue | undefined {
-  const value = equals ?? oneOf?.[0] ?? contains ?? sampleOfPattern(matches) ?? min ?? max;
-  return z.json().optional().parse(value) ?? SAMPLE_OF_TYPE[type ?? ''];
+export function valueMatching(matcher: Matcher): JsonValue | undefined {
+  const samples = Object.values(SAMPLE_OF_CONDITION).map((sampleOf) => sampleOf(matcher));
+  return z
+    .json()
+    .optional()
+    .parse(samples.find((sample) => sample != null));
 }
 
 /** The JSON Schema keywords that are supported. The defaults lead to an array with 1 item, and to the number 1. */
