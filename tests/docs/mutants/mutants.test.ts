@@ -16,6 +16,7 @@ import { seededRandom } from '../../../packages/lab/src/spec/seeded-random.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
+import { meaningMutants, SPLIT_REPLY, withoutQuotes } from './meaning-mutants.js';
 import { assertedValues, withChangedValue } from './response-mutants.js';
 import { specMutants, type WrittenSpec } from './spec-mutants.js';
 
@@ -41,6 +42,7 @@ const originals = [
 });
 
 const script = [
+  SPLIT_REPLY,
   { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
   { when: { contains: 'status as JSON' }, json: { status: 'shipped' } },
   { when: { contains: 'Classify' }, json: { topic: 'shipping' } },
@@ -77,7 +79,7 @@ test(`no mutant of a recipe or an example passes without a warning (AISBF_CHECK_
     mkdirSync(join(cwd, 'specs'));
     for (const { id, spec } of specs) {
       const target = 'as' in spec ? { on: 'aisbf-1' } : {};
-      writeFileSync(join(cwd, `specs/${id}.yaml`), stringify([{ ...spec, ...target, name: `${id} ${spec['name']}` }]));
+      writeFileSync(join(cwd, `specs/${id}.yaml`), withoutQuotes(stringify([{ ...spec, ...target, name: `${id} ${spec['name']}` }])));
     }
     return run('diagnose', '--check', 'specs', '--allow', 'spends,mutates,harm', ...args);
   };
@@ -114,7 +116,9 @@ test(`no mutant of a recipe or an example passes without a warning (AISBF_CHECK_
   }
 
   const random = seededRandom(seed);
-  const mutants = originals.flatMap((spec) => specMutants(spec, random)).map((mutant, index) => ({ ...mutant, id: `mutant-${index}` }));
+  const mutants = originals
+    .flatMap((spec) => [...specMutants(spec, random), ...meaningMutants(spec, random)])
+    .map((mutant, index) => ({ ...mutant, id: `mutant-${index}` }));
   // A spec that calls a route vouches for its name. So a refusal must not run beside a mutant that drew the same typo.
   for (const group of partition(mutants, ({ spec }) => JSON.stringify(spec).includes('"refused":'))) {
     let accepted = group;

@@ -4,7 +4,7 @@ import { get, set } from 'es-toolkit/compat';
 export type WrittenSpec = Record<string, unknown>;
 
 export interface SpecMutant {
-  readonly kind: 'field' | 'path' | 'model' | 'identity';
+  readonly kind: 'field' | 'path' | 'model' | 'identity' | 'cannot fail' | 'stream' | 'as typed';
   readonly change: string;
   readonly spec: WrittenSpec;
 }

@@ -20,6 +20,15 @@ export interface SourcePosition {
   readonly column: number;
 }
 
+/** A value without quotes, which YAML may have converted or shortened. */
+export interface PlainScalar {
+  /** The value before its conversion, such as `007`. */
+  readonly text: string;
+  readonly tag: string | undefined;
+  /** What follows the value on its line, such as a comment. */
+  readonly restOfLine: string;
+}
+
 export interface YamlSource {
   readonly value: unknown;
   /** True if the text could not be parsed, so that it cannot be validated further. */
@@ -29,6 +38,7 @@ export interface YamlSource {
   valueAt(path: Path): SourcePosition;
   keyAt(path: Path): SourcePosition;
   lineText(line: number): string;
+  plainAt(path: Path): PlainScalar | undefined;
 }
 
 /** Our messages for the error codes of the YAML library. Its own messages quote the text, which may contain secrets. */
@@ -100,6 +110,7 @@ const unparsedSource = (problem: Problem): YamlSource => ({
   valueAt: () => problem,
   keyAt: () => problem,
   lineText: () => '',
+  plainAt: () => undefined,
 });
 
 function libraryProblemsIn(document: Document.Parsed, text: string, positionAt: (offset: number) => SourcePosition): readonly Problem[] {
@@ -164,6 +175,14 @@ export function readYaml(written: string): YamlSource {
     valueAt: (path) => positionAt(tree.offsetsAt(path).value),
     keyAt: (path) => positionAt(tree.offsetsAt(path).key),
     lineText: (line) => text.slice(lines.lineStarts[line - 1], lines.lineStarts[line]).trimEnd(),
+    plainAt(path) {
+      const scalar = tree.plainScalarAt(path);
+      if (scalar === undefined) return undefined;
+      const { source = '', tag, range } = scalar;
+      // An empty value stands after the space that follows its key.
+      const end = (range?.[1] ?? 0) - (source === '' ? 1 : 0);
+      return { text: source, tag, restOfLine: text.slice(end, lines.lineStarts[positionAt(end).line]).trimEnd() };
+    },
   };
 }
 

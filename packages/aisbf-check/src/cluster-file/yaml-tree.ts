@@ -10,6 +10,7 @@ import {
   isSeq,
   type Node,
   type Pair,
+  type Scalar,
   visit,
 } from 'yaml';
 
@@ -64,6 +65,15 @@ export class YamlTree {
       offsets = { key, value: startOf(node) ?? key };
     }
     return offsets;
+  }
+
+  /** Returns the scalar at a path, if it is written without quotes. */
+  plainScalarAt(path: Path): Scalar | undefined {
+    const node = path.reduce<unknown>(
+      (parent, step) => this.resolve(isSeq(parent) ? parent.items[Number(step)] : this.pairIn(parent, String(step))?.value),
+      this.document.contents,
+    );
+    return isScalar(node) && node.type === 'PLAIN' ? node : undefined;
   }
 
   private resolve(node: unknown): unknown {

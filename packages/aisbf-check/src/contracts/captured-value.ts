@@ -1,15 +1,18 @@
 import { compile, TreeInterpreter } from '@jmespath-community/jmespath';
+import { uniq } from 'es-toolkit';
 import { z } from 'zod';
 import type { Response } from '../model/observation.js';
 import type { Capture } from '../model/spec.js';
+import { assembledStream } from './assembled-stream.js';
+import { decodedBodies } from './body-texts.js';
 import { responseView } from './http-response.js';
 import { classifyChatResponse } from './meaning.js';
 import { typedRows } from './typed-rows.js';
 import { matchEach, orSlowPattern, SlowPatternError } from './user-pattern.js';
 
-/** Returns the data that JMESPath expressions search: a JSON body, the rows from SQL, or the keys or TTL from Redis. Otherwise undefined. */
+/** Returns the data that JMESPath expressions search: a JSON body, an assembled stream, the rows from SQL, or the keys or TTL from Redis. */
 export function jsonIn(response: Response): unknown {
-  if (response.kind === 'http') return responseView(response).json;
+  if (response.kind === 'http') return assembledStream(response) ?? responseView(response).json;
   if (response.kind === 'sql') return typedRows(response);
   return response.kind === 'redis' ? (response.keys ?? response.ttl) : undefined;
 }
@@ -38,10 +41,13 @@ export function tryCapture(from: Capture['from'], response: Response): z.output<
   const { pattern } = from;
   if (pattern === undefined || value === null) return value;
   return orSlowPattern(() => {
-    const [match] = matchEach(pattern, [typeof value === 'string' ? value : JSON.stringify(value)]);
+    const text = typeof value === 'string' ? value : JSON.stringify(value);
+    // The first chunk of a stream may hold only the start of a value, so the assembled stream comes first.
+    const assembled = from.kind === 'body' && response.kind === 'http' && assembledStream(response) ? decodedBodies(response) : [];
+    const match = matchEach(pattern, uniq([...assembled, text, text.normalize()])).find(Boolean);
     const candidates = match && match.length > 1 ? match.slice(1) : match;
     // An empty match is no value: it would turn `DELETE /items/{{id}}` into another request.
-    return candidates?.find((text) => text !== undefined) || null;
+    return candidates?.find((group) => group !== undefined) || null;
   });
 }
 

@@ -5,6 +5,7 @@ import { responseView } from './http-response.js';
 import { streamEvents } from './stream-events.js';
 
 export interface ToolCall {
+  readonly id?: string;
   readonly name: string;
   /** A JSON text, as the model wrote it. */
   readonly arguments: string;
@@ -17,7 +18,8 @@ export interface CompletionDetails {
   readonly firstTokenMs: number | undefined;
 }
 
-const toolCallPart = z.looseObject({
+export const toolCallPart = z.looseObject({
+  id: z.unknown().optional(),
   index: z.number().nullish(),
   function: z.looseObject({ name: z.string().nullish(), arguments: z.unknown().optional() }).nullish(),
 });
@@ -39,10 +41,10 @@ function argumentText(value: unknown): string {
  * - Parts with the same `index` belong to one call, unless a part has a different function name.
  * - A part without an `index` continues the last call, unless both have a function name.
  */
-function joinToolCalls(parts: readonly z.output<typeof toolCallPart>[]): readonly ToolCall[] {
+export function joinToolCalls(parts: readonly z.output<typeof toolCallPart>[]): readonly ToolCall[] {
   const calls: ToolCall[] = [];
   const positionByIndex = new Map<number, number>();
-  for (const { index, function: called } of parts) {
+  for (const { id, index, function: called } of parts) {
     const name = called?.name ?? '';
     const openPosition = index == null ? calls.length - 1 : positionByIndex.get(index);
     const openCall = openPosition === undefined ? undefined : calls[openPosition];
@@ -52,7 +54,12 @@ function joinToolCalls(parts: readonly z.output<typeof toolCallPart>[]): readonl
     const position = continuesOpenCall ? openPosition : calls.length;
     if (index != null) positionByIndex.set(index, position);
     const soFar = calls[position] ?? { name: '', arguments: '' };
-    calls[position] = { name: name || soFar.name, arguments: soFar.arguments + argumentText(called?.arguments) };
+    calls[position] = {
+      ...(typeof id === 'string' && id !== '' && { id }),
+      ...soFar,
+      name: name || soFar.name,
+      arguments: soFar.arguments + argumentText(called?.arguments),
+    };
   }
   return calls;
 }

@@ -1,5 +1,6 @@
 import { uniq } from 'es-toolkit';
 import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../contracts/exchange.js';
+import { droppedForOllama } from '../contracts/release-limits.js';
 import { sendAndJudgeChat } from '../engine/chat/chat-result.js';
 import { attempt, type Judging, observe } from '../engine/judging.js';
 import { timeoutsOf } from '../engine/probes/request-timeouts.js';
@@ -14,7 +15,7 @@ import { isStatementTimeout } from '../model/statement-timeout.js';
 import { capturesOf, evaluateOrRecall } from './before-redaction.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
 import { evaluateCapture } from './expect/captures.js';
-import { mismatch } from './expect/mismatch.js';
+import { type Evaluation, MET, metWithWarning, mismatch } from './expect/mismatch.js';
 import { evaluateStatus } from './expect/status.js';
 import { unassembledStream } from './expect/stream.js';
 import { evaluateUnexpectedCalls } from './expect/tool-calls.js';
@@ -101,6 +102,14 @@ function brokenStream({ spec, step }: StepCall, exchange: ExchangeWithResponse |
   return found && locatedAt(withEvaluation(base, found), spec, step.at);
 }
 
+function evaluateDroppedParts({ ctx }: StepCall, { request, reading }: ExchangeWithResponse): Evaluation {
+  const dropped = droppedForOllama(ctx.contract, request.body, reading.meaning).join(' and ');
+  if (dropped === '') return MET;
+  return metWithWarning(
+    `the model never saw the ${dropped}, because nodes drop them for the provider type ollama: call a provider of another type, or remove them`,
+  );
+}
+
 function* judgeResponse(call: StepCall, { request, members }: SentStep, observation: Observation, response: Response): Judging<SpecResult> {
   const { ctx, spec, step, variables } = call;
   const { durationMs, beforeRedaction } = observation;
@@ -129,6 +138,9 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
     const testsCalls = step.expect.some(({ kind }) => kind === 'toolCall' || kind === 'noToolCall');
     if (!testsCalls) evaluations.push({ at: step.at, evaluation: evaluateUnexpectedCalls(exchange) });
   }
+  // The finding of a failed spec mentions what was dropped.
+  if (exchange !== undefined && evaluations.every(({ evaluation }) => evaluation.kind === 'met'))
+    evaluations.push({ at: step.at, evaluation: evaluateDroppedParts(call, exchange) });
   const warnings = evaluations.flatMap(({ evaluation, at }) => warningsAt(evaluation, at));
   const problems = evaluations.flatMap(({ evaluation, at }) =>
     evaluation.kind === 'met' ? [] : [locatedAt(withEvaluation(base, evaluation), spec, at)],

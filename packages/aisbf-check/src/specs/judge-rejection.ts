@@ -12,6 +12,7 @@ import { memoizePerObject } from '../model/once.js';
 import type { Assertion, SourceLocation, SpecStep } from '../model/spec.js';
 import { allOf, type Evaluation, MET, metWithWarning, mismatch } from './expect/mismatch.js';
 import { evaluateRejectedPath } from './expect/rejected-path.js';
+import { evaluateRejectedRequest } from './expect/rejected-request.js';
 import type { StepCall } from './step-call.js';
 import { fillText } from './variables.js';
 
@@ -99,5 +100,10 @@ export function* judgeRejection(
   const isChecked = step.effect === 'spends' && fillText(name, variables) === name;
   const model = isChecked ? ctx.contract.parseModel(name) : undefined;
   const ofRoute = model === undefined ? MET : yield* judgeRoute(call, model, status);
-  return [{ at: expected.at, evaluation: allOf([evaluateRejectedPath(exchange, ctx.cluster), ofRoute]) }];
+  return [
+    {
+      at: expected.at,
+      evaluation: allOf([evaluateRejectedPath(exchange, ctx.cluster), ofRoute, evaluateRejectedRequest(expected, exchange)]),
+    },
+  ];
 }

@@ -13,7 +13,7 @@ import type { Json } from '../model/test-result.js';
 import { comparedValueName } from './before-redaction.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
 import { allOf, type Evaluation, MET, metWithWarning, mismatch, undecided } from './expect/mismatch.js';
-import { quote } from './expect/values.js';
+import { lengthOf, quote } from './expect/values.js';
 import { judgeCall } from './judge-call.js';
 import type { StepCall } from './step-call.js';
 import { comparedNodes } from './targets.js';
@@ -61,9 +61,13 @@ const comparisonOf = sharedAcrossCases(
 function evaluateSharedValue(value: Json, expression: string, { response }: CallResult): Evaluation {
   const absence = response && absenceOf(expression, toJson(jsonIn(response)));
   if (value === null || absence?.isMisspelt) return mismatch(`a value of ${expression} to compare`, absence?.text ?? 'none');
-  return metWithWarning(
-    absence &&
+  if (absence !== undefined)
+    return metWithWarning(
       `${expression} finds ${absence.text}, so the nodes agree on nothing there. If absence is meant, test it under json with exists: false`,
+    );
+  const advice = 'If that is meant, expect this value under json';
+  return metWithWarning(
+    lengthOf(value) === 0 ? `${expression} is ${quote(value)} on all nodes, so there is nothing to compare. ${advice}` : undefined,
   );
 }
 

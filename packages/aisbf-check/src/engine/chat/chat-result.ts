@@ -135,7 +135,7 @@ function compareWithExpectation(
     };
   if (expect.streaming === true && !view.contentType.startsWith('text/event-stream'))
     return { code: 'garbage', reason: 'a stream was requested, but the response is not a stream' };
-  if (expect.content !== undefined && matchEach(expect.content, [meaning.text ?? ''])[0] === null)
+  if (expect.content !== undefined && matchEach(expect.content.normalize(), [meaning.text?.normalize() ?? ''])[0] === null)
     return {
       code: 'unexpected-content',
       reason: `the response ${quoted(meaning)} does not match ${expect.content}${/^\/.+\/i?$/.test(expect.content) ? ' (write it without slashes, and [Hh] for either case)' : ''}`,

@@ -5,7 +5,7 @@ import type { HttpResponse } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { ExpectedOf, Matcher } from '../../model/spec.js';
 import { fillMatcher, fillText, type Variables } from '../variables.js';
-import { allOf, type Evaluation, evaluateMatcher, evaluateTime, MET, mismatch, undecided } from './mismatch.js';
+import { allOf, type Evaluation, evaluateMatcher, evaluateTime, MET, metWithWarning, mismatch, undecided } from './mismatch.js';
 import { evaluateSchema } from './schema-assertion.js';
 import { evaluateAgainstTool, evaluateArguments } from './tool-calls.js';
 import { parsedOrUndefined, quote } from './values.js';
@@ -98,6 +98,8 @@ export function evaluateCompletion(completion: Completion, expected: ExpectedOfC
     case 'maxTokens': {
       const { totalTokens } = meaning;
       if (totalTokens === undefined) return undecided('the response reports no usage');
+      if (totalTokens === 0)
+        return metWithWarning('the response reports 0 tokens, so this provider does not count them and no limit can fail');
       return totalTokens <= expected.limit ? MET : mismatch(`at most ${expected.limit} tokens`, String(totalTokens));
     }
   }

@@ -1,7 +1,9 @@
+import { escapeRegExp } from 'es-toolkit';
+import { matchEach } from '../../contracts/user-pattern.js';
 import { missingField } from '../../engine/missing-fields.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { Json } from '../../model/test-result.js';
-import { folded, hasFields, quote, typeNameOf, typeOf } from './values.js';
+import { folded, hasFields, isSame, lengthOf, mapTexts, quote, typeNameOf, typeOf } from './values.js';
 
 // A comparison can be false because it was written wrongly. Under `not` it then passes, so these functions say what to write.
 
@@ -38,6 +40,56 @@ interface Compared {
   readonly ignoreCase: boolean;
   readonly isNegated: boolean;
   readonly isFreeText?: boolean;
+  readonly decoded?: readonly string[];
+}
+
+const MAX_ADVISED_PATTERN = 80;
+const SPACING = 'only white space differs';
+const ZERO_WIDTH = /[\u200b\u2060\ufeff]/g;
+
+const withSingleSpaces = (text: string): string => text.replace(ZERO_WIDTH, '').replace(/\s+/g, ' ');
+const tidied = (value: Json): Json => mapTexts(value, (text) => withSingleSpaces(text).trim());
+
+/** @param search returns the match of the pattern in each text */
+export function doubtAboutSpacing(texts: readonly string[], search: (texts: readonly string[]) => readonly unknown[]): string | undefined {
+  const plain = texts.map((text) =>
+    text
+      .replace(ZERO_WIDTH, '')
+      .replace(/[^\S\r\n\t]/g, ' ')
+      .trim(),
+  );
+  const changed = plain.filter((text, index) => text !== texts[index] && text !== '');
+  return changed.length > 0 && search(changed).some(Boolean)
+    ? `${SPACING}: write \\s for a space, and \\s* after ^ and before $`
+    : undefined;
+}
+
+/** A pattern that matches the empty text matches at the start of every text, unless it looks at what follows. */
+export function doubtAboutMatch(pattern: string): string | undefined {
+  const matchesAll = !/\$|\(\?<?!|\\B/.test(pattern) && matchEach(pattern, [''])[0] !== null;
+  return matchesAll ? 'the pattern matches every text, even an empty one: write a part that must be there' : undefined;
+}
+
+export function doubtAboutFoundPart(value: Json, part: Json): string | undefined {
+  const isInEveryValue = lengthOf(part) === 0 && (isJsonObject(part) || typeof value === 'string');
+  return isInEveryValue ? `${quote(part)} is part of everything, so this tests nothing: write the part that is meant` : undefined;
+}
+
+function patternWithAnySpacing(candidates: readonly Json[]): string {
+  const texts = candidates.map((text) =>
+    escapeRegExp(String(tidied(text)))
+      .replaceAll(' ', '\\s+')
+      .replaceAll("'", "''"),
+  );
+  return texts.join().length > MAX_ADVISED_PATTERN ? '^\\s*...\\s*$' : `^\\s*(${texts.join('|')})\\s*$`;
+}
+
+function hasPartWithOtherSpacing({ value, ignoreCase, decoded = [] }: Compared, part: Json): boolean {
+  if (isJsonList(value)) return value.some((item) => hasFields(tidied(item), tidied(part), ignoreCase));
+  if (typeof value !== 'string' || typeof part !== 'string') return hasFields(tidied(value), tidied(part), ignoreCase);
+  // A space around a part is meant, whereas the last line break comes from a YAML block.
+  const text = folded(withSingleSpaces(part.replace(/\n$/, '')), ignoreCase);
+  return text.trim() !== '' && [value, ...decoded].some((form) => folded(withSingleSpaces(form), ignoreCase).includes(text));
 }
 
 function isPartOf({ value, ignoreCase, isFreeText }: Compared, expected: Json): boolean {
@@ -52,6 +104,9 @@ export function doubtAboutUnequal(compared: Compared, candidates: readonly Json[
   const first = candidates.find((candidate) => candidate !== null);
   if (value === null || first === undefined) return undefined;
   if (candidates.every((candidate) => typeOf(candidate) !== typeOf(value))) return doubtAboutTypes(value, first);
+  const spaced = candidates.filter((candidate) => isSame(tidied(value), tidied(candidate), compared.ignoreCase));
+  if (spaced.length > 0 && typeof value !== 'string') return SPACING;
+  if (spaced.length > 0) return `${SPACING}: to allow that, write matches: '${patternWithAnySpacing(candidates)}'`;
   if (isNegated && candidates.some((candidate) => isPartOf(compared, candidate)))
     return 'not compares the whole value, and a part of it is what the spec forbids: write not: { contains: ... }';
   return candidates
@@ -59,7 +114,9 @@ export function doubtAboutUnequal(compared: Compared, candidates: readonly Json[
     .find(Boolean);
 }
 
-export function doubtAboutAbsentPart(value: Json, part: Json): string | undefined {
+export function doubtAboutAbsentPart(compared: Compared, part: Json): string | undefined {
+  const { value } = compared;
+  if (hasPartWithOtherSpacing(compared, part)) return `${SPACING}: to allow that, write matches, with \\s+ between words`;
   if (isJsonList(value) && part !== null) {
     const item = value.find((candidate) => candidate !== null);
     if (item !== undefined && value.every((candidate) => typeOf(candidate) !== typeOf(part)))

@@ -252,10 +252,39 @@ describe('files beside a spec', () => {
   });
 
   it.each([
+    ['{ requierd: [id] }', /in s\/b.yaml: unknown keyword: "requierd"/],
+    ['{ type: text }', /in s\/b.yaml: type must be/],
+    ['{ $ref: "c.yaml#/$defs/id" }', /in s\/c.yaml#\/\$defs\/id: unknown keyword: "minimun"/],
+    ['{ $ref: "https://shop.example/a" }', /in s\/b.yaml is not fetched/],
+  ])('names the file that holds %s', (mistake, message) => {
+    const files = {
+      's/a.yaml': 'properties: { first: { $ref: good.yaml }, second: { $ref: b.yaml } }',
+      's/good.yaml': 'type: string',
+      's/b.yaml': mistake,
+      's/c.yaml': '$defs: { id: { minimun: 1 } }',
+    };
+    expect(() => stepBeside(files, 'request: GET /, expect: { schema: s/a.yaml }')).toThrow(message);
+  });
+
+  it.each([
     ['s/no.json', 'cannot read s/no.json'],
     ['s/order.json#/no', 'has nothing at #/no'],
     ['https://shop.example/a', 'is not fetched'],
   ])('refuses the reference %s', (reference, message) => {
     expect(() => stepBeside(schemas, `request: GET /, expect: { schema: { $ref: "${reference}" } }`)).toThrow(message);
   });
+});
+
+it.each([
+  ['content: { notContains: x }', 'write not: { contains: ... }'],
+  ['content: { not_matches: x }', 'write not: { matches: ... }'],
+  ['json: { a: { doesNotContain: x } }', 'write not: { contains: ... }'],
+  ['json: { a: { notEqual: x } }', 'write not: { equals: ... }'],
+  ['json: { a: { notIn: [x] } }', 'write not: { oneOf: ... }'],
+  ['content: { maxLength: 5 }', 'write length: { max: ... }'],
+  ['noToolCall: true', 'write toolCall: false'],
+  ['notServedBy: a', 'list what is allowed under servedBy'],
+  ['minTokens: 5', 'only upper limits'],
+])('the hint for %s does not mean the opposite', (keys, hint) => {
+  expect(() => stepOf(`${CHAT}, expect: { ${keys} }`)).toThrow(hint);
 });

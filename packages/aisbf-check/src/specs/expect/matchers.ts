@@ -3,7 +3,7 @@ import { structuralDiff } from '../../engine/structural-diff.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { Matcher } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
-import { doubtAboutAbsentPart, doubtAboutUnequal } from './doubts.js';
+import { doubtAboutAbsentPart, doubtAboutFoundPart, doubtAboutMatch, doubtAboutSpacing, doubtAboutUnequal } from './doubts.js';
 import { folded, hasFields, isQuotedInFull, isSame, lengthOf, quote, typeNameOf, typeOf } from './values.js';
 
 export interface Subject {
@@ -12,6 +12,8 @@ export interface Subject {
   readonly exists: boolean;
   /** True for a body or a completion, which is rarely equal to a given word. */
   readonly isFreeText?: boolean;
+  /** Other forms of a text, in which `contains` and `matches` search too. */
+  readonly decoded?: readonly string[];
 }
 
 interface Context extends Subject {
@@ -57,7 +59,7 @@ function testEquals(expected: Json, context: Context): Tested {
   return looksEqual ? { ...tested, note: differenceOf(expected, value) } : tested;
 }
 
-function testMatches(pattern: string, { value, ignoreCase, isNegated }: Context): Tested {
+function testMatches(pattern: string, { value, ignoreCase, isNegated, decoded = [] }: Context): Tested {
   const isList = isJsonList(value);
   const scope = isNegated ? ' in any item' : ' in every item';
   const wording = `to match /${patternSource(pattern)}/${isList ? scope : ''}`;
@@ -65,22 +67,34 @@ function testMatches(pattern: string, { value, ignoreCase, isNegated }: Context)
   const other = items.find((item) => typeof item !== 'string');
   if (other !== undefined) return inapplicable(wording, 'matches', other, 'select a text, or convert it with to_string(...)');
   if (items.length === 0) return { holds: false, wording, note: 'it has no item' };
-  const matches = matchEach(pattern, items.map(String), ignoreCase);
+  const search = (texts: readonly Json[]) =>
+    matchEach(
+      pattern.normalize(),
+      texts.map((text) => String(text).normalize()),
+      ignoreCase,
+    );
+  const matches = search(items);
+  if (matches[0] === null && decoded.length > 0) {
+    const decodedMatch = search(decoded).find(Boolean);
+    if (decodedMatch) return { holds: true, wording, note: `once decoded, it contains ${quote(decodedMatch[0])}` };
+  }
   const decisive = matches.findIndex((match) => (match !== null) === isNegated);
   const holds = isNegated ? decisive !== -1 : decisive === -1;
   const [first] = matches;
   const position = first && !isQuotedInFull(value) ? `it matches at character ${first.index + 1}` : undefined;
   const note = isList && decisive !== -1 ? `item [${decisive}] is ${quote(items[decisive] ?? null)}` : position;
-  return { holds, wording, note, doubt: holds ? undefined : patternAdvice(pattern) };
+  if (holds) return { holds, wording, note, doubt: doubtAboutMatch(pattern) };
+  const unmatched = items.filter((_item, index) => matches[index] === null).map(String);
+  return { holds, wording, note, doubt: patternAdvice(pattern) ?? doubtAboutSpacing(unmatched, search) };
 }
 
-function containsPart({ value, ignoreCase }: Context, part: Json): boolean | undefined {
+function containsPart({ value, ignoreCase, decoded = [] }: Context, part: Json): boolean | undefined {
   if (isJsonList(value)) return value.some((item) => hasFields(item, part, ignoreCase));
   if (isJsonObject(part)) return isJsonObject(value) ? hasFields(value, part, ignoreCase) : undefined;
   if (typeof part === 'object') return undefined;
   const text = folded(String(part), ignoreCase);
   if (isJsonObject(value)) return Object.keys(value).some((key) => folded(key, ignoreCase) === text);
-  return typeof value === 'string' ? folded(value, ignoreCase).includes(text) : undefined;
+  return typeof value === 'string' ? [value, ...decoded].some((form) => folded(form, ignoreCase).includes(text)) : undefined;
 }
 
 function testContains(expected: Json, context: Context): Tested {
@@ -101,7 +115,9 @@ function testContains(expected: Json, context: Context): Tested {
     );
   const decisive = parts[found.indexOf(isNegated)];
   const holds = isNegated === (decisive !== undefined);
-  const doubt = parts.map((part, index) => (found[index] ? undefined : doubtAboutAbsentPart(value, part))).find(Boolean);
+  const doubt = parts
+    .map((part, index) => (found[index] ? doubtAboutFoundPart(value, part) : doubtAboutAbsentPart(context, part)))
+    .find(Boolean);
   if (decisive === undefined) return { holds, wording, doubt };
   if (isNegated) return { holds, wording, note: areSeveral || !isQuotedInFull(value) ? `it contains ${quote(decisive)}` : undefined };
   const isInsideItem = isJsonList(value) && typeof decisive === 'string' && JSON.stringify(value).includes(decisive);
@@ -119,8 +135,12 @@ function testLimit(condition: 'min' | 'max', limit: number, { value }: Context):
 function testLength(matcher: Matcher, context: Context): Tested {
   const length = lengthOf(context.value);
   const tested = testConditions(matcher, { ...context, value: length ?? 0 });
+  const isAlwaysMet = conditionsOf(matcher).join() === 'min' && (matcher.min ?? 0) <= 0;
+  const always = isAlwaysMet && { doubt: 'every length is at least 0, so this tests nothing: write min: 1' };
   const wording = tested.wording.replaceAll('to be ', 'to have a length of ');
-  return length === undefined ? inapplicable(wording, 'length', context.value, 'select a text, a list or a map') : { ...tested, wording };
+  return length === undefined
+    ? inapplicable(wording, 'length', context.value, 'select a text, a list or a map')
+    : { ...tested, wording, ...always };
 }
 
 function testNot(matcher: Matcher, context: Context): Tested {

@@ -1,4 +1,5 @@
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
+import { decodedBodies } from '../../contracts/body-texts.js';
 import { jsonIn } from '../../contracts/captured-value.js';
 import type { Contract } from '../../contracts/contract.js';
 import { describeResponseBody } from '../../contracts/http-response.js';
@@ -86,7 +87,12 @@ function evaluateReceivedPart(input: ResponseToEvaluate, expected: ExpectedOfBod
       return evaluateExpression(input, expected.expression, fillMatcher(expected.matcher, variables));
     case 'body': {
       const value = response.kind === 'http' ? response.body : '';
-      return evaluateMatcher('the body', { value, exists: value !== '', isFreeText: true }, fillMatcher(expected.matcher, variables));
+      const decoded = response.kind === 'http' ? decodedBodies(response) : [];
+      return evaluateMatcher(
+        'the body',
+        { value, exists: value !== '', isFreeText: true, decoded },
+        fillMatcher(expected.matcher, variables),
+      );
     }
     case 'rows':
     case 'keys': {

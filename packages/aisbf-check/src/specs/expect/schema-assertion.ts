@@ -4,7 +4,7 @@ import type { JsonSchema } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 import { compileJsonSchema } from '../json-schema.js';
 import { type Evaluation, metWithWarning, mismatch } from './mismatch.js';
-import { quote, typeNameOf } from './values.js';
+import { lengthOf, mapTexts, quote, typeNameOf } from './values.js';
 
 /** JSON Schema ignores a property that the value lacks, and the keywords of maps if the value is no map. */
 function ignoredPartOf(schema: Json | undefined, values: readonly Json[]): string | undefined {
@@ -27,7 +27,10 @@ function ignoredPartOf(schema: Json | undefined, values: readonly Json[]): strin
 
 /** @param label names the value in the message, such as `a body` */
 export function evaluateSchema(label: string, value: Json, schema: JsonSchema): Evaluation {
-  const [violation] = compileJsonSchema(schema)(value);
+  const validate = compileJsonSchema(schema);
+  const [violation] = validate(mapTexts(value, (text) => text.normalize()));
+  if (schema === true || lengthOf(schema) === 0)
+    return metWithWarning('the schema is empty, so it accepts everything: add type or required');
   if (violation === undefined) return metWithWarning(ignoredPartOf(schema, [value]));
   return mismatch(`${label} that fits the schema`, `${quote(value)} (${violation.path || 'it'} ${violation.message})`);
 }

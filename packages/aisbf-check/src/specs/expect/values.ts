@@ -23,7 +23,7 @@ export function typeOf(value: Json): JsonType {
 }
 
 export function lengthOf(value: Json): number | undefined {
-  if (typeof value === 'string') return [...value].length;
+  if (typeof value === 'string') return [...value.normalize()].length;
   if (isJsonList(value)) return value.length;
   return isJsonObject(value) ? Object.keys(value).length : undefined;
 }
@@ -39,7 +39,15 @@ const TYPE_NAMES: Readonly<Record<JsonType, string>> = {
 
 export const typeNameOf = (value: Json): string => TYPE_NAMES[typeOf(value)];
 
-export const folded = (text: string, ignoreCase: boolean): string => (ignoreCase ? text.toLowerCase() : text);
+/** `ü` may be one character, or `u` and a mark. Texts are compared in the composed form, NFC. */
+export const folded = (text: string, ignoreCase: boolean): string => (ignoreCase ? text.toLowerCase() : text).normalize();
+
+/** Changes every text in a value, except the keys of maps. */
+export function mapTexts(value: Json, change: (text: string) => string): Json {
+  if (typeof value === 'string') return change(value);
+  if (isJsonList(value)) return value.map((item) => mapTexts(item, change));
+  return isJsonObject(value) ? Object.fromEntries(Object.entries(value).map(([key, item]) => [key, mapTexts(item, change)])) : value;
+}
 
 export const isSame = (value: Json | undefined, other: Json, ignoreCase: boolean): boolean =>
   isEqualWith(value, other, (a, b) =>

@@ -1,7 +1,7 @@
 import type { Field } from './field.js';
 import { MAX_SPECS } from './spec-limits.js';
 import { eachSchema } from './spec-schema.js';
-import { type Bindings, RUN_VARIABLES, VARIABLE_NAME } from './variables.js';
+import { type Binding, type Bindings, RUN_VARIABLES, VARIABLE_NAME } from './variables.js';
 
 function checkVariableNames(field: Field): void {
   for (const name of field.keys) {
@@ -10,15 +10,17 @@ function checkVariableNames(field: Field): void {
   }
 }
 
+const bindingOf = ({ value, asTyped }: Field): Binding => ({ value, asTyped });
+
 /** Returns one empty set of variables if there is no `each`, and an empty list if `each` is invalid. */
 export function combinationsOf(each: Field): readonly Bindings[] {
   if (!each.exists) return [new Map()];
   const written = each.read(eachSchema);
   if (written === undefined) return [];
   for (const field of each.items) checkVariableNames(field);
-  if (Array.isArray(written)) return written.map((row) => new Map(Object.entries(row)));
+  if (Array.isArray(written)) return each.items.map((row) => new Map(row.keys.map((name) => [name, bindingOf(row.get(name))])));
 
-  const variables = Object.entries(written);
+  const variables = each.keys.map((name) => [name, each.get(name).items.map(bindingOf)] as const);
   const combinationCount = variables.reduce((product, [, values]) => product * values.length, 1);
   if (combinationCount > MAX_SPECS) {
     each.fail(`makes ${combinationCount} specs, which exceeds the limit of ${MAX_SPECS}`);

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { Path } from '../../cluster-file/yaml-source.js';
+import type { Path, PlainScalar } from '../../cluster-file/yaml-source.js';
 import { missingValueError, toValidationErrors } from '../../cluster-file/zod-problems.js';
 import type { SourceLocation } from '../../model/spec.js';
 import type { SpecSource } from './spec-source.js';
@@ -20,6 +20,7 @@ export class Field {
    * @param value the value after its `{{variables}}` were replaced; undefined if the key is missing
    * @param written the value as it is written in the file
    * @param bindings the values of the variables, if the spec is parameterized
+   * @param typedInVariable the typed form of a part of a variable's value, which is not written at this position
    */
   constructor(
     readonly source: SpecSource,
@@ -27,6 +28,7 @@ export class Field {
     readonly value: unknown,
     private readonly written: unknown = value,
     private readonly bindings: Bindings = NO_BINDINGS,
+    private readonly typedInVariable?: unknown,
   ) {}
 
   get exists(): boolean {
@@ -35,6 +37,25 @@ export class Field {
 
   get location(): SourceLocation {
     return this.source.locate(this.path);
+  }
+
+  /** False if the value comes from a variable. */
+  get isWrittenHere(): boolean {
+    return this.value === this.written && this.typedInVariable === undefined;
+  }
+
+  get plain(): PlainScalar | undefined {
+    return this.source.yaml.plainAt(this.path);
+  }
+
+  /** The value with each number and boolean as the text that was typed, such as `007` or `True`. */
+  get asTyped(): unknown {
+    const { value, written, typedInVariable } = this;
+    if (typedInVariable !== undefined) return typedInVariable;
+    if (typeof written === 'string') return fillValue(written, this.bindings, 'asTyped');
+    if (Array.isArray(value)) return this.items.map((item) => item.asTyped);
+    if (isMap(value)) return Object.fromEntries(this.keys.map((key) => [key, this.get(key).asTyped]));
+    return typeof value === 'number' || typeof value === 'boolean' ? (this.plain?.text ?? String(value)) : value;
   }
 
   get keys(): readonly string[] {
@@ -49,7 +70,10 @@ export class Field {
 
   get(key: string | number): Field {
     const writtenKey = this.keyAsWritten(key);
-    return new Field(this.source, [...this.path, writtenKey], childOf(this.value, key), childOf(this.written, writtenKey), this.bindings);
+    const [value, written] = [childOf(this.value, key), childOf(this.written, writtenKey)];
+    const isInVariable = typeof this.written === 'string' || this.typedInVariable !== undefined;
+    const typed = isInVariable ? childOf(this.asTyped, key) : undefined;
+    return new Field(this.source, [...this.path, writtenKey], value, written, this.bindings, typed);
   }
 
   /** A key may contain variables too, such as `{{name}}`. Positions in the file can only be found by the key as it is written. */

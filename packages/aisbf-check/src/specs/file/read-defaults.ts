@@ -1,6 +1,7 @@
 import type { z } from 'zod';
+import { warnOfCutTexts } from './as-typed.js';
 import type { Field } from './field.js';
-import { readAssertions } from './read-expect.js';
+import { readAssertions } from './read-assertions.js';
 import { readHeaders } from './read-request.js';
 import { defaultsSchema } from './spec-schema.js';
 
@@ -15,5 +16,6 @@ export function readDefaults(field: Field): Defaults {
   const values = validValues ?? {};
   // This call only reports mistakes, so that they are found even in a default expectation that no step uses.
   readAssertions(field.get('expect'));
+  warnOfCutTexts(field.get('headers'));
   return { field, values, headers: values.headers === undefined ? {} : readHeaders(field.get('headers')) };
 }

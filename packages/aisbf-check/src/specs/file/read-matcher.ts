@@ -5,6 +5,8 @@ import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { patternSource } from '../../contracts/user-pattern.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { JsonType, Matcher } from '../../model/spec.js';
+import type { Json } from '../../model/test-result.js';
+import { warnOfChangedNumbers, warnOfCutTexts } from './as-typed.js';
 import type { Field } from './field.js';
 import { conditionsSchema } from './spec-schema.js';
 import { isMap, withVariablePlaceholders } from './variables.js';
@@ -18,17 +20,41 @@ const FOREIGN_CONDITIONS = [
   /^((greater|less)\w*|at(least|most)|(min|max)(imum|length|items))$/,
   /^((starts|ends)_?with|regexp?|pattern|includes?)$/,
   /^(is([A-Z]\w*)?|exists?|ignore_?case|case_?(in)?sensitive|empty|(any|all)of)$/,
-  /^not_?(equals?|contains?|empty|null)$/,
+  /^not_?(empty|null)$/,
   /^to(be|equal|have|contain|match)\w*$/,
 ];
 
 const isForeignCondition = (key: string): boolean => FOREIGN_CONDITIONS.some((pattern) => pattern.test(key));
 
+/** Returns `Contains` for `notContains`, and the like for other ways to deny a word. */
+export const deniedWord = (key: string): string | undefined =>
+  /^(?:(?:does_?|must_?|is_?)[Nn]ot|not|doesnt|never|no|!)[-_ ]?(.+)$/.exec(key)?.[1];
+
 /** Ordinary fields, such as `lists`, resemble `exists`. */
 const DISTINCTIVE_CONDITIONS = CONDITIONS.filter((name) => name !== 'exists');
 
+/** Returns the condition that a key such as `notContains` denies. The nearest known key would mean the opposite. */
+function deniedCondition(key: string): string | undefined {
+  if (/^\$?(ne|neq)$/.test(key)) return 'equals';
+  if (/^(\$?nin|not_?in|none_?of)$/i.test(key)) return 'oneOf';
+  if (/^(exclude|lack)s?$/.test(key)) return 'contains';
+  const denied = deniedWord(key)?.replace(/^include/i, 'contain');
+  return denied === undefined ? undefined : CONDITIONS.find((name) => name.length > 4 && didYouMean(denied, [name]) !== '');
+}
+
+function adviceForCondition(key: string): string {
+  const denied = deniedCondition(key);
+  if (denied !== undefined) return `; write not: { ${denied}: ... }`;
+  const limit = /^(min|max)_?(length|items)$/i.exec(key)?.[1];
+  if (limit !== undefined) return `; write length: { ${limit}: ... }`;
+  return didYouMean(key, CONDITIONS) || `; use one of ${CONDITIONS.join(', ')}`;
+}
+
 const looksLikeCondition = (key: string): boolean =>
-  didYouMean(key, DISTINCTIVE_CONDITIONS) !== '' || isForeignCondition(key) || isForeignCondition(key.toLowerCase());
+  didYouMean(key, DISTINCTIVE_CONDITIONS) !== '' ||
+  (/not/i.test(key) && deniedCondition(key) !== undefined) ||
+  isForeignCondition(key) ||
+  isForeignCondition(key.toLowerCase());
 
 const anyJsonSchema = z.json();
 const reasonOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
@@ -60,34 +86,48 @@ export function checkPattern(field: Field, pattern: string): void {
   }
 }
 
+/** A text is compared with what was typed: `content: 007` expects "007". Any other value keeps its type. */
+function readOperand(field: Field, valueType: JsonType | undefined, mayBePartOfText = false): Json {
+  warnOfCutTexts(field);
+  if (valueType === 'string' && !isMap(field.value)) return anyJsonSchema.safeParse(field.asTyped).data ?? null;
+  warnOfChangedNumbers(field, mayBePartOfText);
+  return anyJsonSchema.safeParse(field.value).data ?? null;
+}
+
 /** With a known `valueType`, a map is always read as conditions. Otherwise it is a plain value, unless a key looks like a condition. */
 export function readMatcher(field: Field, valueType?: JsonType): Matcher {
   const isConditions = isMap(field.value) && (valueType !== undefined || field.keys.some(looksLikeCondition));
-  if (!isConditions) return { equals: field.read(anyJsonSchema) ?? null };
+  if (!isConditions) return { equals: field.read(anyJsonSchema) === undefined ? null : readOperand(field, valueType) };
   if (field.keys.every((key) => key === 'ignoreCase'))
     field.fail(`needs a condition: one of ${CONDITIONS.filter((name) => name !== 'ignoreCase').join(', ')}`);
   const unknownKeys = field.keys.filter((key) => !CONDITIONS.includes(key));
   const escapeHint = valueType === undefined ? '. To compare with a map, write { equals: MAP }' : '';
-  for (const key of unknownKeys) {
-    const suggestion = didYouMean(key, CONDITIONS) || `; use one of ${CONDITIONS.join(', ')}`;
-    field.get(key).failKey(`unknown condition${suggestion}${escapeHint}`);
-  }
+  for (const key of unknownKeys) field.get(key).failKey(`unknown condition${adviceForCondition(key)}${escapeHint}`);
   if (unknownKeys.length > 0) return {};
 
   // `length` and `not` hold nested matchers, which are read from their own fields below.
   const { length: _length, not: _not, type, ...simpleConditions } = field.readValidKeys(conditionsSchema) ?? {};
-  const { matches, min = -Infinity, max = Infinity } = simpleConditions;
+  const { equals, contains, oneOf, matches, min = -Infinity, max = Infinity } = simpleConditions;
   if (matches !== undefined) checkPattern(field.get('matches'), matches);
-  if (matches === '') field.get('matches').warnAsUnclear('an empty pattern matches every text: write the part that is meant');
+  warnOfCutTexts(field.get('matches'));
   if (min > max) field.get('min').fail('is greater than max, so no value can pass');
   const [length, not] = [field.get('length'), field.get('not')];
   return {
     ...simpleConditions,
+    ...(equals !== undefined && { equals: readOperand(field.get('equals'), valueType) }),
+    ...(contains !== undefined && { contains: readOperand(field.get('contains'), valueType, valueType === undefined && !isMap(contains)) }),
+    ...(oneOf !== undefined && { oneOf: field.get('oneOf').items.map((item) => readOperand(item, valueType)) }),
     // YAML reads `type: null` as null, not as the word.
     ...(type === undefined ? {} : { type: type ?? 'null' }),
     ...(length.exists ? { length: readMatcher(length, 'number') } : {}),
     ...(not.exists ? { not: readMatcher(not, valueType) } : {}),
   };
+}
+
+/** Reads a matcher for a header, body or completion. */
+export function readTextMatcher(field: Field): Matcher {
+  if (Array.isArray(field.value)) field.fail('a text never equals a list: write { oneOf: [...] }');
+  return readMatcher(field, 'string');
 }
 
 /** Moves the numeric conditions under `length`. For example, `{ min: 1 }` becomes `{ length: { min: 1 } }`. */

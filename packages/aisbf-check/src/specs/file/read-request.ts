@@ -49,7 +49,7 @@ function headerProblem(name: string, value: string): string | undefined {
 export function readHeaders(headers: Field): Readonly<Record<string, string>> {
   return Object.fromEntries(
     headers.keys.map((writtenName) => {
-      const [name, value] = [writtenName.toLowerCase(), String(headers.get(writtenName).value)];
+      const [name, value] = [writtenName.toLowerCase(), String(headers.get(writtenName).asTyped)];
       const problem = headerProblem(name, value);
       if (problem !== undefined) headers.get(writtenName).fail(problem);
       return [name, value];
@@ -57,12 +57,12 @@ export function readHeaders(headers: Field): Readonly<Record<string, string>> {
   );
 }
 
-const asTexts = (fields: Readonly<Record<string, string | number | boolean>>): Readonly<Record<string, string>> =>
-  Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value)]));
+const asTexts = (map: Field): Readonly<Record<string, string>> =>
+  Object.fromEntries(map.keys.map((name) => [name, String(map.get(name).asTyped)]));
 
 function readMultipart(field: Field, parts: NonNullable<WrittenStep['multipart']>): readonly MultipartField[] {
   return Object.entries(parts).map(([name, part]) => {
-    if (typeof part !== 'object') return { name, value: String(part) };
+    if (typeof part !== 'object') return { name, value: String(field.get(name).asTyped) };
     const value = readReferencedFile(field.get(name).get('file'), part.file)?.toString('base64') ?? '';
     return {
       name,
@@ -74,7 +74,7 @@ function readMultipart(field: Field, parts: NonNullable<WrittenStep['multipart']
 
 function readBody(step: Field, { json, form, multipart, body }: WrittenStep): RequestBody | undefined {
   if (json !== undefined) return { kind: 'json', value: json };
-  if (form !== undefined) return { kind: 'form', fields: asTexts(form) };
+  if (form !== undefined) return { kind: 'form', fields: asTexts(step.get('form')) };
   if (multipart !== undefined) return { kind: 'multipart', fields: readMultipart(step.get('multipart'), multipart) };
   return body === undefined ? undefined : { kind: 'text', text: body };
 }
@@ -109,7 +109,7 @@ export function readRequest(
     kind: 'request',
     ...line,
     ...(Object.keys(headers).length === 0 ? {} : { headers }),
-    ...(written.query === undefined ? {} : { query: asTexts(written.query) }),
+    ...(written.query === undefined ? {} : { query: asTexts(step.get('query')) }),
     ...omitUndefined({ body }),
   };
 }

@@ -2,6 +2,7 @@ import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { headerName } from '../../cluster-file/value-schemas.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { Action, Capture, SpecStep } from '../../model/spec.js';
+import { warnOfChangedNumbers, warnOfCutTexts } from './as-typed.js';
 import { checkVariables, type VariableScope } from './check-variables.js';
 import type { Field } from './field.js';
 import { readChat } from './read-chat.js';
@@ -95,6 +96,7 @@ function readCaptures(
     if (!VARIABLE_NAME.test(name)) entry.failKey('not a valid variable name: use letters, digits and _');
     if ([...RUN_VARIABLES, ...eachNames].includes(name)) entry.failKey(`{{${name}}} has a value already: choose another name`);
     const { json, header, matches, secret }: Exclude<typeof value, string> = typeof value === 'string' ? { json: value } : value;
+    warnOfCutTexts(entry.get('matches'));
     if (matches !== undefined) checkPattern(entry.get('matches'), matches);
     if (variablesIn(matches ?? '').length > 0) entry.get('matches').fail('the pattern of a capture can use only the variables of each');
     const pattern = omitUndefined({ pattern: matches });
@@ -131,6 +133,9 @@ export function readStep(step: Field, written: WrittenStep, scope: StepScope): O
   for (const key of [...ACTIONS, ...ACTION_OPTIONS, 'expect', 'capture']) checkVariables(step.get(key), scope);
   if (defaultExpect !== undefined) checkVariables(defaultExpect, scope);
   if (kind === 'request') checkVariables(scope.defaults.field.get('headers'), scope);
+  for (const key of ['sql', 'headers', 'query', ...BODY_KEYS]) warnOfCutTexts(step.get(key));
+  for (const key of ['prompt', 'messages']) warnOfCutTexts(step.get('chat').get(key));
+  warnOfChangedNumbers(step.get('json'));
   if (action === undefined) return undefined;
 
   const effect = effectOf(step, action, written.effect);

@@ -68,7 +68,7 @@ export function checkFreezesUserConfig(request: Field, { method, path }: Request
   const username = usernameOf(identity, cluster);
   if (method !== 'GET' || username === undefined) return;
   if (username === testUserOf(cluster)?.username) return;
-  const routed = routedPath(fillText(path, new Map([['username', username]])));
+  const routed = routedPath(fillText(path, new Map([['username', { value: username, asTyped: username }]])));
   const userPrefix = [username, encodeURIComponent(username)]
     .map((name) => `${routedPath(`/api/u/${name}`)}/`)
     .find((start) => routed.startsWith(start));

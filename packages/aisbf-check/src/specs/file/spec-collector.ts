@@ -2,6 +2,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
 import type { Spec } from '../../model/spec.js';
 import { checksByShortForm } from '../short-forms.js';
+import { warnOfCutTexts } from './as-typed.js';
 import { combinationsOf } from './expand-each.js';
 import { Field } from './field.js';
 import { type Defaults, readDefaults } from './read-defaults.js';
@@ -50,6 +51,7 @@ export class SpecCollector {
     if (this.limits.exceeded !== undefined) return;
     const template = written.without((key) => isAnchorKey(key) || key === 'each');
     const combinations = combinationsOf(written.get('each'));
+    warnOfCutTexts(written.get('each'));
     const errorsBefore = written.source.errors.length;
     for (const bindings of combinations) {
       this.limits.countWritten(template.value, bindings);

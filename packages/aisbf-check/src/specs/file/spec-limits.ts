@@ -37,7 +37,7 @@ export class SpecLimits {
 
   countWritten(template: unknown, bindings: Bindings): void {
     this.specs += 1;
-    const variableSizes = new Map([...bindings].map(([name, value]) => [name, sizeOf(value)]));
+    const variableSizes = new Map([...bindings].map(([name, { value }]) => [name, sizeOf(value)]));
     this.writtenCharacters += sizeOf(template, variableSizes);
   }
 

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { survivesSchema } from '../../cluster-file/survives-schema.js';
 import { idSchema, nonEmptyString, positiveInteger, sqlSelectSchema } from '../../cluster-file/value-schemas.js';
 import { judgedSchemaNames } from '../../contracts/schemas.js';
+import type { Matcher } from '../../model/spec.js';
 
 /**
  * The loader validates with these schemas, and the build makes the JSON Schema for editors from them. Every key is optional here: the
@@ -32,7 +33,7 @@ export const conditionsSchema = z.strictObject({
   not: optional(matcher).describe('The value does not equal this one or any of this list, or does not meet these conditions.'),
   exists: optional(z.boolean()).describe('The field, header or key is there. false says that its absence is meant.'),
   ignoreCase: optional(z.boolean()).describe('true: the other conditions ignore upper and lower case.'),
-});
+} satisfies Record<keyof Matcher, z.ZodType>);
 
 const STATUS_HELP = 'must be an HTTP status such as 200, or a class such as 4xx';
 const status = z.union([

@@ -6,7 +6,13 @@ export const VARIABLE_NAME = /^[A-Za-z_]\w*$/;
 /** These built-in variables get their values only when the test runs. */
 export const RUN_VARIABLES: readonly string[] = ['username', 'unique', 'node', 'cachePrefix', 'responsePrefix'];
 
-export type Bindings = ReadonlyMap<string, unknown>;
+/** The value of a variable of `each`, and the same with its numbers and booleans as the texts that were typed. */
+export interface Binding {
+  readonly value: unknown;
+  readonly asTyped: unknown;
+}
+
+export type Bindings = ReadonlyMap<string, Binding>;
 
 export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -19,18 +25,18 @@ export const withVariablePlaceholders = (text: string, standIn = 'x'): string =>
 /** Fills in the bound variables, and leaves all others as they are. */
 export const fillText = (text: string, bindings: Bindings): string =>
   text.replace(VARIABLE, (written, name: string) => {
-    if (!bindings.has(name)) return written;
-    const value = bindings.get(name);
-    return typeof value === 'string' ? value : JSON.stringify(value);
+    const binding = bindings.get(name);
+    if (binding === undefined) return written;
+    return typeof binding.asTyped === 'string' ? binding.asTyped : JSON.stringify(binding.value);
   });
 
 /** Fills in keys and values at any depth. A string that is only a variable takes the type of that variable's value. */
-export function fillValue(value: unknown, bindings: Bindings): unknown {
+export function fillValue(value: unknown, bindings: Bindings, form: keyof Binding = 'value'): unknown {
   if (typeof value === 'string') {
-    const name = ONLY_VARIABLE.exec(value)?.[1];
-    return name !== undefined && bindings.has(name) ? bindings.get(name) : fillText(value, bindings);
+    const binding = bindings.get(ONLY_VARIABLE.exec(value)?.[1] ?? '');
+    return binding === undefined ? fillText(value, bindings) : binding[form];
   }
-  if (Array.isArray(value)) return value.map((item) => fillValue(item, bindings));
+  if (Array.isArray(value)) return value.map((item) => fillValue(item, bindings, form));
   if (!isMap(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [fillText(key, bindings), fillValue(item, bindings)]));
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [fillText(key, bindings), fillValue(item, bindings, form)]));
 }
