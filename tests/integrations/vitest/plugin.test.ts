@@ -56,7 +56,7 @@ test('spec files run beside the tests of the project, and every reporter shows w
   expect(stdout).toMatch(/× specs\/colours \(all\).yaml > the colours are listed > on n3.*\n *→ expected .*green.*, got .*blue/);
   expect(all).toMatch(/❯ specs\/colours \(all\).yaml:5:16\n[^❯]*5\| +colours: \[red, green\]\n +\| {16}\^/);
   expect(all).toMatch(/- +"green",\n\+ +"blue",/);
-  expect(all).toMatch(new RegExp(`curl .*${nodes[2]?.url}/colours`));
+  expect(all).toContain("Repeat it with: npx vitest run 'specs/colours (all).yaml:1'");
 
   const { observations } = await readRecord(join(project.folder, 'run.ndjson'));
   const sent = observations.find(
@@ -70,8 +70,17 @@ test('spec files run beside the tests of the project, and every reporter shows w
   const allure = await Promise.all(results.map(async (name): Promise<unknown> => JSON.parse(await project.read(`allure-results/${name}`))));
   const parameters = ['node', 'file', 'line'].map((name) => expect.objectContaining({ name }));
   expect(allure).toContainEqual(
-    expect.objectContaining({ name: 'on n3', status: 'failed', parameters: expect.arrayContaining(parameters) }),
+    expect.objectContaining({ name: 'the colours are listed > on n3', status: 'failed', parameters: expect.arrayContaining(parameters) }),
   );
+});
+
+test('a failure of every node is told once, and the list names the spec of each test', async () => {
+  const nodes = await startNodes(BAD, BAD, BAD);
+  const project = await projectWith(nodes, { 'specs/a.yaml': SIZES + COLOURS });
+  const { all } = await project.vitest('run');
+  expect(all).toMatch(/^ +✓ the sizes are listed > on n1/m);
+  expect(all.match(/^ FAIL /gm)).toHaveLength(4);
+  expect(all.match(/^AssertionError|Repeat it with.*/gm)).toEqual(['AssertionError', 'Repeat it with: npx vitest run specs/a.yaml:2']);
 });
 
 test('vitest list sends nothing, and filters send only what the selected tests need', async () => {

@@ -56,10 +56,9 @@ test.each<AisbfCheckOptions>([{}, { checks: 'all' }])('with %j, a run fails if p
   expect(notices).toContain("1 spec skipped. To run it, use aisbfCheck({ allow: ['spends'] }).");
 });
 
-test('specs that skip or -t leave out are counted, and a name in the form of another Vitest is an error', async () => {
+test('specs that skip or -t leave out are counted', async () => {
   expect((await run(`${FAILING}, skip: later`)).notices).toContain('1 spec skipped. To run it, remove the key skip.');
   expect((await run(FAILING, '', {}, /other/)).notices).toContain('1 spec skipped: -t selects none.');
-  await expect(run(FAILING, '', {}, /a > on n1/)).rejects.toThrow('"a on n1"');
 });
 
 test.each([

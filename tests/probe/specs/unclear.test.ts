@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
 import { githubReporter } from '../../../packages/aisbf-check/src/report/github.js';
+import { CaseOutcomes } from '../../../packages/aisbf-check/src/run/vitest/case-outcomes.js';
 import { findingTests } from '../../../packages/aisbf-check/src/run/vitest/finding-tests.js';
 import { completion, type Respond, runSpecs } from './scripted-cluster.js';
 
@@ -48,7 +49,7 @@ test('an unclear default is one warning at its line, which fails the run only on
   expect(run).toMatchObject({ exitCode: 0, findings: [{ id: 'spec-unclear', suspects: ['a', 'b'] }] });
   expect(run.document.specs?.[0]).toMatchObject({ status: 'pass', warnings: [{ line: 2 }] });
   expect(githubReporter.render(run)).toMatch(/^::warning file=.*app.yaml,line=2,.*no field error/);
-  expect(findingTests(run, 'warning')).toMatchObject([{ outcome: { state: 'failed', message: expect.stringContaining('app.yaml:2') } }]);
+  expect(findingTests(new CaseOutcomes(run, { failOn: 'warning', withAllure: false }))).toMatchObject([{ outcome: { state: 'failed', message: expect.stringContaining('app.yaml:2') } }]);
   expect(await runSpecs(file, node, { failOn: 'warning' })).toMatchObject({ exitCode: 1 });
 });
 

@@ -6,6 +6,9 @@ import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-reque
 import { opensslCommandOf } from './openssl-command.js';
 import { isSpecCase } from './specs/spec-cases.js';
 
+/** Short reports replace a longer command, such as the curl of a chat, with one that runs aisbf-check again. */
+export const MAX_SHORT_COMMAND_LENGTH = 200;
+
 /** In a run merged from several machines, each machine (`vantage`) has its own addresses. */
 function clusterOf({ cell }: JudgedCase, view: RunView): Cluster {
   const viewOfVantage = view.vantages?.find(({ vantage }) => vantage === cell.vantage);

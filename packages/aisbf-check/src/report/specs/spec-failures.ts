@@ -8,7 +8,7 @@ import { describeMarkedPrompt } from '../../specs/send/chat-body.js';
 import { oneLine } from '../one-line.js';
 import { repeatCommand } from '../repeat.js';
 import { codeFrame } from './code-frame.js';
-import { casesBySpec, failureLocationOf, specDataOf, specOrShortFormOf } from './spec-cases.js';
+import { casesBySpec, failureLocationOf, isSpecCase, specDataOf, specOrShortFormOf } from './spec-cases.js';
 import { targetText } from './test-name.js';
 
 /** The tests of one spec that failed, or were inconclusive, at the same position in its file. */
@@ -58,10 +58,11 @@ function targetsOf(cases: readonly JudgedCase[]): string {
   return `${shown.join(', ')}${targets.length > shown.length ? ` and ${targets.length - shown.length} more` : ''}`;
 }
 
-/** A curl command with a long prompt gives way to the command that runs the spec and prints it. */
+/** A long curl command gives way to the command that runs the spec again. */
 function commandOf({ spec, first }: SpecFailure, view: RunView, maxLength: number): string | undefined {
   const command = repeatCommand(first, view);
-  return command === undefined || command.length <= maxLength ? command : rerunDiagnoseCommand(view, { spec: spec.name });
+  if (command === undefined || command.length <= maxLength) return command;
+  return rerunDiagnoseCommand(view, isSpecCase(first) ? { spec: spec.name } : { checks: [first.cell.check] });
 }
 
 /** Returns a `received` field for each distinct value, because nodes that fail at the same line may have returned different values. */

@@ -5,6 +5,7 @@ import type { Finding } from '../../model/finding.js';
 import type { Document } from '../document.js';
 import type { CasesOptions } from '../failing-cases.js';
 import { oneLine } from '../one-line.js';
+import { MAX_SHORT_COMMAND_LENGTH } from '../repeat.js';
 import { colourForStatus } from '../style.js';
 import { MARKS, plural } from '../words.js';
 import { wrap } from '../wrap.js';
@@ -64,7 +65,7 @@ export function withoutShownFailures(finding: Finding, view: RunView): Finding {
 }
 
 function renderFailure(failure: SpecFailure, view: RunView, { style, width, document }: FailureOptions, showAll: boolean): string {
-  const { position, targets, frame, fields, command } = failureDetails(failure, view, showAll ? Number.POSITIVE_INFINITY : undefined);
+  const { position, targets, frame, fields, command } = failureDetails(failure, view, showAll ? Number.POSITIVE_INFINITY : MAX_SHORT_COMMAND_LENGTH);
   const { status } = failure.first.verdict;
   const mark = colourForStatus(style, status)(MARKS[status]);
   const labelled = (label: string, text: string): string => `  ${style.dim(label.padEnd(LABEL_WIDTH))}${text}`;

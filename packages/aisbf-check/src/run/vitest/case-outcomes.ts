@@ -1,20 +1,24 @@
 import { resolve } from 'node:path';
+import { once } from 'es-toolkit';
+import { rerunDiagnoseCommand } from '../../diagnose/describe/follow-up.js';
 import { failsRun } from '../../diagnose/policy/exit-code.js';
+import { failureFact } from '../../diagnose/specs/spec-claims.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
+import { runnable } from '../../model/runnable.js';
+import { shellQuote } from '../../model/shell-quote.js';
 import { SPECS_CHECK, type Spec } from '../../model/spec.js';
 import type { SpecKind } from '../../model/spec-result.js';
 import type { Severity } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Assessment } from '../../report/assessment.js';
 import { waivedText } from '../../report/finding-text.js';
-import { isSpecCase, specOf } from '../../report/specs/spec-cases.js';
+import { isSpecCase, specOf, specOrShortFormOf } from '../../report/specs/spec-cases.js';
 import { caseFailure, type FailureDetails, failureDetails } from '../../report/specs/spec-failures.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { caseDetails } from './allure-details.js';
-import { caseResult, plainOutcome, withRepeatCommand } from './case-result.js';
 import type { TestOutcome } from './test-outcome.js';
 
 export interface OutcomeOptions {
@@ -25,6 +29,8 @@ export interface OutcomeOptions {
   readonly withCodeFrame?: boolean;
   /** A failed spec is shown as skipped if all its findings are warnings or are waived. True applies that rule to the test cases of checks too. */
   readonly excusesChecks?: boolean;
+  /** True if Vitest itself can run a spec again, by its file and line. */
+  readonly hasSpecFilesAsTests?: boolean;
 }
 
 const hasSpecResult = (judged: JudgedCase): judged is JudgedCase & { readonly verdict: TestResult<SpecKind> } => isSpecCase(judged);
@@ -64,8 +70,8 @@ export class CaseOutcomes {
   }
 
   #checkOutcome(judged: JudgedCase): TestOutcome {
-    const result = caseResult(judged, this.assessment.view);
-    if (result === undefined) return { state: 'skipped', message: terminalText(judged.verdict.reason) };
+    const result = judged.verdict;
+    if (result.status === 'not-applicable') return { state: 'skipped', message: terminalText(result.reason) };
     const mayBeTolerated = this.options.excusesChecks === true && result.status !== 'pass';
     const toleratedReason = mayBeTolerated ? this.#reasonToTolerate(judged) : undefined;
     if (toleratedReason !== undefined) return { state: 'skipped', message: terminalText(`${toleratedReason}: ${result.reason}`) };
@@ -73,11 +79,39 @@ export class CaseOutcomes {
     const [probeKey] = judged.verdict.evidence;
     const failure = caseFailure(judged, this.assessment.view);
     return {
-      ...plainOutcome(result),
+      ...this.#plainOutcome(judged),
       ...(failure && this.#sourceOf(failure)),
       durationMs: probeKey === undefined ? undefined : this.assessment.view.seen.get(probeKey)?.durationMs,
     };
   }
+
+  #plainOutcome(judged: JudgedCase): TestOutcome {
+    const { status, code, reason } = judged.verdict;
+    if (status === 'pass') return { state: 'passed', message: '' };
+    if (status === 'not-evaluated') return { state: 'skipped', message: terminalText(reason) };
+    return { state: status === 'fail' ? 'failed' : 'broken', message: this.#message(judged, `${status} (${code}): ${reason}`) };
+  }
+
+  /** Vitest prints equal errors once. So the command names no node, and equal failures get the same message. */
+  #message(judged: JudgedCase, ...lines: readonly string[]): string {
+    return terminalText([...lines, `Repeat it with: ${this.#repeatCommand(judged)}`].join('\n'));
+  }
+
+  #repeatCommand(judged: JudgedCase): string {
+    const { view } = this.assessment;
+    const spec = specOrShortFormOf(judged, view);
+    if (spec !== undefined && this.options.hasSpecFilesAsTests) return `npx vitest run ${shellQuote(`${spec.file}:${spec.at.line}`)}`;
+    return runnable(rerunDiagnoseCommand(view, spec && isSpecCase(judged) ? { spec: spec.name } : { checks: [judged.cell.check] }));
+  }
+
+  /** Returns what the finding `spec-fails` adds to a failure, because that finding has no message of its own. */
+  #notesOn({ id }: JudgedCase): readonly string[] {
+    const finding = this.assessment.causes.get(id)?.find((cause) => cause.id === 'spec-fails');
+    if (finding === undefined) return [];
+    return [...finding.evidence.facts.filter((fact) => !this.#failureFacts().has(fact)), runnable(finding.firstCheck)];
+  }
+
+  readonly #failureFacts = once(() => new Set(this.assessment.view.cells.filter(isSpecCase).map(failureFact)));
 
   #specOutcome(judged: JudgedCase, result: TestResult<SpecKind>, spec: Spec): TestOutcome {
     const { status, flaky, data } = result;
@@ -90,7 +124,7 @@ export class CaseOutcomes {
     const failure = failureDetails({ spec, first: judged, cases: [judged] }, this.assessment.view);
     return {
       state: status === 'fail' ? 'failed' : 'broken',
-      message: withRepeatCommand(status === 'fail' ? reason : `no result: ${reason}`, failure.command),
+      message: this.#message(judged, status === 'fail' ? reason : `no result: ${reason}`, ...this.#notesOn(judged)),
       ...this.#sourceOf(failure),
       diff: expectedJson === undefined || receivedJson === undefined ? undefined : { expected: expectedJson, actual: receivedJson },
       durationMs: latencyMs,

@@ -3,35 +3,47 @@ import { failsRun } from '../../diagnose/policy/exit-code.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { runnable } from '../../model/runnable.js';
-import type { Assessment } from '../../report/assessment.js';
+import type { CaseId } from '../../model/case-id.js';
+import { rerunDiagnoseCommand } from '../../diagnose/describe/follow-up.js';
+import { MAX_SHORT_COMMAND_LENGTH } from '../../report/repeat.js';
 import { renderFinding, waivedText } from '../../report/finding-text.js';
 import { styleOf } from '../../report/style.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { findingDetails } from './allure-details.js';
-import type { OutcomeOptions } from './case-outcomes.js';
+import type { CaseOutcomes } from './case-outcomes.js';
 import type { FindingTest, TestOutcome } from './test-outcome.js';
 
 const TEXT_WIDTH = 100;
 const USE_COLOR = false;
 
-function outcomeOf(finding: Finding, recordPath: string | null, failOn: OutcomeOptions['failOn']): TestOutcome {
-  if (failsRun(finding, failOn)) {
-    const text = renderFinding(finding, { style: styleOf(USE_COLOR), width: TEXT_WIDTH, record: recordPath });
-    return { state: 'failed', message: terminalText(runnable(text)) };
+/** The finding `spec-fails` only restates a failed test. With that test's error, Vitest prints both in one block. */
+function sharedOutcome({ id }: Finding, cases: readonly CaseId[], outcomes: CaseOutcomes): TestOutcome | undefined {
+  const failedCase = id === 'spec-fails' ? cases.find((testCase) => outcomes.resultOf(testCase)?.status === 'fail') : undefined;
+  const outcome = failedCase === undefined ? undefined : outcomes.outcomeOf(failedCase);
+  return outcome?.state === 'failed' ? { ...outcome, durationMs: undefined } : undefined;
+}
+
+function outcomeOf(finding: Finding, cases: readonly CaseId[], outcomes: CaseOutcomes): TestOutcome {
+  const { view, document } = outcomes.assessment;
+  if (failsRun(finding, outcomes.options.failOn)) {
+    const next = finding.next.length > MAX_SHORT_COMMAND_LENGTH ? rerunDiagnoseCommand(view, {}) : finding.next;
+    const text = renderFinding({ ...finding, next }, { style: styleOf(USE_COLOR), width: TEXT_WIDTH, record: document.record });
+    return sharedOutcome(finding, cases, outcomes) ?? { state: 'failed', message: terminalText(runnable(text)) };
   }
   const advice = finding.id === 'spec-unclear' ? finding.evidence.facts.join('; ') : runnable(finding.firstCheck);
   const reason = finding.waived === null ? `warning: ${advice}` : `waived ${waivedText(finding.waived)}`;
   return { state: 'skipped', message: terminalText(reason) };
 }
 
-export function findingTests({ view, document, causes }: Assessment, failOn: OutcomeOptions['failOn']): readonly FindingTest[] {
+export function findingTests(outcomes: CaseOutcomes): readonly FindingTest[] {
+  const { view, document, causes } = outcomes.assessment;
   const notPassed = view.cells.filter(({ verdict: { status } }) => status !== 'pass' && status !== 'not-applicable');
   const explained = notPassed.flatMap(({ id }) => (causes.get(id) ?? []).map((finding) => ({ id, finding })));
   // Findings are matched by fingerprint, because `document.findings` may hold copies of the objects in `causes`.
   const byFinding = groupBy(explained, ({ finding }) => fingerprintOf(finding));
-  return document.findings.map((finding) => ({
-    name: terminalText(`finding: ${finding.title}`),
-    outcome: { ...outcomeOf(finding, document.record, failOn), allure: findingDetails(finding, document.cluster) },
-    cases: byFinding[fingerprintOf(finding)]?.map(({ id }) => id) ?? [],
-  }));
+  return document.findings.map((finding) => {
+    const cases = byFinding[fingerprintOf(finding)]?.map(({ id }) => id) ?? [];
+    const outcome = { ...outcomeOf(finding, cases, outcomes), allure: findingDetails(finding, document.cluster) };
+    return { name: terminalText(`finding: ${finding.title}`), outcome, cases };
+  });
 }

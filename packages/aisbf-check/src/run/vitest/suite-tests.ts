@@ -33,7 +33,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   const retry = createRetry(outcomes, (cases) =>
     runFollowUp(plan, run, (options) => ({ ...options, checks: onlyCases(plan.subject.checks, cases) })),
   );
-  for (const finding of findingTests(run.result, failOn)) defineFindingTest(finding, retry);
+  for (const finding of findingTests(outcomes)) defineFindingTest(finding, retry);
   // An inconclusive run may have only passed and skipped tests. This extra test makes the suite fail in that case.
   if (document.verdict === 'unknown') test('every required check was evaluated', () => expectNoFindings(document));
   for (const notice of skippedSpecNotices(selected, view, 'clusterTests')) process.stderr.write(`${notice}\n`);

@@ -12,6 +12,8 @@ export function specTestName(testCase: TestCase, { identities }: Pick<Spec, 'ide
   return [...identity, ...targetPhrases(testCase)].join(' ') || 'in the stores';
 }
 
+export const fullTestName = (specName: string, testName: string): string => `${specName} > ${testName}`;
+
 export function readableCaseName(testCase: TestCase, cluster: Cluster): string {
   const { check, node, identity, route, part } = testCase;
   const spec = check === SPECS_CHECK ? cluster.specs?.find(({ name }) => name === part) : undefined;

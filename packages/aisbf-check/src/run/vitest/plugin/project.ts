@@ -7,7 +7,7 @@ import { addJUnitPositions } from './junit-positions.js';
 import { type AisbfCheckOptions, PLUGIN_OPTION_RULES } from './options.js';
 import type { Reply, WorkerRequest } from './protocol.js';
 import { RunnerProcess } from './runner-process.js';
-import { SelectedFiles } from './selected-files.js';
+import { acceptNamesWithoutSeparator, SelectedFiles } from './selected-files.js';
 import { setupWarnings } from './setup-mistakes.js';
 import { SpecFiles } from './spec-files.js';
 import { listenForWorkers } from './worker-socket.js';
@@ -35,6 +35,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   const settings = JSON.stringify([resolve(cluster), options, project.serializedConfig.env]);
   for (const warning of setupWarnings(project, settings, specFiles.all)) printMessage(`Warning: ${warning}`);
   listByLoading(vitest);
+  acceptNamesWithoutSeparator(vitest);
   const folder = sessionFolder({ pid: process.pid, env: currentEnv(), say: printMessage, onEnd: (remove) => vitest.onClose(remove) });
 
   const selectedFiles = new SelectedFiles(context, specFiles.all);

@@ -27,8 +27,6 @@ export interface FileSelection {
   /** The selected files, in the order in which Vitest reports them. It is empty for `vitest list`, so nothing is sent. */
   readonly files: readonly SelectedFile[];
   readonly filesOfOtherShards?: readonly SelectedFile[];
-  /** What Vitest puts between the names of a suite and a test when it applies `-t`. The default is a space. */
-  readonly nameSeparator?: ' ' | ' > ';
 }
 
 /** The job that the runner process receives for each Vitest run. The runner probes the cluster, and Vitest's workers only show its results. */

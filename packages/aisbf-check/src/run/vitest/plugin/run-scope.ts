@@ -16,22 +16,16 @@ export interface RunScope {
 
 const countTests = (specs: readonly ListedSpec[]): number => sumBy(specs, ({ tests }) => tests.length);
 
-/** @throws if `-t` names a test in the way of another version of Vitest, because the run would pass without that test */
-function unmatchedNameNotices(allSpecs: readonly ListedSpec[], { files, nameSeparator = ' ' }: FileSelection): readonly string[] {
-  if (files.every(({ namePattern }) => namePattern === undefined)) return [];
-  const [meant] = selectTests(allSpecs, files, nameSeparator === ' ' ? ' > ' : ' ');
-  if (meant === undefined) return [`${plural(allSpecs.length, 'spec')} skipped: -t selects none.`];
-  const name = [meant.name, meant.tests[0]?.name].join(nameSeparator);
-  throw new Error(`Failed to select a test: -t matches none. Please write the name as this version of Vitest does: "${name}".`);
-}
+const unmatchedNameNotices = (allSpecs: readonly ListedSpec[], { files }: FileSelection): readonly string[] =>
+  files.every(({ namePattern }) => namePattern === undefined) ? [] : [`${plural(allSpecs.length, 'spec')} skipped: -t selects none.`];
 
 /** The option `checks` applies only if no filter drops a test. Of several shards, the one with the first spec runs those checks. */
 export function runScopeOf({ checks }: Subject, allSpecs: readonly ListedSpec[], job: RunJob): RunScope {
-  const { options, files, filesOfOtherShards = [], nameSeparator = ' ' } = job;
+  const { options, files, filesOfOtherShards = [] } = job;
   const wanted = options.checks ?? (options.quick === true ? 'all' : []);
   const extraChecks = wanted === 'all' ? checks : wanted.map((id) => findByIdOrThrow('check', id, checks));
-  const selected = selectTests(allSpecs, files, nameSeparator);
-  const testsOfAllShards = countTests(selected) + countTests(selectTests(allSpecs, filesOfOtherShards, nameSeparator));
+  const selected = selectTests(allSpecs, files);
+  const testsOfAllShards = countTests(selected) + countTests(selectTests(allSpecs, filesOfOtherShards));
   const isFiltered = testsOfAllShards < countTests(allSpecs);
   const hasAllTests = countTests(selected) === countTests(allSpecs);
   const runsChecks = extraChecks.length > 0 && !isFiltered && selected.some(({ file }) => file === allSpecs[0]?.file);

@@ -2,6 +2,15 @@ import { difference } from 'es-toolkit';
 import type { TestSpecification, Vitest, VitestPluginContext } from 'vitest/node';
 import type { FileSelection, SelectedFile } from './protocol.js';
 
+/** A test is named `SPEC > on NODE`. Earlier versions matched `-t` against that name without the `>`, so a pattern may omit it. */
+export function acceptNamesWithoutSeparator(vitest: Vitest): void {
+  const pattern = vitest.config.testNamePattern;
+  if (pattern === undefined) return;
+  const source = pattern.source.replace(/(?<!>)\\? (?=(?:on|as|through|in|latency|cost|streaming)\b)/g, '(?: >)? ');
+  vitest.config.testNamePattern = new RegExp(source, pattern.flags);
+  vitest.setGlobalTestNamePattern(vitest.config.testNamePattern);
+}
+
 /** Tracks which spec files Vitest is about to run. A `TestSpecification` is Vitest's description of a test file, and no spec. */
 export class SelectedFiles {
   announced: readonly TestSpecification[] = [];
@@ -32,7 +41,6 @@ export class SelectedFiles {
     return {
       files: this.#specFilesOf(difference(this.announced, this.#ofOtherShards)),
       filesOfOtherShards: this.#specFilesOf(this.#ofOtherShards),
-      nameSeparator: Number.parseInt(this.context.vitest.version, 10) >= 5 ? ' > ' : ' ',
     };
   }
 

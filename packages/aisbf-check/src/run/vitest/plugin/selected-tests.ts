@@ -8,7 +8,7 @@ import type { TestCase } from '../../../model/test-case.js';
 import { terminalText } from '../../../report/terminal-text.js';
 import { checksByShortForm, consistencySpecName, declaredSpecNameOf, routeSpecName } from '../../../specs/short-forms.js';
 import type { Subject } from '../../run-checks.js';
-import { specTestName } from '../test-names.js';
+import { fullTestName, specTestName } from '../test-names.js';
 import type { SelectedFile } from './protocol.js';
 
 export interface ListedSpec {
@@ -67,14 +67,14 @@ export function listSpecs(clusterAndChecks: Subject, clusterFile: string): reado
 }
 
 /** Applies Vitest's file, name and line filters in advance, so that only selected tests are probed. Returns the remaining specs in file order. */
-export function selectTests(specs: readonly ListedSpec[], files: readonly SelectedFile[], nameSeparator: string): readonly ListedSpec[] {
+export function selectTests(specs: readonly ListedSpec[], files: readonly SelectedFile[]): readonly ListedSpec[] {
   const byFile = groupBy(specs, ({ file }) => file);
   return files.flatMap(({ file, namePattern, lines = [] }) =>
     (byFile[file] ?? []).flatMap((listed) => {
       const passesLineFilter = lines.length === 0 || lines.some((line) => line === listed.at?.line);
       if (!passesLineFilter) return [];
       const passesNameFilter = (name: string): boolean =>
-        namePattern === undefined || `${listed.name}${nameSeparator}${name}`.search(namePattern) >= 0;
+        namePattern === undefined || fullTestName(listed.name, name).search(namePattern) >= 0;
       const tests = listed.tests.filter(({ name }) => passesNameFilter(name));
       return tests.length === 0 ? [] : [{ ...listed, tests }];
     }),

@@ -2,14 +2,15 @@
 // The module itself never probes the cluster.
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { beforeAll, describe, inject, test } from 'vitest';
+import * as vitest from 'vitest';
 import { defineCaseTest, defineFindingTest } from '../define-tests.js';
 import { errorOf } from '../end-test.js';
 import type { Retry } from '../test-outcome.js';
+import { fullTestName } from '../test-names.js';
 import type { Reply, SpecSuite, WorkerRequest } from './protocol.js';
 
 async function requestFromPlugin(request: WorkerRequest): Promise<Reply> {
-  const socket = connect(inject('aisbfCheck').socket).end(JSON.stringify(request));
+  const socket = connect(vitest.inject('aisbfCheck').socket).end(JSON.stringify(request));
   const reply: Reply = JSON.parse(await text(socket));
   if (reply.type === 'error') throw errorOf(reply.error);
   return reply;
@@ -20,31 +21,35 @@ const retry: Retry = async (cases, retryNumber) => {
   return reply.type === 'retry' ? reply.outcomes : [];
 };
 
-function defineSpec({ name, location, tests }: SpecSuite): ReturnType<typeof describe> {
-  const specSuite = describe(name, () => {
-    for (const caseTest of tests) defineCaseTest(caseTest, retry);
-    for (const task of [specSuite.suite, ...specSuite.tasks]) {
-      if (location === undefined) continue;
-      // A task of type `collector` is a nested `describe` that Vitest has not resolved yet.
-      if (task === undefined || task.type === 'collector') continue;
-      task.meta.specLine = location.line;
-      // Vitest would take the location from the generated code. Editors and `FILE:LINE` filters need the location in the YAML file.
-      if (inject('aisbfCheck').includeTaskLocation) task.location = location;
-    }
-  });
-  return specSuite;
+type SuiteAccess = Pick<typeof vitest.TestRunner, 'getCurrentSuite'>;
+
+/** Before Vitest 4.1, only this entry point gives the tests of a file. Vitest 5 lacks it, so Vite must not resolve it in advance. */
+const EARLIER_ENTRY = 'vitest/suite';
+
+/** Each test carries the name of its spec. Inside a `describe`, Vitest's default reporter would list only `on node-1`. */
+function defineSpec({ name, location, tests }: SpecSuite, fileSuite: vitest.SuiteCollector): void {
+  for (const caseTest of tests) {
+    defineCaseTest({ ...caseTest, name: fullTestName(name, caseTest.name) }, retry);
+    const task = fileSuite.tasks.at(-1);
+    if (location === undefined || task?.type !== 'test') continue;
+    task.meta.specLine = location.line;
+    // Vitest would take the location from the generated code. Editors and `FILE:LINE` filters need the location in the YAML file.
+    if (vitest.inject('aisbfCheck').includeTaskLocation) task.location = location;
+  }
 }
 
 export async function defineSpecFile(file: string): Promise<void> {
   const reply = await requestFromPlugin({ type: 'tests', file });
   if (reply.type !== 'tests') return;
   const { findings, specs } = reply.tests;
+  const access: SuiteAccess = vitest.TestRunner ?? (await import(/* @vite-ignore */ EARLIER_ENTRY));
+  const fileSuite = access.getCurrentSuite();
   for (const finding of findings) defineFindingTest(finding, retry);
-  const [firstSuite] = specs.map(defineSpec);
-  if (firstSuite === undefined) test.skip('no spec of this file has a test');
-  // A name filter selects specs, but must not hide findings. The top-level tests are the findings, so this hook forces them to run.
-  beforeAll(() => {
-    const topLevelTasks = firstSuite?.suite?.file.tasks ?? [];
-    for (const task of topLevelTasks) if (task.type === 'test') task.mode = 'run';
+  const findingTasks = fileSuite.tasks.filter((task) => task.type === 'test');
+  for (const spec of specs) defineSpec(spec, fileSuite);
+  if (specs.length === 0) vitest.test.skip('no spec of this file has a test');
+  // A name filter selects specs, but must not hide findings, so this hook forces them to run.
+  vitest.beforeAll(() => {
+    for (const task of findingTasks) task.mode = 'run';
   });
 }

@@ -106,11 +106,11 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const baseline = await readBaseline(options.baseline, currentRun, { cwd: process.cwd() });
   const runOptions = { cluster, ...narrowed, record, failOn, timeoutMs, baseline, signal };
   const result = await runInSession(sessionFolder, runOptions);
-  const outcomes = new CaseOutcomes(result, { failOn, withAllure, excusesChecks: true });
+  const outcomes = new CaseOutcomes(result, { failOn, withAllure, excusesChecks: true, hasSpecFilesAsTests: true });
   const selectedIds = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
   const selectedCases = result.view.cells.filter(({ id }) => selectedIds.has(id));
   const runTests = [
-    ...findingTests(result, failOn),
+    ...findingTests(outcomes),
     ...inconclusiveTests(result.document),
     ...nothingSentTests(selectedCases, result.view, 'aisbfCheck'),
   ];
