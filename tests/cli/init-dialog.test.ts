@@ -87,7 +87,7 @@ test('rejects an invalid answer at its prompt, and writes the discovered routes 
   const script = scripted([
     ['Addresses of the nodes', '10.0.0.1:17765', `ftp://a ${two.url}`, `${one.url} ${two.url}`],
     ['load balancer', one.url, ''],
-    ['Ids of the nodes', 'one', 'left right'],
+    ['Node ids', 'one', 'left right'],
     ['global token', 'sk-live-771!', 'AISBF_CHECK_TOKEN'],
     ['Name of a user', 'alice'],
     ['token of alice', 'ALICE_TOKEN'],

@@ -23,7 +23,7 @@ test('writes and checks a cluster file in a terminal, and lets the user correct 
   await terminal.until(`${two.url}: AISBF node`);
   await terminal.until('Address of the load balancer');
   terminal.press(ENTER);
-  await terminal.until('Ids of the nodes');
+  await terminal.until('Node ids');
   terminal.press(ENTER);
   await terminal.until('Name of the cluster');
   terminal.press(ENTER);

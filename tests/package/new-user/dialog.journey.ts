@@ -24,7 +24,7 @@ export function dialog(get: GetWorld): void {
       await terminal.until('AISBF node');
       await replyTo('Address of the load balancer', lab.balancer.url);
       await replyTo('Response header of the balancer');
-      await replyTo('Ids of the nodes');
+      await replyTo('Node ids');
       await replyTo('Name of the cluster');
       await replyTo('with a global token');
       await replyTo('Name of a user', 'admin');

@@ -127,13 +127,13 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
       ...untestedForms(view),
       ...onlyIf(
         hasReason('one-node-only'),
-        untestable('other nodes behind the balancer', 'each client from here reaches one node', 'balancer-parity'),
+        untestable('other nodes behind the balancer', 'all requests from this machine reach the same node', 'balancer-parity'),
       ),
       ...onlyIf(hasReason('no-process-mark'), needsPermission('nodes as separate processes', 'mutates')),
       ...onlyIf(hasReason('no-login-count'), untestable('nodes as separate processes', 'no login count to compare', 'separate-processes')),
       ...onlyIf(hasSeveralWorkers, untestable('each worker by itself', 'a request cannot choose its worker', 'separate-processes')),
       ...onlyIf(hasReason('reload-of-one-worker'), untestable('dashboard changes', 'a reload reaches one worker', 'config-convergence')),
-      ...onlyIf(hasReason('limit-of-each-worker'), untestable('rate limit', 'each worker counts for itself', 'spread-limit')),
+      ...onlyIf(hasReason('limit-of-each-worker'), untestable('rate limit', 'each worker has its own counter', 'spread-limit')),
       ...onlyIf(hasReason('sticky-sessions'), untestable('dashboard sessions across nodes', 'they are sticky', 'dashboard-session')),
       ...onlyIf(
         hasReason('no-session-through-balancer'),

@@ -21,7 +21,7 @@ export interface Inconclusive {
 }
 
 export const RERUN_AFTER_ROLLOUT = 'Run it again when the rollout is over: gate --wait 5m waits for that.';
-const RETRY_HINT = 'Run it again: another run may have a result.';
+const RETRY_HINT = 'Run it again: the next run may be conclusive.';
 
 /** A retry is suggested only if the cause is temporary. */
 const HINTS: Readonly<Record<string, string>> = {

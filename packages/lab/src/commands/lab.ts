@@ -44,7 +44,7 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
         .choices(['aisbf-0.99', 'playbook'])
         .default('aisbf-0.99'),
     )
-    .option('--release <version>', `release of AISBF that the nodes are, or behave like (default: ${DEFAULT_RELEASE})`)
+    .option('--release <version>', `AISBF release that the nodes run or imitate (default: ${DEFAULT_RELEASE})`)
     .option('--repair', `nodes of a release that cannot open MySQL (${releasesWith('mysql-unusable').join(', ')}): repair that in memory`)
     .option('--install', 'install released AISBF (--release) for --node-kind real, and start nothing')
     .option('--fault <id[:target]>', 'fault to inject (repeatable)', collect, [])

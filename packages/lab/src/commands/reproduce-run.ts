@@ -59,7 +59,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
   log(
     `${nodes.length} nodes, ${identities.length} identities, ${routes.length} routes; ${document.findings.map(({ title }) => title).join('; ')}`,
   );
-  if (shape.madeUp.length > 0) log(`not in the record, so the lab's own: ${shape.madeUp.join('; ')}`);
+  if (shape.madeUp.length > 0) log(`not in the record, so the lab's defaults apply: ${shape.madeUp.join('; ')}`);
   const { engine, nodeKind, within, byComparison } = options;
   const searchOptions = { engine, nodeKind, withinMs: within * 60_000, byFinding: byComparison !== true };
   const isReproducible = shape.spec.specs !== undefined || findingsOfChecks(document).length > 0;

@@ -11,7 +11,7 @@ export function reproduceCommand({ Command, InvalidArgumentError, io, Option }: 
     return minutes;
   };
   return new Command('reproduce')
-    .description('rebuild a recorded cluster on this machine, find the fault that makes it fail in the same way, write a test of it')
+    .description('rebuild a recorded cluster on this machine, find the fault that makes it fail in the same way, write a test for it')
     .argument('<record>', 'run record of diagnose or gate; the cluster itself is not needed')
     .option('--out <dir>', 'folder for the test, lab.json and README.md (default: reports/reproduce-NAME)')
     .addOption(new Option('--engine <engine>', 'what the lab runs on').choices(['native', 'docker']).default('native'))

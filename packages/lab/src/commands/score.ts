@@ -30,7 +30,7 @@ export function scoreCommand({ Command, InvalidArgumentError, io, Option }: Comm
     .description('inject every fault at every target, run the diagnosis, revert the fault, report detection and false positives')
     .addOption(new Option('--engine <engine>', 'what the labs run on').choices(['native', 'docker']).default('native'))
     .addOption(new Option('--node-kind <kind>', 'fake or released nodes').choices(['fake', 'real']).default('fake'))
-    .option('--release <version>', `release of AISBF that the nodes are, or behave like (default: ${DEFAULT_RELEASE})`)
+    .option('--release <version>', `AISBF release that the nodes run or imitate (default: ${DEFAULT_RELEASE})`)
     .option('--repair', `nodes of a release that cannot open MySQL (${releasesWith('mysql-unusable').join(', ')}): repair that in memory`)
     .option('--fault <id[:target]>', 'only this fault and no healthy labs; at every target unless one is named (repeatable)', collect, [])
     .option('--one-target', 'inject each fault at one random target')

@@ -99,7 +99,7 @@ export function planReproduction(assessment: Assessment): ReproductionPlan {
     const { spec, testCase } = failure;
     if (!runnable.includes(spec)) return `Spec "${spec.name}" cannot run in the lab: ${whyNotRunnable(spec)}.`;
     if (!failsOnWords(failure) || replyOfOtherModel(view, lab, failure) !== undefined) return undefined;
-    return `A real model's words failed spec "${spec.name}", and the lab has no model: ${testCase.verdict.reason}`;
+    return `A real model's output failed spec "${spec.name}", and the lab has no model: ${testCase.verdict.reason}`;
   }
   const kept = failures.filter((failure) => whyLeftOut(failure) === undefined);
   const dropped = failures.filter((failure) => !kept.includes(failure));

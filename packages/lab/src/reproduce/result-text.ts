@@ -42,7 +42,7 @@ function searchLines(search: Search, folder: string): readonly string[] {
   if (untried > 0) return timeOut;
   const failure = trials.find(({ faults }) => faults.length === 0)?.failed;
   if (failure !== undefined) return `The record's specs and checks could not run in the lab: ${failure}`.split('\n');
-  return ['No fault of the lab fails as this record does. `aisbf-check lab --from RECORD` starts a healthy cluster of its shape.'];
+  return ['No lab fault reproduces this record. `aisbf-check lab --from RECORD` starts a healthy cluster of its shape.'];
 }
 
 /** @param search is undefined if the record has no failure that a lab could show */

@@ -77,7 +77,7 @@ A lab that fails as a recorded cluster did: ${trialName(trial)}. It has ${likene
 It needs \`vitest\`, and aisbf-check with its lab (\`aisbf-check explain install\`). To see a healthy cluster of this shape, remove the fault and any \`nodeRoutes\` from \`${LAB_FILE}\`.
 
 First check on the real cluster: ${firstCheck}
-${madeUp.length === 0 ? '' : `\nNot in the record, so the lab's own: ${madeUp.join('; ')}.\n`}`;
+${madeUp.length === 0 ? '' : `\nNot in the record, so the lab's defaults apply: ${madeUp.join('; ')}.\n`}`;
 }
 
 /** No written file contains an address or a secret of the recorded cluster. Without `checks`, the test runs all. */

@@ -24,13 +24,13 @@ export function fleetCommand({ Command, InvalidArgumentError, Option, io }: Comm
     }),
   ];
   return new Command('fleet')
-    .description('diagnose many clusters: one table, and each cause once for all clusters that have it')
+    .description('diagnose many clusters: one table, with clusters grouped by cause')
     .argument('[file]', 'fleet file: the clusters and their labels (default with --from: every cluster that has a record there)')
     .option('--jobs <n>', 'clusters that run at once', parseJobs, DEFAULT_JOBS)
     .addOption(proxyOption())
     .option('--allow <effects>', 'permitted side effects: spends, mutates, harm; where the fleet file does not say otherwise', allowances)
     .option('--check <ids>', 'only these checks', list)
-    .option('--skip <ids>', 'all checks but these', list)
+    .option('--skip <ids>', 'all checks except these', list)
     .option('--timeout <duration>', 'end the run of a cluster after 90s, 5m, 1h (default: by its plan, at least 5m)', parseDuration)
     .option('--from <folder>', 'send no probe: judge the latest run record of each cluster in this folder, or in s3://BUCKET/PREFIX')
     .addOption(

@@ -5,7 +5,7 @@ import { uploadOption } from './upload-option.js';
 
 export function nightlyCommand({ Command, InvalidArgumentError, Option, io }: CommandKit): Command {
   return withRunOptions(new Command('nightly'))
-    .description('diagnose, write an HTML report, add the run to the history, notify of what is new, worse or resolved')
+    .description('diagnose, write an HTML report, add the run to the history, send alerts on new, worse or resolved findings')
     .addOption(uploadOption({ Option, InvalidArgumentError }))
     .action(async (options: NightlyOptions) => {
       const { nightly } = await import('./nightly-run.js');

@@ -7,7 +7,7 @@ export interface UploadOptions {
 }
 
 export const uploadOption = ({ Option, InvalidArgumentError }: Pick<CommandKit, 'Option' | 'InvalidArgumentError'>): Option =>
-  new Option('--upload <place>', 'also send run records to S3 or storage like it: s3://BUCKET/PREFIX, with the AWS variables').argParser(
+  new Option('--upload <place>', 'also send run records to S3 or compatible storage: s3://BUCKET/PREFIX, with the AWS variables').argParser(
     (text): S3Location => {
       const location = parseS3Location(text);
       if (location === undefined) throw new InvalidArgumentError('write s3://BUCKET or s3://BUCKET/PREFIX.');

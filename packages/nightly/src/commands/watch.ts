@@ -6,7 +6,7 @@ const MINUTE_MS = 60_000;
 
 export function watchCommand({ Command, io }: CommandKit): Command {
   return withSelectionOptions(new Command('watch'))
-    .description('probe again and again during an incident, and show what changes')
+    .description('probe repeatedly during an incident, and show what changes')
     .option('--every <duration>', 'time from the start of one run to the next: 30s, 5m (default: 60s)', parseDuration, MINUTE_MS)
     .option(
       '--for <duration>',

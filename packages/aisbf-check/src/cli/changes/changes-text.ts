@@ -24,7 +24,7 @@ function runLine(label: string, { record, at, exitCode }: ComparedRun): string {
 
 export function changesText({ cluster, before, after, changes }: ChangesDocument): string {
   const headline =
-    changes.length === 0 ? `No change in ${cluster}, in what both runs looked at` : `${plural(changes.length, 'change')} in ${cluster}`;
+    changes.length === 0 ? `No change in ${cluster}, as far as both runs tested it` : `${plural(changes.length, 'change')} in ${cluster}`;
   const periods = Object.entries(groupBy(changes, periodOf)).flatMap(([period, changesInPeriod]) => [
     period,
     ...sortBy(changesInPeriod, ['text']).map(({ text }) => `  ${text}`),

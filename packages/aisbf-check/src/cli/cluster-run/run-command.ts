@@ -165,7 +165,7 @@ export async function runCommand(
   const showAll = options.all ?? false;
   if (options.plan) {
     const { printPlan } = await import('./dry-run.js');
-    if (setup.against !== undefined) io.stderr.write('--against adds about 10 reading requests for each node of both clusters.\n');
+    if (setup.against !== undefined) io.stderr.write('--against adds about 10 read requests for each node of both clusters.\n');
     return printPlan(
       cluster,
       selected,

@@ -25,7 +25,7 @@ export function comparisonText({ added, ongoing, resolved, untested = [], change
     `newly failing: ${plural(newlyFailing.length, 'test case')}; passing again: ${passingAgain.length}`,
     ...shown.map(caseLine),
     ...(hiddenCount === 0 ? [] : [`  … and ${plural(hiddenCount, 'test case')} more`]),
-    ...(unmatched === 0 ? [] : [`in one of the runs only: ${plural(unmatched, 'test case')}`]),
+    ...(unmatched === 0 ? [] : [`in only one of the runs: ${plural(unmatched, 'test case')}`]),
     '',
   ].join('\n');
 }

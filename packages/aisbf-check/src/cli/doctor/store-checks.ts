@@ -83,7 +83,7 @@ const skipUnlessDeclared =
 export const mysqlAccount: Check<DoctorKind> = defineCheck<DoctorKind>({
   ...CHECK_DEFAULTS,
   id: 'mysql-account',
-  title: 'MySQL is reachable by an account that may only read',
+  title: 'MySQL is reachable with a read-only account',
   layer: 'database',
   notApplicable: skipUnlessDeclared('url'),
   cells: () => [{ check: 'mysql-account' }],
@@ -95,7 +95,7 @@ export const mysqlAccount: Check<DoctorKind> = defineCheck<DoctorKind>({
     const response = outcome.kind === 'answered' ? outcome.answer : undefined;
     const grants = response?.kind === 'sql' ? response.rows.flatMap((row) => Object.values(row).map(String)) : [];
     const writePrivileges = [...new Set(grants.flatMap((grant) => grant.match(WRITE_PRIVILEGES)?.[0] ?? []))];
-    if (writePrivileges.length === 0) return pass('it may only read', [SHOW_GRANTS.key]);
+    if (writePrivileges.length === 0) return pass('it is read-only', [SHOW_GRANTS.key]);
     const reason = `the account may do more than read (${writePrivileges.join(', ')}); give mysql.url an account of its own (aisbf-check explain grants)`;
     return fail('unexpected-content', reason, [SHOW_GRANTS.key]);
   },

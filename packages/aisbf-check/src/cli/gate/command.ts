@@ -11,7 +11,7 @@ import { parseDuration } from '../options/timeout.js';
 import type { Io } from '../process/io.js';
 
 export function gateCommand(io: Io): Command {
-  const command = new Command('gate').description('gate a deployment: the diagnosis with its exit code, and JUnit');
+  const command = new Command('gate').description('gate a deployment: run the diagnosis, write JUnit, and fail on findings');
   return withShardOption(withRunOptions(withClusterArgument(command)))
     .addOption(quickOption())
     .addOption(stopAtFirstOption('--bail').implies({ first: true }))

@@ -71,7 +71,7 @@ async function discoverBalancer({
   const why =
     best === undefined
       ? `no response header differs from node to node in ${countWithNoun(responses.length, 'response')}`
-      : `${upstreamLine(best)}. Which node is which cannot be seen: add upstreamHeader: ${best.header}, and upstream: VALUE to each node`;
+      : `${upstreamLine(best)}. It does not identify the nodes: add upstreamHeader: ${best.header}, and upstream: VALUE to each node`;
   report('left-out', `entry.upstreamHeader: ${why}.`);
   return { entry: { url: entry } };
 }

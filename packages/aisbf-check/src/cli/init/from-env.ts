@@ -5,14 +5,14 @@ import { parseNodesWithIds } from './node-list.js';
 
 /** The variables that `init --from-env` reads, as `[name, description, isSecret]`. For a secret, only the name is written to the file. */
 export const INIT_VARIABLES = [
-  ['AISBF_CHECK_NODES', 'addresses of the nodes, separated by commas, each with a name if wanted: north=http://10.0.0.1:17765', false],
+  ['AISBF_CHECK_NODES', 'addresses of the nodes, separated by commas, each with an optional name: north=http://10.0.0.1:17765', false],
   ['AISBF_CHECK_NAME', 'what the cluster is called; default aisbf', false],
   ['AISBF_CHECK_ENTRY', 'address of the balancer', false],
   ['AISBF_CHECK_UPSTREAM_HEADER', "the balancer's response header that names the node", false],
   ['AISBF_CHECK_TOKEN', "a token that the nodes' configuration lists", true],
   ['AISBF_CHECK_USER', 'name of a user, as in the database', false],
   ['AISBF_CHECK_USER_TOKEN', 'a token of that user', true],
-  ['AISBF_CHECK_MYSQL_URL', 'address of the database, with an account that may only read', true],
+  ['AISBF_CHECK_MYSQL_URL', 'address of the database, with a read-only account', true],
   ['AISBF_CHECK_REDIS_URL', 'address of Redis', true],
   ['AISBF_CHECK_CACHE_PREFIX', 'prefix that the nodes should use, as aisbf:prod:', false],
   ['AISBF_CHECK_RESPONSE_PREFIX', 'the same for the response cache, as aisbf:prod:response:', false],

@@ -43,7 +43,7 @@ async function askForIds(
     return ids.length === entered.length ? idsProblem(ids) : `enter ${countWithNoun(entered.length, 'id')}, in the order of the addresses.`;
   };
   const text = await dialog.text({
-    message: 'Ids of the nodes, as reports will name them, in the order above',
+    message: 'Node ids for reports, in the order above',
     initial: proposed.join(' '),
     check,
   });
@@ -125,7 +125,7 @@ export async function runInitDialog(context: DialogContext, onAnswer: (answers: 
   const user: UserDialogResult = await askForUser(context, reachable, (answer) => save({ user: answer }));
   const mysql = await askForVariable(
     context,
-    'Environment variable with the MySQL URL, of an account that may only read (empty for none)',
+    'Environment variable with the MySQL URL, of a read-only account (empty for none)',
     'AISBF_CHECK_MYSQL_URL',
     context.earlierAnswers?.mysql,
   );

@@ -67,7 +67,10 @@ async function askInTerminal(
   try {
     intro('aisbf-check init: write a cluster file', { output: process.stderr });
     const dialog = clackDialog(process.stderr, controller.signal);
-    dialog.say('info', 'Enter tokens and store URLs by the name of their variable.\nCtrl-C ends it and keeps what you entered.');
+    dialog.say(
+      'info',
+      'For tokens and store URLs, enter the name of the environment variable.\nCtrl-C ends it and keeps what you entered.',
+    );
     const earlierAnswers = await readPartialAnswers(file);
     if (earlierAnswers !== undefined)
       dialog.say('info', `${shortPath(partialPath(file), io.cwd)} has the values of an earlier dialog; they are filled in.`);

@@ -68,9 +68,9 @@ export async function savePartialAnswers(path: string, answers: InitAnswers, io:
   const partialFile = partialPath(path);
   try {
     await writeFile(partialFile, text);
-    return `What you entered is kept in ${shortPath(partialFile, io.cwd)}, a cluster file without the rest. Run init again to go on from there, or complete it by hand and rename it.`;
+    return `What you entered is kept in ${shortPath(partialFile, io.cwd)}, an incomplete cluster file. Run init again to continue, or complete it by hand and rename it.`;
   } catch {
-    return `What you entered, as a cluster file without the rest:\n\n${text}`;
+    return `What you entered, as an incomplete cluster file:\n\n${text}`;
   }
 }
 

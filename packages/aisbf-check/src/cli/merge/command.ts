@@ -8,7 +8,7 @@ export function mergeCommand(io: Io): Command {
     .description('judge the records of all shards of a run, or of several vantage points, as one')
     .argument('<records...>', 'run records (NDJSON)');
   return withReportOptions(command)
-    .option('--cluster <file>', 'cluster file with your own checks beside it (default: as in diagnose)')
+    .option('--cluster <file>', 'cluster file whose folder has your custom checks (default: as in diagnose)')
     .option('--record <file>', 'keep the merged record, which judge, replay, export and compare read like any other')
     .option('--junit <file>', 'write JUnit XML too')
     .option('--allure <dir>', 'write Allure results too')

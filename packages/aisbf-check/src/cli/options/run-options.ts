@@ -14,7 +14,7 @@ import { parseDuration } from './timeout.js';
 const ALLOWANCES = ['spends', 'mutates', 'harm'] as const satisfies readonly Allowance[];
 
 const ALLOW_HELP = [
-  'side effects, separated by commas (default: only read)',
+  'side effects, separated by commas (default: read-only)',
   'spends: send short completions, which providers bill',
   'mutates: write test rows and keys, then remove them',
   'harm: also send what may put a provider into cooldown',
@@ -97,7 +97,7 @@ export const withSelectionOptions = (command: Command): Command =>
     .addOption(proxyOption())
     .option('--allow <effects>', ALLOW_HELP, allowances)
     .option('--check <ids>', 'only these checks', list)
-    .option('--skip <ids>', 'all checks but these', list)
+    .option('--skip <ids>', 'all checks except these', list)
     .option('--node <ids>', 'only test cases of these nodes', list)
     .option('--route <ids>', 'only test cases of these routes', list)
     .option('--identity <ids>', 'only test cases of these identities', list)
@@ -110,7 +110,7 @@ export function withRunOptions(command: Command): Command {
     .option('--seed <text>', 'seed for row names; prompts are always new')
     .option('--vantage <name>', 'name of this location, to merge the run with those from other locations', parseVantageName)
     .option('--disambiguate', 'if a failure has several explanations, repeat requests to find the cause, also those that --allow permits')
-    .option('--no-disambiguate', 'never repeat requests (default: at most 48 that only read)')
+    .option('--no-disambiguate', 'never repeat requests (default: at most 48 reads)')
     .option('--plan', 'dry run: print the test cases, the usual and the maximum cost, send nothing')
     .option(
       '--timeout <duration>',

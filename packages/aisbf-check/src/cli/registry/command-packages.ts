@@ -12,15 +12,15 @@ const PACKAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'aisbf-check-lab': {
     lab: 'start a cluster on this machine, with faults; run a command in it (needs the package aisbf-check-lab)',
     drill: 'rehearse outages in a lab of your AISBF files: which routes survive (needs aisbf-check-lab)',
-    reproduce: 'rebuild a recorded cluster on this machine, find the fault, write a test of it (needs aisbf-check-lab)',
+    reproduce: 'rebuild a recorded cluster on this machine, find the fault, write a test for it (needs aisbf-check-lab)',
     score:
       'inject every fault at every target, run the diagnosis, revert the fault, report detection and false positives (needs aisbf-check-lab)',
   },
   'aisbf-check-nightly': {
-    fleet: 'diagnose many clusters: one table, and each cause once for all clusters that have it (needs aisbf-check-nightly)',
+    fleet: 'diagnose many clusters: one table, with clusters grouped by cause (needs aisbf-check-nightly)',
     history: 'findings over many runs: new, ongoing, reopened, resolved; and flaky test cases (needs aisbf-check-nightly)',
-    nightly: 'diagnose, write an HTML report, add the run to the history, notify of what changed (needs aisbf-check-nightly)',
-    watch: 'probe again and again during an incident, and show what changes (needs aisbf-check-nightly)',
+    nightly: 'diagnose, write an HTML report, add the run to the history, send alerts on changes (needs aisbf-check-nightly)',
+    watch: 'probe repeatedly during an incident, and show what changes (needs aisbf-check-nightly)',
   },
 };
 

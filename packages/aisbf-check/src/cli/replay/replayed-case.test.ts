@@ -28,7 +28,7 @@ test('classifies every outcome of a replayed test case', () => {
     'STILL FAILS    shared-cache/n3/-/-/-/write  refused again',
     'DIFFERENT      shared-cache/n3/-/-/-/write  no response (before: it was refused)',
     'CANNOT REPLAY  shared-cache/n3/-/-/-/write  spends is not allowed',
-    'CANNOT REPLAY  shared-cache/n3/-/-/-/write  there is no such test case any more: compare the cluster file with that of the record',
+    'CANNOT REPLAY  shared-cache/n3/-/-/-/write  this test case no longer exists: compare the cluster file with the recorded one',
     '',
     '1 of 5 failed test cases fixed',
     '',

@@ -10,7 +10,7 @@ export interface ReplayedCase {
 
 export function replayedCase({ id, verdict }: JudgedCase, replay: JudgedCase | undefined): ReplayedCase {
   if (replay === undefined)
-    return { id, outcome: 'cannot-replay', why: 'there is no such test case any more: compare the cluster file with that of the record' };
+    return { id, outcome: 'cannot-replay', why: 'this test case no longer exists: compare the cluster file with the recorded one' };
   const { status, code, reason } = replay.verdict;
   if (status === 'pass') return { id, outcome: 'fixed', why: '' };
   if (status !== 'fail') return { id, outcome: 'cannot-replay', why: reason };

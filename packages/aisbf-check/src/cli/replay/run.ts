@@ -110,7 +110,7 @@ export async function runReplay(path: string, options: ReplayOptions, io: Io): P
   const failed = cells.filter(({ verdict }) => verdict.status === 'fail');
   const casesToReplay = failed.filter((judged) => isWanted(judged, options));
   if (casesToReplay.length === 0) {
-    const why = failed.length === 0 ? 'none failed in it' : 'none of those that failed in it is selected';
+    const why = failed.length === 0 ? 'none failed in it' : 'the filters select none of its failed test cases';
     throw new UsageError(`Failed to find a test case to replay in ${path}: ${why}. Please name another record, or select more.`);
   }
   const successors = (failedCase: JudgedCase) => successorsOf(failedCase, record.started.cluster, cluster);

@@ -21,7 +21,7 @@ export const specFails = {
 
 export const specUnclear = {
   id: 'spec-unclear',
-  title: '{place} may not test what it means to',
+  title: '{place} may not test what you meant',
   severity: 'warning',
   layer: null,
   symptom: null,

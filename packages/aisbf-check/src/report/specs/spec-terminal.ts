@@ -65,7 +65,11 @@ export function withoutShownFailures(finding: Finding, view: RunView): Finding {
 }
 
 function renderFailure(failure: SpecFailure, view: RunView, { style, width, document }: FailureOptions, showAll: boolean): string {
-  const { position, targets, frame, fields, command } = failureDetails(failure, view, showAll ? Number.POSITIVE_INFINITY : MAX_SHORT_COMMAND_LENGTH);
+  const { position, targets, frame, fields, command } = failureDetails(
+    failure,
+    view,
+    showAll ? Number.POSITIVE_INFINITY : MAX_SHORT_COMMAND_LENGTH,
+  );
   const { status } = failure.first.verdict;
   const mark = colourForStatus(style, status)(MARKS[status]);
   const labelled = (label: string, text: string): string => `  ${style.dim(label.padEnd(LABEL_WIDTH))}${text}`;

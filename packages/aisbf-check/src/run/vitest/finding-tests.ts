@@ -1,12 +1,12 @@
 import { groupBy } from 'es-toolkit';
+import { rerunDiagnoseCommand } from '../../diagnose/describe/follow-up.js';
 import { failsRun } from '../../diagnose/policy/exit-code.js';
+import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { runnable } from '../../model/runnable.js';
-import type { CaseId } from '../../model/case-id.js';
-import { rerunDiagnoseCommand } from '../../diagnose/describe/follow-up.js';
-import { MAX_SHORT_COMMAND_LENGTH } from '../../report/repeat.js';
 import { renderFinding, waivedText } from '../../report/finding-text.js';
+import { MAX_SHORT_COMMAND_LENGTH } from '../../report/repeat.js';
 import { styleOf } from '../../report/style.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { findingDetails } from './allure-details.js';

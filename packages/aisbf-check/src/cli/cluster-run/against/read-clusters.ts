@@ -17,6 +17,6 @@ export async function readClusters(
   const sharesForbiddenStore = compareClusters(compared, candidate).shared.some(({ isAllowed }) => !isAllowed);
   if (!sharesForbiddenStore || candidate.allow.length === 0) return { cluster: candidate, compared };
   // The clusters share a database or cache that they should not, so the run loses its permissions and only reads.
-  const note = 'The run only read, because test data and cached responses would reach the other environment.';
+  const note = 'The run was read-only, because test data and cached responses would reach the other environment.';
   return { cluster: { ...candidate, allow: [] }, compared: { ...compared, notes: [...notes, note] } };
 }

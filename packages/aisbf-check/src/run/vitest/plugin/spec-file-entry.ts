@@ -5,8 +5,8 @@ import { text } from 'node:stream/consumers';
 import * as vitest from 'vitest';
 import { defineCaseTest, defineFindingTest } from '../define-tests.js';
 import { errorOf } from '../end-test.js';
-import type { Retry } from '../test-outcome.js';
 import { fullTestName } from '../test-names.js';
+import type { Retry } from '../test-outcome.js';
 import type { Reply, SpecSuite, WorkerRequest } from './protocol.js';
 
 async function requestFromPlugin(request: WorkerRequest): Promise<Reply> {

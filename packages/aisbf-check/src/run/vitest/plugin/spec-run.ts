@@ -53,7 +53,7 @@ function fileFor({ cases }: FindingTest, selected: readonly ListedSpec[], { isWa
 function outcomeOf(id: CaseId, isShortForm: boolean, outcomes: CaseOutcomes | undefined): TestOutcome {
   if (outcomes === undefined) return NOT_IN_RUN;
   // A short form may have no result. In a large cluster, the run calls a route with only some identities on each node.
-  if (isShortForm && outcomes.resultOf(id) === undefined) return { state: 'skipped', message: 'the plan of the run excludes it' };
+  if (isShortForm && outcomes.resultOf(id) === undefined) return { state: 'skipped', message: "the run's plan excludes it" };
   return outcomes.outcomeOf(id);
 }
 
