@@ -8,14 +8,9 @@ specs:
     expect: { json: { status: ok } }
 
   # A released node keeps the configuration of a user whose models were listed, so this runs as the test user.
-  - name: a user can list models
+  - name: all nodes list the same models
     as: probe
     request: GET /api/u/{{username}}/models
-    expect: { schema: models }
-
-  - name: all nodes list the same models
-    as: ops
-    request: GET /api/v1/models
     expect: { schema: models, sameOnAllNodes: "sort(data[].id)" }
 
   - name: the shared database has our users

@@ -30,7 +30,7 @@ export function meaningMutants(spec: WrittenSpec, random: () => number): readonl
   const mutant = (kind: SpecMutant['kind'], fields: object, expect: object | undefined): SpecMutant => ({
     kind,
     change: JSON.stringify(expect),
-    spec: { name: spec['name'], as: spec['as'], chat: fields, expect },
+    spec: { name: kind, as: spec['as'], chat: fields, expect },
   });
   const ticket = { model: 'beta/chat-model', prompt: PROMPT };
   const start = Math.floor(random() * 15);

@@ -68,6 +68,7 @@ const CASES: Readonly<Record<string, readonly (readonly [keys: string, outcome: 
     [`${chat('uncounted')}expect: { maxTokens: 5 }`, /^warn.*0 tokens/],
     [echo('expect: { sameOnAllNodes: none }'), /^warn.*nothing to compare/],
     [echo('expect: { json: { "left == right": true } }'), /^warn.*no field/],
+    [echo('expect: { sameOnAllNodes: none, json: { none: [] } }'), /^pass/],
     [echo('expect: { json: {} }'), /^warn.*empty/],
     [echo('expect: { schema: {} }'), /^warn.*accepts everything/],
     [echo('expect: { json: { none: { length: { min: 0 } } } }'), /^warn.*min: 1/],

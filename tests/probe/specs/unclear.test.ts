@@ -49,7 +49,9 @@ test('an unclear default is one warning at its line, which fails the run only on
   expect(run).toMatchObject({ exitCode: 0, findings: [{ id: 'spec-unclear', suspects: ['a', 'b'] }] });
   expect(run.document.specs?.[0]).toMatchObject({ status: 'pass', warnings: [{ line: 2 }] });
   expect(githubReporter.render(run)).toMatch(/^::warning file=.*app.yaml,line=2,.*no field error/);
-  expect(findingTests(new CaseOutcomes(run, { failOn: 'warning', withAllure: false }))).toMatchObject([{ outcome: { state: 'failed', message: expect.stringContaining('app.yaml:2') } }]);
+  expect(findingTests(new CaseOutcomes(run, { failOn: 'warning', withAllure: false }))).toMatchObject([
+    { outcome: { state: 'failed', message: expect.stringContaining('app.yaml:2') } },
+  ]);
   expect(await runSpecs(file, node, { failOn: 'warning' })).toMatchObject({ exitCode: 1 });
 });
 

@@ -9,6 +9,7 @@ import { absenceOf } from '../engine/missing-fields.js';
 import { sharedAcrossCases } from '../engine/shared.js';
 import { structuralDiff } from '../engine/structural-diff.js';
 import type { Destination } from '../model/probe-request.js';
+import type { SpecStep } from '../model/spec.js';
 import type { Json } from '../model/test-result.js';
 import { comparedValueName } from './before-redaction.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
@@ -58,20 +59,22 @@ const comparisonOf = sharedAcrossCases(
 );
 
 /** All nodes agree on what none of them has. */
-function evaluateSharedValue(value: Json, expression: string, { response }: CallResult): Evaluation {
+function evaluateSharedValue(value: Json, expression: string, { response }: CallResult, { expect }: SpecStep): Evaluation {
   const absence = response && absenceOf(expression, toJson(jsonIn(response)));
   if (value === null || absence?.isMisspelt) return mismatch(`a value of ${expression} to compare`, absence?.text ?? 'none');
   if (absence !== undefined)
     return metWithWarning(
       `${expression} finds ${absence.text}, so the nodes agree on nothing there. If absence is meant, test it under json with exists: false`,
     );
-  const advice = 'If that is meant, expect this value under json';
+  // An empty value is meant if the step also says what the body must be like.
+  const describesBody = expect.some(({ kind }) => kind === 'json' || kind === 'schema' || kind === 'shippedSchema');
+  if (lengthOf(value) !== 0 || describesBody) return MET;
   return metWithWarning(
-    lengthOf(value) === 0 ? `${expression} is ${quote(value)} on all nodes, so there is nothing to compare. ${advice}` : undefined,
+    `${expression} is ${quote(value)} on all nodes, so there is nothing to compare. If that is meant, say so under json`,
   );
 }
 
-function evaluateAgreement(callResult: CallResult, expression: string, comparison: Comparison): Evaluation {
+function evaluateAgreement(callResult: CallResult, expression: string, comparison: Comparison, step: SpecStep): Evaluation {
   const value = valueIn(callResult, expression);
   const { asked, answered, groups } = comparison;
   const [largestGroup] = groups;
@@ -80,7 +83,7 @@ function evaluateAgreement(callResult: CallResult, expression: string, compariso
     return undecided('no other node gave a value to compare with', 'nobody-to-compare-with');
   if (groups.length === 1 && isEqual(value, largestGroup.value)) {
     const warning = asked === 1 ? 'sameOnAllNodes has only one node to compare: run the spec on two nodes or more' : undefined;
-    return allOf([evaluateSharedValue(value, expression, callResult), metWithWarning(warning)]);
+    return allOf([evaluateSharedValue(value, expression, callResult, step), metWithWarning(warning)]);
   }
   const hasMajority = largestGroup.nodes.length * 2 > answered;
   if (!hasMajority) {
@@ -102,7 +105,7 @@ function* judgeAgreement(callResult: CallResult, call: StepCall, callFor: CallFo
     if (assertion.kind !== 'sameOnAllNodes') continue;
     const expression = fillExpression(assertion.expression, call.variables);
     const comparison = yield* comparisonOf(call.ctx, { call, callFor, expression });
-    const evaluation = evaluateAgreement(callResult, expression, comparison);
+    const evaluation = evaluateAgreement(callResult, expression, comparison, call.step);
     if (evaluation.kind !== 'met') problems.push(locatedAt(withEvaluation(result, evaluation, 'differs'), call.spec, assertion.at));
     result = withWarnings(result, warningsAt(evaluation, assertion.at));
   }
