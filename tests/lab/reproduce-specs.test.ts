@@ -51,7 +51,7 @@ test("says that a model's words failed a spec, and tries no fault", async () => 
   await recordFailure('it knows Paris');
   const { exitCode, stdout } = await reproduce('--json');
   expect(exitCode).toBe(1);
-  expect(JSON.parse(stdout)).toMatchObject({ trials: [], leftOut: [expect.stringContaining('words failed spec "it knows Paris"')] });
+  expect(JSON.parse(stdout)).toMatchObject({ trials: [], leftOut: [expect.stringContaining('output failed spec "it knows Paris"')] });
 });
 
 test('searches for a fault if the routes do not explain the failure, and says if the time ran out', async () => {

@@ -108,7 +108,8 @@ export class CaseOutcomes {
   #notesOn({ id }: JudgedCase): readonly string[] {
     const finding = this.assessment.causes.get(id)?.find((cause) => cause.id === 'spec-fails');
     if (finding === undefined) return [];
-    return [...finding.evidence.facts.filter((fact) => !this.#failureFacts().has(fact)), runnable(finding.firstCheck)];
+    const facts = finding.evidence.facts.filter((fact) => !this.#failureFacts().has(fact));
+    return [...(facts.length === 0 ? [] : [`Evidence: ${facts.join('; ')}`]), `First check: ${runnable(finding.firstCheck)}`];
   }
 
   readonly #failureFacts = once(() => new Set(this.assessment.view.cells.filter(isSpecCase).map(failureFact)));
