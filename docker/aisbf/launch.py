@@ -28,11 +28,20 @@ def repair():
     DatabaseManager._initialize_database = pool_then_tables
 
 
+def use_one_tokenizer():
+    """Models such as gpt-4o have their own tokenizer, which a lab cannot download. Every chat with them would fail."""
+    import tiktoken
+
+    get_encoding = tiktoken.get_encoding
+    tiktoken.get_encoding = tiktoken.encoding_for_model = lambda _name: get_encoding("cl100k_base")
+
+
 def main():
     at = sys.argv.index("--")
     switches, arguments = sys.argv[1:at], sys.argv[at + 1 :]
     sys.path.insert(0, os.getcwd())
     sys.argv = ["main.py", *arguments]
+    use_one_tokenizer()
     if "--unprivileged" in switches:
         os.geteuid = lambda: 65534
     if "--repair" in switches:
