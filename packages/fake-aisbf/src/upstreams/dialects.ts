@@ -1,5 +1,7 @@
 import type { Dialect } from './behaviour.js';
+import { gemini } from './gemini.js';
 import { type CompletionContent, type OpenaiDeviations, ollama, openaiProtocolWith, type Protocol, sse } from './response.js';
+import { responsesProtocol } from './responses-api.js';
 
 /** The reasoning that some models put before their reply. It includes non-ASCII characters, as real reasoning may. */
 const THINK_BLOCK = '<think>\n好的, überlegen 🤔\n</think>\n\n';
@@ -50,8 +52,12 @@ const DEVIATIONS_BY_DIALECT: Readonly<Record<Dialect, OpenaiDeviations>> = {
 
 const ollamaWithoutUsage: Protocol = { ...ollama, whole: ({ model, text }) => ({ model, response: text, done: true }) };
 
+export type ProtocolName = 'openai' | 'ollama' | 'gemini' | 'responses';
+
 /** @param tool if given, the response calls this tool, and the response's text becomes the call's arguments */
-export function protocolForDialect(dialect: Dialect, name: 'openai' | 'ollama', tool?: string): Protocol {
+export function protocolForDialect(dialect: Dialect, name: ProtocolName, tool?: string): Protocol {
+  if (name === 'gemini') return gemini;
+  if (name === 'responses') return responsesProtocol(tool);
   if (name === 'openai') {
     const toolCall = tool === undefined ? {} : toolCallDeviations(tool, (text) => text);
     return openaiProtocolWith({ ...DEVIATIONS_BY_DIALECT[dialect], ...toolCall });

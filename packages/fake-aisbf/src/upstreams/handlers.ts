@@ -1,24 +1,33 @@
 // The alias leaves the name `msw` to the user's own version, from which the entry point `fake-aisbf/msw` must take its handlers.
 import { getResponse, HttpResponse, http, type RequestHandler } from 'msw-2';
 import { chatAnswer } from './chat-answer.js';
-import { protocolForDialect, textInDialect, usageInDialect } from './dialects.js';
+import { type ProtocolName, protocolForDialect, textInDialect, usageInDialect } from './dialects.js';
 import { embeddingList } from './embeddings.js';
-import { firstModelOfferedInPrompt, readCompletion } from './prompt.js';
+import { GEMINI_CHAT_PATH, readGeminiCompletion } from './gemini.js';
+import { type Completion, firstModelOfferedInPrompt, readCompletion } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
 import { type CompletionContent, chunkedBody, type Protocol } from './response.js';
+import { readResponsesCompletion } from './responses-api.js';
 
 const MODELS = ['m1', 'm2'] as const;
 const DEFAULT_USAGE = { prompt: 3, completion: 5 } as const;
 
-/** Returns one provider's handlers for the Ollama and OpenAI protocols. They match any host and any path prefix. */
+/** Returns one provider's handlers for the protocols of Ollama, OpenAI and Gemini. They match any host and any path prefix. */
 function upstreamHandlers(state: ProviderState): readonly RequestHandler[] {
   return [
     http.get('*/api/tags', () => HttpResponse.json({ models: MODELS.map((name) => ({ name, model: name })) })),
+    http.get('*/models', ({ request }) =>
+      request.headers.has('x-goog-api-key')
+        ? HttpResponse.json({ models: MODELS.map((name) => ({ name: `models/${name}`, displayName: name })) })
+        : undefined,
+    ),
     http.get('*/models', () =>
       HttpResponse.json({ object: 'list', data: MODELS.map((id) => ({ id, object: 'model', created: 1, owned_by: state.name })) }),
     ),
     http.post('*/api/generate', ({ request }) => handleCompletion(state, request, 'ollama')),
     http.post('*/chat/completions', ({ request }) => handleCompletion(state, request, 'openai')),
+    http.post('*/responses', ({ request }) => handleCompletion(state, request, 'responses')),
+    http.post(GEMINI_CHAT_PATH, ({ request }) => handleCompletion(state, request, 'gemini')),
     http.post('*/embeddings', ({ request }) => handleEmbeddings(state, request)),
   ];
 }
@@ -31,8 +40,14 @@ export function createProviderFetchHandler(state: ProviderState): (request: Requ
   };
 }
 
-async function handleCompletion(state: ProviderState, request: Request, protocolName: 'openai' | 'ollama'): Promise<Response> {
-  const completion = readCompletion(await request.json().catch(() => undefined));
+/** Reads a chat in the protocol that its path belongs to. */
+export function readCompletionAt(path: string, body: unknown): Completion {
+  if (GEMINI_CHAT_PATH.test(path)) return readGeminiCompletion(body, path);
+  return path.endsWith('/responses') ? readResponsesCompletion(body) : readCompletion(body);
+}
+
+async function handleCompletion(state: ProviderState, request: Request, protocolName: ProtocolName): Promise<Response> {
+  const completion = readCompletionAt(new URL(request.url).pathname, await request.json().catch(() => undefined));
   const { model, stream, text } = completion;
   const completionNumber = state.nextNumber();
   const errorResponse = await delayOrReject(state, request);

@@ -3,8 +3,7 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import { getRequestListener } from '@hono/node-server';
 import { LOOPBACK } from '../net/loopback.js';
 import { holdPort, type PortHold, portOf } from '../net/port-hold.js';
-import { createProviderFetchHandler } from './handlers.js';
-import { readCompletion } from './prompt.js';
+import { createProviderFetchHandler, readCompletionAt } from './handlers.js';
 import type { ProviderState } from './provider-state.js';
 
 /** The HTTP server of one fake provider. Its port stays reserved while it refuses connections. */
@@ -52,7 +51,7 @@ export function providerListener(state: ProviderState): RequestListener {
       .clone()
       .json()
       .catch(() => undefined);
-    const { model } = readCompletion(body);
+    const { model } = readCompletionAt(pathname, body);
     state.note({ path: pathname, model: model === '' ? null : model, fields: Object.keys(body ?? {}), at: Date.now() });
     return respond(request);
   };

@@ -22,7 +22,7 @@ const BETWEEN_CHUNKS_MS = 50;
 
 export const sse = (data: unknown) => `data: ${typeof data === 'string' ? data : JSON.stringify(data)}\n\n`;
 const jsonLine = (data: unknown) => `${JSON.stringify(data)}\n`;
-const splitIntoWords = (text: string) => text.match(/\s*\S+\s*/g) ?? [text];
+export const splitIntoWords = (text: string) => text.match(/\s*\S+\s*/g) ?? [text];
 const nowSeconds = () => Math.floor(Date.now() / 1000);
 
 /** The ways in which a provider's responses differ from plain OpenAI responses. */
