@@ -1,8 +1,10 @@
+import { routedPath } from '../contracts/inference-paths.js';
+import { inferenceKindAt } from '../contracts/provider-endpoints.js';
 import { interpretResponse } from '../contracts/reading.js';
 import type { Diagnosis } from '../diagnose/diagnosis.js';
 import { blockingProviders } from '../diagnose/facts/blocking-providers.js';
 import { unreportedFailures } from '../diagnose/facts/failed-probes.js';
-import { groupedBy } from '../judge/result-queries.js';
+import { groupedBy, unique } from '../judge/result-queries.js';
 import type { RunView } from '../judge/run-view.js';
 import { failureText } from '../model/failure-text.js';
 import type { Finding } from '../model/finding.js';
@@ -44,8 +46,24 @@ function remarksOnSlowProviders(view: RunView, findings: readonly Finding[]): re
     });
 }
 
-/** A remark is a sentence about failed probes or a slow provider. Unlike a finding, it changes no result. */
+/** A node that passes on the caller's token responds as usual, so no test case can show it. */
+function remarkOnSentTokens({ ctx, record }: RunView): readonly string[] {
+  if (!ctx.contract.quirks.has('proxy-sends-token')) return [];
+  const paths = record.observations.flatMap(({ question }) => {
+    const isInference = question.kind === 'http' && question.chat !== undefined && question.bearer.kind === 'identity';
+    return isInference && inferenceKindAt(question.path) === 'proxied' ? [routedPath(question.path)] : [];
+  });
+  const [path, ...others] = unique(paths).toSorted();
+  if (path === undefined) return [];
+  const where = others.length === 0 ? path : `${path} and ${plural(others.length, 'other path')}`;
+  return [
+    `on ${where}, AISBF ${ctx.contract.release} sends the caller's token in place of the key to a provider with api_key_required; use a token that the provider may see`,
+  ];
+}
+
+/** A remark is a sentence about failed probes, a slow provider or a defect of the release. Unlike a finding, it changes no result. */
 export const remarksOf = (view: RunView, diagnosis: Diagnosis): readonly string[] => [
   ...remarkOnFailures(unreportedFailures(view, diagnosis)),
   ...remarksOnSlowProviders(view, diagnosis.findings),
+  ...remarkOnSentTokens(view),
 ];

@@ -56,7 +56,7 @@ const QUIRKS = {
     built: true,
   },
   'sdk-streams-cut': {
-    title: 'a stream of type openai or coderai lacks its last chunk and [DONE]',
+    title: 'a stream of type openai, codex or coderai lacks [DONE] and may lack its last chunk; one of coderai fails in a rotation',
     citation: 'docs/internals/aisbf 12.B 10',
   },
   'ollama-streams-harm': {
@@ -66,6 +66,10 @@ const QUIRKS = {
   'upstream-blocks-node': {
     title: 'while an upstream is called by SDK, not streamed, the whole node waits, /health included',
     citation: 'docs/internals/aisbf 12.B 11',
+  },
+  'proxy-sends-token': {
+    title: "a request that is passed on, such as a user's embeddings, carries the caller's token in place of the provider's key",
+    citation: 'docs/internals/aisbf 12.B 12',
   },
   'cache-crosses-users': {
     title: 'the key of a cached response holds neither user nor kind of route',

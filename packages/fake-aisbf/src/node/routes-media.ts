@@ -1,9 +1,11 @@
 import type { Hono } from 'hono';
+import type { ProviderConfig } from './config.js';
 import { HttpError, messageOf } from './http-error.js';
 import { isObject, type JsonObject, stringOrEmpty } from './json.js';
 import { endpointOf, type FakeNode, splitModel } from './node.js';
 import type { NodeContext, NodeHonoEnv } from './node-context.js';
 import { buildProvider } from './provider-handler.js';
+import type { UpstreamCall } from './upstream-client.js';
 
 // This file imitates AISBF's endpoints for embeddings, audio and images. Most of them fail in real releases, with Python errors.
 
@@ -15,7 +17,12 @@ const PYTHON_METHOD_BY_PATH: Readonly<Record<string, string>> = {
 };
 
 /** The Python class of each provider type, as error messages name it. */
-const PYTHON_CLASS_BY_TYPE: Readonly<Record<string, string>> = { ollama: 'OllamaProviderHandler', kilo: 'KiloProviderHandler' };
+const PYTHON_CLASS_BY_TYPE: Readonly<Record<string, string>> = {
+  ollama: 'OllamaProviderHandler',
+  kilo: 'KiloProviderHandler',
+  kilocode: 'KiloProviderHandler',
+  codex: 'CodexProviderHandler',
+};
 const TIMEOUT_MS = 300_000;
 
 const tryParseJson = (text: string): unknown => {
@@ -41,9 +48,16 @@ function requireProviderAndModel(node: FakeNode, body: JsonObject): readonly [pr
   return parts;
 }
 
-async function forward(node: FakeNode, provider: string, url: string, body: JsonObject): Promise<Response> {
+/** With the known bug `proxy-sends-token`, the provider gets its own key only from a caller who has sent no token. */
+function authorizationFor(node: FakeNode, c: NodeContext, { api_key_required, api_key }: ProviderConfig): Record<string, string> {
+  const callersToken = node.quirks.has('proxy-sends-token') ? c.req.header('authorization')?.replaceAll('Bearer ', '') : undefined;
+  const key = callersToken || api_key;
+  return api_key_required && key ? { authorization: `Bearer ${key}` } : {};
+}
+
+async function forward(node: FakeNode, call: Pick<UpstreamCall, 'provider' | 'url' | 'headers' | 'body'>): Promise<Response> {
   try {
-    const response = await node.upstream.send({ provider, method: 'POST', url, body, timeoutMs: TIMEOUT_MS });
+    const response = await node.upstream.send({ ...call, method: 'POST', timeoutMs: TIMEOUT_MS });
     const content = tryParseJson(response.text);
     return Response.json(content === undefined ? { detail: response.text } : content, { status: response.status });
   } catch (cause) {
@@ -63,7 +77,12 @@ async function handleGlobalRequest(node: FakeNode, c: NodeContext, path: string,
   if (!node.quirks.has('embeddings-fail')) {
     // Without the bug, the request is forwarded. The configured endpoint may already end in `/v1`.
     const baseUrl = endpointOf(config).replace(/(\/v1)?\/*$/, '');
-    return forward(node, id, `${baseUrl}/v1${path}`, { ...body, model });
+    return forward(node, {
+      provider: id,
+      url: `${baseUrl}/v1${path}`,
+      headers: authorizationFor(node, c, config),
+      body: { ...body, model },
+    });
   }
   await provider.state.recordFailure();
   throw new HttpError(500, `'${PYTHON_CLASS_BY_TYPE[config.type] ?? 'ProviderHandler'}' object has no attribute '${pythonMethod}'`);
@@ -77,7 +96,8 @@ async function handleUserRequest(node: FakeNode, c: NodeContext, path: string): 
   const [id, model] = requireProviderAndModel(node, body);
   const provider = (await node.users.providers(userId)).get(id) ?? node.config.providers.get(id);
   if (provider === undefined) throw new HttpError(404, `Provider '${id}' not found`);
-  return forward(node, id, `${endpointOf(provider).replace(/\/+$/, '')}/v1${path}`, { ...body, model });
+  const url = `${endpointOf(provider).replace(/\/+$/, '')}/v1${path}`;
+  return forward(node, { provider: id, url, headers: authorizationFor(node, c, provider), body: { ...body, model } });
 }
 
 export function mediaRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
