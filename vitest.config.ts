@@ -92,7 +92,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'released',
-          include: [RELEASED, 'tests/contract/{contract,outages,verify}.test.ts'],
+          include: [RELEASED, 'tests/contract/{contract,outages,provider-types,verify}.test.ts'],
           exclude: [RELEASED_CONTAINERS],
           env: { AISBF_CHECK_REAL: '1', AISBF_CHECK_KIND: process.env['AISBF_CHECK_KIND'] ?? 'real' },
           maxWorkers: 1,

@@ -3,6 +3,7 @@ import lte from 'semver/functions/lte.js';
 import valid from 'semver/functions/valid.js';
 import { type AisbfRelease, RELEASES } from './release-list.js';
 
+export * from './provider-types.js';
 export { releasesFolder } from './release-files.js';
 export { type AisbfRelease, RELEASES } from './release-list.js';
 

@@ -161,7 +161,7 @@ describe('a declared stream', () => {
   const streamed = (more: object = {}) => route('rotation:only', { expect: { streaming: true }, ...more });
 
   test('passes over a provider type whose streams the release ends early', async () => {
-    const { exitCode, resultsOf } = await diagnose(await twoNodes('coderai'), { routes: [streamed()] });
+    const { exitCode, resultsOf } = await diagnose(await twoNodes('codex'), { routes: [streamed()] });
     expect({ exitCode, streams: resultsOf('streaming') }).toEqual({ exitCode: 0, streams: ['pass', 'pass'] });
   });
 

@@ -1,8 +1,10 @@
+import { fallsBackToLogin, hasRejectedKey, KILO_TYPES, OPENAI_TYPES, TYPES_WITH_NAME_ERROR } from '../provider-types.js';
 import type { ChatRequest, ChatResponse } from './chat/chat-types.js';
 import { type ProviderConfig, parseUserProvider } from './config.js';
 import { type FakeNode, failureCounterOf } from './node.js';
 import { ProviderState } from './provider-state.js';
 import type { ProviderCallContext } from './providers/call-context.js';
+import { coderaiSettings } from './providers/coderai.js';
 import { ollamaChat, ollamaStream } from './providers/ollama.js';
 import { sdkChat, sdkStream } from './providers/sdk.js';
 
@@ -17,8 +19,8 @@ export interface ProviderHandler {
   stream(request: ChatRequest): AsyncIterable<string>;
 }
 
-/** The provider types that real AISBF calls through an SDK. The only other type that the fake supports is `ollama`. */
-const sdkTypes = new Set(['kilo', 'kilocode', 'openai', 'coderai']);
+/** The provider types that real AISBF calls through OpenAI's SDK. The only other type that the fake can call is `ollama`. */
+const sdkTypes = new Set([...KILO_TYPES, ...OPENAI_TYPES, 'codex', 'coderai']);
 const defaultCooldownSeconds = 300;
 
 async function configOf(node: FakeNode, id: string, userId: number | null): Promise<ProviderConfig> {
@@ -34,6 +36,15 @@ async function configOf(node: FakeNode, id: string, userId: number | null): Prom
   return config;
 }
 
+/** A fake node reads no login. It takes one for granted, unless the provider says that it requires a key. */
+function assertCanBeBuilt({ quirks }: FakeNode, id: string, config: ProviderConfig): void {
+  const { type } = config;
+  if (quirks.has('openai-type-fails') && TYPES_WITH_NAME_ERROR.includes(type)) throw new Error("name 'logging' is not defined");
+  if (hasRejectedKey(config) || (config.api_key_required && fallsBackToLogin(config)) || coderaiSettings(config).isHttpDisabled)
+    throw new Error(`Provider '${id}' credentials not valid or not configured`);
+  if (type !== 'ollama' && !sdkTypes.has(type)) throw new Error(`Unsupported provider type: ${type}`);
+}
+
 /**
  * Creates a provider's handler. Real AISBF does this for each request.
  * @throws a plain error, which the client sees as a plain-text 500, if the provider cannot be built
@@ -41,7 +52,7 @@ async function configOf(node: FakeNode, id: string, userId: number | null): Prom
 export async function buildProvider(node: FakeNode, id: string, userId: number | null): Promise<ProviderHandler> {
   const config = await configOf(node, id, userId);
   const isOllama = config.type === 'ollama';
-  if (!isOllama && !sdkTypes.has(config.type)) throw new Error(`Unsupported provider type: ${config.type}`);
+  assertCanBeBuilt(node, id, config);
   // Users' providers and those of the type `coderai` get a new failure counter each time, so their failures never accumulate.
   const hasNewCounter = userId !== null || config.type === 'coderai';
   const state = await ProviderState.load({
@@ -53,8 +64,6 @@ export async function buildProvider(node: FakeNode, id: string, userId: number |
     cache: node.cache,
     database: node.database,
   });
-  if (config.type === 'openai' && node.quirks.has('openai-type-fails')) throw new Error("name 'logging' is not defined");
-  if (config.api_key_required && !config.api_key) throw new Error(`Provider '${id}' credentials not valid or not configured`);
   const context: ProviderCallContext = { node, id, config, state };
   return {
     id,

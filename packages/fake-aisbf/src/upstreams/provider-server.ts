@@ -43,6 +43,9 @@ async function listen(listener: RequestListener, port: number): Promise<Server> 
   return server;
 }
 
+/** A node calls these paths if the endpoint of an `ollama` or `coderai` provider ends in /v1. No real server has them. */
+const MISPLACED_VERSION = /^\/v1\/(api\/|v1\/chat\/)/;
+
 export function providerListener(state: ProviderState): RequestListener {
   const respond = createProviderFetchHandler(state);
   const recordAndRespond = async (request: Request): Promise<Response> => {
@@ -53,7 +56,9 @@ export function providerListener(state: ProviderState): RequestListener {
       .catch(() => undefined);
     const { model } = readCompletionAt(pathname, body);
     state.note({ path: pathname, model: model === '' ? null : model, fields: Object.keys(body ?? {}), at: Date.now() });
-    return respond(request);
+    return MISPLACED_VERSION.test(pathname)
+      ? Response.json({ error: { message: `no such path: ${pathname}` } }, { status: 404 })
+      : respond(request);
   };
   // The adapter must not replace the global Request and Response, because msw compares with the native classes.
   const listener = getRequestListener(recordAndRespond, { overrideGlobalObjects: false });

@@ -34,8 +34,8 @@ export const isUsableAddress = ({ type, endpoint }: ProviderAddress): boolean =>
 
 function labEndpoint({ type, endpoint }: ProviderAddress, host: string): string {
   const scheme = /^wss?:/i.test(endpoint) ? 'ws' : 'http';
-  // Ollama has no /v1 before the paths that a node calls, so that mistake must stay.
-  return `${scheme}://${host}${type === 'ollama' && !/\/v1\/?$/.test(endpoint) ? '' : '/v1'}`;
+  // A node appends the whole path for these types, so a /v1 in their endpoint is a mistake that must stay.
+  return `${scheme}://${host}${['ollama', 'coderai'].includes(type) && !/\/v1\/?$/.test(endpoint) ? '' : '/v1'}`;
 }
 
 function summarizeProvider(provider: Fields, endpoint: string): ProviderJson {

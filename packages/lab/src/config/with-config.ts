@@ -9,6 +9,7 @@ import type { LabSpec, SpecProvider, SpecRoute } from '../spec/spec.js';
 import { configNotes } from './config-notes.js';
 import { labCopy, type ProviderAddress } from './lab-copy.js';
 import type { WrittenFiles } from './loader-rules.js';
+import { GEMINI_HOST } from './provider-types.js';
 import { readFolder } from './read-folder.js';
 import { modelsOf } from './release-models.js';
 import { rotationMembers } from './route-members.js';
@@ -55,6 +56,7 @@ function serverOf({ endpoint, type }: ProviderAddress): string {
 function createHostNamer(): (provider: ProviderAddress) => string {
   const hosts = new Map<string, string>();
   return (provider) => {
+    if (provider.type === 'google') return GEMINI_HOST;
     const label = provider.id.toLowerCase().match(/[a-z0-9]{1,40}/)?.[0] ?? 'provider';
     const host = hosts.get(serverOf(provider)) ?? `${label}.p${hosts.size + 1}.internal`;
     hosts.set(serverOf(provider), host);

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import process from 'node:process';
 import { execa } from 'execa';
+import { GEMINI_HOST } from '../config/provider-types.js';
 import type { ContainerLaunch, ContainerNodeStart, NodeStart } from '../nodes/node-kind.js';
 import { findBinary } from '../stores/find-binary.js';
 import { launcherFile, places } from './places.js';
@@ -40,6 +41,7 @@ const pythonSettings = () => ({
   // AISBF loads all system certificates for every request, which takes more than half of a node's CPU time.
   // A lab needs no certificates, so this variable points to a folder that has none.
   SSL_CERT_DIR: dirname(launcherFile()),
+  GOOGLE_GEMINI_BASE_URL: `http://${GEMINI_HOST}`,
 });
 
 function environment(node: NodeStart): Launch['env'] {
@@ -65,8 +67,7 @@ export async function localLaunchCommand(node: NodeStart, { repair }: LaunchOpti
   // Without a user namespace, `--unprivileged` hides from AISBF that it runs as root.
   if (isRoot && unshareCommand === undefined) switches.push('--unprivileged');
   // The switches belong to the lab's launcher script, which applies them and then runs AISBF's main.py.
-  const script = switches.length === 0 ? ['main.py'] : [launcherFile(), ...switches, '--'];
-  const pythonArgs = [...script, '--port', String(node.port)];
+  const pythonArgs = [launcherFile(), ...switches, '--', '--port', String(node.port)];
   const command = unshareCommand ?? python;
   const args = unshareCommand === undefined ? pythonArgs : [...AS_NOBODY_ARGS, python, ...pythonArgs];
   return { command, args, env: environment(node), cwd: share(node.release) };

@@ -17,6 +17,7 @@ const provider = z.strictObject({
   host: z.string(),
   endpoint: z.string(),
   model: z.string(),
+  timeoutSeconds: z.number().exactOptional(),
 });
 const member = z.strictObject({ provider: z.string(), model: z.string(), weight: z.number() });
 const rotations = z.array(z.strictObject({ id: z.string(), members: z.array(member) }));

@@ -66,6 +66,11 @@ async function* chunksOf(attempt: Attempt, first: IteratorResult<string>, laterC
   const { chat, candidate, provider, notice } = attempt;
   try {
     if (notice) yield noticeChunk(notice, candidate);
+    // The release reads the SDK's synchronous stream as if it came from the broker.
+    if (provider.config.type === 'coderai' && chat.node.quirks.has('sdk-streams-cut')) {
+      await laterChunks.return?.();
+      throw new TypeError("'async for' requires an object with __aiter__ method, got generator");
+    }
     for (let next = first; !next.done; next = await laterChunks.next()) yield next.value;
     await provider.state.recordSuccess();
     await recordEstimatedUsage(chat.node, usageDetailsOf(attempt), NO_ERROR);

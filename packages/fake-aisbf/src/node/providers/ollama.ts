@@ -48,7 +48,7 @@ function statusError(status: number, url: string): UpstreamError {
 
 function cooldownSeconds(response: Pick<UpstreamResponse, 'header'>): number {
   const seconds = Number(response.header('retry-after'));
-  return Number.isFinite(seconds) && seconds > 0 ? Math.min(seconds, MAX_COOLDOWN_SECONDS) : DEFAULT_COOLDOWN_SECONDS;
+  return Number.isInteger(seconds) && seconds > 0 ? Math.min(seconds, MAX_COOLDOWN_SECONDS) : DEFAULT_COOLDOWN_SECONDS;
 }
 
 function parseGenerateResponse(text: string): JsonObject {

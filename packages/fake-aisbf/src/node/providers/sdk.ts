@@ -1,3 +1,4 @@
+import { KILO_TYPES } from '../../provider-types.js';
 import type { ChatRequest, ChatResponse } from '../chat/chat-types.js';
 import { isObject, type Json, type JsonObject, jsonProperty, stringOrEmpty } from '../json.js';
 import { pythonJsonDumps } from '../python.js';
@@ -5,11 +6,13 @@ import { jsonErrorText } from '../python-json.js';
 import type { UpstreamCall, UpstreamResponse } from '../upstream-client.js';
 import { UpstreamError } from '../upstream-error.js';
 import type { ProviderCallContext } from './call-context.js';
+import { coderaiSettings } from './coderai.js';
 import { serialiseLikeSdk } from './sdk-dump.js';
 
-// Real AISBF calls the provider types kilo, openai and coderai through the OpenAI SDK.
+// Real AISBF calls the provider types kilo, openai, codex and coderai through the OpenAI SDK.
 
 const CHAT_TIMEOUT_MS = 600_000;
+const KILO_CUT_MESSAGE = 'peer closed connection without sending complete message body (incomplete chunked read)';
 const MAX_RETRIES = 2;
 const DEFAULT_COOLDOWN_SECONDS = 60;
 
@@ -30,7 +33,7 @@ function buildChatCall(context: ProviderCallContext, request: ChatRequest, { str
       tools: request.tools ?? undefined,
       tool_choice: request.toolChoice ?? undefined,
     },
-    timeoutMs: CHAT_TIMEOUT_MS,
+    timeoutMs: coderaiSettings(config).timeoutMs ?? CHAT_TIMEOUT_MS,
   };
 }
 
@@ -47,22 +50,24 @@ function errorMessage(text: string): string {
   return stringOrEmpty(jsonProperty(jsonProperty(body, 'error') ?? body, 'message'));
 }
 
+type Head = Pick<UpstreamResponse, 'status' | 'header'>;
+
 const isRetryableStatus = (status: number): boolean => status === 408 || status === 409 || status === 429 || status >= 500;
 
 /** Returns the provider's Retry-After if it is at most a minute. Otherwise the delay starts at 500 ms and doubles, with jitter. */
-function backoffMs(response: UpstreamResponse | undefined, attempt: number): number {
+function backoffMs(response: Head | undefined, attempt: number): number {
   const retryAfterSeconds = Number(response?.header('retry-after'));
   if (retryAfterSeconds > 0 && retryAfterSeconds <= 60) return retryAfterSeconds * 1000;
   return 500 * 2 ** attempt * (1 - 0.25 * Math.random());
 }
 
 /** The SDK makes up to 3 attempts. */
-async function sendWithRetries(context: ProviderCallContext, call: UpstreamCall): Promise<UpstreamResponse> {
+async function withRetries<T extends Head>(context: ProviderCallContext, send: () => Promise<T>): Promise<T> {
   for (let attempt = 0; ; attempt += 1) {
     const isLastAttempt = attempt === MAX_RETRIES;
-    let response: UpstreamResponse | undefined;
+    let response: T | undefined;
     try {
-      response = await context.node.upstream.send(call);
+      response = await send();
       if (isLastAttempt || !isRetryableStatus(response.status)) return response;
     } catch (cause) {
       const timedOut = cause instanceof UpstreamError && cause.message === 'Request timed out.';
@@ -82,14 +87,25 @@ async function countingFailures<T>(context: ProviderCallContext, work: () => Pro
   }
 }
 
+/** The SDK is synchronous, so the node serves nobody else until the call has returned. */
+function callSdk<T extends Head>(context: ProviderCallContext, send: () => Promise<T>): Promise<T> {
+  const { node, id, config } = context;
+  if (coderaiSettings(config).refusesDirectCalls)
+    throw new Error(`[${id}] No active CoderAI broker session; direct fallback not allowed with broker_preferred=True`);
+  const call = (): Promise<T> => withRetries(context, send);
+  return node.quirks.has('upstream-blocks-node') ? node.gate.hold(call) : call();
+}
+
+function statusError(status: number, text: string): UpstreamError {
+  const message = errorMessage(text);
+  return new UpstreamError(`Error code: ${status}${message ? ` - ${message}` : ''}`, status);
+}
+
 export function sdkChat(context: ProviderCallContext, request: ChatRequest): Promise<ChatResponse> {
-  const send = (): Promise<UpstreamResponse> => sendWithRetries(context, buildChatCall(context, request, { stream: false }));
+  const call = buildChatCall(context, request, { stream: false });
   return countingFailures(context, async () => {
-    const response = await (context.node.quirks.has('upstream-blocks-node') ? context.node.gate.hold(send) : send());
-    if (response.status >= 400) {
-      const message = errorMessage(response.text);
-      throw new UpstreamError(`Error code: ${response.status}${message ? ` - ${message}` : ''}`, response.status);
-    }
+    const response = await callSdk(context, () => context.node.upstream.send(call));
+    if (response.status >= 400) throw statusError(response.status, response.text);
     const completion = tryParseJson(response.text);
     if (!isObject(completion)) throw new UpstreamError(jsonErrorText(response.text));
     await context.state.recordSuccess();
@@ -105,13 +121,24 @@ function streamErrorMessage(text: string): string {
   return message || 'Unknown error';
 }
 
-async function openStream(context: ProviderCallContext, request: ChatRequest) {
+/** The type kilo streams without the SDK: it does not retry, and counts a failure once more.  */
+async function openKiloStream(context: ProviderCallContext, request: ChatRequest) {
   const response = await context.node.upstream.open(buildChatCall(context, request, { stream: true }));
   if (response.status < 400) return response;
   const message = streamErrorMessage(await response.body.text());
   if (response.status === 429) await context.state.disableFor(Number(response.header('retry-after')) || DEFAULT_COOLDOWN_SECONDS);
   await context.state.recordFailure();
   throw new UpstreamError(`Kilo API streaming error (${response.status}): ${message}`);
+}
+
+async function openSdkStream(context: ProviderCallContext, request: ChatRequest) {
+  const call = buildChatCall(context, request, { stream: true });
+  const response = await callSdk(context, async () => {
+    const opened = await context.node.upstream.open(call);
+    return { ...opened, errorText: opened.status < 400 ? '' : await opened.body.text() };
+  });
+  if (response.status >= 400) throw statusError(response.status, response.errorText);
+  return response;
 }
 
 const hasFinishReason = (chunk: JsonObject): boolean => {
@@ -121,12 +148,13 @@ const hasFinishReason = (chunk: JsonObject): boolean => {
 
 /**
  * Forwards the provider's chunks, serialised again, and drops all other lines. A stream that ends early counts as a success.
- * With the quirk `sdk-streams-cut`, all provider types except kilo lose the final chunk and `[DONE]`.
+ * With the quirk `sdk-streams-cut`, all provider types except kilo lose `[DONE]`, and the final chunk unless it has `usage`.
  */
 export async function* sdkStream(context: ProviderCallContext, request: ChatRequest): AsyncGenerator<string> {
-  const dropsEnding = context.node.quirks.has('sdk-streams-cut') && !context.config.type.startsWith('kilo');
-  const response = await countingFailures(context, () => openStream(context, request));
-  for await (const line of readLines(response.body)) {
+  const isKilo = KILO_TYPES.includes(context.config.type);
+  const dropsEnding = context.node.quirks.has('sdk-streams-cut') && !isKilo;
+  const response = await countingFailures(context, () => (isKilo ? openKiloStream : openSdkStream)(context, request));
+  for await (const line of readLines(response.body, isKilo ? KILO_CUT_MESSAGE : 'Connection error.')) {
     if (!line.startsWith('data: ')) continue;
     const data = line.slice('data: '.length);
     if (data.trim() === '[DONE]') {
@@ -134,14 +162,15 @@ export async function* sdkStream(context: ProviderCallContext, request: ChatRequ
       break;
     }
     const chunk = tryParseJson(data);
+    if (chunk === undefined && !isKilo) throw new UpstreamError(jsonErrorText(data));
     if (!isObject(chunk)) continue;
-    if (dropsEnding && hasFinishReason(chunk)) continue;
+    if (dropsEnding && hasFinishReason(chunk) && !isObject(chunk['usage'])) continue;
     yield `data: ${pythonJsonDumps(chunk, { ensureAscii: false })}\n\n`;
   }
   await context.state.recordSuccess();
 }
 
-async function* readLines(body: AsyncIterable<Buffer>): AsyncGenerator<string> {
+async function* readLines(body: AsyncIterable<Buffer>, messageIfCut: string): AsyncGenerator<string> {
   const decoder = new TextDecoder();
   let partialLine = '';
   try {
@@ -151,7 +180,7 @@ async function* readLines(body: AsyncIterable<Buffer>): AsyncGenerator<string> {
       yield* completeLines;
     }
   } catch (cause) {
-    throw new UpstreamError('peer closed connection without sending complete message body (incomplete chunked read)', undefined, { cause });
+    throw new UpstreamError(messageIfCut, undefined, { cause });
   }
   if (partialLine !== '') yield partialLine;
 }
