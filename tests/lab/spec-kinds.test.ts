@@ -4,7 +4,7 @@ import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
 import { loadClusterWithoutSecrets } from '../../packages/aisbf-check/src/cluster-file/without-secrets.js';
 import type { NodeSetup } from '../../packages/lab/src/files/node-files.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
-import { failureDifferences, healthyDifferences, type SpecResult, specResultsOf } from '../../packages/lab/src/scenarios/differences.js';
+import { failureDifferences, healthyDifferences, specResultsOf } from '../../packages/lab/src/scenarios/differences.js';
 import { send } from '../../packages/lab/src/send.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { writeLabClusterFile } from '../../packages/lab/src/user-files/lab-cluster-file.js';
@@ -41,14 +41,14 @@ beforeAll(async () => {
 });
 afterAll(() => lab.stop());
 
-async function runSpecs(specs?: readonly string[]): Promise<readonly SpecResult[]> {
+async function runSpecs(specs?: readonly string[]) {
   const checks = allChecks.filter(({ id }) => id === 'specs');
-  const { view } = await runUntilNotBusy({ cluster: await writeLabClusterFile(lab, userFile), env: lab.env, checks, specs });
-  return specResultsOf(view.cells);
+  const { view, document } = await runUntilNotBusy({ cluster: await writeLabClusterFile(lab, userFile), env: lab.env, checks, specs });
+  return { results: specResultsOf(view.cells), document };
 }
 
 async function expectFailures(failures: readonly Failure[]): Promise<void> {
-  const results = await runSpecs(failures.map(([spec]) => spec));
+  const { results } = await runSpecs(failures.map(([spec]) => spec));
   const fails = failures.map(([spec, on, because]) => ({ spec, on: [...on], because }));
   expect(failureDifferences({ fails }, results)).toEqual([]);
   expect(healthyDifferences(results.filter(({ status }) => status !== 'fail'))).toEqual([]);
@@ -69,8 +69,9 @@ function withWrongRotations(setup: NodeSetup): NodeSetup {
 
 // The tests run in this order, and each leaves the lab as the next one needs it. AISBF_CHECK_REAL=1 runs them on released nodes.
 describe('one spec of each kind', () => {
-  test('passes in a healthy lab', async () => {
-    const results = await runSpecs();
+  test('passes in a healthy lab, with one remark on the token that the embeddings pass on', async () => {
+    const { results, document } = await runSpecs();
+    expect(document.remarks?.filter((remark) => /embeddings, AISBF \S+ sends the caller's token/.test(remark))).toHaveLength(1);
     expect(new Set(results.map(({ spec }) => spec)).size).toBe(14);
     expect(healthyDifferences(results)).toEqual([]);
   });

@@ -187,14 +187,6 @@ describe('a declared stream', () => {
   });
 });
 
-test("specs on a path that passes on the caller's token pass, with one remark", async () => {
-  const embed = (name: string) => ({ name, as: 'alice', request: 'POST /api/u/alice/embeddings', json: { model: 'alpha/e', input: name } });
-  const file = { routes: [route('alpha/chat-model')], specs: [embed('one'), embed('two')] };
-  const { exitCode, titles, remarks } = await diagnose(await twoNodes(), file);
-  expect({ exitCode, titles }).toEqual({ exitCode: 0, titles: [] });
-  expect(remarks).toEqual([expect.stringMatching(/^on \/api\/u\/alice\/embeddings, AISBF \S+ sends the caller's token/)]);
-});
-
 describe('a slow model', () => {
   test('passes although it exceeds the time limit of other requests, with a remark that it blocks its node', async () => {
     const nodes = await twoNodes();
