@@ -23,6 +23,7 @@ entry: { url: "http://${address}" }
 nodes: [{ id: eu-1, url: "http://${address}" }]
 identities: [{ id: shop, username: shop-app, token: "\${SHOP_TOKEN}" }]
 redis: { url: "redis://${address}", cachePrefix: "shop:", responsePrefix: "shop:response:" }
+routes: [{ id: first, model: own/chat-model }]
 specs:
   - specs/*.yaml
   - { name: in place, as: nobody, request: GET /api/models, expect: { schema: ./listing.json } }
@@ -66,15 +67,16 @@ const lab = (args: string) =>
 
 describe('aisbf-check lab --cluster FILE', () => {
   test("runs the user's specs and custom checks without using the file's secrets and addresses", async () => {
-    const { stdout, stderr, exitCode } = await lab('--script script.yaml -- diagnose --check specs,no-server-banner --json');
+    const { stdout, stderr, exitCode } = await lab('--script script.yaml -- diagnose --check specs,route-matrix,no-server-banner --json');
     expect(stderr).toContain('The fake providers give 2 responses taken from your expectations');
     expect(exitCode, stderr).toBe(1);
     expect(JSON.parse(stdout)).toMatchObject({
       checks: expect.arrayContaining([expect.objectContaining({ id: 'no-server-banner' })]),
       specs: [
+        { name: 'route first', file: 'aisbf-check.yaml', line: 6 },
         { name: 'greets', file: 'specs/bot.yaml', status: 'pass' },
         { name: 'parts', file: 'specs/bot.yaml', status: 'fail' },
-        { name: 'in place', status: 'pass' },
+        { name: 'in place', file: 'aisbf-check.yaml', line: 9, status: 'pass' },
       ],
     });
     expect(stdout).toContain('Farewell.');

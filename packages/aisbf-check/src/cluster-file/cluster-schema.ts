@@ -172,6 +172,9 @@ export function clusterSchema(sources: ValueSources) {
     madeUpRoutes: optional(z.boolean()).describe(
       'Set by a lab that runs without --config. The verdict then says that it made up the routes.',
     ),
+    copyOf: optional(z.string()).describe(
+      'Set by a lab in its copy of your cluster file: the path of that file. Its specs are read from there, so that failures name its lines.',
+    ),
     entry: optional(
       z.strictObject({
         url: httpUrl.describe('The address of the balancer.'),

@@ -1,4 +1,4 @@
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { Secret } from '../model/secret.js';
 import { normalizedAddress } from './addresses.js';
@@ -74,22 +74,24 @@ export async function loadCluster(
   checks?: readonly string[],
   warn?: ParseOptions['warn'],
 ): Promise<Cluster> {
-  let text: string;
-  try {
-    text = await readConfigurationText(path);
-  } catch (cause) {
+  const source = await readSource(path);
+  const { cluster, hasSpecs, copyOf } = readCluster(source, { file: path, env, readFile: readTokenText, checks, warn });
+  if (!hasSpecs) return withCurrentNodes(cluster);
+  const { loadSpecs } = await import('../specs/file/load-specs.js');
+  const { readShortForms } = await import('../specs/file/read-short-forms.js');
+  const [file, written] = copyOf === undefined ? [path, source] : [copyOf, await readSource(copyOf)];
+  const specs = await loadSpecs(file, written, cluster, warn);
+  return withCurrentNodes({ ...cluster, specs, shortForms: readShortForms(file, written, cluster) });
+}
+
+async function readSource(path: string): Promise<YamlSource> {
+  const text = await readConfigurationText(path).catch((cause: unknown) => {
     throw new ClusterFileError(path, [], {
       cause,
       summary: `Failed to read the cluster file ${path}: ${whyUnreadable(cause)}. Please name a readable file (--cluster FILE).`,
     });
-  }
-  const source = readYaml(text);
-  const { cluster, hasSpecs } = readCluster(source, { file: path, env, readFile: readTokenText, checks, warn });
-  if (!hasSpecs) return withCurrentNodes(cluster);
-  const { loadSpecs } = await import('../specs/file/load-specs.js');
-  const { readShortForms } = await import('../specs/file/read-short-forms.js');
-  const specs = await loadSpecs(path, source, cluster, warn);
-  return withCurrentNodes({ ...cluster, specs, shortForms: readShortForms(path, source, cluster) });
+  });
+  return readYaml(text);
 }
 
 /**
@@ -100,7 +102,13 @@ export function parseCluster(text: string, options: ParseOptions): Cluster {
   return readCluster(readYaml(text), options).cluster;
 }
 
-function readCluster(source: YamlSource, options: ParseOptions): { readonly cluster: Cluster; readonly hasSpecs: boolean } {
+interface ParsedCluster {
+  readonly cluster: Cluster;
+  readonly hasSpecs: boolean;
+  readonly copyOf: string | undefined;
+}
+
+function readCluster(source: YamlSource, options: ParseOptions): ParsedCluster {
   if (source.broken) throw new ClusterFileError(options.file, source.problems);
   const sources: ValueSources = { env: options.env, folder: dirname(options.file), readFile: options.readFile };
   const schema = clusterSchema(sources);
@@ -121,7 +129,9 @@ function readCluster(source: YamlSource, options: ParseOptions): { readonly clus
   if (parsed.success && problems.length === 0) {
     const warnings = [...unknownChecks, ...findDuplicateAddresses(parsed.data.nodes), ...likelyMistakes(parsed.data)];
     for (const warning of locateProblems(source, warnings)) options.warn?.(warning);
-    return { cluster: withWrittenKeys(toCluster(parsed.data, sources), source.value), hasSpecs: parsed.data.specs !== undefined };
+    const { copyOf, ...file } = parsed.data;
+    const cluster = withWrittenKeys(toCluster(file, sources), source.value);
+    return { cluster, hasSpecs: file.specs !== undefined, copyOf: copyOf && resolve(sources.folder, copyOf) };
   }
   throw new ClusterFileError(options.file, problems);
 }

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, symlink, writeFile } from 'node:fs/promises';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { mkdtemp, symlink, writeFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
 import type { Cluster } from 'aisbf-check';
 import type { ClusterWithoutSecrets } from 'aisbf-check/runs';
 import { pick } from 'es-toolkit';
@@ -23,19 +23,7 @@ export const ALL_PERMISSIONS: Cluster['allow'] = ['spends', 'mutates', 'harm'];
 const FILE_NAME = 'aisbf-check.yaml';
 const CUSTOM_CHECKS_FOLDER = 'checks';
 
-/** Parses the user's file as it was written. Each item of `specs` is a path, a glob or an inline spec. */
-const userFileSchema = z.looseObject({ specs: z.array(z.unknown()).optional() });
-
-/** Makes a path or glob in `specs` absolute, so that failures name the user's own files. A leading `!` excludes files. */
-function absoluteEntry(entry: unknown, folder: string): unknown {
-  if (typeof entry !== 'string' || isAbsolute(entry)) return entry;
-  if (entry.startsWith('!')) return `!${absoluteEntry(entry.slice(1), folder)}`;
-  const path = resolve(folder, entry.replaceAll('\\', '/'));
-  if (existsSync(path)) return path;
-  // The entry is a glob. Glob characters in the folder's name are escaped with brackets: `*` becomes `[*]`.
-  const escapedFolder = folder.replaceAll(/[*?()[\]{}]/g, '[$&]');
-  return join(escapedFolder, entry);
-}
+const userFileSchema = z.looseObject({ specs: z.unknown().optional() });
 
 /** Renders the user's file with the lab's addresses and secrets. Only chosen keys are copied, so no real address can get into the result. */
 function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): string {
@@ -56,13 +44,13 @@ function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): 
     // The convergence check changes the cluster, so production needs `inProduction`. In a lab, the changes are harmless.
     convergence: { ...convergence, ...cluster.convergence, inProduction: true },
     allow: ALL_PERMISSIONS,
-    specs: specs?.map((entry) => absoluteEntry(entry, resolve(dirname(path)))),
+    copyOf: resolve(path),
+    specs: specs === undefined ? undefined : [],
   });
 }
 
 /**
- * Writes the cluster file with which the user's specs and custom checks run in the lab. Symlinks beside it point to the user's checks, and
- * to the files that inline specs may refer to.
+ * Writes the cluster file with which the user's specs and custom checks run in the lab. A symlink beside it points to the user's checks.
  * @returns its path
  */
 export async function writeLabClusterFile(lab: Lab, userFile: UserClusterFile): Promise<string> {
@@ -70,11 +58,8 @@ export async function writeLabClusterFile(lab: Lab, userFile: UserClusterFile): 
   // The `warden` is the lab's watchdog. It owns the lab's temporary folder and removes that folder at the end.
   const labFolder = lab.internals.warden.dir;
   const clusterFolder = await mkdtemp(join(labFolder, 'cluster-'));
-  const hasInlineSpecs = userFileSchema.parse(userFile.written).specs?.some((entry) => typeof entry !== 'string') === true;
-  for (const name of await readdir(userFolder)) {
-    const isNeeded = name === CUSTOM_CHECKS_FOLDER || (hasInlineSpecs && name.toLowerCase() !== FILE_NAME);
-    if (isNeeded) await symlink(join(userFolder, name), join(clusterFolder, name));
-  }
+  const checks = join(userFolder, CUSTOM_CHECKS_FOLDER);
+  if (existsSync(checks)) await symlink(checks, join(clusterFolder, CUSTOM_CHECKS_FOLDER));
   const file = join(clusterFolder, FILE_NAME);
   await writeFile(file, labClusterText(lab, userFile), { mode: 0o600, flag: 'wx' });
   return file;

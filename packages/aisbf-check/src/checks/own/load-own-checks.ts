@@ -1,4 +1,4 @@
-import { readdir } from 'node:fs/promises';
+import { readdir, readlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { omit } from 'es-toolkit';
 import { readConfigurationBytes, whyUnreadable } from '../../cluster-file/read-text.js';
@@ -20,7 +20,12 @@ const HIDDEN_FILE = /^(\.|~\$)/;
 const isCheckFile = (name: string): boolean => SOURCE_FILE.test(name) && !TEST_OR_DECLARATION_FILE.test(name) && !HIDDEN_FILE.test(name);
 
 /** A missing folder has none. */
-async function filesIn(folder: string): Promise<readonly string[]> {
+async function filesIn(given: string): Promise<readonly string[]> {
+  // A lab links to the user's folder. Imports and messages must start from there.
+  const folder = await readlink(given).then(
+    (target) => resolve(dirname(given), target),
+    () => given,
+  );
   try {
     const entries = await readdir(folder, { withFileTypes: true });
     const names = entries.filter((entry) => !entry.isDirectory() && isCheckFile(entry.name)).map(({ name }) => name);

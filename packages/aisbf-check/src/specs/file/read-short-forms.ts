@@ -15,8 +15,10 @@ function shortFormOf(name: string, item: Field, expectations: Field): ShortForm 
 export function readShortForms(clusterFile: string, yaml: YamlSource, { routes, consistency }: Cluster): readonly ShortForm[] {
   const root = new Field(new SpecSource(displayPath(clusterFile), yaml), [], yaml.value);
   return [
-    ...routes.map(({ id }, index) => {
-      const route = root.get('routes').get(index);
+    ...routes.map(({ id, model }, index) => {
+      // A lab's copy may lack some routes of the file, but it keeps their order.
+      const isSame = (item: Field): boolean => (item.get('id').value ?? id) === id && (item.get('model').value ?? item.value) === model;
+      const route = root.get('routes').items.slice(index).find(isSame) ?? root.get('routes').get(index);
       return shortFormOf(routeSpecName(id), route, route.get('expect'));
     }),
     ...consistency.map(({ id }, index) => {
