@@ -11,7 +11,7 @@ export const REJECTED: Outcomes = { start: 'rejected' };
 function outcomeOf(status: number, text: string): string {
   if (status !== 200) return `status ${status}`;
   const contents = [...text.matchAll(/"content": ?("(?:[^"\\]|\\.)*")/g)].map(([, quoted = '""']) => String(JSON.parse(quoted)));
-  const answer = /hello from [^\n(]*/.exec(contents.join(''))?.[0];
+  const answer = /hello from .*?(?= n=\d)/.exec(contents.join(''))?.[0];
   return answer === undefined || /"(aisbf_)?error": ?[t"{]/.test(text) ? 'an error with status 200' : answer.trim();
 }
 

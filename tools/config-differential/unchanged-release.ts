@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -19,7 +19,7 @@ export interface ReleaseRun {
   readonly geminiUrl: string;
 }
 
-/** Starts a released node on the files as they are, with no part of the lab around it. */
+/** Starts a released node on the files as they are, with no part of the lab around it. Its logs are copied into their folder. */
 export async function outcomesOfRelease({ release, folder, routes, geminiUrl }: ReleaseRun): Promise<Outcomes> {
   const { python, share, tokenizers } = places();
   const home = mkdtempSync(join(tmpdir(), 'aisbf-release-'));
@@ -32,7 +32,13 @@ export async function outcomesOfRelease({ release, folder, routes, geminiUrl }: 
     GOOGLE_GEMINI_BASE_URL: geminiUrl,
   };
   const words = ['-B', launcherFile(), '--unprivileged', '--', '--port', String(PORT)];
-  const node = execa(python, words, { cwd: share(release), env, extendEnv: false, stdio: 'ignore', reject: false });
+  const node = execa(python, words, {
+    cwd: share(release),
+    env,
+    extendEnv: false,
+    stdio: 'ignore',
+    reject: false,
+  });
   const url = `http://127.0.0.1:${PORT}`;
   try {
     while (node.exitCode === null) {
@@ -44,6 +50,8 @@ export async function outcomesOfRelease({ release, folder, routes, geminiUrl }: 
   } finally {
     node.kill('SIGKILL');
     await node;
+    const logs = join(home, '.local/var/log/aisbf');
+    if (existsSync(logs)) cpSync(logs, join(folder, 'logs'), { recursive: true });
     rmSync(home, { recursive: true, force: true });
   }
 }

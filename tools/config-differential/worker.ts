@@ -23,7 +23,7 @@ Compares its start and its first chats with those of labs on the same files. Exi
   --count N          the number of folders (default: 200)
   --kinds LIST       the kinds of lab (default: fake,real)
   --release VERSION  default: ${DEFAULT_RELEASE}
-  --keep DIR         copy the folders that differ there
+  --keep DIR         copy the folders that differ there, with the release's log
 `;
 
 const TEXT = { type: 'string' } as const;
@@ -56,7 +56,8 @@ async function compare(seed: number, { kinds, release, keep }: Options, urlOf: (
   try {
     for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), JSON.stringify(content, null, 1));
     const google = addressesIn({ 'providers.json': fieldsOf(files['providers.json']) }).find(({ type }) => type === 'google');
-    const expected = await outcomesOfRelease({ release, folder, routes, geminiUrl: urlOf(google?.id ?? 'alpha') });
+    const geminiUrl = urlOf(google?.id ?? 'alpha');
+    const expected = await outcomesOfRelease({ release, folder, routes, geminiUrl });
     const results = [];
     for (const kind of kinds) {
       results.push(...Object.entries(await outcomesOfLab(folder, routes, kind, release)).map(([name, got]) => ({ kind, name, got })));
