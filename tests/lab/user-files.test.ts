@@ -73,10 +73,10 @@ describe('aisbf-check lab --cluster FILE', () => {
     expect(JSON.parse(stdout)).toMatchObject({
       checks: expect.arrayContaining([expect.objectContaining({ id: 'no-server-banner' })]),
       specs: [
-        { name: 'route first', file: 'aisbf-check.yaml', line: 6 },
         { name: 'greets', file: 'specs/bot.yaml', status: 'pass' },
         { name: 'parts', file: 'specs/bot.yaml', status: 'fail' },
         { name: 'in place', file: 'aisbf-check.yaml', line: 9, status: 'pass' },
+        { name: 'route first', file: 'aisbf-check.yaml', line: 6 },
       ],
     });
     expect(stdout).toContain('Farewell.');
