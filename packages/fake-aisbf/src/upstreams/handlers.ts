@@ -1,5 +1,3 @@
-// The alias leaves the name `msw` to the user's own version, from which the entry point `fake-aisbf/msw` must take its handlers.
-import { getResponse, HttpResponse, http, type RequestHandler } from 'msw-2';
 import { chatAnswer } from './chat-answer.js';
 import { type ProtocolName, protocolForDialect, textInDialect, usageInDialect } from './dialects.js';
 import { embeddingList } from './embeddings.js';
@@ -12,31 +10,29 @@ import { readResponsesCompletion } from './responses-api.js';
 const MODELS = ['m1', 'm2'] as const;
 const DEFAULT_USAGE = { prompt: 3, completion: 5 } as const;
 
-/** Returns one provider's handlers for the protocols of Ollama, OpenAI and Gemini. They match any host and any path prefix. */
-function upstreamHandlers(state: ProviderState): readonly RequestHandler[] {
-  return [
-    http.get('*/api/tags', () => HttpResponse.json({ models: MODELS.map((name) => ({ name, model: name })) })),
-    http.get('*/models', ({ request }) =>
-      request.headers.has('x-goog-api-key')
-        ? HttpResponse.json({ models: MODELS.map((name) => ({ name: `models/${name}`, displayName: name })) })
-        : undefined,
-    ),
-    http.get('*/models', () =>
-      HttpResponse.json({ object: 'list', data: MODELS.map((id) => ({ id, object: 'model', created: 1, owned_by: state.name })) }),
-    ),
-    http.post('*/api/generate', ({ request }) => handleCompletion(state, request, 'ollama')),
-    http.post('*/chat/completions', ({ request }) => handleCompletion(state, request, 'openai')),
-    http.post('*/responses', ({ request }) => handleCompletion(state, request, 'responses')),
-    http.post(GEMINI_CHAT_PATH, ({ request }) => handleCompletion(state, request, 'gemini')),
-    http.post('*/embeddings', ({ request }) => handleEmbeddings(state, request)),
-  ];
+/** Providers declare the length of a JSON body, which `Response.json` does not. */
+function jsonResponse(value: unknown, status = 200, headers: Readonly<Record<string, string>> = {}): Response {
+  const body = JSON.stringify(value);
+  const length = String(Buffer.byteLength(body));
+  return new Response(body, { status, headers: { 'content-type': 'application/json', 'content-length': length, ...headers } });
 }
 
+/** Returns one provider's handler for the protocols of Ollama, OpenAI and Gemini. It accepts any host and any path prefix. */
 export function createProviderFetchHandler(state: ProviderState): (request: Request) => Promise<Response> {
-  const handlers = [...upstreamHandlers(state)];
   return async (request) => {
-    const message = `no such path: ${new URL(request.url).pathname}`;
-    return (await getResponse(handlers, request)) ?? Response.json({ error: { message } }, { status: 404 });
+    const { pathname } = new URL(request.url);
+    const is = (method: string, path: string): boolean => request.method === method && pathname.replace(/\/$/, '').endsWith(path);
+    if (is('GET', '/api/tags')) return jsonResponse({ models: MODELS.map((name) => ({ name, model: name })) });
+    if (is('GET', '/models') && request.headers.has('x-goog-api-key'))
+      return jsonResponse({ models: MODELS.map((name) => ({ name: `models/${name}`, displayName: name })) });
+    if (is('GET', '/models'))
+      return jsonResponse({ object: 'list', data: MODELS.map((id) => ({ id, object: 'model', created: 1, owned_by: state.name })) });
+    if (is('POST', '/api/generate')) return handleCompletion(state, request, 'ollama');
+    if (is('POST', '/chat/completions')) return handleCompletion(state, request, 'openai');
+    if (is('POST', '/responses')) return handleCompletion(state, request, 'responses');
+    if (request.method === 'POST' && GEMINI_CHAT_PATH.test(pathname)) return handleCompletion(state, request, 'gemini');
+    if (is('POST', '/embeddings')) return handleEmbeddings(state, request);
+    return Response.json({ error: { message: `no such path: ${pathname}` } }, { status: 404 });
   };
 }
 
@@ -53,7 +49,7 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
   const errorResponse = await delayOrReject(state, request);
   if (errorResponse !== undefined) return errorResponse;
   if (state.behaviour.kind === 'lacks-models' && state.behaviour.models.includes(model)) {
-    return HttpResponse.json({ error: { message: `${state.name} has no model ${model}`, code: 'model_not_found' } }, { status: 404 });
+    return jsonResponse({ error: { message: `${state.name} has no model ${model}`, code: 'model_not_found' } }, 404);
   }
   // AISBF's own prompt that asks for a choice of model always gets a plain reply. An operator would pick a model whose replies AISBF can read.
   const isSelectionPrompt = firstModelOfferedInPrompt(text) !== undefined;
@@ -70,12 +66,11 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
   const { kind } = state.behaviour;
   if (kind === 'broken-json') return malformedResponse(stream, protocol);
   const isTruncated = kind === 'truncated-stream';
-  if (stream)
-    return new HttpResponse(chunkedBody(protocol.stream(content), isTruncated), { headers: { 'content-type': protocol.streamType } });
-  if (!isTruncated) return HttpResponse.json(protocol.whole(content));
+  if (stream) return new Response(chunkedBody(protocol.stream(content), isTruncated), { headers: { 'content-type': protocol.streamType } });
+  if (!isTruncated) return jsonResponse(protocol.whole(content));
   const body = JSON.stringify(protocol.whole(content));
   const startOfBody = [body.slice(0, 10), body.slice(10, 20)];
-  return new HttpResponse(chunkedBody(startOfBody, isTruncated), { headers: { 'content-type': 'application/json' } });
+  return new Response(chunkedBody(startOfBody, isTruncated), { headers: { 'content-type': 'application/json' } });
 }
 
 async function handleEmbeddings(state: ProviderState, request: Request): Promise<Response> {
@@ -85,7 +80,7 @@ async function handleEmbeddings(state: ProviderState, request: Request): Promise
   const errorResponse = await delayOrReject(state, request);
   if (errorResponse !== undefined) return errorResponse;
   const { prompt } = usageOf(state);
-  return HttpResponse.json({ ...embeddingList(state, body), usage: { prompt_tokens: prompt, total_tokens: prompt } });
+  return jsonResponse({ ...embeddingList(state, body), usage: { prompt_tokens: prompt, total_tokens: prompt } });
 }
 
 /** Applies the behaviours `slow`, `hang` and `status`. Returns the error response for `status`, otherwise undefined. */
@@ -95,9 +90,10 @@ async function delayOrReject(state: ProviderState, request: Request): Promise<Re
   if (behaviour.kind === 'hang') await state.wait(Number.POSITIVE_INFINITY, request.signal);
   if (behaviour.kind !== 'status') return undefined;
   const { status, retryAfter } = behaviour;
-  return HttpResponse.json(
+  return jsonResponse(
     { error: { message: `${state.name} answers ${status}`, type: 'upstream_error', code: status } },
-    { status, headers: retryAfter === undefined ? {} : { 'retry-after': String(retryAfter) } },
+    status,
+    retryAfter === undefined ? {} : { 'retry-after': String(retryAfter) },
   );
 }
 
@@ -107,7 +103,7 @@ function usageOf({ behaviour }: ProviderState): CompletionContent['usage'] {
 
 function malformedResponse(stream: boolean, protocol: Protocol): Response {
   const [head, tail] = stream && protocol.streamType === 'text/event-stream' ? ['data: ', '\n\n'] : ['', ''];
-  return new HttpResponse(`${head}{"id": "half an answer", "choices": [{"ind${tail}`, {
+  return new Response(`${head}{"id": "half an answer", "choices": [{"ind${tail}`, {
     headers: { 'content-type': stream ? protocol.streamType : 'application/json' },
   });
 }

@@ -60,7 +60,7 @@ export function providerListener(state: ProviderState): RequestListener {
       ? Response.json({ error: { message: `no such path: ${pathname}` } }, { status: 404 })
       : respond(request);
   };
-  // The adapter must not replace the global Request and Response, because msw compares with the native classes.
+  // The adapter must not replace the global Request and Response, because the user's tests run in this process too.
   const listener = getRequestListener(recordAndRespond, { overrideGlobalObjects: false });
   return (request, response) => void listener(request, response);
 }

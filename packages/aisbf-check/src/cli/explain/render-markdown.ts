@@ -1,48 +1,88 @@
 import { stripVTControlCharacters } from 'node:util';
-import { Marked } from 'marked';
-import { markedTerminal } from 'marked-terminal';
+import Table from 'cli-table3';
+import { type MarkedToken, marked, type Token, type Tokens } from 'marked';
+import pc from 'picocolors';
 import wrapAnsi from 'wrap-ansi';
 
-/** Matches the lines of a table, which must not be wrapped. */
-const TABLE_LINE = /^[│┌├└]/;
-
-/** This character marks a line of code, so that the line is not wrapped and can be copied. No page contains the character. */
-const CODE_MARKER = '\u0001';
+const colors = pc.createColors(true);
 
 /** The text of a deeply indented item still gets this many columns. */
 const MIN_WRAP_WIDTH = 20;
+const LIST_INDENT = 2;
+const CODE_INDENT = 4;
 
-function renderCodeBlock(code: string): string {
-  const lines = code.split('\n').map((line) => `${CODE_MARKER}    ${line}`.trimEnd());
-  return `${lines.join('\n')}\n\n`;
+const indented = (text: string, columns: number): string => text.replaceAll(/^(?=.)/gm, ' '.repeat(columns));
+
+/** The type `Token` also covers the tokens of extensions, and none is loaded. */
+const builtIn = (tokens: readonly Token[]): readonly MarkedToken[] => tokens.filter((token): token is MarkedToken => 'raw' in token);
+
+function spanText(token: MarkedToken): string {
+  switch (token.type) {
+    case 'strong':
+      return colors.bold(inlineText(token.tokens));
+    case 'em':
+      return colors.italic(inlineText(token.tokens));
+    case 'codespan':
+      return colors.yellow(token.text);
+    case 'link':
+    case 'image':
+      return token.text === token.href ? colors.blue(token.href) : `${inlineText(token.tokens)} (${colors.blue(token.href)})`;
+    case 'escape':
+      return token.text;
+    default:
+      return token.raw;
+  }
 }
 
-/** Wraps a long line and keeps its list indentation, because marked-terminal wraps only paragraphs. Code and tables are not wrapped. */
-function wrapLine(line: string, width: number): string {
-  if (line.includes(CODE_MARKER)) return line.replace(CODE_MARKER, '');
-  const plain = stripVTControlCharacters(line);
-  if (plain.length <= width || TABLE_LINE.test(plain)) return line;
-  const [bullet = ''] = /^\s*(?:\* |\d+\. )?/.exec(line) ?? [];
-  const indent = ' '.repeat(bullet.length);
-  const wrapped = wrapAnsi(line.slice(bullet.length), Math.max(MIN_WRAP_WIDTH, width - bullet.length));
-  return bullet + wrapped.replaceAll('\n', `\n${indent}`);
+const inlineText = (tokens: readonly Token[] = []): string =>
+  builtIn(tokens)
+    .map(spanText)
+    .join('')
+    .replace(/\s*\n\s*/g, ' ');
+
+const wrapped = (text: string, width: number): string => wrapAnsi(text, Math.max(MIN_WRAP_WIDTH, width), { hard: true });
+
+function listText({ items, ordered, start }: Tokens.List, width: number): string {
+  const lines = items.map(({ tokens }, index) => {
+    const bullet = ordered ? `${Number(start) + index}. ` : '* ';
+    const text = blockTexts(tokens, width - bullet.length).join('\n');
+    return bullet + indented(text, bullet.length).slice(bullet.length);
+  });
+  return lines.join('\n');
 }
+
+function tableText({ header, rows }: Tokens.Table): string {
+  const table = new Table({ head: header.map(({ tokens }) => inlineText(tokens)) });
+  table.push(...rows.map((row) => row.map(({ tokens }) => inlineText(tokens))));
+  return table.toString();
+}
+
+function blockText(token: MarkedToken, width: number): string {
+  switch (token.type) {
+    case 'heading':
+      return colors.bold(colors.green(wrapped(inlineText(token.tokens), width)));
+    case 'paragraph':
+    case 'text':
+      return wrapped(inlineText(token.tokens), width);
+    // Code is not wrapped, so that it can be copied.
+    case 'code':
+      return indented(token.text, CODE_INDENT);
+    case 'list':
+      return indented(listText(token, width - LIST_INDENT), LIST_INDENT);
+    case 'table':
+      return tableText(token);
+    default:
+      return token.raw.trim();
+  }
+}
+
+const blockTexts = (tokens: readonly Token[], width: number): readonly string[] =>
+  builtIn(tokens)
+    .map((token) => blockText(token, width))
+    .filter((text) => text !== '');
 
 /** Renders Markdown for a terminal of the given width. Without colour, the text is the same but has no escape sequences. */
 export async function renderMarkdown(text: string, { color, width }: { readonly color: boolean; readonly width: number }): Promise<string> {
-  const marked = new Marked(markedTerminal({ width, emoji: false, reflowText: true, showSectionPrefix: false, tab: 2 }), {
-    renderer: {
-      code: ({ text }) => renderCodeBlock(text),
-      // Without this, marked-terminal prints the inline markup of list items literally. Returning false selects the default renderer.
-      text(token) {
-        return 'tokens' in token && token.tokens !== undefined ? this.parser.parseInline(token.tokens) : false;
-      },
-    },
-  });
-  const rendered = (await marked.parse(text)).replace(/\n{3,}/g, '\n\n').trim();
-  const wrapped = rendered
-    .split('\n')
-    .map((line) => wrapLine(line, width))
-    .join('\n');
-  return `${color ? wrapped : stripVTControlCharacters(wrapped)}\n`;
+  const rendered = blockTexts(marked.lexer(text), width).join('\n\n').trim();
+  return `${color ? rendered : stripVTControlCharacters(rendered)}\n`;
 }

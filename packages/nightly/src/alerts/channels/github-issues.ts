@@ -1,7 +1,7 @@
-import { request } from '@octokit/request';
 import type { Cluster } from 'aisbf-check';
-import { type SendContext, ServiceError, type ServiceRequest, sendRequest } from 'aisbf-check/runs';
+import { type SendContext, ServiceError, sendRequest } from 'aisbf-check/runs';
 import { once } from 'es-toolkit';
+import { z } from 'zod';
 
 export type Github = NonNullable<NonNullable<Cluster['notify']>['github']>;
 
@@ -10,20 +10,40 @@ const PAGE_SIZE = 100;
 /** An unfiltered list is capped, because a repository may have thousands of issues. */
 const MAX_UNFILTERED_PAGES = 3;
 
-/** Returns the ServiceError that our `fetch` threw, which Octokit wraps in an error of its own. Other errors are returned unchanged. */
-export const unwrapOctokitError = (error: unknown): unknown =>
-  error instanceof Error && error.cause instanceof ServiceError ? error.cause : error;
+const issuesSchema = z.array(
+  z.object({
+    number: z.number(),
+    state: z.string(),
+    body: z.string().nullish(),
+    user: z.object({ type: z.string().optional() }).nullish(),
+    pull_request: z.unknown().optional(),
+  }),
+);
+const userSchema = z.object({ login: z.string().optional() });
 
 /** Returns a client for the issues of a GitHub repository. It fetches each list of issues only once. */
 export function createIssuesClient({ repository, token, api }: Github, context: SendContext) {
-  const [owner = '', repo = ''] = repository.split('/');
-  const fetch = async (url: string, init: ServiceRequest) =>
-    new Response(await sendRequest(url, init, context), { headers: { 'content-type': 'application/json' } });
-  const send = request.defaults({ baseUrl: api, headers: { authorization: `token ${token.reveal()}` }, request: { fetch } });
+  const issuesPath = `/repos/${repository}/issues`;
+  const headers = { accept: 'application/vnd.github+json', authorization: `token ${token.reveal()}` };
+  const write = (method: 'POST' | 'PATCH', path: string, body: unknown) =>
+    sendRequest(
+      `${api}${path}`,
+      { method, headers: { ...headers, 'content-type': 'application/json' }, body: JSON.stringify(body) },
+      context,
+    );
+
+  async function read<T>(path: string, schema: z.ZodType<T>): Promise<T> {
+    const text = await sendRequest(`${api}${path}`, { method: 'GET', headers }, context);
+    try {
+      return schema.parse(JSON.parse(text));
+    } catch (cause) {
+      throw new ServiceError(`${new URL(api).host} does not respond as GitHub's API does`, { cause, advice: 'check notify.github.api' });
+    }
+  }
 
   async function list(filter: { readonly labels?: string; readonly creator?: string }, maxPages = Number.POSITIVE_INFINITY) {
-    const fetchPage = async (page: number) =>
-      (await send('GET /repos/{owner}/{repo}/issues', { owner, repo, ...filter, state: 'all', per_page: PAGE_SIZE, page })).data;
+    const query = new URLSearchParams({ ...filter, state: 'all', per_page: String(PAGE_SIZE) });
+    const fetchPage = (page: number) => read(`${issuesPath}?${query}&page=${page}`, issuesSchema);
     const issues = await fetchPage(1);
     for (let page = 2; page <= maxPages; page += 1) {
       const wereAllPagesFull = issues.length === PAGE_SIZE * (page - 1);
@@ -37,10 +57,9 @@ export function createIssuesClient({ repository, token, api }: Github, context: 
   /** Returns the name of the token's user, or undefined for the token of an app or a workflow job. */
   async function tokenUserName(): Promise<string | undefined> {
     try {
-      return (await send('GET /user')).data.login;
+      return (await read('/user', userSchema)).login;
     } catch (error) {
-      const cause = unwrapOctokitError(error);
-      if (cause instanceof ServiceError && !cause.failure.isTemporary) return undefined;
+      if (error instanceof ServiceError && !error.failure.isTemporary) return undefined;
       throw error;
     }
   }
@@ -58,17 +77,17 @@ export function createIssuesClient({ repository, token, api }: Github, context: 
 
   return {
     async find(mark: string): Promise<{ readonly number: number; readonly state: string } | undefined> {
-      const hasMark = ({ body }: { readonly body?: string | null }) => body?.includes(mark);
+      const hasMark = ({ body }: { readonly body?: string | null | undefined }) => body?.includes(mark);
       return (await listLabelledIssues()).find(hasMark) ?? (await listOwnIssues()).find(hasMark);
     },
     async create(title: string, body: string): Promise<void> {
-      await send('POST /repos/{owner}/{repo}/issues', { owner, repo, title, labels: [LABEL], body });
+      await write('POST', issuesPath, { title, labels: [LABEL], body });
     },
     async comment(number: number, body: string): Promise<void> {
-      await send('POST /repos/{owner}/{repo}/issues/{issue_number}/comments', { owner, repo, issue_number: number, body });
+      await write('POST', `${issuesPath}/${number}/comments`, { body });
     },
     async setState(number: number, state: 'open' | 'closed'): Promise<void> {
-      await send('PATCH /repos/{owner}/{repo}/issues/{issue_number}', { owner, repo, issue_number: number, state });
+      await write('PATCH', `${issuesPath}/${number}`, { state });
     },
   };
 }

@@ -3,7 +3,7 @@ import { ServiceError } from 'aisbf-check/runs';
 import type { Alert } from '../alert-schema.js';
 import { alertDetailLines, alertTitle } from '../alert-text.js';
 import type { Channel } from './channel.js';
-import { createIssuesClient, type Github, type Issues, unwrapOctokitError } from './github-issues.js';
+import { createIssuesClient, type Github, type Issues } from './github-issues.js';
 import { shorten } from './shorten.js';
 
 /** GitHub's documentation names no limits; it rejects titles above 256 characters and bodies above 65,536 with HTTP 422. */
@@ -57,7 +57,7 @@ export function github(settings: Github): Channel {
       } catch (error) {
         // The issue may have been created despite the error, so the next attempt must fetch the lists again.
         issues = undefined;
-        throw withAdvice(unwrapOctokitError(error), settings.repository);
+        throw withAdvice(error, settings.repository);
       }
     },
   };
