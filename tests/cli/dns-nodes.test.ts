@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
+import { aProject, pluginConfig } from '../integrations/vitest/project.js';
 import { certificateFor } from '../support/certificates.js';
 import { aHeadlessService, HAS_MANY_ADDRESSES, NAME } from './headless-service.js';
 import { startTinyNode } from './tiny-node.js';
@@ -156,5 +157,19 @@ describe.runIf(HAS_MANY_ADDRESSES)('nodes from a DNS name', () => {
     await service.add('127.0.8.3', node);
     expect(await gate.ended).toMatchObject({ exitCode: 0 });
     expect(new Set(old.requests)).toEqual(new Set(['GET /version']));
+  });
+
+  test('the plugin waits too, and fails for a node that is still missing', async () => {
+    await using service = await aHeadlessService();
+    await using node = await startTinyNode();
+    await service.add('127.0.8.1', node);
+    const specs = [{ name: 'health', as: 'ops', request: 'GET /health' }];
+    const files = {
+      'vitest.config.mjs': pluginConfig("{ wait: '1s' }"),
+      'aisbf-check.yaml': clusterFile([{ dns: service.url, count: 2 }], { specs }),
+    };
+    const { all, exitCode } = await (await aProject(files, service.env)).vitest('run');
+    expect(all).toMatch(/Stopped waiting after \d+ s: pods\.test has 1 of 2 addresses.*FAIL.*Nodes are missing/s);
+    expect(exitCode).toBe(1);
   });
 });

@@ -29,7 +29,7 @@ export async function aHeadlessService(variables: Readonly<Record<string, string
   const { port } = reservation.address() as AddressInfo;
   const hosts = MOUNTED_HOSTS ?? join(place.folder, 'hosts');
   const preload = { NODE_OPTIONS: `--import=${new URL('hosts-file.mjs', import.meta.url)}`, TEST_HOSTS: hosts };
-  const env = { PATH: process.env['PATH'], HOME: place.folder, TINY_TOKEN, ...variables, ...(MOUNTED_HOSTS ? {} : preload) };
+  const env = { PATH: process.env['PATH'] ?? '', HOME: place.folder, TINY_TOKEN, ...variables, ...(MOUNTED_HOSTS ? {} : preload) };
   const pods = new Map<string, () => void>();
   const publish = (flag = 'r+'): void => {
     const lines = [...pods.keys()].map((address) => `${address} ${NAME}\n`).join('');

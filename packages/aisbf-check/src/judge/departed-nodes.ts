@@ -25,7 +25,7 @@ function isLostAt(node: string, observation: Observation): boolean {
 }
 
 /**
- * A node that left is no longer part of the cluster, so its own failures do not count. Any other test case that lost a request with that
+ * A node that left is no longer part of the cluster, so its own results do not count. Any other test case that lost a request with that
  * node has no result.
  */
 export function withoutDepartedNodes(cases: readonly JudgedCase[], record: RunRecord, responses: Responses): readonly JudgedCase[] {
@@ -35,7 +35,7 @@ export function withoutDepartedNodes(cases: readonly JudgedCase[], record: RunRe
   const data = { because: 'node-left' };
   return cases.map((testCase) => {
     const { factors, verdict } = testCase;
-    if (verdict.status === 'not-applicable' || (verdict.status === 'pass' && verdict.flaky !== true)) return testCase;
+    if (verdict.status === 'not-applicable') return testCase;
     const own = departed.find(({ id }) => id === factors.node);
     if (own !== undefined) return { ...testCase, verdict: notApplicable('withheld', reasonOf(own), [], data) };
     const evidence = verdict.status === 'pass' ? [] : verdict.evidence.flatMap((key) => responses.get(key) ?? []);
