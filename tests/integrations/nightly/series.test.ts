@@ -70,3 +70,13 @@ it('replay sends nothing to another cluster without --other-cluster', async () =
   const confirmed = await run('replay', join('reports', record), '--cluster', 'twin.yaml', '--other-cluster');
   expect(confirmed).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^FIXED/) });
 });
+
+it('a record in another folder says that it starts another history', async () => {
+  const nightlyInto = async (record: string) =>
+    (await run('nightly', '--cluster', 'twin.yaml', '--check', 'node-models', '--record', record)).stderr;
+  expect(await nightlyInto('reports/beside.ndjson')).not.toContain('--record');
+  expect(await nightlyInto('other/1.ndjson')).toMatch(
+    /^--record starts another history in other\/history\.sqlite\. .* open alerts .*reports\/history/m,
+  );
+  expect(await nightlyInto('other/2.ndjson')).toMatch(/^--record uses the history in other/m);
+});

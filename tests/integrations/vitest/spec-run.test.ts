@@ -102,12 +102,12 @@ test('other checks run only if the options name them', async () => {
   expect(countListings()).toBeGreaterThan(0);
 });
 
-test('quick leaves out the later stages and says so, unless a failure needs them', async () => {
+test('quick leaves out the later stages and says so, also for a wrong response that they cannot explain', async () => {
   const leftOut = expect.stringMatching(/^Not tested: audit and watch /);
   expect((await run('name: a, request: GET /', '', { quick: true })).notices).toContainEqual(leftOut);
   const failed = await run(FAILING, '', { quick: true });
   expect(failed.outcome.state).toBe('failed');
-  expect(failed.notices).not.toContainEqual(leftOut);
+  expect(failed.notices).toContainEqual(leftOut);
 });
 
 test('routes and consistency are tests of the cluster file', async () => {

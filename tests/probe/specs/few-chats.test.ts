@@ -1,4 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { authMatrix } from '../../../packages/aisbf-check/src/checks/audit/auth-matrix/check.js';
+import { crossOrigin } from '../../../packages/aisbf-check/src/checks/audit/cross-origin/check.js';
+import { streaming } from '../../../packages/aisbf-check/src/checks/audit/streaming/check.js';
 import { routeMatrix } from '../../../packages/aisbf-check/src/checks/verify/route-matrix/check.js';
 import { specs } from '../../../packages/aisbf-check/src/checks/verify/specs/check.js';
 import { contractOf } from '../../../packages/aisbf-check/src/contracts/registry.js';
@@ -16,7 +19,7 @@ const PAGES: Record<string, unknown> = { '/api/rotations': ROTATIONS, '/api/v1/p
 const DOWN = { status: 500, json: { detail: "Error code: 500 - {'error': 'down'}" } };
 
 const chatOf = ({ node, body }: Received) => {
-  const { model, messages, max_tokens: maxTokens, stream: isStream } = JSON.parse(String(body));
+  const { model, messages = [], max_tokens: maxTokens, stream: isStream } = JSON.parse(String(body));
   const prompt: string = messages[0]?.content.trim() ?? '';
   return { node, model, maxTokens, isStream, prompt, isBuiltIn: prompt.startsWith('aisbf-check') };
 };
@@ -82,6 +85,23 @@ describe('a quick run', () => {
     expect({ exitCode, suspects: findings[0]?.suspects }).toEqual({ exitCode: 1, suspects: expect.arrayContaining([broken]) });
     expect(ownChats('alpha/m').filter(({ node }) => node !== broken)).toHaveLength(2);
   });
+});
+
+test.each([
+  ['a stream', spec('hi', 'alpha/m', ', stream: true').replace('} }', '}, expect: { content: Paris } }'), ['streaming']],
+  ['a missing refusal', '- { name: hi, request: GET /api/u/alice/providers, expect: { status: 401 } }', ['auth-matrix']],
+  ['a wrong answer', spec('hi').replace('} }', '}, expect: { content: Paris } }'), []],
+])('after a spec has failed for %s, a quick run goes on with only the audits of its kind', async (_, specFile, added) => {
+  const clusterKeys = 'routes: [{ id: direct, model: alpha/m, identities: [ops] }]';
+  const plans: Set<string>[] = [];
+  const { exitCode } = await run(specFile, {
+    quick: true,
+    checks: [specs, authMatrix, streaming, crossOrigin],
+    clusterKeys,
+    onEvent: (event) => void (event.type === 'planned' && plans.push(new Set(event.cells.map(({ check }) => check)))),
+  });
+  const checks = plans[1] ?? plans[0];
+  expect({ exitCode, checks }).toEqual({ exitCode: 1, checks: new Set(['specs', ...added]) });
 });
 
 describe.each([true, false])('with quick: %s, the specs of a provider', (quick) => {

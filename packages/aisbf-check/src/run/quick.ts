@@ -7,13 +7,15 @@ import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { Check } from '../engine/check.js';
 import { judgeRecord } from '../judge/judge.js';
 import { isTimingFailure, observationsOf } from '../judge/observer/timing-failures.js';
-import { casesWithIds, hasCode } from '../judge/result-queries.js';
+import { casesWithIds, hasCode, isFailedCase } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Layer } from '../model/test-case.js';
 import type { FindDoubt } from '../probe/quick-run.js';
 import { BALANCER_TESTS } from '../probe/spot-check.js';
+import { expectedRejectionOf } from '../specs/judge-rejection.js';
 import { declaredSpecNameOf } from '../specs/short-forms.js';
+import { specOf } from '../specs/spec-of.js';
 import type { AssessOptions } from './assess.js';
 import { hasClearSuspect } from './early/certain-findings.js';
 
@@ -36,6 +38,21 @@ const TESTS_OF_LAYER: Readonly<Record<Layer, readonly string[]>> = {
 /** Without a suspect, no cause is ruled out. */
 const allLeftOut = ({ record }: RunView): readonly string[] => record.planned?.leftOut?.map(({ check }) => check) ?? [];
 
+/** Returns the audits whose subject is the kind of request that failed. The stage `verify` has no control for such a request. */
+function auditsOfRequests(view: RunView, cases: readonly JudgedCase[]): readonly string[] {
+  const failed = cases.filter(isFailedCase);
+  const exchanges = httpExchanges(failed.flatMap((testCase) => observationsOf(testCase, view.seen)));
+  const expectsRefusal = ({ cell }: JudgedCase): boolean => specOf(view.ctx.cluster, cell)?.steps.some(expectedRejectionOf) === true;
+  const audits: Readonly<Record<string, boolean>> = {
+    streaming: exchanges.some(({ request }) => request.chat?.stream === true),
+    'request-size': exchanges.some(({ http }) => http?.status === 413),
+    'dashboard-session': exchanges.some(({ request }) => request.jar !== undefined),
+    'config-convergence': exchanges.some(({ request }) => request.step?.exclusiveTest !== undefined),
+    'auth-matrix': exchanges.some(({ reading }) => reading.refusal !== undefined) || failed.some(expectsRefusal),
+  };
+  return Object.keys(audits).filter((check) => audits[check]);
+}
+
 /** These findings name what a client sees. Only watching tells whether a restart, a hang or a store is behind it. */
 const SYMPTOMS: readonly string[] = ['node-drops-connections', 'every-node-drops-connections'];
 
@@ -49,10 +66,10 @@ function testsToProve(cause: Cause, view: RunView): readonly string[] | undefine
   if (cause.isGeneral === true || SYMPTOMS.includes(id)) return WATCH_TESTS;
   const hasLostEntries = layer === 'cache' && !cases.some((testCase) => hasCode(testCase, 'store-unreachable'));
   if (hasClearSuspect(cause) && likely === undefined && !hasLostEntries) return undefined;
-  if (cases.some(isTimingFailure)) return WATCH_TESTS;
-  const tests = layer === null ? [] : TESTS_OF_LAYER[layer];
+  const ofLayer = layer === null ? [] : TESTS_OF_LAYER[layer];
   // The watcher of a node also repeats the calls that fail only sometimes.
-  return tests.length === 0 && pattern !== 'always' ? NODE_TESTS : tests;
+  const tests = ofLayer.length === 0 && pattern !== 'always' ? NODE_TESTS : ofLayer;
+  return [...(cases.some(isTimingFailure) ? WATCH_TESTS : tests), ...auditsOfRequests(view, cases)];
 }
 
 /** Whether a chat suggests that a provider fails or is slow on some node. Only a control chat on each node can tell. */
