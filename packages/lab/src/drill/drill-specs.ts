@@ -27,6 +27,8 @@ function callersOf({ identities, listsIdentities, model }: Route, lab: LabSpec):
 
 export const routeName = ({ id }: Pick<Route, 'id'>): string => `route ${id}`;
 
+export const isRoute = ({ at }: Spec): boolean => at === GENERATED;
+
 export function specOfRoute(route: Route, lab: LabSpec): Spec {
   const { status, prompt = 'ping', content, streaming } = route.expect;
   const expect: Assertion[] = [{ kind: 'status', accepted: [status], at: GENERATED }];

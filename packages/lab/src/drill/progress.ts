@@ -12,7 +12,7 @@ export interface Step {
 
 /** Rough seconds on 2 cores, as a fixed part and a part for each spec. Only their ratios matter once some steps have ended. */
 const SECONDS: Readonly<Record<NodeKindName, Readonly<Record<StepKind, readonly [number, number]>>>> = {
-  fake: { 'no outage': [2, 0.2], provider: [0, 0.05], node: [0, 0.03], mysql: [0, 0.1], redis: [0, 0.1], symptom: [1.5, 0.05] },
+  fake: { 'no outage': [2, 0.2], provider: [0, 0.05], node: [0, 0.03], mysql: [0, 0.1], redis: [0, 0.1], symptom: [1.5, 0.03] },
   real: { 'no outage': [5, 2], provider: [0, 0.7], node: [2, 0.5], mysql: [0, 0.5], redis: [0, 40], symptom: [10, 1] },
 };
 /** The table above counts as this many measured seconds, so that a short first step cannot swing the estimate. */

@@ -6,6 +6,7 @@ import {
   commandLines,
   labSentence,
   limitSentences,
+  otherModeNotes,
   otherNotes,
   type Problem,
   problemsOf,
@@ -15,7 +16,7 @@ import {
 } from './sentences.js';
 import { providerTable, sharedOutageLines } from './table.js';
 
-const REQUIRED_TITLE = 'Required, but not met (✗! in the table):';
+const REQUIRED_TITLE = 'Required, but not met:';
 const UNREQUIRED_TITLE = 'Not required by any survives:';
 /** Commands are long, so the terminal shows only the first ones. */
 const MAX_COMMANDS = 3;
@@ -43,7 +44,7 @@ export function renderText(report: DrillReport): string {
     paragraphs([
       titled(REQUIRED_TITLE, problemLines(problemsOf(report, { required: true }), MAX_COMMANDS)),
       standInSentences(report),
-      report.unknownNames,
+      [...report.unknownNames, ...report.rows.flatMap(otherModeNotes)],
       lines.length === 0 ? [] : [plainTable(columns, lines)],
       sharedOutageLines(report),
       titled(UNREQUIRED_TITLE, problemLines(problemsOf(report, { required: false }), 0)),
@@ -65,7 +66,7 @@ export function renderMarkdown(report: DrillReport): string {
     ['## Drill'],
     [markdownText(verdictSentence(report))],
     titled(`${REQUIRED_TITLE}\n`, problems(true)),
-    list([...standInSentences(report), ...report.unknownNames]),
+    list([...standInSentences(report), ...report.unknownNames, ...report.rows.flatMap(otherModeNotes)]),
     lines.length === 0 ? [] : [tableRow(['', ...columns]), `|${'---|'.repeat(columns.length + 1)}`, ...lines.map(tableRow)],
     list(sharedOutageLines(report)),
     titled(`${UNREQUIRED_TITLE}\n`, problems(false)),

@@ -10,10 +10,13 @@ import type { DrillPlan, PlannedRow } from './plan.js';
 import { Progress, type Step } from './progress.js';
 import { type Measurement, outagesInLanes, rehearse } from './rehearse.js';
 import { type DrillCell, type DrillReport, type DrillRow, exitCodeOf, type Outage, type Outcome, worstOf } from './report.js';
+import { otherModeNotes } from './sentences.js';
 import { showCommand } from './show-command.js';
 import { endedBeforeProviders, notMeasured } from './stand-ins.js';
 import { SYMPTOM_COUNT, trySymptoms } from './symptoms.js';
 
+/** A released node serves one chat at a time, but a fake one lets the waits of several overlap. */
+const FAKE_NODE_LIMITS = { perNode: 8, inAll: 32 };
 const NOT_IN_LAB: Outcome = { status: 'unknown', reason: "the route is in a user's rows of the database, which the lab does not have" };
 
 function stepsOf(plan: DrillPlan): readonly Step[] {
@@ -65,18 +68,12 @@ function rowOf(plan: DrillPlan, planned: PlannedRow, asWrittenOutcome: Outcome, 
   return { ...row, healthy, ...omitUndefined({ otherMode: failedControls[0] }), cells: cellsFrom((outage) => worstOf(outcomesOf(outage))) };
 }
 
-function otherModeNotes({ name, otherMode }: DrillRow): readonly string[] {
-  if (otherMode === undefined) return [];
-  const { streamed, reason, httpStatus = 0 } = otherMode;
-  const why = httpStatus >= 400 ? `status ${httpStatus}` : reason;
-  return [`"${name}" was not drilled ${streamed ? 'streamed' : 'plain'}, because that fails without any outage: ${why}`];
-}
-
 /** Starts the lab of a plan, runs the specs without an outage, in each outage and with each symptom, and stops the lab. */
 export async function runDrill(plan: DrillPlan): Promise<DrillReport> {
   const startedAt = performance.now();
   await using lab = await startLab(plan.labOptions);
-  const cluster = await loadCluster(await writeClusterFile(lab, plan.userFile), lab.env);
+  const loaded = await loadCluster(await writeClusterFile(lab, plan.userFile), lab.env);
+  const cluster = lab.nodeKind === 'fake' ? { ...loaded, limits: { ...loaded.limits, ...FAKE_NODE_LIMITS } } : loaded;
   const drill = new DrillLab(lab, plan, cluster, new Progress(stepsOf(plan), lab.nodeKind, (line) => plan.options.log?.(line)));
 
   drill.progress.begin('no outage');

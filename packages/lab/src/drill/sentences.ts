@@ -51,12 +51,22 @@ export function standInSentences({ standIns, rows }: DrillReport): readonly stri
   });
 }
 
-/** Returns the notes that {@link standInSentences} does not repeat. */
+/** Says that a row was drilled in its own mode only. */
+export function otherModeNotes({ label, otherMode }: DrillRow): readonly string[] {
+  if (otherMode === undefined) return [];
+  const { streamed, reason, httpStatus = 0 } = otherMode;
+  const why = httpStatus >= 400 ? `status ${httpStatus}` : reason;
+  return [
+    `✗ ${label} fails ${streamed ? 'as a stream' : 'as a plain chat'} without any outage (${why}), so it was not drilled ${streamed ? 'streamed' : 'plain'}.`,
+  ];
+}
+
+/** Returns the notes that the report does not show in a more prominent place. */
 export function otherNotes({ notes, standIns, rows }: DrillReport): readonly string[] {
   const said = standIns.filter(
     ({ provider, isAccepted }) => isAccepted || rows.some(({ healthy }) => healthy.standIns?.includes(provider)),
   );
-  return difference(notes, said.map(standInNote));
+  return difference(notes, [...said.map(standInNote), ...rows.flatMap(otherModeNotes)]);
 }
 
 /** Says what the table leaves out, and what its ticks do not show. */
@@ -66,6 +76,7 @@ export function limitSentences(report: DrillReport): readonly string[] {
   const hidden = rows.filter((row) => !row.cells.some((cell) => isOwnResult(report, row, cell))).length;
   const notSent = rows.filter((row) => row.cells.some(({ measuredWith }) => measuredWith !== undefined)).map(({ label }) => label);
   const sentences: readonly (readonly [boolean, string])[] = [
+    [cells.some(({ required, status }) => required && status === 'fail'), '✗! marks a failure that survives does not allow.'],
     [hidden > 0, `Not shown: ${plural(hidden, 'spec')} with the same results as ${hidden === 1 ? 'its route' : 'their routes'}.`],
     [
       cells.some(({ servedBy }) => servedBy !== undefined),

@@ -2,7 +2,7 @@
 import { maxBy } from 'es-toolkit';
 import { LabNotStarted, LabUsageError } from '../errors.js';
 import type { DrillLab } from './drill-lab.js';
-import type { Spec } from './drill-specs.js';
+import { isRoute, type Spec } from './drill-specs.js';
 import type { SymptomResult } from './report.js';
 import { runSpecs } from './run-specs.js';
 
@@ -62,9 +62,12 @@ async function tryFault(drill: DrillLab, fault: string, specs: readonly Spec[]):
   return { noticedBy: specs.map(({ name }) => name).filter((name) => outcomes.get(name)?.status === 'fail') };
 }
 
-/** @param specs those that pass without a fault */
-export async function trySymptoms(drill: DrillLab, specs: readonly Spec[]): Promise<readonly SymptomResult[]> {
+/** @param passing the specs that pass without a fault */
+export async function trySymptoms(drill: DrillLab, passing: readonly Spec[]): Promise<readonly SymptomResult[]> {
   await drill.lab.revert();
+  // Each fault strikes the last node, or all nodes. So a route's single chat shows on that node whatever it can show.
+  const lastNode = drill.lab.spec.nodes.slice(-1).map(({ id }) => id);
+  const specs = passing.map((spec) => (isRoute(spec) ? { ...spec, on: lastNode } : spec));
   const results: SymptomResult[] = [];
   for (const symptom of symptomsFor(drill, specs)) {
     drill.progress.begin(symptom.symptom);

@@ -64,7 +64,7 @@ function linesOf(report: DrillReport, row: DrillRow): readonly (readonly string[
     }));
   const mode = row.otherMode === undefined ? '' : ` (${row.otherMode.streamed ? 'plain' : 'streams'} only)`;
   return Object.values(groupBy(byProvider, ({ texts }) => JSON.stringify(texts))).map((alike, index) => [
-    index === 0 ? `${row.label}${mode}` : '',
+    index === 0 ? `${row.sameRouteAs === undefined ? '' : '  '}${row.label}${mode}` : '',
     shortList(alike.flatMap(({ names }) => names)),
     ...(alike[0]?.texts ?? []),
   ]);
