@@ -16,7 +16,7 @@ import { endedBeforeProviders, notMeasured } from './stand-ins.js';
 import { SYMPTOM_COUNT, trySymptoms } from './symptoms.js';
 
 /** A released node serves one chat at a time, but a fake one lets the waits of several overlap. */
-const FAKE_NODE_LIMITS = { perNode: 8, inAll: 32 };
+const FAKE_NODE_LIMITS = { perNode: 8 };
 const NOT_IN_LAB: Outcome = { status: 'unknown', reason: "the route is in a user's rows of the database, which the lab does not have" };
 
 function stepsOf(plan: DrillPlan): readonly Step[] {

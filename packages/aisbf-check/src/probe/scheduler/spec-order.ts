@@ -23,7 +23,9 @@ export class SpecOrder {
   readonly #probePositions = new Map<string, number>();
 
   constructor(readonly cluster: Cluster) {
-    const specsWithChats = (cluster.specs ?? []).filter(({ steps }) => steps.some(({ effect }) => effect === 'spends'));
+    // A drill deals with cooldowns itself, and would send hundreds of specs one by one.
+    const guarded = (cluster.specs ?? []).filter(({ isUnguarded }) => isUnguarded !== true);
+    const specsWithChats = guarded.filter(({ steps }) => steps.some(({ effect }) => effect === 'spends'));
     this.#positions = new Map(specsWithChats.map((spec, index) => [spec, index]));
   }
 
