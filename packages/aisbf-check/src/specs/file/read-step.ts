@@ -134,7 +134,7 @@ export function readStep(step: Field, written: WrittenStep, scope: StepScope): O
   if (defaultExpect !== undefined) checkVariables(defaultExpect, scope);
   if (kind === 'request') checkVariables(scope.defaults.field.get('headers'), scope);
   for (const key of ['sql', 'headers', 'query', ...BODY_KEYS]) warnOfCutTexts(step.get(key));
-  for (const key of ['prompt', 'messages']) warnOfCutTexts(step.get('chat').get(key));
+  for (const key of ['prompt', 'messages', 'tools']) warnOfCutTexts(step.get('chat').get(key));
   warnOfChangedNumbers(step.get('json'));
   if (action === undefined) return undefined;
 
