@@ -14,7 +14,12 @@ const boolean = z.union([
   z.stringbool({ truthy: ['1', 'on', 't', 'true', 'y', 'yes'], falsy: ['0', 'off', 'f', 'false', 'n', 'no'] }),
 ]);
 
-const model = z.looseObject({ name: z.string(), context_size: number.nullish(), context_length: number.nullish() });
+const model = z.looseObject({
+  name: z.string(),
+  max_request_tokens: number.nullish(),
+  context_size: number.nullish(),
+  context_length: number.nullish(),
+});
 
 const provider = z.looseObject({
   id: z.string(),
@@ -25,6 +30,7 @@ const provider = z.looseObject({
   api_key_required: boolean,
   default_error_cooldown: number.nullish(),
   default_context_size: number.nullish(),
+  default_max_request_tokens: number.nullish(),
   models: z.array(model).nullish(),
 });
 
@@ -33,6 +39,7 @@ const rotationMember = z.looseObject({ provider_id: z.json(), weight: z.json().o
 const rotation = z.looseObject({
   model_name: z.string().default(''),
   providers: z.array(rotationMember).default([]),
+  default_max_request_tokens: number.nullish(),
   notifyerrors: boolean.optional(),
   notify_on_failover: boolean.optional(),
 });

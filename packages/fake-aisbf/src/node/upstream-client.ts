@@ -67,6 +67,8 @@ export function upstreamClient(retryDelays = true): UpstreamClient {
     const controller = new AbortController();
     waiting.set(controller, call);
     try {
+      // Python's client refuses such a header, where Node would trim or encode it.
+      if (/[^ -~]|^Bearer .* $/.test(call.headers?.['authorization'] ?? '')) throw new Error('Illegal header value');
       const response = await request(call.url, {
         method: call.method,
         dispatcher,

@@ -8,6 +8,7 @@ import { pythonJsonDumps } from '../python.js';
 import { UpstreamError } from '../upstream-error.js';
 import { readCached, writeCached } from './cached.js';
 import { type Caller, type ChatRequest, type ChatResponse, type ChatResult, estimateTokens } from './chat-types.js';
+import { chatWithinLimit } from './long-prompts.js';
 import { recordEstimatedUsage, recordResponseUsage } from './usage.js';
 
 /** A chat that names one provider directly, instead of a route that chooses among several. */
@@ -60,7 +61,9 @@ export async function directChat(chat: DirectChat): Promise<ChatResponse> {
   const provider = await requireEnabledProvider(chat);
   const usageDetails = caller && { caller, providerId, model: request.model ?? 'unknown', messages: request.messages, startedAt };
   try {
-    const response = await provider.chat(request);
+    const { models, default_max_request_tokens } = provider.config;
+    const limit = models?.find(({ name }) => name === request.model)?.max_request_tokens || default_max_request_tokens || 0;
+    const response = await chatWithinLimit(provider, request, limit);
     const result = response.kind === 'dict' ? { ...response, body: withPromptSize(response.body, request) } : response;
     await writeCached(node, requestForCache, endpoint, result.body);
     await provider.state.recordSuccess();

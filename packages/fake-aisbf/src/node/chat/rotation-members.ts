@@ -52,16 +52,24 @@ export async function availableMembers(
     // If a provider cannot be built, this throws, and the whole rotation returns a plain-text 500, as on real AISBF.
     const provider = await buildProvider(node, id, owner.ownerId);
     // A member that lists no models uses all models of its provider.
-    const models = isTruthy(written) ? modelsOfMember(written) : (config.models ?? []).map(({ name }) => ({ name, weight: memberWeight }));
+    const models = isTruthy(written)
+      ? modelsOfMember(written)
+      : (config.models ?? []).map(({ name, max_request_tokens }) => ({ name, max_request_tokens, weight: memberWeight }));
     if (provider.state.disabledReason() || models.length === 0) {
       skipped.push(id);
       continue;
     }
+    const defaultLimit = rotation.default_max_request_tokens ?? config.default_max_request_tokens ?? config.models?.[0]?.max_request_tokens;
     for (const fields of models) {
       const model = textOrBlank(fields.name);
       if (model.trim() === '') continue;
       if (fields.weight === undefined) throw new Error("'weight'");
-      candidates.push({ provider: id, model, weight: fields.weight, fields });
+      candidates.push({
+        provider: id,
+        model,
+        weight: fields.weight,
+        fields: { ...fields, max_request_tokens: fields.max_request_tokens ?? defaultLimit },
+      });
     }
   }
   return { candidates, skipped };

@@ -9,6 +9,7 @@ import type { Caller, ChatRequest, ChatResult } from './chat-types.js';
 import { enterRoute, isRouteFailure } from './delegation.js';
 import { withPromptSize } from './direct.js';
 import { type FailoverNotice, failoverHeaders, failoverNotice, noticeChunk, withFailoverNotice } from './failover.js';
+import { chatWithinLimit, exceeds, streamOfLongPrompt } from './long-prompts.js';
 import { assertUsableLimits } from './member-values.js';
 import { allAttemptsFailedResponse, maxAttempts, noProviderAvailableResponse } from './rotation-errors.js';
 import { availableMembers, type Candidate, orderByPriority, type RotationOwner } from './rotation-members.js';
@@ -46,10 +47,12 @@ const usageDetailsOf = ({ chat, candidate, startedAt }: Attempt) => ({
   rotationId: chat.rotationId,
 });
 
+const requestLimitOf = ({ fields }: Candidate): number => Number(fields['max_request_tokens']) || 0;
+
 async function attemptCompletion(attempt: Attempt): Promise<ChatResult> {
   const { chat, candidate, provider, notice } = attempt;
   const { node, request } = chat;
-  const response = await provider.chat({ ...request, model: candidate.model });
+  const response = await chatWithinLimit(provider, { ...request, model: candidate.model }, requestLimitOf(candidate));
   const body = response.kind === 'dict' ? withPromptSize(response.body, request) : response.body;
   await provider.state.recordSuccess();
   await writeCached(node, request, NO_ENDPOINT, body);
@@ -84,7 +87,11 @@ async function* chunksOf(attempt: Attempt, first: IteratorResult<string>, laterC
 /** Reads the first chunk before the status is sent, so that a provider that fails immediately can still be replaced. */
 async function attemptStream(attempt: Attempt): Promise<ChatResult> {
   const { chat, candidate, provider, notice } = attempt;
-  const chunks = provider.stream({ ...chat.request, model: candidate.model })[Symbol.asyncIterator]();
+  const request = { ...chat.request, model: candidate.model };
+  const limit = requestLimitOf(candidate);
+  const chunks = (exceeds(request, limit) ? streamOfLongPrompt(provider, request, limit) : provider.stream(request))[
+    Symbol.asyncIterator
+  ]();
   const first = await chunks.next();
   await provider.state.recordSuccess();
   const headers = notice ? failoverHeaders(notice.metadata) : {};

@@ -21,12 +21,15 @@ const maxMessageLength = 800;
 const defaultSystemPrompt =
   'Choose the one model of the list that fits the task. Answer with its id between aisbf_model_autoselection tags, nothing else.\n';
 
+/** The length decides whether the prompt exceeds a selection model's `max_request_tokens`. */
+const RELEASED_PROMPT_LENGTH = 5151;
+
 /** The release reads its selection instructions from an installed file. The fake uses that file if it exists. */
 function systemPrompt(home: string): string {
   const installed = ['/usr/share/aisbf', join(home, '.local', 'share', 'aisbf')]
     .map((folder) => join(folder, 'autoselect.md'))
     .find(existsSync);
-  return installed === undefined ? defaultSystemPrompt : readFileSync(installed, 'utf8');
+  return installed === undefined ? defaultSystemPrompt.padEnd(RELEASED_PROMPT_LENGTH) : readFileSync(installed, 'utf8');
 }
 
 function partText(part: Json): string {

@@ -23,7 +23,7 @@ function buildChatCall(context: ProviderCallContext, request: ChatRequest, { str
     provider: context.id,
     method: 'POST',
     url: `${config.type === 'coderai' ? `${base}/v1` : base}/chat/completions`,
-    headers: { authorization: `Bearer ${config.api_key ?? ''}` },
+    headers: { authorization: `Bearer ${(config.type === 'coderai' ? config.api_key?.trim() : config.api_key) || 'placeholder'}` },
     body: {
       model: request.model,
       messages: request.messages,
