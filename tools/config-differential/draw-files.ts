@@ -15,7 +15,7 @@ const ROUTE_IDS = ['main', 'Customer Support', 'résumé', 'v1.2', 'a-b_c', '202
 const MODEL_NAMES = ['chat', 'org/model:free', 'Big Model', 'gpt-4.1'];
 const WORKING_TYPES = ['kilo', 'kilo', 'kilo', 'kilocode', 'ollama', 'ollama', 'google', 'codex', 'coderai'];
 const FAILING_TYPES = ['openai', 'groq', 'anthropic', 'Kilo', 'unknown'];
-const KEYS_THAT_ARE_NONE = ['', ' ', 'YOUR_API_KEY', 'YOUR_GOOGLE_API_KEY', 'placeholder', null];
+const ODD_KEYS = ['', ' ', 'YOUR_API_KEY', 'YOUR_GOOGLE_API_KEY', 'placeholder', null, 'drawn-key\n', '“drawn-key”'];
 const ODD_WEIGHTS = ['10', '5', null, 0, 2.5, true, 'high'];
 const MEMBER_FIELDS = ['rate_limit', 'max_request_tokens', 'max_tokens', 'context_size', 'condense_context', 'rate_limit_TPM', 'nsfw'];
 
@@ -27,7 +27,7 @@ function drawProvider(draw: Draw, id: string, url: string) {
     id,
     type,
     endpoint: `${draw.chance(0.03) ? url.replace('http://', '') : url}${path}`,
-    api_key: draw.chance(0.1) ? draw.oneOf(KEYS_THAT_ARE_NONE) : 'drawn-key',
+    api_key: draw.chance(0.1) ? draw.oneOf(ODD_KEYS) : 'drawn-key',
     models: draw.someOf(MODEL_NAMES, draw.chance(0.1) ? 0 : 1, 2).map((name) => ({ ...draw.fields('ProviderModelConfig'), name })),
   };
 }

@@ -15,15 +15,22 @@ function outcomeOf(status: number, text: string): string {
   return answer === undefined || /"(aisbf_)?error": ?[t"{]/.test(text) ? 'an error with status 200' : answer.trim();
 }
 
-/** Sends one chat to each route, and then one stream. */
+/** It has about 2,000 tokens, which is between the drawn limits of 1,000 and 4,096. */
+const LONG_TEXT = 'one two red sea '.repeat(500);
+
+/** Sends one chat to each route, then one stream, and last a long chat to the first route. */
 export async function sendFirstChats(url: string, token: string, routes: readonly string[]): Promise<Outcomes> {
+  const chats = [
+    ...routes.map((model) => ({ kind: 'chat', model })),
+    ...routes.map((model) => ({ kind: 'stream', model })),
+    ...routes.slice(0, 1).map((model) => ({ kind: 'long', model })),
+  ];
   const outcomes: Record<string, string> = { start: 'started' };
-  for (const stream of [false, true]) {
-    for (const [index, model] of routes.entries()) {
-      const json = { model, stream, max_tokens: 16, messages: [{ role: 'user', content: `Say hello, number ${index}.` }] };
-      const reply = await send(`${url}/api/v1/chat/completions`, { token, json, timeoutMs: CHAT_TIMEOUT_MS }).catch(() => undefined);
-      outcomes[`${stream ? 'stream' : 'chat'} ${model}`] = reply === undefined ? 'no response' : outcomeOf(reply.status, reply.text);
-    }
+  for (const [index, { kind, model }] of chats.entries()) {
+    const content = `Say hello, number ${index}.${kind === 'long' ? LONG_TEXT : ''}`;
+    const json = { model, stream: kind === 'stream', max_tokens: 16, messages: [{ role: 'user', content }] };
+    const reply = await send(`${url}/api/v1/chat/completions`, { token, json, timeoutMs: CHAT_TIMEOUT_MS }).catch(() => undefined);
+    outcomes[`${kind} ${model}`] = reply === undefined ? 'no response' : outcomeOf(reply.status, reply.text);
   }
   return outcomes;
 }

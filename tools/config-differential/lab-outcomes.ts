@@ -1,6 +1,9 @@
+import { withProviderTypes } from '../../packages/lab/src/config/provider-types.js';
+import { withConfig } from '../../packages/lab/src/config/with-config.js';
 import { LabConfigError } from '../../packages/lab/src/errors.js';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import type { NodeKindName } from '../../packages/lab/src/lab-options.js';
+import { labSpec } from '../../packages/lab/src/spec/lab-spec.js';
 import type { LabSpec } from '../../packages/lab/src/spec/spec.js';
 import { labSpecForOptions, startLab } from '../../packages/lab/src/start-lab.js';
 import { type Outcomes, REJECTED, sendFirstChats } from './first-chats.js';
@@ -19,6 +22,17 @@ function reachesStandIn(spec: LabSpec, model: string, visited: readonly string[]
   ];
   const isStandIn = spec.config?.standIns?.some(({ provider }) => provider === kind) === true;
   return isStandIn || next.some((name) => reachesStandIn(spec, name, [...visited, model]));
+}
+
+/** A chat that reaches a stand-in could start a cooldown that the release would not have, and so change the later chats. */
+export function routesWithoutStandIn(folder: string, routes: readonly string[], release: string): readonly string[] {
+  try {
+    const spec = withProviderTypes(withConfig(labSpec({ nodes: 1, release }), folder), 'real');
+    return routes.filter((model) => !reachesStandIn(spec, model));
+  } catch (error) {
+    if (error instanceof LabConfigError) return routes;
+    throw error;
+  }
 }
 
 function globalTokenOf(lab: Lab): string {

@@ -11,7 +11,7 @@ import { fieldsOf } from '../../packages/lab/src/config/loader-rules.js';
 import { modelsOf } from '../../packages/lab/src/config/release-models.js';
 import { drawFiles, PROVIDER_IDS } from './draw-files.js';
 import { Draw } from './draw-values.js';
-import { outcomesOfLab } from './lab-outcomes.js';
+import { outcomesOfLab, routesWithoutStandIn } from './lab-outcomes.js';
 import { outcomesOfRelease } from './unchanged-release.js';
 
 const HELP = `Usage: npm run bench -- config-differential [options]
@@ -51,10 +51,11 @@ interface Comparison {
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 async function compare(seed: number, { kinds, release, keep }: Options, urlOf: (provider: string) => string): Promise<Comparison> {
-  const { files, routes } = drawFiles(new Draw(seed, modelsOf(release)), urlOf);
+  const { files, routes: drawn } = drawFiles(new Draw(seed, modelsOf(release)), urlOf);
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-files-'));
   try {
     for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), JSON.stringify(content, null, 1));
+    const routes = routesWithoutStandIn(folder, drawn, release);
     const google = addressesIn({ 'providers.json': fieldsOf(files['providers.json']) }).find(({ type }) => type === 'google');
     const geminiUrl = urlOf(google?.id ?? 'alpha');
     const expected = await outcomesOfRelease({ release, folder, routes, geminiUrl });

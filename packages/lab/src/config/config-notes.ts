@@ -14,7 +14,10 @@ function replacedStores(files: WrittenFiles, { settings }: TeamFiles): readonly 
   const isShared = {
     database: mysql.database.type === 'mysql' || 'type' in (settings?.stores?.database ?? {}),
     cache: redis.cache.type === 'redis' || 'type' in (settings?.stores?.cache ?? {}),
-    response_cache: redis.response_cache.backend === 'redis' || 'backend' in (settings?.stores?.response_cache ?? {}),
+    response_cache:
+      settings?.responseCache.enabled === false ||
+      redis.response_cache.backend === 'redis' ||
+      'backend' in (settings?.stores?.response_cache ?? {}),
   };
   return Object.entries(isShared).flatMap(([section, isKept]) => (isKept ? [] : [section]));
 }
@@ -38,6 +41,7 @@ function oddWeights(files: WrittenFiles): readonly string[] {
 /** Says where the lab departs from a team's files, and what in them is likely to fail a chat. */
 export function configNotes(files: WrittenFiles, copy: TeamFiles): readonly string[] {
   const keyless = Object.entries(copy.providers).filter(([, { api_key_required, api_key }]) => api_key_required && !api_key?.trim());
+  const malformed = Object.entries(copy.providers).filter(([, { api_key = '' }]) => /[^ -~]| $/.test(api_key));
   const unusable = addressesIn(files).filter((address) => !isUsableAddress(address));
   const missing = (['rotations.json', 'autoselect.json'] as const).filter((name) => files[name] === undefined);
   const { settings } = copy;
@@ -47,6 +51,10 @@ export function configNotes(files: WrittenFiles, copy: TeamFiles): readonly stri
       keyless.map(([id]) => id),
     ),
     ...noteOn(
+      'The key of these providers ends with white space or is not ASCII, which can fail every call',
+      malformed.map(([id]) => id),
+    ),
+    ...noteOn(
       'The endpoint of these providers is no URL, so it is none in the lab',
       unusable.map(({ id }) => id),
     ),
@@ -54,6 +62,8 @@ export function configNotes(files: WrittenFiles, copy: TeamFiles): readonly stri
     ...noteOn('Missing, so without routes', missing),
     ...noteOn("The lab's MySQL and Redis replace other kinds of store in aisbf.json", replacedStores(files, copy)),
     ...(settings?.requiresToken === false ? ['aisbf.json does not enable authentication.'] : []),
-    ...(settings?.requiresToken && settings.lacksTokens ? ['aisbf.json lists no token, so the nodes accept no global one.'] : []),
+    ...(settings?.requiresToken && settings.lacksTokens
+      ? ['In aisbf.json, auth.tokens is no list of tokens, so the nodes accept no global token.']
+      : []),
   ];
 }

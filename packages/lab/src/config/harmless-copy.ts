@@ -1,7 +1,7 @@
 /** Copies the fields that a release reads, as they are written, without anything that can be a secret, an address or a path. */
 import { isPlainObject, memoize } from 'es-toolkit';
 import { LAB_PROVIDER_KEY } from '../files/build-setup.js';
-import { schemaOfField } from './pydantic.js';
+import { isTruthy, schemaOfField } from './pydantic.js';
 import { alternativesOf, type FieldSchema, type ReleaseModels } from './release-models.js';
 
 const SECRET_NAME = /(^|[_-])(key|secret|password|token|authorization)$/i;
@@ -31,12 +31,13 @@ const keysReadBy = memoize(
     new Set([...UNDECLARED_KEYS, ...ROUTE_MODELS.flatMap((name) => Object.keys(models[name]?.properties ?? {}))]),
 );
 
-/** A real secret becomes the lab's key. A blank one and a placeholder stay what they are. */
+/** A real secret becomes the lab's key. A blank one and a placeholder stay what they are, and so do characters that no header can carry. */
 function secretLike(value: unknown): unknown {
   if (value === null || typeof value === 'boolean') return value;
   if (typeof value !== 'string') return LAB_PROVIDER_KEY;
   if (value.trim() === '' || PLACEHOLDERS.includes(value.trim())) return value;
-  return value.trim().startsWith('YOUR_') ? 'YOUR_KEY' : LAB_PROVIDER_KEY;
+  if (value.trim().startsWith('YOUR_')) return 'YOUR_KEY';
+  return `${LAB_PROVIDER_KEY}${/[^ -~]/.test(value.trim()) ? '’' : ''}${value.slice(value.trimEnd().length)}`;
 }
 
 /** `declared` is a value that a model describes. The others are in a dictionary that the loader does not look into. */
@@ -67,5 +68,7 @@ export function harmlessCopy(value: unknown, schema: FieldSchema, models: Releas
     if (field === undefined || inner === undefined || (!hasIds && LOCATION_NAME.test(key))) return [];
     return [[key, !hasIds && SECRET_NAME.test(key) ? secretLike(item) : harmlessCopy(item, field, models, inner)] as const];
   });
-  return Object.fromEntries(entries);
+  // Python takes an empty dictionary for a missing one.
+  const wasEmptied = entries.length === 0 && place === 'undeclared' && isTruthy(value);
+  return wasEmptied ? { removed: true } : Object.fromEntries(entries);
 }

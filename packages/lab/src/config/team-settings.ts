@@ -54,11 +54,11 @@ export function teamSettings(settings: Fields, models: ReleaseModels, asWritten:
   const { mysql, redis } = storesIn(settings);
   const keepsRedis = asWritten.includes('redis');
   const responseCache = fieldsOf(settings['response_cache']);
-  const { enabled = settings['response_cache'] != null || !keepsRedis, ttl, max_memory_cache } = responseCache;
+  const { enabled = settings['response_cache'] != null, ttl, max_memory_cache } = responseCache;
   const { tokens } = fieldsOf(settings['auth']);
   return {
     requiresToken: requiresToken(settings),
-    lacksTokens: !isTruthy(tokens) || (Array.isArray(tokens) && !itemsOf(tokens).some(isTruthy)),
+    lacksTokens: !itemsOf(tokens).some((token) => typeof token === 'string' && token !== ''),
     servesMcp: isTruthy(fieldsOf(settings['mcp'])['enabled']),
     responseCache: omitUndefined({ enabled: asBoolean(enabled), ttl: asNumber(ttl), max_memory_cache: asNumber(max_memory_cache) }),
     sections: omit(fieldsOf(harmlessCopy(settings, FILE_SCHEMAS['aisbf.json'], models)), [...LAB_SECTIONS, ...STORE_SECTIONS]),

@@ -105,6 +105,8 @@ test.each([
   ['YOUR_API_KEY', 'YOUR_API_KEY'],
   ['YOUR_PRIVATE_KEY', 'YOUR_KEY'],
   ['PRIVATE', 'sk-lab-upstream'],
+  ['PRIVATE\n', 'sk-lab-upstream\n'],
+  ['“PRIVATE”', 'sk-lab-upstream’'],
 ])('the key %j keeps its state', async (api_key, expected) => {
   const files = await filesOfNode(load(folderWith({ providers: { providers: { a: provider('', { api_key }) } } })));
   expect(files.providers.providers.a.api_key).toBe(expected);
@@ -125,6 +127,7 @@ test.each([
   [{ auth: { enabled: 'false', tokens: ['PRIVATE'] } }, undefined, ['ops', 'admin']],
   [{ auth: { enabled: true, tokens: ['PRIVATE'] }, server: null }, false, ['ops']],
   [{ auth: { enabled: true } }, undefined, ['admin']],
+  [{ auth: { enabled: true, tokens: 'PRIVATE' } }, undefined, ['admin']],
 ])('without a cluster file, the callers follow %j', (aisbf, authentication, identities) => {
   const spec = withRoutesOfConfig(load(folderWith({ aisbf })));
   expect([spec.authentication, spec.routes[0]?.identities]).toEqual([authentication, identities]);
@@ -138,7 +141,7 @@ test("a store stays as written if the cluster file declares it, or if the nodes'
     return [database.type, cache.redis_key_prefix];
   };
   expect(await storesOf(load(local))).toEqual(['mysql', 'aisbf:prod:']);
-  expect(load(local).config?.notes.join()).toContain('replace other kinds of store in aisbf.json: database, response_cache.');
+  expect(load(local).config?.notes.join()).toContain('replace other kinds of store in aisbf.json: database.');
   expect(await storesOf(load(shared, `aisbf-1=${local}`))).toEqual(['sqlite', 'aisbf:prod:']);
   expect(await storesOf(withConfig(labSpec({ nodes: 1 }), local, { stores: ['mysql', 'redis'] }))).toEqual(['sqlite', 'x:']);
 });

@@ -192,6 +192,7 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
       cachePrefix: production.cachePrefix,
       responsePrefix: production.responsePrefix,
       maxTtlSeconds: spec.maxResponseTtl,
+      ...(spec.config?.shared.settings?.responseCache.enabled === false && { responseCache: false }),
     },
     neighbours: [
       {

@@ -102,7 +102,7 @@ export interface FilesOrigin {
 /** The part of a team's `aisbf.json` that the lab's nodes get. */
 export interface TeamSettings {
   readonly requiresToken: boolean;
-  /** True if `auth.tokens` has none. */
+  /** True if `auth.tokens` is no list, or has no token. */
   readonly lacksTokens?: boolean;
   readonly servesMcp: boolean;
   readonly responseCache: Partial<Pick<AisbfJson['response_cache'], 'enabled' | 'ttl' | 'max_memory_cache'>>;

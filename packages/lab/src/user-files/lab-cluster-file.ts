@@ -28,11 +28,12 @@ const userFileSchema = z.looseObject({ specs: z.unknown().optional() });
 /** Renders the user's file with the lab's addresses and secrets. Only chosen keys are copied, so no real address can get into the result. */
 function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): string {
   const { specs, ...userSettings } = userFileSchema.parse(written);
-  const { identities, convergence } = lab.internals.cluster.current();
+  const { identities, convergence, redis } = lab.internals.cluster.current();
   return stringify({
     ...pick(userSettings, KEPT_KEYS),
     ...parse(lab.clusterFile),
     ...(lab.spec.config === undefined && { madeUpRoutes: true }),
+    ...(cluster.redis && { redis: { ...redis, responseCache: cluster.redis.responseCache } }),
     identities: [
       ...identities.filter(({ kind }) => kind !== 'dashboard'),
       ...(cluster.dashboards ?? []).map((account) => labAccountFor(lab.spec, account)),
