@@ -37,6 +37,8 @@ describe.each(tested.map((kind) => [kindName(kind), kind] as const))(
       subject.first.egress.wire(providerOf(subject.lab.spec, 'silent').host).blackhole();
       const startedAt = performance.now();
       silentChat = subject.chat({ model: 'silent/m' }).then(({ text }) => ({ text, seconds: (performance.now() - startedAt) / 1000 }));
+      // A run of other tests alone may stop the lab first.
+      silentChat.catch(() => undefined);
     }, REAL_TIMEOUT_MS);
     afterEach(() => subject.lab.upstreams.revert());
     afterAll(async () => {
