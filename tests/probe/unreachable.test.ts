@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest';
 import { redisRequest } from '../../packages/aisbf-check/src/engine/probes/redis.js';
 import { sqlRequest } from '../../packages/aisbf-check/src/engine/probes/sql.js';
-import type { Outcome } from '../../packages/aisbf-check/src/model/observation.js';
 import type { ProbeRequest } from '../../packages/aisbf-check/src/model/probe-request.js';
 import { Secret } from '../../packages/aisbf-check/src/model/secret.js';
-import { TargetHealth } from '../../packages/aisbf-check/src/probe/targets/target-health.js';
 import { checkSending, clusterOf, eventsOf, LIMITS, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { get, node } from '../../packages/aisbf-check/testing/probe/requests.js';
 import { fullServer } from './support/full-server.js';
@@ -35,23 +33,4 @@ test('an unreachable store does not get a connection attempt for every probe', a
   expect(outcomes.map((outcome) => outcome.kind === 'unanswered' && outcome.class)).toEqual(Array(21).fill('store-timeout'));
   const known = outcomes.filter((outcome) => outcome.kind === 'unanswered' && outcome.message.includes('known unreachable'));
   expect(known.length).toBeGreaterThanOrEqual(17);
-});
-
-const missed = (kind: 'connect-timeout' | 'headers-timeout' | 'refused'): Outcome => ({ kind: 'unanswered', class: kind, message: kind });
-const answered: Outcome = { kind: 'answered', answer: { kind: 'redis' } };
-
-test('a target that has responded is still probed after connection time-outs', () => {
-  const health = new TargetHealth(clusterOf([], { limits: { ...LIMITS, perNode: 3 } }));
-  health.recordReachability('n1', answered);
-  for (let times = 0; times < 9; times++) health.recordReachability('n1', missed('connect-timeout'));
-  expect(health.knownFailureOf('n1')).toBeUndefined();
-});
-
-test('a target is given up after several time-outs, but never for refused connections', () => {
-  const health = new TargetHealth(clusterOf([], { limits: { ...LIMITS, perNode: 3 } }));
-  for (let times = 0; times < 9; times++) health.recordReachability('n1', missed('refused'));
-  for (let times = 0; times < 2; times++) health.recordReachability('n2', missed('headers-timeout'));
-  expect([health.knownFailureOf('n1'), health.knownFailureOf('n2')]).toEqual([undefined, undefined]);
-  health.recordReachability('n2', missed('headers-timeout'));
-  expect(health.knownFailureOf('n2')).toMatchObject({ class: 'headers-timeout' });
 });

@@ -10,7 +10,7 @@ import type { TestCase } from '../../packages/aisbf-check/src/model/test-case.js
 import type { TestResult } from '../../packages/aisbf-check/src/model/test-result.js';
 import type { RunSnapshot } from '../../packages/aisbf-check/src/probe/interim.js';
 import { safeToPauseAfterMs, waitingOf } from '../../packages/aisbf-check/src/probe/targets/in-flight.js';
-import { TargetHealth } from '../../packages/aisbf-check/src/probe/targets/target-health.js';
+import { Ledgers } from '../../packages/aisbf-check/src/probe/targets/ledger.js';
 import type { RunRecord } from '../../packages/aisbf-check/src/record/events.js';
 
 /** The state of a run at a quiet moment: no request was in flight, or only slow ones. It is valid until the next moment is generated. */
@@ -35,7 +35,7 @@ const POLL_INTERVAL_MS = 500;
 function* quietAfter(
   observations: readonly Observation[],
   count: number,
-  health: TargetHealth,
+  ledgers: Ledgers,
 ): Generator<Omit<Moment, 'record' | 'verdicts'>> {
   const [last, next, later] = [observations[count - 1], observations[count], observations.slice(count)];
   if (last === undefined || next === undefined || last.round === 0) return;
@@ -43,7 +43,7 @@ function* quietAfter(
   const resumedMs = Math.min(...later.map(beginOf));
   if (last.round !== next.round && resumedMs + ROUNDING_MS >= endOf(last)) return yield { atMs: resumedMs, isIdle: true };
   const sentBy = (ms: number) => later.filter((one) => isSingle(one) && one.atMs <= ms + ROUNDING_MS);
-  const slowAtMs = ({ question, atMs }: Observation): number => atMs + safeToPauseAfterMs(question, health);
+  const slowAtMs = ({ question, atMs }: Observation): number => atMs + safeToPauseAfterMs(ledgers, question);
   for (let atMs = Math.max(endOf(last), ...sentBy(endOf(last)).map(slowAtMs)); atMs < endOf(next); atMs += POLL_INTERVAL_MS) {
     const sent = sentBy(atMs);
     const waiting = waitingOf(
@@ -89,11 +89,13 @@ export function* momentsOf({ record, ctx: finalContext }: RunView, checks: reado
         throw error;
       })
       .filter(({ key }) => !recorded.has(key));
-  const health = new TargetHealth(ctx.cluster);
+  let nowMs = 0;
+  const ledgers = new Ledgers(ctx.cluster, { now: () => nowMs, unstarvedMsSince: (fromMs) => nowMs - fromMs });
   for (const [index, observation] of record.observations.entries()) {
     arrived.set(observation.question.key, observation);
-    if (isSingle(observation)) health.recordDuration(observation.question, observation.durationMs);
-    const quiet = [...quietAfter(record.observations, index + 1, health)];
+    nowMs = endOf(observation);
+    if (isSingle(observation)) ledgers.record(observation.question, observation.outcome, observation.atMs);
+    const quiet = [...quietAfter(record.observations, index + 1, ledgers)];
     if (quiet.length === 0) continue;
     for (let open = neverSent(); open.length > 0; open = neverSent())
       for (const request of open) lacking.set(request.key, notSentPlaceholder(request));

@@ -115,6 +115,8 @@ export interface HttpRequest extends Base {
    * password guessing, and get this client blocked.
    */
   readonly afterChats?: true;
+  /** The request shows how a node ends the run, so it is sent even if the run has lost much time. */
+  readonly closesRun?: true;
   /** The delay before the request is sent, for effects that appear only after a while. The request holds no lock or slot while it waits. */
   readonly pauseMs?: number;
   readonly chat?: ChatHarm;

@@ -4,6 +4,9 @@ import { isSlow, type SlowThreshold } from './slow-thresholds.js';
 /** A component is called slow only after this many slow responses. Fewer may all come from one pause. */
 export const MIN_SLOW_RESPONSES = 6;
 
+/** On a busy node, about every second request in a row waits for the chat of an application. This many waits in a row are no chance. */
+export const MIN_WAITS_IF_BUSY = 20;
+
 /** The evidence that a component is slow for every request. */
 export interface Slowness<T extends TimeSpan> {
   /** The component's quickest responses. There are enough of them that a single pause of this machine cannot have delayed them all. */

@@ -1,10 +1,22 @@
 import type { Exchange } from '../contracts/exchange.js';
 import type { Observation } from '../model/observation.js';
+import type { ProbeRequest } from '../model/probe-request.js';
 import { isSlow, SLOW_THRESHOLDS_MS } from './slow-thresholds.js';
 
 // If the side probe of a slow chat has to wait too, the whole node is blocked: a standstill.
 
 export const SLOW_CHAT_MS = SLOW_THRESHOLDS_MS.chat;
+
+/** Inference, a model listing and a login can each occupy the only event loop of a released node for seconds. */
+export function isExpensive(request: ProbeRequest): boolean {
+  if (request.kind !== 'http') return false;
+  // `none/models` only tests a user's token, and lists nothing.
+  const costlyPath = request.method === 'POST' ? /\/login(\?|$)/ : /(?<!\/none)\/(models|providers\/health)(\?|$)/;
+  return request.chat !== undefined || costlyPath.test(request.path);
+}
+
+/** On a healthy node, a read waits behind at most this many requests of other clients. */
+export const MAX_QUEUED_REQUESTS = 4;
 
 export const showsStandstill = ({ sideProbe }: Observation): boolean => isSlow(sideProbe?.waitedMs ?? 0, 'chat');
 

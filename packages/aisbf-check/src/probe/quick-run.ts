@@ -1,11 +1,15 @@
 import { partition } from 'es-toolkit';
 import type { Cluster } from '../cluster-file/cluster.js';
+import { DEFAULT_TIMEOUTS_MS } from '../cluster-file/timeouts.js';
 import type { CaseId } from '../model/case-id.js';
 import type { TestResult } from '../model/test-result.js';
+import { isExpensive } from '../patterns/standstills.js';
 import type { Planned, RunRecord } from '../record/events.js';
 import { isInQuickRun } from './plan.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
 import { BALANCER_TESTS } from './spot-check.js';
+import type { Ledger, Ledgers } from './targets/ledger.js';
+import { longestQueueMs } from './targets/time-limits.js';
 
 /** What a quick run needs to find the cause of its failures. */
 export interface Doubt {
@@ -16,6 +20,15 @@ export interface Doubt {
 }
 
 export type FindDoubt = (soFar: RunRecord, results: ReadonlyMap<CaseId, TestResult>) => Doubt | undefined;
+
+/** A read that outlasted its time-out and then succeeded fails no test case. Only watching tells whether its node was merely busy. */
+export function doubtAboutStandstill(ledgers: Ledgers): Doubt | undefined {
+  const stoodStill = (node: Ledger): boolean => {
+    const minMs = Math.max(DEFAULT_TIMEOUTS_MS.headersTimeoutMs, longestQueueMs(ledgers, node));
+    return node.unusual.some(({ request, status, waitedMs }) => status !== undefined && !isExpensive(request) && waitedMs > minMs);
+  };
+  return ledgers.nodes.some(stoodStill) ? { tests: ['node-health/steady'], needsControls: false } : undefined;
+}
 
 interface QuickPlan {
   readonly cases: readonly PlannedCase[];

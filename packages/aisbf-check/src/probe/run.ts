@@ -21,7 +21,7 @@ import { type ContractChoice, contractRequests, decidedEvent, declaredContract, 
 import { HeldOutput } from './held-output.js';
 import type { RunSnapshot, RunSnapshotReader } from './interim.js';
 import { planRun, type Selection } from './plan.js';
-import { type FindDoubt, recordedPartsOf, runQuickly } from './quick-run.js';
+import { doubtAboutStandstill, type FindDoubt, recordedPartsOf, runQuickly } from './quick-run.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
 import { Channel } from './scheduler/recording/channel.js';
 import { type ChooseRepeats, repeatCases } from './scheduler/repeat-cases.js';
@@ -30,6 +30,7 @@ import { sendBatch } from './scheduler/send-batch.js';
 import { Session } from './session.js';
 import type { ShardOf } from './shard.js';
 import { isBalancerFine } from './spot-check.js';
+import { inFlight, waitingFor, waitingOf } from './targets/in-flight.js';
 import type { FailedCall } from './targets/provider-guard.js';
 import { type OnPending, type OnWaiting, watchWaiting } from './targets/watch-waiting.js';
 import { describeThrown } from './transports/error-codes.js';
@@ -144,7 +145,7 @@ async function executeRun(
   let stopReason: string | undefined;
   let localMachineHealth: ObserverHealth;
   try {
-    using _waitingWatch = watchWaiting((ms) => session.inFlight.waitingFor(ms), options);
+    using _waitingWatch = watchWaiting((ms) => waitingFor(session.ledgers, ms), options);
     const decided = await chooseContract(session, options.contract, checks);
     const contractDecided = decidedEvent(decided);
     emit(contractDecided);
@@ -199,9 +200,8 @@ async function executeRun(
             send: (quickPlan) => sendPlan({ ...planned, ...recordedPartsOf(quickPlan) }, quickPlan.cases),
             findDoubt() {
               const ended = endedEvent(session, begin, session.loadMonitor.health(), undefined);
-              return session.loadMonitor.runUnmeasured(() =>
-                findDoubt({ ...events, observations: [...session.seen.all()], ended }, results),
-              );
+              const soFar = { ...events, observations: [...session.seen.all()], ended };
+              return session.loadMonitor.runUnmeasured(() => findDoubt(soFar, results)) ?? doubtAboutStandstill(session.ledgers);
             },
             isBalancerFine: (leftOut) => isBalancerFine(session, leftOut, contextOfPlan()),
           });
@@ -239,13 +239,14 @@ function inspectorOf(
   events: Pick<RunRecord, 'started' | 'decided' | 'planned'>,
   verdicts: RunSnapshot['verdicts'],
 ): Inspector {
+  const waiting = () => waitingOf(inFlight(session.ledgers), session.now());
   const read = (isIdle: boolean): string | undefined => {
     const ended = endedEvent(session, new Date(events.started.at), session.loadMonitor.health(), 'it is still under way');
     const record = { ...events, observations: [...session.seen.all()], ended };
-    return reader.read({ record, verdicts, isIdle, waiting: session.inFlight.waiting });
+    return reader.read({ record, verdicts, isIdle, waiting: waiting() });
   };
   return {
-    isDue: (isIdle) => reader.isDue(verdicts, session.now(), isIdle, session.inFlight.waiting),
+    isDue: (isIdle) => reader.isDue(verdicts, session.now(), isIdle, waiting()),
     inspect(isIdle) {
       try {
         const reason = session.loadMonitor.runUnmeasured(() => read(isIdle));

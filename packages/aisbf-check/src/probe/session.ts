@@ -1,8 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { performance } from 'node:perf_hooks';
-import { setImmediate } from 'node:timers/promises';
 import { memoize } from 'es-toolkit';
-import { type Cluster, DEFAULT_PER_NODE } from '../cluster-file/cluster.js';
+import type { Cluster } from '../cluster-file/cluster.js';
 import type { CheckContext } from '../engine/check.js';
 import { asNobody, getRequest, toNode } from '../engine/probes/http.js';
 import type { Admission, Observation, Outcome, SideProbe } from '../model/observation.js';
@@ -18,22 +17,16 @@ import { ObservationRedactor } from './observation-redactor.js';
 import { BudgetLedger } from './scheduler/budget.js';
 import { ConcurrencyLimit } from './scheduler/concurrency-limit.js';
 import { Locks } from './scheduler/locks.js';
-import { NodeTurns } from './scheduler/node-turns.js';
 import { withheldOutcome } from './scheduler/permissions.js';
 import { DeferredWork } from './scheduler/recording/deferred-work.js';
 import { ListingReducer } from './scheduler/recording/listing-reducer.js';
 import { LiveResponses } from './scheduler/recording/live-responses.js';
 import { QueueTimes } from './scheduler/recording/queue-times.js';
-import { possibleTargetsOf } from './scheduler/required-locks.js';
-import { WaitBudget } from './scheduler/wait-budget.js';
-import { Backlogs } from './targets/backlogs.js';
-import { InFlight } from './targets/in-flight.js';
+import { Ledgers } from './targets/ledger.js';
 import { LoadMonitor } from './targets/local-machine/load-monitor.js';
-import { OwnLoad } from './targets/own-load.js';
 import { ProviderGuard } from './targets/provider-guard.js';
 import { RateLimits } from './targets/rate-limits.js';
-import { SlowChats } from './targets/slow-chats.js';
-import { TargetHealth } from './targets/target-health.js';
+import type { SendSideProbe } from './targets/side-probe.js';
 import { UserAgents } from './targets/user-agents.js';
 import { HttpProbe } from './transports/http/http-probe.js';
 import { TlsProbe } from './transports/http/tls-probe.js';
@@ -79,25 +72,7 @@ export class Session {
   readonly locks = new Locks();
   readonly providerGuard: ProviderGuard;
   readonly budget: BudgetLedger;
-  readonly health: TargetHealth;
-  readonly waitBudget: WaitBudget;
-  readonly slowChats = new SlowChats(
-    (node, begin) => this.#sendSideProbe(node, begin),
-    () => this.now(),
-    () => this.turns.admitWaiting(),
-  );
-  readonly turns: NodeTurns;
-  readonly ownLoad = new OwnLoad(
-    (request) => possibleTargetsOf(request, this.cluster),
-    (node) => this.#sendSideProbe(node, () => true),
-    () => this.now(),
-  );
-  readonly backlogs = new Backlogs(
-    (request) => possibleTargetsOf(request, this.cluster),
-    (node) => this.#sendSideProbe(node, () => true, { fresh: false }).finally(setImmediate),
-    () => this.now(),
-  );
-  readonly inFlight: InFlight;
+  readonly ledgers: Ledgers;
   readonly concurrency: ConcurrencyLimit;
   readonly deferredWork: DeferredWork;
   readonly redactor: Redactor;
@@ -145,11 +120,8 @@ export class Session {
     const mayHarmProviders = cluster.allow.includes('harm');
     this.providerGuard = new ProviderGuard(mayHarmProviders);
     this.budget = new BudgetLedger(cluster.budget);
-    this.health = new TargetHealth(cluster);
-    this.waitBudget = new WaitBudget(limits.observeMs, this.health, this.loadMonitor);
-    this.inFlight = new InFlight(this.health, () => this.now());
+    this.ledgers = new Ledgers(cluster, this.loadMonitor);
     this.concurrency = new ConcurrencyLimit(limits.perNode, limits.inAll);
-    this.turns = new NodeTurns(this.slowChats, limits.perNode > DEFAULT_PER_NODE);
     this.deferredWork = new DeferredWork(limits.inAll);
     this.redactor = new Redactor([...secretsOf(cluster), ...extraSecrets], run);
     this.observationRedactor = new ObservationRedactor(
@@ -177,11 +149,10 @@ export class Session {
     return outcome;
   }
 
-  /** Sends `GET /` to a node unless `confirmStart` returns false. Returns true if the node responded. */
-  async #sendSideProbe(node: string, confirmStart: () => boolean, { fresh = true } = {}): Promise<boolean> {
+  readonly sendSideProbe: SendSideProbe = async (node, confirmStart = () => true) => {
     if (this.context === undefined) return false;
     const { path } = this.context.contract.endpoints.root;
-    const request = getRequest(this.context, { to: toNode(node), bearer: asNobody, path, fresh });
+    const request = getRequest(this.context, { to: toNode(node), bearer: asNobody, path, fresh: true });
     const releaseSlot = await this.concurrency.acquire(node);
     try {
       if (!confirmStart()) return false;
@@ -190,7 +161,7 @@ export class Session {
     } finally {
       releaseSlot();
     }
-  }
+  };
 
   /** Milliseconds since the run began. */
   now(): number {

@@ -1,9 +1,12 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { clusterOf, LIMITS } from '../../../testing/probe/clusters.js';
 import { chat, get, node } from '../../../testing/probe/requests.js';
+import { DEFAULT_PER_NODE } from '../../cluster-file/cluster.js';
 import { userAccessProbe } from '../../contracts/chat-target.js';
 import type { HttpRequest } from '../../model/probe-request.js';
-import { SlowChats } from '../targets/slow-chats.js';
-import { NodeTurns } from './node-turns.js';
+import { Ledgers } from '../targets/ledger.js';
+import { probeBesideChat, type SendSideProbe } from '../targets/side-probe.js';
+import { takeTurn, timeModel } from './node-turns.js';
 
 const chatOn = (id: string, provider = 'alpha'): HttpRequest => chat(node(id), 'direct', [provider]);
 const read = get(node('n1'), '/');
@@ -12,23 +15,24 @@ const login = get(node('n1'), '/dashboard/login', { method: 'POST' });
 const throughBalancer = chat({ kind: 'balancer' }, 'direct', ['beta']);
 const atOnce: HttpRequest = { ...chatOn('n1'), chat: { kind: 'direct', providers: [], atOnce: true } };
 
-const chatsWithSideProbesOf = (ms: number): SlowChats =>
-  new SlowChats((_, begin) => new Promise((resolve) => setTimeout(resolve, ms, begin())), Date.now);
+const newLedgers = (perNode = DEFAULT_PER_NODE): Ledgers =>
+  new Ledgers(clusterOf([], { limits: { ...LIMITS, perNode } }), { now: Date.now, unstarvedMsSince: () => 0 });
 
 /** Returns which of the requests have begun after `waitMs`, if none ends. */
-async function begun(requests: readonly HttpRequest[], { chats = chatsWithSideProbesOf(0), allowsOverlap = false, waitMs = 0 } = {}) {
-  const turns = new NodeTurns(chats, allowsOverlap);
+async function begun(requests: readonly HttpRequest[], { ledgers = newLedgers(), waitMs = 0 } = {}) {
   const indexes = new Set<number>();
-  for (const [index, request] of requests.entries()) void turns.acquire(request, false).then(() => indexes.add(index));
+  for (const [index, request] of requests.entries()) void takeTurn(ledgers, request, false).then(() => indexes.add(index));
   await vi.advanceTimersByTimeAsync(waitMs);
   return requests.map((_, index) => indexes.has(index));
 }
 
-async function afterChat(chats: SlowChats, tookMs: number): Promise<SlowChats> {
-  const end = chats.track(chatOn('n1'), 60_000);
+async function afterChat(sideProbeMs: number, tookMs: number): Promise<Ledgers> {
+  const ledgers = newLedgers();
+  const send: SendSideProbe = (_, begin) => new Promise((resolve) => setTimeout(resolve, sideProbeMs, begin?.() === true));
+  const ends = [probeBesideChat(ledgers, send, chatOn('n1')), timeModel(ledgers, chatOn('n1'), 60_000)];
   await vi.advanceTimersByTimeAsync(tookMs);
-  end(true);
-  return chats;
+  for (const end of ends) end();
+  return ledgers;
 }
 
 beforeEach(() => void vi.useFakeTimers({ now: 0 }));
@@ -57,18 +61,18 @@ it('a chat waits for cheap requests, unless they hang', async () => {
 
 it('chats overlap if that is their subject, or if the cluster file raises the limit', async () => {
   expect(await begun([atOnce, atOnce, read])).toEqual([true, true, false]);
-  expect(await begun([chatOn('n1'), listing, read], { allowsOverlap: true })).toEqual([true, true, true]);
+  expect(await begun([chatOn('n1'), listing, read], { ledgers: newLedgers(8) })).toEqual([true, true, true]);
 });
 
 it.each([
   [5, true],
   [1900, false],
 ])('after a side probe of %i ms, a read may join that kind of chat: %s', async (sideProbeMs, mayJoin) => {
-  const chats = await afterChat(chatsWithSideProbesOf(sideProbeMs), 3000);
-  expect(await begun([chatOn('n1'), read, chatOn('n1', 'untried')], { chats })).toEqual([true, mayJoin, false]);
+  const ledgers = await afterChat(sideProbeMs, 3000);
+  expect(await begun([chatOn('n1'), read, chatOn('n1', 'untried')], { ledgers })).toEqual([true, mayJoin, false]);
 });
 
 it('the nodes take turns to call a model that needs much of its time limit', async () => {
-  const chats = await afterChat(chatsWithSideProbesOf(50_000), 51_000);
-  expect(await begun([chatOn('n1'), chatOn('n2'), chatOn('n3', 'beta')], { chats })).toEqual([true, false, true]);
+  const ledgers = await afterChat(50_000, 51_000);
+  expect(await begun([chatOn('n1'), chatOn('n2'), chatOn('n3', 'beta')], { ledgers })).toEqual([true, false, true]);
 });

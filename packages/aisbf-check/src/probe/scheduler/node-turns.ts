@@ -1,102 +1,106 @@
+import { DEFAULT_PER_NODE } from '../../cluster-file/cluster.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
-import type { Release } from './locks.js';
+import { isExpensive, SLOW_CHAT_MS } from '../../patterns/standstills.js';
+import type { Ledger, Ledgers, Visit } from '../targets/ledger.js';
+
+// Keeps the requests of this run from queueing behind each other on a node. Cheap requests share a node, and an expensive one has it to
+// itself. A waiting request reserves nothing, so a node that hangs does not hold up the other nodes.
+
+type Turn = Visit<HttpRequest>;
 
 /** A cheap request that is this old hangs, and no longer keeps the others waiting. */
 const MAX_CHEAP_TURN_MS = 2000;
+/** A model may serve one call at a time. If fewer than this many calls fit into the limit of a chat, the nodes take turns to call it. */
+const MIN_CALLS_WITHIN_LIMIT = 3;
 
-/** Inference, a model listing and a login can each occupy the only event loop of a released node for seconds. */
-export function isExpensive({ chat, method, path }: HttpRequest): boolean {
-  // `none/models` only tests a user's token, and lists nothing.
-  const costlyPath = method === 'POST' ? /\/login(\?|$)/ : /(?<!\/none)\/(models|providers\/health)(\?|$)/;
-  return chat !== undefined || costlyPath.test(path);
-}
+/** Chats of one kind take the same code path in a node. A stream may leave a node responsive while a plain chat blocks it. */
+export const chatKindOf = ({ chat, factors }: HttpRequest): string =>
+  `${chat?.kind} ${chat?.stream} ${chat?.providers ?? chat?.sentinel} ${factors.provider}`;
 
-/** The balancer may choose any node of this cluster. */
-export function mayShareNode(first: HttpRequest, second: HttpRequest): boolean {
+export const leavesNodeResponsive = (ledgers: Ledgers, request: HttpRequest): boolean =>
+  ledgers.of(request).staysResponsive.get(chatKindOf(request)) === true;
+
+/** True if the cluster file asks for more concurrency than the default. */
+export const allowsOverlap = ({ cluster }: Ledgers): boolean => cluster.limits.perNode > DEFAULT_PER_NODE;
+
+function mayShareNode(first: HttpRequest, second: HttpRequest): boolean {
   if (first.to.kind === second.to.kind) return destinationName(first.to) === destinationName(second.to);
   return first.to.kind !== 'neighbour' && second.to.kind !== 'neighbour';
 }
 
-const mayShareProvider = (first: HttpRequest, second: HttpRequest): boolean =>
+export const mayShareProvider = (first: HttpRequest, second: HttpRequest): boolean =>
   first.chat?.providers?.some((provider) => second.chat?.providers?.includes(provider)) === true;
 
-interface Turn {
-  readonly request: HttpRequest;
-  readonly isAlone: boolean;
-  readonly isExpensive: boolean;
-  readonly begin: () => void;
+function disturb(ledgers: Ledgers, first: Turn, second: Turn): boolean {
+  if (first.request.chat?.atOnce && second.request.chat?.atOnce) return false;
+  const either = (holds: (turn: Turn) => boolean | undefined): boolean => holds(first) === true || holds(second) === true;
+  if (mayShareProvider(first.request, second.request) && either(({ request }) => ledgers.needsModelAlone.get(chatKindOf(request))))
+    return true;
+  if (!mayShareNode(first.request, second.request)) return false;
+  if (either(({ isAlone }) => isAlone)) return true;
+  if (allowsOverlap(ledgers) && !either(({ request }) => request.health)) return false;
+  return either(({ request }) => isExpensive(request) && !leavesNodeResponsive(ledgers, request));
 }
 
-const isExclusive = (turn: Turn): boolean => turn.isExpensive || turn.isAlone;
-
-/** What the run has learned from its chats so far. */
-export interface ChatLoad {
-  leavesNodeResponsive(request: HttpRequest): boolean;
-  needsProviderAlone(request: HttpRequest): boolean;
+function admit(ledgers: Ledgers, turn: Turn): void {
+  const begin = ledgers.waiting.get(turn);
+  if (begin === undefined) return;
+  const rivals = turn.isExclusive ? [...ledgers.holders, ...ledgers.sharing(turn.request).flatMap(cheapTurnsOf)] : ledgers.holders;
+  for (const rival of rivals) if (disturb(ledgers, turn, rival)) return;
+  ledgers.waiting.delete(turn);
+  begin();
 }
 
-/**
- * Keeps the requests of this run from queueing behind each other on a node. Cheap requests share a node, and an expensive one has it to
- * itself. A waiting request reserves nothing, so a node that hangs does not hold up the other nodes.
- */
-export class NodeTurns {
-  readonly #waiting = new Set<Turn>();
-  readonly #running = new Set<Turn>();
-  /** Only these can hold up a cheap request. Comparing it with all the others would slow down a large cluster. */
-  readonly #runningExclusive = new Set<Turn>();
+const cheapTurnsOf = ({ visits }: Ledger): readonly Turn[] =>
+  [...visits].filter((visit): visit is Turn => visit.request.kind === 'http' && !visit.isExclusive && visit.isOverdue !== true);
 
-  /** @param allowsOverlap true if the cluster file asks for more concurrency than the default */
-  constructor(
-    readonly chats: ChatLoad,
-    readonly allowsOverlap: boolean,
-  ) {}
+/** Starts the requests that may have waited for this one. */
+export function admitAfter(ledgers: Ledgers, request: HttpRequest): void {
+  const unblocked = [...ledgers.waiting.keys()].filter(
+    (next) => mayShareNode(request, next.request) || mayShareProvider(request, next.request),
+  );
+  // The time limit of a spec's later step is already running.
+  for (const next of unblocked) if (next.request.step?.isFollowUp) admit(ledgers, next);
+  for (const next of unblocked) admit(ledgers, next);
+}
 
-  /** @param isAlone true keeps all other requests off the node, even those that seem harmless */
-  acquire(request: HttpRequest, isAlone: boolean): Promise<Release> {
-    return new Promise((resolve) => {
-      const begin = (): void => {
-        const timer = isExclusive(turn) ? undefined : setTimeout(() => this.#end(turn), MAX_CHEAP_TURN_MS);
-        resolve(() => {
-          clearTimeout(timer);
-          this.#end(turn);
-        });
+/** Waits until the nodes are free for a request, and enters it into its ledger. `end` removes it again. */
+export function takeTurn(ledgers: Ledgers, request: HttpRequest, isAlone: boolean): Promise<{ readonly visit: Turn; end(): void }> {
+  const visit: Turn = { request, isAlone, isExclusive: isAlone || isExpensive(request) };
+  const { visits } = ledgers.of(request);
+  const yieldTurn = (): void => {
+    visit.isOverdue = true;
+    admitAfter(ledgers, request);
+  };
+  return new Promise((resolve) => {
+    ledgers.waiting.set(visit, () => {
+      visits.add(visit);
+      if (visit.isExclusive) ledgers.holders.add(visit);
+      const timer = visit.isExclusive ? undefined : setTimeout(yieldTurn, MAX_CHEAP_TURN_MS);
+      const end = (): void => {
+        clearTimeout(timer);
+        visits.delete(visit);
+        ledgers.holders.delete(visit);
+        admitAfter(ledgers, request);
       };
-      const turn: Turn = { request, isAlone, isExpensive: isExpensive(request), begin };
-      this.#waiting.add(turn);
-      this.#admit(turn);
+      resolve({ visit, end });
     });
-  }
+    admit(ledgers, visit);
+  });
+}
 
-  admitWaiting(): void {
-    for (const turn of this.#waiting) this.#admit(turn);
-  }
-
-  #end(turn: Turn): void {
-    if (!this.#running.delete(turn)) return;
-    this.#runningExclusive.delete(turn);
-    const { request } = turn;
-    const unblocked = [...this.#waiting].filter((next) => mayShareNode(request, next.request) || mayShareProvider(request, next.request));
-    // The time limit of a spec's later step is already running.
-    for (const next of unblocked) if (next.request.step?.isFollowUp) this.#admit(next);
-    for (const next of unblocked) this.#admit(next);
-  }
-
-  #admit(turn: Turn): void {
-    for (const running of isExclusive(turn) ? this.#running : this.#runningExclusive) if (this.#disturb(turn, running)) return;
-    if (!this.#waiting.delete(turn)) return;
-    this.#running.add(turn);
-    if (isExclusive(turn)) this.#runningExclusive.add(turn);
-    turn.begin();
-  }
-
-  #disturb(first: Turn, second: Turn): boolean {
-    if (first.request.chat?.atOnce && second.request.chat?.atOnce) return false;
-    const either = (holds: (turn: Turn) => boolean): boolean => holds(first) || holds(second);
-    if (mayShareProvider(first.request, second.request) && either(({ request }) => this.chats.needsProviderAlone(request))) return true;
-    if (!mayShareNode(first.request, second.request)) return false;
-    if (either(({ isAlone }) => isAlone)) return true;
-    if (this.allowsOverlap && !either(({ request }) => request.health === true)) return false;
-    return either((turn) => turn.isExpensive && !this.chats.leavesNodeResponsive(turn.request));
-  }
+/** Call this when a chat is sent, and the result when it has completed. */
+export function timeModel({ needsModelAlone, clock }: Ledgers, request: HttpRequest, limitMs: number): () => void {
+  const [kind, sentMs] = [chatKindOf(request), clock.now()];
+  const hadModelAlone = needsModelAlone.get(kind) === true;
+  return () => {
+    const tookMs = clock.now() - sentMs;
+    const allowedMs = request.chat?.lateAfterMs ?? request.step?.lateAfterMs ?? limitMs;
+    // A late chat of a route is repeated, so that route needs no margin.
+    const safeMs = request.chat?.lateAfterMs ?? allowedMs / MIN_CALLS_WITHIN_LIMIT;
+    if (request.chat?.atOnce || tookMs < Math.max(SLOW_CHAT_MS, safeMs) || needsModelAlone.get(kind) === false) return;
+    // Taking turns does not help a model that is late even alone.
+    needsModelAlone.set(kind, !(hadModelAlone && tookMs > allowedMs));
+  };
 }

@@ -2,6 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { destinationName } from '../../model/key.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
+import { orderedTargets, overdueTargets } from '../targets/in-flight.js';
+import { hasTimedOut } from '../targets/ledger.js';
 import type { Activity } from './constraints.js';
 import { sendBatch } from './send-batch.js';
 
@@ -50,18 +52,19 @@ export class PendingProbes {
   }
 
   activity(): Activity {
-    const { inFlight, health } = this.session;
+    const { ledgers } = this.session;
     const pending = this.#withoutOutcome();
-    const overdueTargets = inFlight.overdueTargets();
+    const overdue = overdueTargets(ledgers);
+    const overdueNames = new Set(overdue.map(({ name }) => name));
     // A chat never counts as overdue. Its outcome decides whether further chats are safe for its provider.
     const isOverdue = (probe: ProbeRequest): boolean =>
-      probe.kind === 'http' && probe.chat === undefined && overdueTargets.has(destinationName(probe.to));
+      probe.kind === 'http' && probe.chat === undefined && overdueNames.has(destinationName(probe.to));
     // A target is blocked only until its first time-out. Later requests to that target get short time-outs, so they may start.
-    const possiblyHanging = [...overdueTargets].filter((target) => !health.hasTimedOut(target));
+    const possiblyHanging = overdue.filter((ledger) => !hasTimedOut(ledger));
     return {
       isIdle: pending.length === 0,
       awaited: pending.filter((probe) => !isOverdue(probe)),
-      blockedTargets: new Set([...possiblyHanging, ...inFlight.orderedTargets()]),
+      blockedTargets: new Set([...possiblyHanging, ...orderedTargets(ledgers)].map(({ name }) => name)),
     };
   }
 
@@ -79,7 +82,7 @@ export class PendingProbes {
     for (;;) {
       const tick = sleep(OVERDUE_CHECK_MS, false, { ref: false });
       const hasChanged = await Promise.race([batchEnded, outcomeArrived, tick]);
-      if (hasChanged || this.session.inFlight.overdueTargets().size > 0 || shouldWake()) break;
+      if (hasChanged || overdueTargets(this.session.ledgers).length > 0 || shouldWake()) break;
     }
     if (this.#errors.length > 0) throw this.#errors[0];
   }

@@ -3,6 +3,7 @@ import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Judging } from '../../engine/judging.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
+import { isQuiet } from '../targets/in-flight.js';
 import { type PlannedCase, startTestCases } from './collect-probes.js';
 import { Constraints } from './constraints.js';
 import { declaredCallsFirst } from './declared-calls.js';
@@ -22,9 +23,9 @@ export interface Inspector {
 }
 
 /** An inspection blocks this process. So it must wait while a request is being timed, or while test data still needs cleaning up. */
-function mayInspect({ round, signal, inFlight, specWrites }: Session): boolean {
+function mayInspect({ round, signal, ledgers, specWrites }: Session): boolean {
   const isUnderWay = round > 0 && !signal.aborted;
-  return isUnderWay && inFlight.isQuiet && !specWrites.needsCleanup;
+  return isUnderWay && isQuiet(ledgers) && !specWrites.needsCleanup;
 }
 
 /** Sends the probes that the test cases want until all have ended. Returns why the run ended early, if it did. */
@@ -34,7 +35,7 @@ export async function sendAll(
   createGenerator: (planned: PlannedCase) => Judging<unknown>,
   inspector?: Inspector,
 ): Promise<string | undefined> {
-  const stages = new StageOrder(session.cluster, session.waitBudget.specProbes);
+  const stages = new StageOrder(session.cluster, session.ledgers.specProbes);
   const specs = new SpecOrder(session.cluster);
   const collect = startTestCases(session, planned, (one) => stages.track(one.cell, specs.track(one.cell, createGenerator(one))));
   const pending = new PendingProbes(session);

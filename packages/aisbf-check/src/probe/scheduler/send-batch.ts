@@ -1,6 +1,7 @@
 import { groupBy, partition } from 'es-toolkit';
 import { targetName } from '../../model/key.js';
 import type { BracketRequest, ConvergenceRequest, HttpRequest, ProbeRequest } from '../../model/probe-request.js';
+import { isExpensive } from '../../patterns/standstills.js';
 import type { Session } from '../session.js';
 import { pause } from '../transports/pause.js';
 import { safeOutcome } from '../transports/safe-outcome.js';
@@ -11,7 +12,6 @@ import { runBrackets } from '../transports/sequences/bracket.js';
 import { bracketGroups } from '../transports/sequences/bracket-groups.js';
 import { runConvergence } from '../transports/sequences/convergence.js';
 import { isSpecWrite, sendSpecWrite } from '../transports/sequences/send-spec-write.js';
-import { isExpensive } from './node-turns.js';
 import { skipIfEffectForbidden } from './permissions.js';
 
 type SingleRequest = Exclude<ProbeRequest, BracketRequest | ConvergenceRequest>;

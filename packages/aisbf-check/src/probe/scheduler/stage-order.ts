@@ -3,8 +3,8 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Judging } from '../../engine/judging.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
+import { isExpensive } from '../../patterns/standstills.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
-import { isExpensive } from './node-turns.js';
 import { PHASE, phaseOf } from './phase.js';
 
 type Probes = readonly ProbeRequest[];

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { answered } from '../../../testing/checks/outcomes.js';
+import { clusterOf, LIMITS } from '../../../testing/probe/clusters.js';
+import { ledgersOf, TIMEOUT } from '../../../testing/probe/ledgers.js';
 import { chat, get, node } from '../../../testing/probe/requests.js';
 import { sqlRequest } from '../../engine/probes/sql.js';
-import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
-import { WaitBudget } from './wait-budget.js';
+import { skipIfBudgetUsedUp } from './wait-budget.js';
 
-const TIMEOUT: Outcome = { kind: 'unanswered', class: 'headers-timeout', message: 'timed out' };
 const read = get(node('n1'), '/');
 const chatOver = (provider: string): HttpRequest => chat(node('n1'), 'direct', [provider]);
 const repeatOver = (provider: string): HttpRequest => ({
@@ -14,28 +14,18 @@ const repeatOver = (provider: string): HttpRequest => ({
   chat: { kind: 'direct', providers: [provider], confirms: 'first' },
 });
 
-/** A run on a simulated clock. `cpuShare` is the share of the time in which this process is not starved. */
-function simulatedRun({ observeMs = 10_000, cpuShare = 1, hasTimedOut = false } = {}) {
-  let nowMs = 0;
-  const clock = { now: () => nowMs, unstarvedMsSince: (fromMs: number) => cpuShare * (nowMs - fromMs) };
-  const budget = new WaitBudget(observeMs, { hasOnlySlowResponses: () => false, hasTimedOut: () => hasTimedOut }, clock);
-  const wait = (ms: number): void => {
-    nowMs += ms;
-  };
-  const send = (request: HttpRequest, ms: number, outcome = answered(200, {}, { headersMs: ms }), isLate = false): void => {
-    wait(ms);
-    budget.record(request, outcome, nowMs - ms, isLate);
-  };
-  const skips = (request: HttpRequest): boolean => budget.skipIfUsedUp(request) !== undefined;
-  return { budget, clock, wait, send, skips };
+function simulatedRun({ observeMs = 10_000, cpuShare = 1 } = {}) {
+  const { ledgers, wait, send } = ledgersOf(clusterOf([], { limits: { ...LIMITS, observeMs } }), cpuShare);
+  const skips = (request: HttpRequest): boolean => skipIfBudgetUsedUp(ledgers, request) !== undefined;
+  return { ledgers, clock: ledgers.clock, wait, send, skips };
 }
 
 describe('a sick cluster', () => {
   it('gets no more of 60 serial reads that take 6 s each once 45 s have passed', () => {
-    const { budget, clock, send, skips } = simulatedRun();
+    const { ledgers, clock, send, skips } = simulatedRun();
     for (let count = 0; count < 60 && !skips(read); count++) send(read, 6000);
     expect(clock.now()).toBe(48_000);
-    expect(budget.skipIfUsedUp(read)).toMatchObject({ kind: 'withheld', because: 'waited-too-long' });
+    expect(skipIfBudgetUsedUp(ledgers, read)).toMatchObject({ kind: 'withheld', because: 'waited-too-long' });
   });
 
   it('still gets writes, specs, requests to healthy nodes and the first chat over each provider', () => {
@@ -87,11 +77,11 @@ describe('a sick cluster', () => {
   });
 
   it('gets no more reads of a store that hangs', () => {
-    const { budget, wait } = simulatedRun();
+    const { ledgers, wait } = simulatedRun();
     const statement = sqlRequest({ title: 'a statement', sql: 'SELECT 1' });
     wait(50_000);
-    budget.record(statement, { kind: 'unanswered', class: 'store-timeout', message: 'timed out' }, 0);
-    expect(budget.skipIfUsedUp(statement)?.kind).toBe('withheld');
+    ledgers.record(statement, { kind: 'unanswered', class: 'store-timeout', message: 'timed out' }, 0);
+    expect(skipIfBudgetUsedUp(ledgers, statement)?.kind).toBe('withheld');
   });
 });
 
@@ -123,7 +113,8 @@ describe('an overdue run', () => {
     ['a slow balancer', 6, { kind: 'balancer' } as const, false],
     ['a node that timed out', 0, node('n1'), true],
   ])('times %s on %i new connections before it gives up', (_, expected, to, hasTimedOut) => {
-    const { send, skips } = simulatedRun({ hasTimedOut });
+    const { send, skips } = simulatedRun();
+    if (hasTimedOut) send(get(to, '/'), 2000, TIMEOUT);
     const fresh = { ...get(to, '/'), fresh: true };
     for (let count = 0; count < 20; count++) send(get(to, '/'), 5000);
     let sent = 0;
@@ -163,9 +154,9 @@ describe('an overdue run', () => {
 
 describe('nothing is skipped', () => {
   it('for concurrent time-outs, which count once', () => {
-    const { budget, wait, skips } = simulatedRun();
+    const { ledgers, wait, skips } = simulatedRun();
     wait(11_000);
-    for (let count = 0; count < 8; count++) budget.record(read, TIMEOUT, 0);
+    for (let count = 0; count < 8; count++) ledgers.record(read, TIMEOUT, 0);
     wait(600_000);
     expect(skips(read)).toBe(false);
   });
@@ -193,18 +184,19 @@ describe('nothing is skipped', () => {
   });
 
   it('for a long burst in which responses are slow but keep arriving', () => {
-    const { budget, clock, wait, skips } = simulatedRun();
+    const { ledgers, clock, wait, send, skips } = simulatedRun();
+    send(read, 10);
     for (let count = 0; count < 1000; count++) {
       wait(500);
-      budget.record(read, answered(200, {}, { headersMs: 4000 }), clock.now() - 4000);
+      ledgers.record(read, answered(200, {}, { headersMs: 4000 }), clock.now() - 4000);
     }
     expect(skips(read)).toBe(false);
   });
 
   it('that a spec needs, after the reads of other checks timed out', () => {
-    const { budget, send, skips } = simulatedRun();
+    const { ledgers, send, skips } = simulatedRun();
     const needed = [get(node('n1'), '/api/rotations'), chatOver('alpha')];
-    for (const { key } of needed) budget.specProbes.add(key);
+    for (const { key } of needed) ledgers.specProbes.add(key);
     send(read, 100_000, TIMEOUT);
     expect([read, ...needed].filter(skips)).toEqual([read]);
   });

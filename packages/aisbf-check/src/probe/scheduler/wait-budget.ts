@@ -1,14 +1,15 @@
-import { destinationName } from '../../model/key.js';
-import { isTimeout } from '../../model/lost-connection.js';
 import type { Outcome } from '../../model/observation.js';
-import type { HttpRequest, ReadRequest } from '../../model/probe-request.js';
+import type { HttpRequest, ProbeRequest, ReadRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import { MIN_SLOW_RESPONSES } from '../../patterns/slowness.js';
-import { CommonDelay } from '../targets/common-delay.js';
-import type { LoadMonitor } from '../targets/local-machine/load-monitor.js';
-import type { TargetHealth } from '../targets/target-health.js';
-import { isExpensive } from './node-turns.js';
+import { isExpensive } from '../../patterns/standstills.js';
+import { BALANCER, chatOf, hasTimedOut, isTimedOut, type Ledger, type Ledgers, type Seen } from '../targets/ledger.js';
+import { hasOnlySlowResponses } from '../targets/target-health.js';
+import { longestQueueMs } from '../targets/time-limits.js';
 import { withheldOutcome } from './permissions.js';
+
+// Limits the time that a run loses to unhealthy targets. Once stalls have used up the budget, those targets and providers get no further
+// probes. An overdue run has a smaller budget and makes fewer exceptions. Specs, writes and clean-up are always sent.
 
 /** A healthy full run takes about 20 s, so a run that loses this much time to stalls is about 45 s old. */
 const MAX_STALLED_MS = 25_000;
@@ -16,227 +17,141 @@ const MAX_STALLED_MS = 25_000;
 const MIN_RUN_MS = 45_000;
 /** A run may observe the cluster for a set period. Nothing is skipped until this long after that period. */
 const MIN_MS_BEYOND_OBSERVATION = 35_000;
-
 /** This long after skipping may begin, a run is overdue. That leaves half a default chat time-out for requests in flight and for clean-up. */
 const OVERDUE_AFTER_MS = 30_000;
-/** An overdue run skips a target that has cost it this much time. A single read that reaches the default time-out costs less. */
+/** An overdue run skips a target that has cost it this much time. */
 const MAX_STALLED_WHEN_OVERDUE_MS = 12_000;
 /** A target counts as slow for all chats if at least this many of them stalled, and these are the majority. */
 const MIN_STALLED_CHATS = 6;
-
 /** A node gets its chats one by one, so each further provider would cost a whole time-out. */
 const MIN_LOST_CHATS = 2;
 
-const BALANCER = destinationName({ kind: 'balancer' });
+const STORE_NAMES: Readonly<Record<string, string>> = { sql: 'MySQL', redis: 'Redis' };
 
-type Request = HttpRequest | ReadRequest;
-
-function targetOf(request: Request): string {
-  if (request.kind === 'http') return destinationName(request.to);
-  return request.kind === 'sql' ? 'MySQL' : 'Redis';
+/** A request that cost the run time from `fromMs` on. */
+interface Stall extends Seen {
+  readonly fromMs: number;
 }
 
 /**
- * Returns the provider links that a chat may use. A link is one provider as reached from one target, such as `openai on node-1`.
- * If the providers behind a route are unknown, the route itself counts as a single link for the whole cluster.
+ * Returns the requests that timed out, the chats that exceeded their latency limit, and the other requests that took seconds for no
+ * ordinary reason. It judges by all that is known now, so the first slow response of a busy cluster is forgiven later.
  */
-function providerLinksOf(request: Request, target = targetOf(request)): readonly string[] {
-  if (request.kind !== 'http' || request.chat === undefined) return [];
-  const { sentinel, providers = [] } = request.chat;
-  if (sentinel !== undefined) return [sentinel];
-  return providers.map((provider) => `${provider} on ${target}`);
+function stallsOf(ledgers: Ledgers, ledger: Ledger): readonly Stall[] {
+  if (ledger.unusual.length === 0) return [];
+  const [queueMs, isAlwaysSlow] = [longestQueueMs(ledgers, ledger), hasOnlySlowResponses(ledger)];
+  const startOf = (seen: Seen): number | undefined => {
+    const { request, sentMs, status = 0, waitedMs, silentSinceMs } = seen;
+    if (request.step !== undefined || seen.isDoubted || request.kind === 'tls') return undefined;
+    if (seen.failure !== undefined) return isTimedOut(seen) || seen.failure.class === 'store-timeout' ? sentMs : undefined;
+    if (request.kind !== 'http') return undefined;
+    // Chats that are sent concurrently delay each other, and a request that is padded to a large size may be slow to upload.
+    if (request.chat !== undefined) return seen.isLate && request.chat.atOnce !== true ? sentMs : undefined;
+    if (!isSlow(waitedMs, 'stalledResponse') || request.bodyBytes !== undefined) return undefined;
+    if (status >= 500) return sentMs;
+    // A healthy node takes seconds for a listing, and serves nobody while it waits for the slow model of any client.
+    if ((isExpensive(request) && status < 400) || waitedMs <= queueMs) return undefined;
+    if (isAlwaysSlow) return sentMs;
+    // In a burst, requests queue behind each other while responses keep arriving. Only the time without any response counts.
+    return isSlow(seen.endMs - silentSinceMs, 'stalledResponse') ? silentSinceMs : undefined;
+  };
+  return ledger.unusual.flatMap((seen) => {
+    const fromMs = startOf(seen);
+    return fromMs === undefined ? [] : [{ ...seen, fromMs }];
+  });
 }
 
-interface TargetDelays {
-  /** The time lost to requests other than chats. */
-  stalledMs: number;
-  chats: number;
-  stalledChats: number;
-  lostChats: number;
-  readsOnNewConnections: number;
+/** Concurrent stalls count once, and time in which this machine was starved of CPU does not count. */
+function lostMsTo(stalls: readonly Stall[]): number {
+  let [lostMs, countedUntilMs] = [0, 0];
+  for (const { fromMs, endMs, unstarvedShare } of stalls.toSorted((a, b) => a.endMs - b.endMs)) {
+    lostMs += unstarvedShare * (endMs - Math.max(fromMs, countedUntilMs));
+    countedUntilMs = endMs;
+  }
+  return lostMs;
 }
 
-const isReadOnNewConnection = (request: Request): boolean => request.kind === 'http' && request.method === 'GET' && request.fresh === true;
+const isChat = ({ request }: Seen): boolean => chatOf(request) !== undefined;
+const isNoChat = (seen: Seen): boolean => !isChat(seen);
+
+/** If the providers behind a route are unknown, the route itself stands for them. */
+function providersOf(request: ProbeRequest): readonly string[] {
+  const { sentinel, providers = [] } = chatOf(request) ?? {};
+  return sentinel === undefined ? providers : [sentinel];
+}
+
+const chatsOver = ({ seen }: Ledger, provider: string): readonly Seen[] =>
+  seen.filter(({ request }) => providersOf(request).includes(provider));
+
+/** Returns the name of a provider that stalled on the way of this chat. A healthy provider is late now and then, so one late chat is not enough. */
+function stalledProviderOf(ledgers: Ledgers, request: ProbeRequest): string | undefined {
+  const isClusterWide = chatOf(request)?.sentinel !== undefined;
+  const own = ledgers.of(request);
+  // The balancer may choose the node on which the provider stalled.
+  for (const ledger of isClusterWide || own.name === BALANCER ? ledgers.all : [own]) {
+    const stalled = new Set(stallsOf(ledgers, ledger).map((stall) => stall.request));
+    const hasStalled = (chat: Seen | undefined): boolean => chat !== undefined && stalled.has(chat.request);
+    const isSevere = (chat: Seen, index: number, chats: readonly Seen[]): boolean =>
+      hasStalled(chat) &&
+      (chat.failure !== undefined || chat.unstarvedShare * chat.waitedMs >= MAX_STALLED_MS || hasStalled(chats[index - 1]));
+    const provider = providersOf(request).find((name) => chatsOver(ledger, name).some(isSevere));
+    if (provider !== undefined) return isClusterWide ? provider : `${provider} on ${ledger.name}`;
+  }
+  return undefined;
+}
+
+/** The first chat over each provider, and the repeat of a late chat, go even to an unhealthy node. They show whether a provider is the cause. */
+const mayShowWhichProviderStalls = (ledger: Ledger, request: ProbeRequest): boolean =>
+  chatOf(request)?.confirms !== undefined || providersOf(request).some((provider) => chatsOver(ledger, provider).length === 0);
 
 /** True if a target stalled for long, or if most of its chats were late whatever their provider, as they are behind a slow database. */
-function hasCostMuchTime({ stalledMs, chats, stalledChats, lostChats }: TargetDelays): boolean {
-  const areMostChatsLate = stalledChats >= MIN_STALLED_CHATS && 2 * stalledChats > chats;
-  const areAllChatsLost = lostChats >= MIN_LOST_CHATS && stalledChats === chats;
-  return areMostChatsLate || areAllChatsLost || stalledMs >= MAX_STALLED_WHEN_OVERDUE_MS;
+function hasCostMuchTime(ledgers: Ledgers, ledger: Ledger): boolean {
+  const stalls = stallsOf(ledgers, ledger);
+  const [chats, stalledChats] = [ledger.seen.filter(isChat), stalls.filter(isChat)];
+  const lostChats = stalledChats.filter(({ request, failure }) => failure !== undefined && chatOf(request)?.kind === 'direct');
+  const areMostChatsLate = stalledChats.length >= MIN_STALLED_CHATS && 2 * stalledChats.length > chats.length;
+  const areAllChatsLost = lostChats.length >= MIN_LOST_CHATS && stalledChats.length === chats.length;
+  return areMostChatsLate || areAllChatsLost || lostMsTo(stalls.filter(isNoChat)) >= MAX_STALLED_WHEN_OVERDUE_MS;
 }
 
-/** Only chats and reads may be skipped. Steps of specs, writes and clean-up are always sent. */
-function isAlwaysSent(request: Request): boolean {
-  if (request.step !== undefined) return true;
-  const chat = request.kind === 'http' ? request.chat : undefined;
-  return chat === undefined ? request.effect !== 'read' : chat.timesStore === true;
+function isTooSlowWhenOverdue(ledgers: Ledgers, ledger: Ledger): boolean {
+  if (hasCostMuchTime(ledgers, ledger)) return true;
+  const slowNodes = ledger.name === BALANCER ? ledgers.nodes.filter((node) => hasCostMuchTime(ledgers, node)) : [];
+  return slowNodes.length > 0 && (stallsOf(ledgers, ledger).length > 0 || slowNodes.length === ledgers.nodes.length);
 }
 
-/**
- * Limits the time that a run loses to unhealthy targets. A request stalls if it times out, if it is a chat that exceeds its declared latency
- * limit, or if it is another request that takes seconds for a reason other than the load of this run. Once stalls have used up the budget,
- * unhealthy targets and providers get no further probes. An overdue run has a smaller budget and makes fewer exceptions.
- * Healthy targets, specs, writes and clean-up are not affected, and a request in flight keeps its time-out.
- */
-export class WaitBudget {
-  /**
-   * Maps each unhealthy target or provider link to the name of what stalled. A stalled chat marks only its links, because the node may still
-   * be worth probing.
-   */
-  readonly #unhealthy = new Map<string, string>();
-  readonly #triedLinks = new Set<string>();
-  readonly #linksThatJustStalled = new Set<string>();
-  readonly #delaysByTarget = new Map<string, TargetDelays>();
-  readonly #nodes = new Set<string>();
-  readonly #minRunMs: number;
-  #stalledMs = 0;
-  /** Concurrent stalls count once, so time before this moment is not counted again. */
-  #countedUntilMs = 0;
-  #lastResponseMs = 0;
-  readonly commonDelay = new CommonDelay();
-  /** The keys of the probes that specs and declared routes need. */
-  readonly specProbes = new Set<string>();
-  /** Set once the run is `#minRunMs` old. It saves reading the load of this machine for every skipped request. */
-  #isOldEnough = false;
+const isReadOnNewConnection = (request: ProbeRequest): boolean =>
+  request.kind === 'http' && request.method === 'GET' && request.fresh === true;
 
-  /** @param clock gives the time since the run began, with and without the time in which this machine was starved of CPU */
-  constructor(
-    observeMs: number,
-    readonly health: Pick<TargetHealth, 'hasOnlySlowResponses' | 'hasTimedOut'>,
-    readonly clock: Pick<LoadMonitor, 'now' | 'unstarvedMsSince'>,
-  ) {
-    this.#minRunMs = Math.max(MIN_RUN_MS, observeMs + MIN_MS_BEYOND_OBSERVATION);
-  }
+function isAlwaysSent(ledgers: Ledgers, request: HttpRequest | ReadRequest): boolean {
+  const [chat, ledger] = [chatOf(request), ledgers.of(request)];
+  if (request.kind === 'http' && request.closesRun) return true;
+  if (request.step !== undefined || (chat === undefined ? request.effect !== 'read' : chat.timesStore === true)) return true;
+  // The watchers time a target in the last stage. Without these reads, one that is slow but never times out would get no finding.
+  if (isReadOnNewConnection(request) && !hasTimedOut(ledger))
+    if (ledger.seen.filter((seen) => isReadOnNewConnection(seen.request)).length < MIN_SLOW_RESPONSES) return true;
+  if (request.kind !== 'http' || !ledgers.specProbes.has(request.key)) return false;
+  // Only chats that stalled are a reason to skip the chat of a declared route. The reads of other checks are none.
+  const targets = ledger.name === BALANCER ? [ledger, ...ledgers.nodes] : [ledger];
+  return chat === undefined || targets.every((target) => !stallsOf(ledgers, target).some(isChat));
+}
 
-  /** Call this when a request has ended. @param isLateChat true for a completion that exceeded its latency limit */
-  record(request: Request, outcome: Outcome, sentMs: number, isLateChat = false): void {
-    const nowMs = this.clock.now();
-    if (request.kind === 'http' && !isLateChat) this.commonDelay.record(request, outcome, nowMs - sentMs);
-    const stallStartMs = this.#stallStartOf(request, outcome, sentMs, isLateChat);
-    const links = providerLinksOf(request);
-    for (const link of links) this.#triedLinks.add(link);
-    if (request.kind === 'http' && request.to.kind === 'node') this.#nodes.add(targetOf(request));
-    if (links.length > 0) this.#countChat(targetOf(request), stallStartMs !== undefined);
-    if (isReadOnNewConnection(request)) this.#delaysOf(targetOf(request)).readsOnNewConnections++;
-    if (outcome.kind === 'answered') this.#lastResponseMs = nowMs;
-    if (stallStartMs === undefined) {
-      for (const link of links) this.#linksThatJustStalled.delete(link);
-      return;
-    }
-    const lostMs = this.clock.unstarvedMsSince(Math.max(stallStartMs, this.#countedUntilMs));
-    this.#stalledMs += lostMs;
-    this.#countedUntilMs = nowMs;
-    if (links.length > 0) this.#recordStalledChat(request, outcome, sentMs);
-    else this.#recordStalledTarget(targetOf(request), lostMs);
-  }
-
-  #recordStalledTarget(target: string, lostMs: number): void {
-    this.#unhealthy.set(target, target);
-    this.#delaysOf(target).stalledMs += lostMs;
-  }
-
-  #countChat(target: string, hasStalled: boolean): void {
-    const delays = this.#delaysOf(target);
-    delays.chats++;
-    if (hasStalled) delays.stalledChats++;
-  }
-
-  /** A healthy provider is late now and then, so one late chat does not make its link unhealthy. */
-  #recordStalledChat(request: Request, outcome: Outcome, sentMs: number): void {
-    const links = providerLinksOf(request);
-    const hasTimedOut = outcome.kind === 'unanswered';
-    if (hasTimedOut && request.kind === 'http' && request.chat?.kind === 'direct') this.#delaysOf(targetOf(request)).lostChats++;
-    const tookWholeBudget = this.clock.unstarvedMsSince(sentMs) >= MAX_STALLED_MS;
-    const isSecondInRow = links.every((link) => this.#linksThatJustStalled.has(link));
-    for (const link of links) this.#linksThatJustStalled.add(link);
-    if (!hasTimedOut && !tookWholeBudget && !isSecondInRow) return;
-    // The balancer may choose the same node, so its links to these providers are avoided too.
-    for (const link of providerLinksOf(request, BALANCER)) this.#unhealthy.set(link, `a chat over ${links.join(' and ')}`);
-    for (const link of links) this.#unhealthy.set(link, link);
-  }
-
-  /** Returns a skipped outcome if the budget is used up and the request would go to something unhealthy. */
-  skipIfUsedUp(request: Request): Outcome | undefined {
-    if (this.#stalledMs < MAX_STALLED_WHEN_OVERDUE_MS || isAlwaysSent(request) || this.#isOwedToSpec(request)) return undefined;
-    const stalledName = this.#causeToAvoid(request) ?? this.#targetToAvoidWhenOverdue(request);
-    if (stalledName === undefined || this.#mayProveSlowness(request)) return undefined;
-    const lostSeconds = (this.#stalledMs < MAX_STALLED_MS ? MAX_STALLED_WHEN_OVERDUE_MS : MAX_STALLED_MS) / 1000;
-    return withheldOutcome(
-      'waited-too-long',
-      `${stalledName} was slow or timed out, and the run has already lost ${lostSeconds} s to such waits`,
-    );
-  }
-
-  /** Only chats that stalled are a reason to skip the chat of a declared route. The reads of other checks are none. */
-  #isOwedToSpec(request: Request): boolean {
-    if (request.kind !== 'http' || !this.specProbes.has(request.key)) return false;
-    const targets = [targetOf(request), ...(request.to.kind === 'balancer' ? this.#nodes : [])];
-    return request.chat === undefined || targets.every((target) => this.#delaysOf(target).stalledChats === 0);
-  }
-
-  #causeToAvoid(request: Request): string | undefined {
-    if (this.#stalledMs < MAX_STALLED_MS || this.#mayShowWhichProviderStalls(request)) return undefined;
-    const [name] = [targetOf(request), ...providerLinksOf(request)].flatMap((part) => this.#unhealthy.get(part) ?? []);
-    return name !== undefined && this.#hasReachedMinAge() ? name : undefined;
-  }
-
-  /** Returns the target if it is slow and the run is overdue. A busy machine does not postpone that moment, because the user waits all the same. */
-  #targetToAvoidWhenOverdue(request: Request): string | undefined {
-    if (this.clock.now() < this.#minRunMs + OVERDUE_AFTER_MS) return undefined;
-    const target = targetOf(request);
-    const isSlowTarget = hasCostMuchTime(this.#delaysOf(target)) || (target === BALANCER && this.#balancerUsesSlowNodes());
-    return isSlowTarget && this.#hasReachedMinAge() ? target : undefined;
-  }
-
-  #balancerUsesSlowNodes(): boolean {
-    const slowNodes = [...this.#nodes].filter((node) => hasCostMuchTime(this.#delaysOf(node)));
-    const hasBalancerStalled = this.#unhealthy.has(BALANCER) || this.#delaysOf(BALANCER).stalledChats > 0;
-    return slowNodes.length > 0 && (hasBalancerStalled || slowNodes.length === this.#nodes.size);
-  }
-
-  /** A young run skips nothing. Time in which this machine was starved of CPU does not add to its age. */
-  #hasReachedMinAge(): boolean {
-    this.#isOldEnough ||= this.clock.now() >= this.#minRunMs && this.clock.unstarvedMsSince(0) >= this.#minRunMs;
-    return this.#isOldEnough;
-  }
-
-  #delaysOf(target: string): TargetDelays {
-    const delays = this.#delaysByTarget.get(target) ?? { stalledMs: 0, chats: 0, stalledChats: 0, lostChats: 0, readsOnNewConnections: 0 };
-    this.#delaysByTarget.set(target, delays);
-    return delays;
-  }
-
-  /** The first chat over each link, and the repeat of a late chat, go even to an unhealthy node. They show whether a provider is the cause. */
-  #mayShowWhichProviderStalls(request: Request): boolean {
-    if (request.kind !== 'http' || request.chat === undefined) return false;
-    const links = providerLinksOf(request);
-    if (links.some((link) => this.#unhealthy.has(link))) return false;
-    const isRepeat = request.chat.confirms !== undefined;
-    return isRepeat || links.some((link) => !this.#triedLinks.has(link));
-  }
-
-  /** The watchers time a target in the last stage. Without these reads, one that is slow but never times out would get no finding. */
-  #mayProveSlowness(request: Request): boolean {
-    const target = targetOf(request);
-    const isTimed = this.#delaysOf(target).readsOnNewConnections >= MIN_SLOW_RESPONSES;
-    return isReadOnNewConnection(request) && !isTimed && !this.health.hasTimedOut(target);
-  }
-
-  /** Returns when the request began to stall the run, or undefined if it did not. */
-  #stallStartOf(request: Request, outcome: Outcome, sentMs: number, isLateChat: boolean): number | undefined {
-    if (request.step !== undefined) return undefined;
-    if (outcome.kind === 'unanswered') return isTimeout(outcome.class) || outcome.class === 'store-timeout' ? sentMs : undefined;
-    if (request.kind !== 'http' || outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return undefined;
-    // Chats that are sent concurrently delay each other, so their lateness is no stall.
-    if (request.chat !== undefined) return isLateChat && request.chat.atOnce !== true ? sentMs : undefined;
-    const { status, headersMs } = outcome.answer;
-    // A request that is padded to a large size may be slow only because of its upload.
-    if (!isSlow(headersMs, 'stalledResponse') || request.bodyBytes !== undefined) return undefined;
-    if (status >= 500 || this.health.hasOnlySlowResponses(targetOf(request))) return sentMs;
-    // A healthy node takes seconds for a listing, and serves nobody while it waits for the slow model of any client.
-    if ((isExpensive(request) && status < 400) || headersMs <= this.commonDelay.longestQueueMs) return undefined;
-    // In a burst, requests queue behind each other while responses keep arriving. Only the time without any response counts.
-    const silentSinceMs = Math.max(sentMs, this.#lastResponseMs);
-    return isSlow(this.clock.now() - silentSinceMs, 'stalledResponse') ? silentSinceMs : undefined;
-  }
+/** Returns a skipped outcome if the budget is used up and the request would go to something unhealthy. */
+export function skipIfBudgetUsedUp(ledgers: Ledgers, request: HttpRequest | ReadRequest): Outcome | undefined {
+  const { clock, cluster } = ledgers;
+  const minRunMs = Math.max(MIN_RUN_MS, cluster.limits.observeMs + MIN_MS_BEYOND_OBSERVATION);
+  if (clock.now() < minRunMs || isAlwaysSent(ledgers, request)) return undefined;
+  const ledger = ledgers.of(request);
+  const name = STORE_NAMES[request.kind] ?? ledger.name;
+  const provider = chatOf(request) && stalledProviderOf(ledgers, request);
+  const hasStalled = stallsOf(ledgers, ledger).some(isNoChat) && (provider !== undefined || !mayShowWhichProviderStalls(ledger, request));
+  const unhealthy = hasStalled ? name : provider;
+  // A busy machine does not postpone the moment at which a run is overdue, because the user waits all the same.
+  const isSlowTarget = clock.now() >= minRunMs + OVERDUE_AFTER_MS && isTooSlowWhenOverdue(ledgers, ledger);
+  if (unhealthy === undefined && !isSlowTarget) return undefined;
+  const lostMs = lostMsTo(ledgers.all.flatMap((one) => stallsOf(ledgers, one)));
+  const budgetMs = lostMs >= MAX_STALLED_MS || !isSlowTarget ? MAX_STALLED_MS : MAX_STALLED_WHEN_OVERDUE_MS;
+  if (lostMs < budgetMs || clock.unstarvedMsSince(0) < minRunMs) return undefined;
+  const why = `${unhealthy ?? name} was slow or timed out, and the run has already lost ${budgetMs / 1000} s to such waits`;
+  return withheldOutcome('waited-too-long', why);
 }

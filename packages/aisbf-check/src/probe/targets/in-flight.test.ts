@@ -1,23 +1,16 @@
 import { expect, test } from 'vitest';
-import { clusterOf } from '../../../testing/probe/clusters.js';
+import { ledgersOf } from '../../../testing/probe/ledgers.js';
 import { chat, get, lookedAtTwice, node } from '../../../testing/probe/requests.js';
 import type { HttpRequest } from '../../model/probe-request.js';
-import { InFlight } from './in-flight.js';
-import { TargetHealth } from './target-health.js';
+import { inFlight, isQuiet, waitingOf } from './in-flight.js';
 
 /** Returns the state so long after the request was sent, given the durations of earlier reads of node `a`. */
 function stateAfter(request: HttpRequest, waitedMs: number, earlierMs: readonly number[] = []) {
-  let nowMs = 0;
-  const inFlight = new InFlight(new TargetHealth(clusterOf([])), () => nowMs);
-  for (const tookMs of earlierMs) {
-    const earlier = get(node('a'), '/earlier');
-    inFlight.begin(earlier);
-    nowMs += tookMs;
-    inFlight.end(earlier);
-  }
-  inFlight.begin(request);
-  nowMs += waitedMs;
-  return { isQuiet: inFlight.isQuiet, waiting: inFlight.waiting };
+  const { ledgers, send, wait } = ledgersOf();
+  for (const tookMs of earlierMs) send(get(node('a'), '/earlier'), tookMs);
+  ledgers.of(request).visits.add({ request, sentMs: ledgers.clock.now() });
+  wait(waitedMs);
+  return { isQuiet: isQuiet(ledgers), waiting: waitingOf(inFlight(ledgers), ledgers.clock.now()) };
 }
 
 test('the process may pause during a read that has waited long, or whose node was slow last time', () => {

@@ -2,14 +2,11 @@ import type { HttpRequest } from '../../model/probe-request.js';
 
 /** A request that waits this many times longer than the slowest response is hanging, and not merely slow. */
 const SLOWEST_FACTOR = 10;
-/** A hanging target gets a time-out of this many times the mean response time. That is long enough to notice when the target recovers. */
-const MEAN_FACTOR = 3;
 /** Fewer responses say little about how slow the next one may be. */
 const MIN_RESPONSES = 5;
 
 interface Statistics {
   slowestMs: number;
-  totalMs: number;
   count: number;
 }
 
@@ -26,8 +23,8 @@ export class ResponseTimes {
 
   record(request: HttpRequest, headersMs: number): void {
     for (const group of groupsOf(request)) {
-      const { slowestMs = 0, totalMs = 0, count = 0 } = this.#groups.get(group) ?? {};
-      this.#groups.set(group, { slowestMs: Math.max(slowestMs, headersMs), totalMs: totalMs + headersMs, count: count + 1 });
+      const { slowestMs = 0, count = 0 } = this.#groups.get(group) ?? {};
+      this.#groups.set(group, { slowestMs: Math.max(slowestMs, headersMs), count: count + 1 });
     }
   }
 
@@ -35,13 +32,5 @@ export class ResponseTimes {
   safeTimeoutMs(group: string, minMs: number): number | undefined {
     const { slowestMs = 0, count = 0 } = this.#groups.get(group) ?? {};
     return count < MIN_RESPONSES ? undefined : Math.max(minMs, SLOWEST_FACTOR * slowestMs);
-  }
-
-  /** Returns a time-out of at least `minMs` that a typical response would not reach, or undefined if no similar request had a response. */
-  shortTimeoutMs(request: HttpRequest, minMs: number): number | undefined {
-    const statistics = groupsOf(request)
-      .map((group) => this.#groups.get(group))
-      .find((candidate) => candidate !== undefined);
-    return statistics && Math.max(minMs, Math.ceil((MEAN_FACTOR * statistics.totalMs) / statistics.count));
   }
 }

@@ -1,115 +1,90 @@
 import { describe, expect, it } from 'vitest';
+import { answered } from '../../../testing/checks/outcomes.js';
 import { clusterOf } from '../../../testing/probe/clusters.js';
-import { chat, node } from '../../../testing/probe/requests.js';
-import type { Outcome } from '../../model/observation.js';
-import type { HttpRequest } from '../../model/probe-request.js';
-import { TargetHealth } from './target-health.js';
+import { ledgersOf, TIMEOUT } from '../../../testing/probe/ledgers.js';
+import { chat, get, node } from '../../../testing/probe/requests.js';
+import type { Ledgers } from './ledger.js';
+import { knownFailure, skipIfSlow } from './target-health.js';
 
-const read = (path: string, node = 'a'): HttpRequest => ({
-  kind: 'http',
-  key: `${path} of ${node}`,
-  effect: 'read',
-  factors: { node, entry: 'direct' },
-  to: { kind: 'node', id: node },
-  bearer: { kind: 'none' },
-  method: 'GET',
-  path,
-});
-const response = (headersMs: number, status = 200): Outcome => ({
-  kind: 'answered',
-  answer: { kind: 'http', status, headers: {}, body: '', truncated: false, headersMs },
-});
-const timeout: Outcome = { kind: 'unanswered', class: 'headers-timeout', message: 'nothing came' };
-
-function healthAfter({ timeouts, responses }: { timeouts: number; responses: readonly number[] }): TargetHealth {
-  const health = new TargetHealth(clusterOf([]));
-  for (const [nth, ms] of responses.entries()) health.record(read(`/health?n=${nth}`, 'b'), response(ms));
-  for (let nth = 0; nth < timeouts; nth++) health.record(read('/health'), timeout);
-  return health;
+/** Returns the ledgers after each node has given so many responses with the given duration. */
+function ledgersAfter(responses: number, times: Readonly<Record<string, number>>): Ledgers {
+  const { ledgers, send } = ledgersOf();
+  for (const [name, ms] of Object.entries(times)) for (let nth = 0; nth < responses; nth += 1) send(get(node(name), `/${nth}`), ms);
+  return ledgers;
 }
 
-describe('the time-out for headers', () => {
-  it('is not shortened until the target has timed out once', () => {
-    expect(healthAfter({ timeouts: 0, responses: [5, 5, 5, 5, 5] }).headersTimeoutMs(read('/health'))).toBeUndefined();
-  });
+const reading = get(node('n2'), '/more');
 
-  it('is then 10 times the slowest response to that path, and at least 2 s', () => {
-    expect(healthAfter({ timeouts: 1, responses: [5, 5, 5, 5, 5] }).headersTimeoutMs(read('/health?n=9'))).toBe(2_000);
-    expect(healthAfter({ timeouts: 1, responses: [5, 5, 5, 5, 700] }).headersTimeoutMs(read('/health'))).toBe(7_000);
-  });
-
-  it('is shortened at once while a store hangs', () => {
-    const health = healthAfter({ timeouts: 0, responses: [5, 5, 5, 5, 5] });
-    health.recordStore('sql', { kind: 'unanswered', class: 'store-timeout', message: 'timed out' });
-    expect(health.headersTimeoutMs(read('/health'))).toBe(2_000);
-    expect(health.headersTimeoutMs(chat(node('a'), 'direct', ['alpha'], 0, 4_000))).toBe(4_000);
-    expect(health.headersTimeoutMs(chat(node('a'), 'direct', ['alpha']))).toBeUndefined();
-  });
-
-  it('ignores slow server errors', () => {
-    const health = new TargetHealth(clusterOf([]));
-    for (let nth = 0; nth < 5; nth++) health.record(read('/health', 'b'), response(5));
-    health.record(read('/health', 'b'), response(10_000, 500));
-    health.record(read('/health'), timeout);
-    expect(health.headersTimeoutMs(read('/health'))).toBe(2_000);
-  });
-
-  it('is at least 5 s for a path without known responses', () => {
-    expect(healthAfter({ timeouts: 1, responses: [5, 5, 5, 5, 5] }).headersTimeoutMs(read('/api/models'))).toBe(5_000);
-  });
-
-  it('is halved after many time-outs', () => {
-    const health = healthAfter({ timeouts: 4, responses: [5, 5, 5, 5, 5] });
-    expect(health.headersTimeoutMs(read('/health'))).toBe(1_000);
-    expect(health.headersTimeoutMs(read('/api/models'))).toBe(2_500);
-  });
-
-  it('is not shortened with few known responses, for another target, or for writes', () => {
-    const health = healthAfter({ timeouts: 1, responses: [5, 5, 5, 5, 5] });
-    expect(health.headersTimeoutMs(read('/health', 'b'))).toBeUndefined();
-    expect(health.headersTimeoutMs({ ...read('/health'), effect: 'mutates' })).toBeUndefined();
-    expect(healthAfter({ timeouts: 1, responses: [5, 5] }).headersTimeoutMs(read('/health'))).toBeUndefined();
-  });
-
-  it('is at least the latency limit for a chat, until a chat was lost on that target', () => {
-    const chat = (lateAfterMs?: number): HttpRequest => ({
-      ...read('/chat/completions', 'b'),
-      effect: 'spends',
-      chat: { kind: 'direct', providers: ['alpha'], ...(lateAfterMs === undefined ? {} : { lateAfterMs }) },
+describe('a node that takes five seconds for every response', () => {
+  it('gets no more reads and chats once that is known, while other nodes are quick', () => {
+    const ledgers = ledgersAfter(8, { n1: 20, n2: 5000 });
+    expect(skipIfSlow(ledgers, reading)).toMatchObject({
+      kind: 'withheld',
+      because: 'known-slow',
+      detail: 'n2 takes 5.0 s or more for every response',
     });
-    const health = new TargetHealth(clusterOf([]));
-    for (let nth = 0; nth < 5; nth++) health.record(chat(5_000), response(300));
-    for (let nth = 0; nth < 2; nth++) health.record(read('/health', 'b'), timeout);
-    expect(health.headersTimeoutMs(chat(5_000))).toBe(5_000);
-    expect(health.headersTimeoutMs(chat(1_000))).toBe(3_000);
-    expect(health.headersTimeoutMs(chat())).toBeUndefined();
-    health.record(chat(5_000), timeout);
-    expect(health.headersTimeoutMs(chat(5_000))).toBe(3_000);
+    expect(skipIfSlow(ledgers, chat(node('n2'), 'direct', ['alpha']))?.kind).toBe('withheld');
+    expect(skipIfSlow(ledgers, get(node('n1'), '/more'))).toBeUndefined();
+  });
+
+  it('still gets writes', () => {
+    expect(skipIfSlow(ledgersAfter(8, { n1: 20, n2: 5000 }), { ...reading, effect: 'mutates' })).toBeUndefined();
+  });
+
+  it.each([
+    ['after a few responses', ledgersAfter(7, { n1: 20, n2: 5000 })],
+    ['where all nodes are slow', ledgersAfter(8, { n1: 4000, n2: 5000 })],
+    ['where it is alone', ledgersAfter(8, { n2: 5000 })],
+  ])('is still probed %s', (_, ledgers) => {
+    expect(skipIfSlow(ledgers, reading)).toBeUndefined();
+  });
+
+  it('is still probed if one response was quick', () => {
+    const ledgers = ledgersAfter(8, { n1: 20, n2: 5000 });
+    ledgers.record(reading, answered(200, {}, { headersMs: 30 }), 0);
+    expect(skipIfSlow(ledgers, reading)).toBeUndefined();
+  });
+
+  it('is still probed if only new connections are slow', () => {
+    const ledgers = ledgersAfter(8, { n1: 20 });
+    for (let nth = 0; nth < 20; nth += 1)
+      ledgers.record(get(node('n2'), `/${nth}`, { fresh: true }), answered(200, {}, { headersMs: 3000 }), 0);
+    expect(skipIfSlow(ledgers, reading)).toBeUndefined();
+  });
+
+  it('as a balancer still gets the requests that show which nodes it uses', () => {
+    const ledgers = ledgersAfter(8, { n1: 20 });
+    const to = { kind: 'balancer' } as const;
+    for (let nth = 0; nth < 8; nth += 1) ledgers.record(get(to, `/${nth}`), answered(200, {}, { headersMs: 3000 }), 0);
+    expect(skipIfSlow(ledgers, get(to, '/more'))).toMatchObject({ detail: 'the balancer takes 3.0 s or more for every response' });
+    expect(skipIfSlow(ledgers, get(to, '/', { fresh: true }))).toBeUndefined();
   });
 });
 
-describe('a request is overdue', () => {
-  const overdueAfter = (health: TargetHealth, request = read('/health')): number => health.overdueAfterMs(request);
-
-  it('after 10 times the slowest response, and almost at once if its target has timed out before', () => {
-    expect(overdueAfter(healthAfter({ timeouts: 0, responses: [5, 5, 5, 5, 5] }))).toBe(2_000);
-    expect(overdueAfter(healthAfter({ timeouts: 1, responses: [5, 5, 5, 5, 5] }))).toBe(250);
-  });
-
-  it('never with few known responses, and never if it writes', () => {
-    expect(overdueAfter(healthAfter({ timeouts: 0, responses: [5] }))).toBe(Number.POSITIVE_INFINITY);
-    const known = healthAfter({ timeouts: 1, responses: [5, 5, 5, 5, 5] });
-    expect(overdueAfter(known, { ...read('/health'), effect: 'mutates' })).toBe(Number.POSITIVE_INFINITY);
-  });
+it('hanging lookups are given up separately from their node, and through the balancer once they hang on every node', () => {
+  const { ledgers, send } = ledgersOf(clusterOf(['http://a', 'http://b']));
+  const balancer = { kind: 'balancer' } as const;
+  const lookup = (to: Parameters<typeof get>[0]) => get(to, '/health', { bearer: { kind: 'wrong' } });
+  for (let times = 0; times < 4; times++) send(lookup(node('n1')), 10_040, answered(500, {}, { headersMs: 10_040 }));
+  expect(knownFailure(ledgers, lookup(node('n1')))).toMatchObject({ message: expect.stringContaining('get HTTP 500 after 10 s') });
+  expect([get(node('n1'), '/'), lookup(balancer)].flatMap((request) => knownFailure(ledgers, request) ?? [])).toEqual([]);
+  for (let times = 0; times < 4; times++) send(lookup(node('n2')), 11_000, TIMEOUT);
+  expect(knownFailure(ledgers, lookup(balancer))).toMatchObject({ class: 'headers-timeout' });
+  expect(knownFailure(ledgers, get(balancer, '/'))).toBeUndefined();
 });
 
-it('a target that has stopped responding gets very short time-outs until it responds again', () => {
-  const health = new TargetHealth(clusterOf([]));
-  const after = (...outcomes: readonly Outcome[]) => {
-    for (const outcome of outcomes) health.record(read('/health'), outcome);
-    return health.headersTimeoutMs(read('/health'));
-  };
-  expect(after(...[900, 25, 25, 25, 25].map((ms) => response(ms)), timeout, timeout, timeout)).toBe(9000);
-  expect(after(timeout)).toBe(600);
-  expect(after(response(25))).toBe(9000);
+it.each([
+  ['that never responded, after 4 time-outs', false, 'headers-timeout', 4, 'GET', true],
+  ['that never responded, after 3 time-outs', false, 'headers-timeout', 3, 'GET', false],
+  ['that refuses connections', false, 'refused', 20, 'GET', false],
+  ['that has responded, after 9 connection time-outs', true, 'connect-timeout', 9, 'GET', false],
+  ['that has responded, after 12 time-outs', true, 'headers-timeout', 12, 'GET', true],
+  ['whose time-outs may all be due to a store or provider', true, 'headers-timeout', 20, 'POST', false],
+] as const)('decides whether to give up a node %s', (_, hasResponded, errorClass, times, method, isGivenUp) => {
+  const { ledgers, send } = ledgersOf();
+  if (hasResponded) send(reading, 1);
+  for (let nth = 0; nth < times; nth++) send({ ...reading, method }, 1, { kind: 'unanswered', class: errorClass, message: '' });
+  expect(knownFailure(ledgers, reading) !== undefined).toBe(isGivenUp);
+  send(reading, 1);
+  expect(knownFailure(ledgers, reading)).toBeUndefined();
 });

@@ -3,11 +3,16 @@ import { destinationName } from '../../model/key.js';
 import type { Observation, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { LockRequest, Release } from '../scheduler/locks.js';
-import { isExpensive } from '../scheduler/node-turns.js';
+import { leavesNodeResponsive, takeTurn } from '../scheduler/node-turns.js';
 import { skipIfEffectForbidden, withheldOutcome } from '../scheduler/permissions.js';
 import { chatLocks, orderLock, possibleTargetsOf } from '../scheduler/required-locks.js';
+import { skipIfBudgetUsedUp } from '../scheduler/wait-budget.js';
 import type { SentProbe, Session } from '../session.js';
 import { type ChatResult, chatResultOf, isLateCompletion } from '../targets/chat-result.js';
+import type { Visit } from '../targets/ledger.js';
+import { hasFailedUnderOwnLoad, hasWaitedAtModel } from '../targets/own-load.js';
+import { noteBacklog, waitForBacklog } from '../targets/side-probe.js';
+import { knownFailure, skipIfSlow, skipIfStuck } from '../targets/target-health.js';
 import { isLocalFailure } from './error-codes.js';
 import { pause } from './pause.js';
 import { repeatOf } from './repeat-alone.js';
@@ -83,19 +88,18 @@ async function sendInTurn(session: Session, request: HttpRequest, options: SendO
   const forbidden = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session);
   if (forbidden) return { outcome: forbidden, fromMs: sinceMs, sent: { attempt: 1 } };
   const isAlone = options.isAlone === true || request.chat?.confirms !== undefined || request.step?.isTimed === true;
-  const endTurn = await session.turns.acquire(request, isAlone);
-  if (isExpensive(request) && !session.turns.allowsOverlap && !request.step?.isFollowUp) await session.backlogs.waitFor(request);
-  await session.ownLoad.waitForAbandonedWork(request);
+  const turn = await takeTurn(session.ledgers, request, isAlone);
+  await waitForBacklog(session.ledgers, request);
   session.queueTimes.locked(request, sinceMs);
   const unlockOrder = request.inTurn ? await acquireLocks(session, request, [orderLock(request)]) : undefined;
   // The slot is acquired last, so that a request occupies no slot while it waits for a lock.
   const releaseSlot = await session.concurrency.acquire(destinationName(request.to));
   const arrivalTimer = unlockOrder && setTimeout(unlockOrder, SURELY_ARRIVED_MS);
-  const first = await send(session, request, { ...options, isAlone }).finally(() => {
+  const first = await send(session, turn.visit, options).finally(() => {
     releaseSlot();
     clearTimeout(arrivalTimer);
     unlockOrder?.();
-    endTurn();
+    turn.end();
   });
   if (first.repeat === undefined) return first;
   const second = await sendInTurn(session, first.repeat, { ...options, isAlone: true });
@@ -110,7 +114,7 @@ export async function sendLockFree(session: Session, request: HttpRequest): Prom
 }
 
 const skipIfUnhealthy = (session: Session, request: HttpRequest): Outcome | undefined =>
-  session.health.skipIfSlow(request) ?? session.waitBudget.skipIfUsedUp(request);
+  skipIfStuck(session.ledgers, request) ?? skipIfSlow(session.ledgers, request) ?? skipIfBudgetUsedUp(session.ledgers, request);
 
 export function skipIfHarmful(session: Session, request: HttpRequest): Outcome | undefined {
   const unhealthy = request.chat === undefined ? undefined : skipIfUnhealthy(session, request);
@@ -125,35 +129,32 @@ export const skipIfInterrupted = (session: Session): Outcome | undefined =>
   session.signal.aborted ? withheldOutcome('interrupted', `the run ended before it was sent: ${reasonOf(session.signal)}`) : undefined;
 
 /** Sends a request unless something forbids it, and retries if this machine failed to send it. */
-async function send(session: Session, request: HttpRequest, options: SendOptions): Promise<SentRequest> {
-  const { maxWaitMs = maxWaitOf(request), maySkip, isAlone } = options;
+async function send(session: Session, visit: Visit<HttpRequest>, options: SendOptions): Promise<SentRequest> {
+  const { ledgers } = session;
+  const { request } = visit;
+  const { maxWaitMs = maxWaitOf(request), maySkip } = options;
   for (let attempt = 1; ; attempt++) {
     const outcomeWithoutSending =
       skipIfInterrupted(session) ??
       (maySkip ? skipIfUnhealthy(session, request) : undefined) ??
-      session.health.knownFailure(request) ??
+      knownFailure(ledgers, request) ??
       skipIfHarmful(session, request) ??
       chargeBudget(session, request);
     if (outcomeWithoutSending) return { outcome: outcomeWithoutSending, fromMs: session.now(), sent: { attempt } };
     const traceparent = session.trace.next();
-    const { outcome, thrown, fromMs, toMs, admission, sideProbe, failedUnderLoad } = await sendAndResendIfBlocked(
-      session,
-      request,
-      traceparent,
-      maxWaitMs,
-    );
+    const { outcome, thrown, fromMs, toMs, admission, sideProbe } = await sendAndResendIfBlocked(session, visit, traceparent, maxWaitMs);
     session.budget.settle(request, outcome);
     const sent = { attempt, traceparent, admission, sideProbe, doneMs: toMs };
-    const doubted = failedUnderLoad && !isAlone ? doubtFailure(session, request, { outcome, fromMs, sent }, options) : undefined;
-    if (doubted !== undefined) return doubted;
     const retryPauseMs = RETRY_PAUSES_MS[attempt - 1];
-    const isFinal = retryPauseMs === undefined || !isLocalFailure(thrown) || session.signal.aborted;
-    if (isFinal) {
-      const result = updateTargetState(session, request, outcome, fromMs);
-      const late = result !== undefined && isLateCompletion(result);
-      session.backlogs.record(request, outcome, toMs - fromMs);
-      session.waitBudget.record(request, outcome, fromMs, late);
-      return { outcome, fromMs, sent, late };
+    if (retryPauseMs === undefined || !isLocalFailure(thrown) || session.signal.aborted) {
+      const isInDoubt = hasFailedUnderOwnLoad(ledgers, visit, outcome, fromMs) && !visit.isAlone;
+      const doubted = isInDoubt ? doubtFailure(session, request, { outcome, fromMs, sent }, options) : undefined;
+      const result = doubted === undefined ? informProviderGuard(session, request, outcome, fromMs) : undefined;
+      const isLate = result !== undefined && isLateCompletion(result);
+      noteBacklog(ledgers, session.sendSideProbe, request, outcome, toMs - fromMs);
+      const isDoubted = doubted !== undefined || (isLate && hasWaitedAtModel(ledgers, request, fromMs));
+      ledgers.record(request, outcome, fromMs, { isLate, isDoubted });
+      return doubted ?? { outcome, fromMs, sent, late: isLate };
     }
     await pause(retryPauseMs, session.signal);
   }
@@ -166,7 +167,7 @@ function doubtFailure(session: Session, request: HttpRequest, first: SentRequest
   const repeat = repeatOf(request, maySkip !== true);
   if (repeat !== undefined && (chat === undefined || session.providerGuard.allowsRepeat(request))) return { ...first, repeat };
   // A node that stayed responsive had no queue.
-  if (chat === undefined || session.slowChats.leavesNodeResponsive(request)) return undefined;
+  if (chat === undefined || leavesNodeResponsive(session.ledgers, request)) return undefined;
   const result = chatResultOf(request, first.outcome);
   if (result !== undefined) session.providerGuard.record(request, possibleTargetsOf(request, session.cluster), result);
   const why = 'the chat failed while other requests of this run were on its node, and it cannot safely be repeated alone';
@@ -184,10 +185,9 @@ function isLate(session: Session, { chat }: HttpRequest, sentAt: number): boolea
   return session.now() - sentAt > limitMs && session.loadMonitor.unstarvedMsSince(sentAt) > limitMs;
 }
 
-/** Updates what is known about the target and its providers. This runs before the locks are released, so that waiting chats see it. */
-function updateTargetState(session: Session, request: HttpRequest, outcome: Outcome, sentAt: number): ChatResult | undefined {
+/** This runs before the locks are released, so that waiting chats see the result. */
+function informProviderGuard(session: Session, request: HttpRequest, outcome: Outcome, sentAt: number): ChatResult | undefined {
   const target = destinationName(request.to);
-  session.health.record(request, outcome);
   if (outcome.kind === 'answered') session.providerGuard.recordResponse(target);
   if (outcome.kind === 'unanswered')
     session.providerGuard.recordNoResponse(request, possibleTargetsOf(request, session.cluster), outcome.class);

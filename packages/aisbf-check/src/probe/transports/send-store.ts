@@ -2,6 +2,7 @@ import { globLiteral } from '../../engine/probes/redis.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { ReadRequest, RedisRequest, SqlRequest } from '../../model/probe-request.js';
 import { skipIfEffectForbidden, withheldOutcome } from '../scheduler/permissions.js';
+import { skipIfBudgetUsedUp } from '../scheduler/wait-budget.js';
 import type { Session } from '../session.js';
 import { withSecretsInStatement } from './step-secrets.js';
 
@@ -12,8 +13,9 @@ const STORE_DOWN: ReadonlySet<ErrorClass> = new Set<ErrorClass>(['store-refused'
 export async function runStatement(session: Session, request: SqlRequest): Promise<Outcome> {
   const forbidden = skipIfEffectForbidden(request, session.cluster.allow);
   if (forbidden) return forbidden;
+  const sentMs = session.now();
   const outcome = await session.mysql.send(withSecretsInStatement(request, session.redactor));
-  session.health.recordStore(request.kind, outcome);
+  session.ledgers.record(request, outcome, sentMs);
   return outcome;
 }
 
@@ -29,8 +31,9 @@ function withSecretsRestored({ redactor }: Session, request: RedisRequest): Redi
 
 export async function readInSequence(session: Session, request: ReadRequest): Promise<Outcome> {
   if (request.kind !== 'redis') return runStatement(session, request);
+  const sentMs = session.now();
   const outcome = await session.redis.send(withSecretsRestored(session, request));
-  session.health.recordStore(request.kind, outcome);
+  session.ledgers.record(request, outcome, sentMs);
   // Chats hang while Redis is down, so the provider guard must know of the outage.
   if (outcome.kind === 'answered') session.providerGuard.cacheGone = undefined;
   else if (outcome.kind === 'unanswered' && STORE_DOWN.has(outcome.class)) session.providerGuard.cacheGone = outcome;
@@ -42,10 +45,10 @@ export async function readStore(session: Session, request: ReadRequest): Promise
   if (request.kind === 'sql' && request.account === 'write') {
     return withheldOutcome('need-missing', 'mysql.writeUrl is used only by probes that insert test rows and remove them again');
   }
-  const skipped = session.waitBudget.skipIfUsedUp(request);
+  const skipped = skipIfBudgetUsedUp(session.ledgers, request);
   if (skipped !== undefined) return skipped;
-  const sentMs = session.now();
-  const outcome = await session.inFlight.trackStoreRead(request, readInSequence(session, request));
-  session.waitBudget.record(request, outcome, sentMs);
-  return outcome;
+  const { visits } = session.ledgers.of(request);
+  const visit = { request, sentMs: session.now() };
+  visits.add(visit);
+  return readInSequence(session, request).finally(() => visits.delete(visit));
 }

@@ -2,6 +2,7 @@ import { destinationName } from '../../model/key.js';
 import type { Outcome } from '../../model/observation.js';
 import type { TlsRequest } from '../../model/probe-request.js';
 import type { Session } from '../session.js';
+import { knownFailure } from '../targets/target-health.js';
 import { safeOutcome } from './safe-outcome.js';
 import { skipIfInterrupted } from './send-http.js';
 
@@ -11,17 +12,17 @@ export async function sendTls(session: Session, request: TlsRequest): Promise<vo
   const releaseSlot = await session.concurrency.acquire(target);
   try {
     const fromMs = session.now();
-    session.observe(request, await performHandshake(session, request, target), fromMs);
+    session.observe(request, await performHandshake(session, request, fromMs), fromMs);
   } finally {
     releaseSlot();
   }
 }
 
-async function performHandshake(session: Session, request: TlsRequest, target: string): Promise<Outcome> {
-  const outcomeWithoutSending = skipIfInterrupted(session) ?? session.health.knownFailureOf(target);
+async function performHandshake(session: Session, request: TlsRequest, fromMs: number): Promise<Outcome> {
+  const outcomeWithoutSending = skipIfInterrupted(session) ?? knownFailure(session.ledgers, request);
   if (outcomeWithoutSending !== undefined) return outcomeWithoutSending;
   const outcome = await safeOutcome(() => session.tls.send(request, session.signal));
   // Only a failure updates the target's health. A target that completes a handshake may still never respond to a request.
-  if (outcome.kind === 'unanswered') session.health.recordReachability(target, outcome);
+  if (outcome.kind === 'unanswered') session.ledgers.record(request, outcome, fromMs);
   return outcome;
 }

@@ -5,6 +5,7 @@ import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { Change, ConvergenceRequest, Step, Watcher } from '../../../model/probe-request.js';
 import { skipIfEffectForbidden, withheldOutcome } from '../../scheduler/permissions.js';
 import type { Session } from '../../session.js';
+import { isAlwaysSlow, knownFailure } from '../../targets/target-health.js';
 import { poll } from '../poll.js';
 import { safeOutcome } from '../safe-outcome.js';
 import { sendCleanupRequest } from '../send-cleanup.js';
@@ -75,7 +76,9 @@ async function changeAll(
   teardown: Teardown<ConvergenceRequest>,
   results: ChangeResult[],
 ): Promise<void> {
-  const excludedNodes = new Set(session.cluster.nodes.map(({ id }) => id).filter((id) => session.health.isAlwaysSlow(id)));
+  const excludedNodes = new Set(
+    session.cluster.nodes.map(({ id }) => id).filter((id) => isAlwaysSlow(session.ledgers, session.ledgers.of(id))),
+  );
   for (const change of changes) {
     const { make } = change;
     // If a write were aborted, the node could still store it after the teardown.
@@ -138,8 +141,8 @@ function whyStillStored({ changes, teardown }: ConvergenceRequest, results: read
 /** Sends the requests that follow the teardown. Unreachable nodes are skipped, because the data is already removed. */
 async function sendAfterwards(session: Session, { afterwards }: ConvergenceRequest): Promise<void> {
   for (const request of afterwards) {
-    const knownFailure = session.health.knownFailure(request);
-    if (knownFailure === undefined) await sendCleanupRequest(session, request);
-    else session.observe(request, knownFailure, session.now());
+    const failure = knownFailure(session.ledgers, request);
+    if (failure === undefined) await sendCleanupRequest(session, request);
+    else session.observe(request, failure, session.now());
   }
 }

@@ -1,0 +1,101 @@
+import { once } from 'es-toolkit';
+import type { Outcome, SideProbe } from '../../model/observation.js';
+import type { HttpRequest } from '../../model/probe-request.js';
+import { isSlow } from '../../patterns/slow-thresholds.js';
+import { isExpensive, SLOW_CHAT_MS } from '../../patterns/standstills.js';
+import { admitAfter, allowsOverlap, chatKindOf } from '../scheduler/node-turns.js';
+import { possibleTargetsOf } from '../scheduler/required-locks.js';
+import type { Ledger, Ledgers } from './ledger.js';
+import { wasGivenUp } from './own-load.js';
+
+// An AISBF node serves no other request while it waits for some types of provider (docs/internals/aisbf 12.B 11). The side probe, an
+// unrecorded `GET /`, shows whether it does.
+
+/**
+ * Sends the side probe once the node has a free slot. Resolves to true if the node responded.
+ * @param confirmStart is called just before sending; false cancels the side probe
+ */
+export type SendSideProbe = (node: string, confirmStart?: () => boolean) => Promise<boolean>;
+
+/** A quick side probe proves nothing if the chat ends within this time after it. */
+const MIN_CHAT_REMAINDER_MS = 500;
+/** A node alternates between the requests in its queue, so one quick response may have slipped in between them. */
+const QUICK_RESPONSES_IN_ROW = 2;
+
+/** Sends the side probe if a chat becomes slow. Call the result when the chat has ended. */
+export function probeBesideChat(ledgers: Ledgers, send: SendSideProbe, request: HttpRequest): () => SideProbe | undefined {
+  const { clock } = ledgers;
+  const { name, staysResponsive } = ledgers.of(request);
+  const kind = chatKindOf(request);
+  let hasEnded = false;
+  let probe: { readonly atMs: number; waitedMs?: number } | undefined;
+  const begin = (): boolean => {
+    if (!hasEnded) probe = { atMs: clock.now() };
+    return !hasEnded;
+  };
+  const noteResponsive = (): void => {
+    if (hasEnded || staysResponsive.has(kind)) return;
+    staysResponsive.set(kind, true);
+    admitAfter(ledgers, request);
+  };
+  const timer = setTimeout(async () => {
+    const isAnswered = request.to.kind === 'node' && (await send(name, begin));
+    if (probe === undefined) return;
+    const waitedMs = clock.now() - probe.atMs;
+    // A side probe that failed quickly proves nothing. One that timed out shows a blocked node.
+    probe = isAnswered || waitedMs >= SLOW_CHAT_MS ? { ...probe, waitedMs } : undefined;
+    // A later step or another member of a route may still block the node.
+    if (!isAnswered || request.chat?.kind !== 'direct') return;
+    if (isSlow(waitedMs, 'response')) staysResponsive.set(kind, false);
+    else setTimeout(noteResponsive, MIN_CHAT_REMAINDER_MS).unref();
+  }, SLOW_CHAT_MS);
+  return () => {
+    clearTimeout(timer);
+    hasEnded = true;
+    return probe && { atMs: probe.atMs, waitedMs: probe.waitedMs ?? clock.now() - probe.atMs };
+  };
+}
+
+/** Polls a node until it has caught up. After abandoned work, any response shows that. */
+async function pollUntilFree(ledgers: Ledgers, send: SendSideProbe, node: string, untilMs: number, abandoned?: HttpRequest): Promise<void> {
+  const { clock } = ledgers;
+  for (let quickResponses = 0; quickResponses < QUICK_RESPONSES_IN_ROW && clock.now() < untilMs; ) {
+    const sentMs = clock.now();
+    const isAnswered = await send(node);
+    const waitedMs = clock.now() - sentMs;
+    // A node that fails at once is down, not busy.
+    if (isAnswered || waitedMs < SLOW_CHAT_MS) ledgers.of(node).stuckOn = undefined;
+    if (abandoned ? ledgers.of(node).stuckOn === undefined : !isAnswered) return;
+    quickResponses = isSlow(waitedMs, 'response') ? 0 : quickResponses + 1;
+  }
+}
+
+/** Waiting does not help a node that is never quick, or has stopped responding. */
+function isWorthWaitingFor({ seen }: Ledger): boolean {
+  const sinceFailure = seen.slice(seen.findLastIndex(({ failure }) => failure !== undefined) + 1);
+  return sinceFailure.some(({ waitedMs }) => !isSlow(waitedMs, 'responseOnBusyMachine'));
+}
+
+/**
+ * The requests of applications pile up behind a long request of ours, and a node goes on with one that its client has given up.
+ * Call this before the request is recorded. The next request then waits for its node, for as long once more at most.
+ */
+export function noteBacklog(ledgers: Ledgers, send: SendSideProbe, request: HttpRequest, outcome: Outcome, tookMs: number): void {
+  if (!isExpensive(request) || request.to.kind === 'neighbour' || !isSlow(tookMs, 'chat')) return;
+  const isAbandoned = wasGivenUp(request, outcome);
+  if (!isAbandoned && !isSlow(tookMs, 'stalledResponse')) return;
+  const untilMs = ledgers.clock.now() + tookMs;
+  for (const node of possibleTargetsOf(request, ledgers.cluster)) {
+    const ledger = ledgers.of(node);
+    if (isAbandoned ? ledger.seen.at(-1)?.status === undefined : !isWorthWaitingFor(ledger)) continue;
+    ledger.stuckOn = isAbandoned ? request : undefined;
+    ledger.backlog = once(() => pollUntilFree(ledgers, send, node, untilMs, ledger.stuckOn));
+  }
+}
+
+export async function waitForBacklog(ledgers: Ledgers, request: HttpRequest): Promise<void> {
+  // The time limit of a spec's later step is already running.
+  const letsApplicationsPass = isExpensive(request) && !allowsOverlap(ledgers) && !request.step?.isFollowUp;
+  const backlogs = ledgers.sharing(request).flatMap(({ backlog, stuckOn }) => (stuckOn || letsApplicationsPass ? (backlog ?? []) : []));
+  if (backlogs.length > 0) await Promise.all(backlogs.map((wait) => wait()));
+}
