@@ -9,12 +9,13 @@ import {
   isOfCheck,
   isPassedCase,
   probedNodesOf,
+  providersOf,
   sameChatOnEachNode,
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decisiveExchange, exchangesWith } from './gateway-responses.js';
-import { brokenNodes } from './node-states.js';
+import { brokenNodes, timedOut } from './node-states.js';
 
 /** True if the node or a proxy in front of it, as opposed to a provider, rate-limited the client. */
 export const isClientRateLimited = (testCase: JudgedCase): boolean =>
@@ -35,8 +36,16 @@ export function failsRegardlessOfRequest(view: RunView, node: string, example: J
 const countProviders = (chats: readonly JudgedCase[]): number =>
   unique(chats.map((testCase) => testCase.factors.provider ?? dataString(testCase, 'provider') ?? `route ${testCase.cell.route}`)).length;
 
+/** True if the chat of a test case timed out, and so did a chat over one of its providers on another node, in whichever route. */
+function failsAtItsProviderElsewhere(view: RunView, failure: JudgedCase): boolean {
+  const failsAlike = (chat: JudgedCase): boolean =>
+    failsWithSameCode(chat, failure) && providersOf(chat).some((provider) => providersOf(failure).includes(provider));
+  return timedOut(failure) && directChats(view).some((chat) => chat.cell.node !== failure.cell.node && failsAlike(chat));
+}
+
 /** True if these failures of one node are specific to that node. Failed chats are compared with the same chats on other working nodes. */
 export function areNodeSpecificFailures(view: RunView, failures: readonly JudgedCase[]): boolean {
+  if (failures.length > 0 && failures.every((failure) => failsAtItsProviderElsewhere(view, failure))) return false;
   const chats = failures.filter(isChat);
   const [example] = chats;
   if (example === undefined) return true;

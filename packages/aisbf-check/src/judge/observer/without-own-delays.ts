@@ -45,13 +45,16 @@ function isSurelyBuffered(testCase: JudgedCase, responses: Responses, { starved 
 
 const isSlowMysql = (testCase: JudgedCase): boolean => hasCode(testCase, 'slow');
 
+/** Even on a busy machine, some requests are fast. If no database lookup was fast, the database is the cause. */
+const isSurelySlowMysql = (testCase: JudgedCase): boolean =>
+  isSlowMysql(testCase) && isSlow(dataNumber(testCase, 'lookUpMs'), 'mysqlLogin');
+
 /**
  * True if the duration would have been acceptable on an idle machine. `waitingShare` is the share of the time in which this process waited
  * for a CPU. With a share of 0.5, everything takes twice as long.
  */
 function isExplainedByLoad(testCase: JudgedCase, { waitingShare = 0 }: ObserverHealth): boolean {
-  // Even on a busy machine, some requests are fast. If no database lookup was fast, the database is the cause.
-  if (isSlowMysql(testCase) && isSlow(dataNumber(testCase, 'lookUpMs'), 'mysqlLogin')) return false;
+  if (isSurelySlowMysql(testCase)) return false;
   // `againMs` is the duration of a second attempt. It is 0 if there was none.
   const fastestMs = Math.min(dataNumber(testCase, 'ms'), dataNumber(testCase, 'againMs') || Number.POSITIVE_INFINITY);
   const correctedMs = fastestMs * (1 - waitingShare);
@@ -89,7 +92,9 @@ export function withoutOwnDelays(
   );
   const pauses = observer.starved;
   if (pauses.length === 0) return cases;
-  const late = cases.filter((testCase) => isTimingFailure(testCase) && !isSurelyBuffered(testCase, responses, observer));
+  const late = cases.filter(
+    (testCase) => isTimingFailure(testCase) && !isSurelySlowMysql(testCase) && !isSurelyBuffered(testCase, responses, observer),
+  );
   // If pauses explain less than half of the late test cases, something in the cluster is slow. All failures are then kept.
   const explainedCount = late.filter((testCase) => isExplainedByPauses(testCase, responses, observer)).length;
   if (explainedCount === 0 || explainedCount < late.length / 2) return cases;

@@ -1,9 +1,11 @@
 import { exchangeOf, hasResponse } from '../../../contracts/exchange.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { judgeJson } from '../../../engine/judge-json.js';
-import { afterAll, type Judging } from '../../../engine/judging.js';
+import { afterAll, type Judging, type Responses } from '../../../engine/judging.js';
 import { sharedAcrossCases } from '../../../engine/shared.js';
+import { destinationName } from '../../../model/key.js';
 import type { Observation } from '../../../model/observation.js';
+import { isSlow } from '../../../patterns/slow-thresholds.js';
 import { type Bounds, boundsFrom } from './bounds.js';
 import { type Clock, clockRequest, clocksOf, delayedClockRequests, immediateClockRequests } from './clocks.js';
 
@@ -32,6 +34,16 @@ function isFromTargetClock(ctx: CheckContext, observation: Observation): boolean
   return !hasResponse(exchange) || judgeJson(question, exchange, ctx.contract.endpoints.root.schema).kind === 'json';
 }
 
+/** A busy node may be slow in each of its readings. Any other `GET /` of the run tells its time too. */
+function quickerReadingOf(ctx: CheckContext, clock: Clock, own: readonly Observation[], responses: Responses): readonly Observation[] {
+  const isQuick = ({ outcome, durationMs }: Observation): boolean =>
+    outcome.kind === 'answered' && !isSlow(durationMs, 'responseOnBusyMachine');
+  if (clock.kind !== 'node' || own.some(isQuick)) return [];
+  const isRoot = ({ question }: Observation): boolean =>
+    question.kind === 'http' && question.path === ctx.contract.endpoints.root.path && destinationName(question.to) === clock.name;
+  return [...responses.all()].filter((observation) => isRoot(observation) && isQuick(observation)).slice(0, 1);
+}
+
 function localClockAdjustmentMs(readings: readonly Observation[]): number {
   // `at` is wall-clock time, and `atMs` monotonic time since the run began. Their difference changes only if the wall clock is adjusted.
   const starts = readings.map(({ at, atMs }) => Date.parse(at) - atMs).filter((start) => Number.isFinite(start));
@@ -44,7 +56,8 @@ export const collectClockReadings = sharedAcrossCases(String, function* (ctx, _t
   const all = clocksOf(ctx).map((clock): ClockReadings => {
     const requests = [clockRequest(ctx, clock, 0), ...immediateClockRequests(ctx, clock), ...delayedClockRequests(ctx, clock)];
     const observations = requests.flatMap(({ key }) => responses.get(key) ?? []);
-    const readings = observations.filter(({ outcome }) => outcome.kind !== 'withheld');
+    const own = observations.filter(({ outcome }) => outcome.kind !== 'withheld');
+    const readings = [...own, ...quickerReadingOf(ctx, clock, own, responses)];
     return { clock, readings, bounds: boundsFrom(readings.filter((reading) => isFromTargetClock(ctx, reading))) };
   });
   return { all, localClockAdjustmentMs: localClockAdjustmentMs(all.flatMap(({ readings }) => readings)) };

@@ -1,3 +1,4 @@
+import { pick } from 'es-toolkit';
 import type { RedisTarget } from '../../../cluster-file/cluster.js';
 import { sendAndJudgeChat } from '../../../engine/chat/chat-result.js';
 import type { CheckContext } from '../../../engine/check.js';
@@ -142,7 +143,9 @@ function* judgeEntry(
   const noResponse = withoutResponse(bracket, outcome);
   if (noResponse !== undefined) return noResponse;
   const completion = yield* sendAndJudgeChat(ctx, chat);
-  if (completion.code === 'no-answer' || completion.status === 'not-evaluated') return completion;
+  // A chat that got no response may be waiting for its provider, so the result names the possible ones.
+  if (completion.code === 'no-answer') return { ...completion, factors: pick(chat.factors, ['provider', 'candidates']) };
+  if (completion.status === 'not-evaluated') return completion;
   const evidence = [bracket.key, chat.key];
   if (completion.status !== 'pass')
     return unknown('inconclusive', `no chat through ${node} completed: ${completion.reason}`, evidence, {

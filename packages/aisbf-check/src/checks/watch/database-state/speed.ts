@@ -104,7 +104,8 @@ export function* judgeSpeed(ctx: CheckContext): Judging<TestResult<DatabaseState
   };
   const baselineMs = Math.min(...[otherMs, fastestRedisMs(responses)].filter((duration) => duration !== undefined));
   const isSlowerThanOtherTargets = isSlow(ms, 'response', baselineMs, MIN_SLOWDOWN_FACTOR);
-  const areLookupsSlowToo = lookUpMs !== undefined && lookUpMs >= ms / 2;
+  // A node that keeps its connections waits only for the statement.
+  const areLookupsSlowToo = lookUpMs !== undefined && lookUpMs >= (isSlow(statementMs, 'response') ? statementMs : ms) / 2;
   if (!isSlowerThanOtherTargets || !areLookupsSlowToo) {
     const reason = `MySQL takes ${ms} ms from here, and nothing shows that nodes wait for it: the network is slow, or this machine is busy`;
     // The slow logins may have coincided with stalls.

@@ -5,7 +5,7 @@ import { asNobody, getRequest, toNode } from '../../../engine/probes/http.js';
 import { fail } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { isSlow } from '../../../patterns/slow-thresholds.js';
-import { detectConstantSlowness } from '../../../patterns/slowness.js';
+import { detectConstantSlowness, MIN_WAITS_IF_BUSY } from '../../../patterns/slowness.js';
 import type { NodeHealthKind } from '../../verify/node-health/kind.js';
 import { nodeExchanges } from './traffic.js';
 
@@ -13,7 +13,8 @@ type Result = TestResult<NodeHealthKind>;
 type Traffic = ReadonlyMap<string, readonly Exchange[]>;
 
 /** A node that seems slow gets this many further requests as confirmation. */
-export const SPEED_REQUESTS = 2;
+const CONFIRMATIONS = 2;
+export const SPEED_REQUESTS = CONFIRMATIONS + MIN_WAITS_IF_BUSY;
 
 /** Chats are excluded, because their duration depends on the provider. */
 const hasComparableDuration = ({ request, http }: Exchange): boolean => request.chat === undefined && http !== undefined;
@@ -52,9 +53,16 @@ export function* judgeSpeed(
 ): Judging<Result | undefined> {
   if (slowResult(node, exchanges, trafficByNode) === undefined) return undefined;
   const { path } = ctx.contract.endpoints.root;
-  const confirmations = Array.from({ length: SPEED_REQUESTS }, (_, nth) =>
-    getRequest(ctx, { to: toNode(node), bearer: asNobody, path, nth: `speed-${nth + 1}`, fresh: true }),
-  );
-  const observations = yield* observeAll(confirmations);
-  return slowResult(node, [...exchanges, ...nodeExchanges(observations)], trafficByNode);
+  const confirmation = (nth: number) => getRequest(ctx, { to: toNode(node), bearer: asNobody, path, nth: `speed-${nth + 1}`, fresh: true });
+  const confirmations = Array.from({ length: CONFIRMATIONS }, (_, nth) => confirmation(nth));
+  let all = [...exchanges, ...nodeExchanges(yield* observeAll(confirmations))];
+  const isSlowRoot = ({ request, tookMs }: Exchange): boolean => request.path === path && isSlow(tookMs, 'response');
+  const areOthersBusy = [...trafficByNode].some(([nodeId, traffic]) => nodeId !== node && traffic.some(isSlowRoot));
+  // A burst may wait in one queue behind the chats of applications. Requests in a row find the gaps between those.
+  for (let nth = CONFIRMATIONS; areOthersBusy && nth < SPEED_REQUESTS && slowResult(node, all, trafficByNode) !== undefined; nth++) {
+    const [next] = nodeExchanges(yield* observeAll([{ ...confirmation(nth), isOptional: true }]));
+    if (next?.http === undefined) break;
+    all = [...all, next];
+  }
+  return slowResult(node, all, trafficByNode);
 }

@@ -14,6 +14,7 @@ import { severalNodesStoodStill } from '../../../patterns/standstills.js';
 import type { NodeHealthKind } from '../../verify/node-health/kind.js';
 import { DELIVERY_REQUESTS, deliveryRequests, judgeDelivery, PADDING_BYTES } from '../delivery.js';
 import { maxRepeatedReads, repeatFailedRead } from '../repeated-reads.js';
+import { judgeAtEnd, maxRequestsAtEnd } from './end-of-run.js';
 import { judgePauses, MAX_PAUSE_CONTROLS, MAX_PAUSE_REQUESTS } from './judge-pauses.js';
 import { judgeLinks } from './links.js';
 import { outagesOf } from './outages.js';
@@ -226,10 +227,11 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
     return results.find((result) => result !== undefined);
   }
 
-  const firstFailure = yield* findFirstFailure();
+  const hasLostRequests = exchanges.some(({ lost }) => lost !== undefined);
+  const firstFailure = (yield* findFirstFailure()) ?? (hasLostRequests ? undefined : yield* judgeAtEnd(ctx, node, comparisonNodes));
   if (firstFailure !== undefined) return firstFailure;
   const successfulRoot = rootPageAttempts.find((root) => root.kind === 'value');
-  if (successfulRoot === undefined || exchanges.some(({ lost }) => lost !== undefined)) {
+  if (successfulRoot === undefined || hasLostRequests) {
     const reason = `the failed requests to ${node} do not correlate with time, size or concurrency`;
     return notApplicable('inconclusive', reason, [], { because: 'no-pattern' });
   }
@@ -248,4 +250,5 @@ export const maxSteadyRequests = (ctx: CheckContext, node: string): number =>
   watchRequests(ctx, node).length +
   MAX_PAUSE_REQUESTS +
   maxRepeatedReads(ctx, MAX_PAUSE_CONTROLS) +
+  maxRequestsAtEnd(MAX_PAUSE_CONTROLS) +
   SPEED_REQUESTS;
