@@ -5,6 +5,7 @@ export const QUICK_FILES: readonly string[] = [
   'tests/contract/contract.test.ts',
   'tests/contract/release-files.test.ts',
   'tests/contract/verify.test.ts',
+  'tests/probe/simulation.test.ts',
   'tests/cli/smoke.test.ts',
   'tests/lab/smoke.test.ts',
 ];

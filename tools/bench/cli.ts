@@ -14,6 +14,7 @@ const BENCHMARKS: Tasks = {
   },
   diagnosis: { description: 'accuracy on simulated clusters with hidden causes', steps: [['scripts/bench-diagnosis.mjs']] },
   'first-finding': { description: 'time until the first certain finding', steps: [BUILD_STEP, ['tools/first-finding/run.mjs']] },
+  sim: { description: 'verdicts of whole gates on simulated clusters, on a virtual clock', steps: [['tools/sim/run.mjs']] },
   steadiness: {
     description: 'verdicts of repeated gates on a healthy, slow and busy cluster',
     steps: [BUILD_STEP, ['tools/steadiness/run.mjs']],

@@ -3,7 +3,6 @@ import { execa } from 'execa';
 import OpenAI from 'openai';
 import type { Lab } from '../../packages/lab/src/lab.js';
 
-const CALL_INTERVAL_MS = 1_000;
 const BUSY_PROCESSES = 4;
 
 export interface Call {
@@ -11,20 +10,30 @@ export interface Call {
   readonly succeeded: boolean;
 }
 
-async function timedChat(openai: OpenAI): Promise<Call> {
+async function timedChat(openai: OpenAI, model: string): Promise<Call> {
   const start = performance.now();
-  const chat = openai.chat.completions.create({ model: 'quick/chat-model', messages: [{ role: 'user', content: randomUUID() }] });
+  const chat = openai.chat.completions.create({ model, messages: [{ role: 'user', content: randomUUID() }] });
   const [{ status }] = await Promise.allSettled([chat]);
   return { durationMs: performance.now() - start, succeeded: status === 'fulfilled' };
 }
 
-/** Chats through the balancer once a second, until `work` settles. */
-export async function callsDuring(lab: Lab, work: Promise<unknown>): Promise<readonly Call[]> {
+/** What an application calls, and how long it waits between two calls. */
+export interface Traffic {
+  readonly model: string;
+  gapMs(): number;
+}
+
+/** Chats through the balancer until `work` settles. */
+export async function callsDuring(lab: Lab, { model, gapMs }: Traffic, work: Promise<unknown>): Promise<readonly Call[]> {
   const openai = new OpenAI({ ...lab.clientOptions('admin'), maxRetries: 0, timeout: 90_000 });
   const calls: Promise<Call>[] = [];
-  const timer = setInterval(() => calls.push(timedChat(openai)), CALL_INTERVAL_MS);
+  const call = (): void => {
+    calls.push(timedChat(openai, model));
+    timer = setTimeout(call, gapMs());
+  };
+  let timer = setTimeout(call, gapMs());
   await Promise.allSettled([work]);
-  clearInterval(timer);
+  clearTimeout(timer);
   return Promise.all(calls);
 }
 

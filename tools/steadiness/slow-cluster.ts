@@ -1,9 +1,12 @@
+import { pick } from 'es-toolkit';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { labSpec } from '../../packages/lab/src/spec/lab-spec.js';
 import type { SpecProvider } from '../../packages/lab/src/spec/spec.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
+import { BUSY_SHAPE } from '../sim/world/draw.js';
+import type { Traffic } from './load.js';
 
 const MODEL = 'chat-model';
 /** The application uses `quick`: one call a second to a slower model would fill three nodes by itself. */
@@ -29,28 +32,58 @@ function blockingProvider(id: string): SpecProvider {
   return { id, type: 'kilo', host: `${id}.internal`, endpoint: `http://${id}.internal/v1`, model: MODEL };
 }
 
-/** Starts three healthy released nodes with slow models and slow listings. */
-export async function startSlowCluster(): Promise<Lab> {
-  const usual = labSpec({ nodes: 3 });
+/** A healthy cluster of three released nodes, with its application and what its cluster file declares. */
+export interface Scenario {
+  readonly delaysMs: Readonly<Record<string, number>>;
+  readonly unusedProviders: readonly string[];
+  readonly traffic: Traffic;
+  /** How long the application runs before each gate. */
+  readonly leadMs: number;
+  readonly declared: readonly string[];
+  readonly tests: object;
+}
+
+/** Slow models and slow listings, beside an application that chats once a second. */
+export const SLOW: Scenario = {
+  delaysMs: DELAYS_MS,
+  unusedProviders: UNUSED_PROVIDERS,
+  traffic: { model: `quick/${MODEL}`, gapMs: () => 1000 },
+  leadMs: 0,
+  declared: ['nodes', 'entry', 'identities', 'mysql', 'redis'],
+  tests: { routes: [{ id: 'support', model: 'rotation:support', identities: ['admin'] }], specs: SPECS },
+};
+
+const { chatMs, appMs, appShare, nodes } = BUSY_SHAPE;
+
+/** The simulator's busiest cluster: the long chats of the application block each node for most of the time. */
+export const BUSY: Scenario = {
+  delaysMs: { alpha: chatMs, beta: chatMs, app: appMs },
+  unusedProviders: [],
+  traffic: { model: `app/${MODEL}`, gapMs: () => (-Math.log(1 - Math.random()) * appMs) / (appShare * nodes) },
+  leadMs: 2 * appMs,
+  declared: ['nodes', 'entry', 'identities'],
+  tests: {
+    routes: ['rotation:support', 'autoselect:assistant'].map((model) => ({ id: model.split(':')[1], model, identities: ['admin'] })),
+  },
+};
+
+export async function startCluster({ delaysMs, unusedProviders }: Scenario): Promise<Lab> {
   const members = [
     { provider: 'alpha', model: MODEL, weight: 10 },
     { provider: 'beta', model: MODEL, weight: 5 },
   ];
   const spec = {
-    ...usual,
-    providers: [...Object.keys(DELAYS_MS), ...UNUSED_PROVIDERS].map(blockingProvider),
+    ...labSpec({ nodes }),
+    providers: [...Object.keys(delaysMs), ...unusedProviders].map(blockingProvider),
     rotations: [{ id: 'support', members }],
     autoselects: [{ id: 'assistant', selectionModel: `alpha/${MODEL}`, choices: ['support'] }],
     routes: [{ id: 'support', name: 'support', model: 'rotation:support', identities: ['admin'] }],
   };
   const lab = await startLab({ engine: 'native', nodeKind: 'real', shape: { spec, undeclared: ['neighbours'] } });
-  for (const [provider, ms] of Object.entries(DELAYS_MS)) await lab.upstreams.behave(provider, { kind: 'slow', ms });
+  for (const [provider, ms] of Object.entries(delaysMs)) await lab.upstreams.behave(provider, { kind: 'slow', ms });
   return lab;
 }
 
 /** Returns the cluster file as a team would write it, without the limits and permissions that a lab sets for itself. */
-export function teamClusterFile(lab: Lab): string {
-  const { nodes, entry, identities, mysql, redis } = z.record(z.string(), z.unknown()).parse(parse(lab.clusterFile));
-  const routes = [{ id: 'support', model: 'rotation:support', identities: ['admin'] }];
-  return stringify({ nodes, entry, identities, mysql, redis, routes, specs: SPECS });
-}
+export const teamClusterFile = (lab: Lab, { declared, tests }: Scenario): string =>
+  stringify({ ...pick(z.record(z.string(), z.unknown()).parse(parse(lab.clusterFile)), declared), ...tests });

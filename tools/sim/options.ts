@@ -1,0 +1,21 @@
+export const HELP = `Usage: npm run bench -- sim [options] [SEED | FIRST-LAST]...
+
+Runs whole gates on simulated clusters, on a virtual clock. An even seed draws a healthy cluster, and the
+next odd seed the same cluster with one fault. Prints each wrong result, and exits 1 if there is one.
+The default is 0-199.
+
+  --verbose     print every gate with its findings
+  --requests    also print every request, and every test case that did not pass
+  --busy        simulate the cluster of bench steadiness --busy
+  --mechanisms  show that the seed of each mechanism of the runner is worse without it
+  --needs NAME  find such a seed for a mechanism; can be repeated
+`;
+
+export const OPTIONS = {
+  verbose: { type: 'boolean' },
+  requests: { type: 'boolean' },
+  busy: { type: 'boolean' },
+  mechanisms: { type: 'boolean' },
+  needs: { type: 'string', multiple: true },
+  help: { type: 'boolean' },
+} as const;

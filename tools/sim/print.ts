@@ -1,0 +1,68 @@
+import { countBy, partition } from 'es-toolkit';
+import { quantile } from '../../packages/aisbf-check/src/patterns/quantile.js';
+import type { RunEvent } from '../../packages/aisbf-check/src/record/events.js';
+import type { Gate } from './gate.js';
+import { isCovered, type Mistake, mistakesOf, seconds } from './oracle.js';
+
+export const print = (line: string): void => void process.stdout.write(`${line}\n`);
+
+const fieldsOf = (fields: object): string =>
+  Object.entries(fields)
+    .flatMap(([name, value]) => (value ? [value === true ? name : `${name}=${value}`] : []))
+    .join(' ');
+
+export function printRequest(event: RunEvent): void {
+  if (event.type !== 'observed') return;
+  const { atMs, durationMs, question, outcome, isRepeatAlone } = event.observation;
+  const status = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.status : outcome.kind;
+  const failure = outcome.kind === 'unanswered' ? outcome.class : status;
+  print(
+    `  ${atMs} +${durationMs} ${outcome.kind === 'withheld' ? outcome.because : failure}${isRepeatAlone ? ' (alone)' : ''} ${question.key}`,
+  );
+}
+
+export function printGate(seed: number, gate: Gate, withTestCases: boolean): void {
+  const { shape, fault, hits, document, view, reads, tookMs, appP95Ms } = gate;
+  const readP95Ms = quantile(
+    reads.map(({ durationMs }) => durationMs),
+    0.95,
+  );
+  const figures = `${document.spent.requests} requests in ${seconds(tookMs)}; p95 of GET / ${seconds(readP95Ms)}, of applications ${seconds(appP95Ms)}`;
+  print(`seed ${seed}: ${mistakesOf(gate).join(', ') || 'right'}; exit ${document.exitCode}, ${figures}`);
+  print(`  ${fieldsOf(shape)}${fault ? `; ${fieldsOf({ ...fault, hits })}` : ''}`);
+  const notPassed = withTestCases ? view.cells.filter(({ verdict }) => !['pass', 'not-applicable'].includes(verdict.status)) : [];
+  for (const { id, verdict } of notPassed) print(`  ${verdict.status} ${id}: ${verdict.reason}`);
+  for (const { severity, id, title, culprits } of document.findings)
+    print(`  ${severity} ${id} [${culprits.map(({ level }) => level)}]: ${title}`);
+}
+
+/** What is kept of a gate for the summary. */
+export interface Result {
+  readonly isHealthy: boolean;
+  readonly isCovered: boolean;
+  readonly mistakes: readonly Mistake[];
+  readonly tookMs: number;
+}
+
+export const resultOf = (gate: Gate): Result => ({
+  isHealthy: gate.fault === undefined,
+  isCovered: isCovered(gate),
+  mistakes: mistakesOf(gate),
+  tookMs: gate.tookMs,
+});
+
+function summaryOf(results: readonly Result[]): string {
+  const mistakes = results.flatMap((result) => result.mistakes);
+  const counts = Object.entries(countBy(mistakes, String)).map(([name, count]) => `${count} ${name}`);
+  const durations = results.map(({ tookMs }) => tookMs);
+  return `${counts.join(', ') || 'all right'}; median ${seconds(quantile(durations, 0.5))}, p95 ${seconds(quantile(durations, 0.95))}`;
+}
+
+export function printSummary(results: readonly Result[]): void {
+  const [healthy, sick] = partition(results, ({ isHealthy }) => isHealthy);
+  if (healthy.length > 0) print(`${healthy.length} healthy: ${summaryOf(healthy)}`);
+  if (sick.length > 0)
+    print(`${sick.length} with a fault, ${sick.filter((one) => one.isCovered).length} of them covered: ${summaryOf(sick)}`);
+  const { user, system } = process.cpuUsage();
+  print(`${seconds((user + system) / 1000)} of CPU time`);
+}

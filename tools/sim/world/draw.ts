@@ -1,0 +1,130 @@
+import { seededRandom } from '../../../packages/lab/src/spec/seeded-random.js';
+
+/** A healthy cluster with its applications, its cluster file and the machine that runs the gate. */
+export interface Shape {
+  readonly nodes: number;
+  /** How long a model takes for a chat of the gate. */
+  readonly chatMs: number;
+  /** Whether a node serves nothing else while it waits for a model. Streams never block. */
+  readonly blocks: boolean;
+  readonly listingMs: number;
+  /** How long one chat of an application takes. */
+  readonly appMs: number;
+  /** The share of its time that each node spends on the chats of applications. */
+  readonly appShare: number;
+  readonly balancer: boolean;
+  readonly stores: boolean;
+  readonly storeMs: number;
+  readonly specs: boolean;
+  /** The latency limit of the routes. Healthy chats keep it, unless they queue behind each other. */
+  readonly limitMs: number | undefined;
+  /** How long the machine of the gate freezes, about every 10 s. */
+  readonly freezeMs: number;
+  readonly quick: boolean;
+  /** Whether each model serves one call at a time, as one on a single GPU does. Applications call other models. */
+  readonly serialModels: boolean;
+  /** `limits.perNode`, if the cluster file raises it. */
+  readonly perNode: number | undefined;
+}
+
+/** The cluster that `bench steadiness --busy` builds from released nodes, to compare simulated and real timings. */
+export const BUSY_SHAPE: Shape = {
+  nodes: 3,
+  chatMs: 12_000,
+  blocks: true,
+  listingMs: 50,
+  appMs: 12_000,
+  appShare: 0.6,
+  balancer: true,
+  stores: false,
+  storeMs: 20,
+  specs: false,
+  limitMs: undefined,
+  freezeMs: 0,
+  quick: false,
+  serialModels: false,
+  perNode: undefined,
+};
+
+export type FaultKind =
+  | 'node-hangs'
+  | 'node-down'
+  | 'node-slow'
+  | 'node-pauses'
+  | 'provider-fails'
+  | 'provider-hangs'
+  | 'mysql-hangs'
+  | 'mysql-slow'
+  | 'redis-hangs'
+  | 'balancer-hangs'
+  | 'balancer-slow';
+
+export interface Fault {
+  readonly kind: FaultKind;
+  /** The id of the node, provider or store, or `balancer`. */
+  readonly target: string;
+  /** The fault begins after this many requests to its target. A negative number counts from the end of the healthy gate. */
+  readonly afterRequests: number;
+  readonly lastsMs: number;
+  /** The delay of a slow component, or the length of a pause. */
+  readonly ms: number;
+}
+
+export type Random = () => number;
+
+function pickerOf(random: Random) {
+  return <T>(first: T, ...others: readonly T[]): T => [first, ...others][Math.floor(random() * (others.length + 1))] ?? first;
+}
+
+/** Neighbouring seeds begin with similar numbers, so the first ones are dropped. */
+export function randomOf(seed: number, stream: number): Random {
+  const random = seededRandom(seed * 8 + stream);
+  for (let dropped = 0; dropped < 16; dropped++) random();
+  return random;
+}
+
+export function drawShape(seed: number): Shape {
+  const pick = pickerOf(randomOf(seed >> 1, 0));
+  const chatMs = pick(50, 300, 1000, 2000, 4000, 8000, 12_000);
+  const appMs = pick(300, Math.min(chatMs, 2000), chatMs, Math.min(3 * chatMs, 8000));
+  const appShare = pick(0, 0.1, 0.3, 0.6);
+  const listingMs = pick(50, 50, 1000, 3000, 6000);
+  // An autoselect calls a model twice.
+  const limitMs = 3 * chatMs + 1000 + (appShare === 0 ? 0 : 6 * appMs + listingMs);
+  return {
+    nodes: pick(2, 3, 3, 3, 4),
+    chatMs,
+    blocks: pick(true, true, true, false),
+    listingMs,
+    appMs,
+    appShare,
+    balancer: pick(true, true, false),
+    stores: pick(true, false),
+    storeMs: pick(1, 1, 20),
+    specs: pick(true, false),
+    limitMs: pick<number | undefined>(undefined, undefined, limitMs),
+    freezeMs: pick(0, 0, 0, 700, 3000),
+    quick: pick(false, false, false, true),
+    serialModels: pick(false, false, false, false, true),
+    perNode: pick<number | undefined>(undefined, undefined, undefined, undefined, undefined, undefined, 8),
+  };
+}
+
+export function drawFault(seed: number, shape: Shape): Fault {
+  const random = randomOf(seed >> 1, 1);
+  const pick = pickerOf(random);
+  const storeFaults: readonly FaultKind[] = shape.stores ? ['mysql-hangs', 'mysql-slow', 'redis-hangs'] : [];
+  const balancerFaults: readonly FaultKind[] = shape.balancer ? ['balancer-hangs', 'balancer-slow'] : [];
+  const nodeFaults: readonly FaultKind[] = ['node-hangs', 'node-hangs', 'node-down', 'node-slow', 'node-pauses'];
+  const kind = pick<FaultKind>('node-hangs', ...nodeFaults, 'provider-fails', 'provider-hangs', ...storeFaults, ...balancerFaults);
+  const [component = ''] = kind.split('-');
+  const targets: Readonly<Record<string, string>> = { node: `n${1 + Math.floor(random() * shape.nodes)}`, provider: pick('alpha', 'beta') };
+  const isOutage = kind === 'node-hangs' || kind === 'node-down';
+  return {
+    kind,
+    target: targets[component] ?? component,
+    afterRequests: isOutage ? pick(0, Math.floor(random() * 25), Math.floor(random() * 80), -1 - Math.floor(random() * 12)) : 0,
+    lastsMs: isOutage ? pick(Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY, 90_000, 30_000) : Number.POSITIVE_INFINITY,
+    ms: kind === 'node-slow' || kind === 'balancer-slow' ? pick(1000, 3000, 5000) : pick(800, 1500),
+  };
+}
