@@ -6,27 +6,28 @@ export interface Mechanism {
   /** An expression in that file, and the value that it has while the mechanism is off. */
   readonly code: string;
   readonly off: false | 0 | undefined;
-  readonly seed: number;
+  /** Undefined if none has been found yet. */
+  readonly seed: number | undefined;
 }
 
-const ROWS: readonly (readonly [name: string, file: string, code: string, off: Mechanism['off'], seed: number])[] = [
-  ['turns', 'scheduler/node-turns.ts', 'disturb(ledgers, turn, rival)', false, 278],
-  ['responsive-chats', 'scheduler/node-turns.ts', 'ledgers.of(request).staysResponsive.get(chatKindOf(request)) === true', false, 0],
-  ['model-alone', 'scheduler/node-turns.ts', 'ledgers.needsModelAlone.get(chatKindOf(request))', undefined, 698],
+const ROWS: readonly (readonly [name: string, file: string, code: string, off: Mechanism['off'], seed?: number])[] = [
+  ['turns', 'scheduler/node-turns.ts', 'disturb(ledgers, turn, rival)', false, 2236],
+  ['responsive-chats', 'scheduler/node-turns.ts', 'ledgers.of(request).staysResponsive.get(chatKindOf(request)) === true', false],
+  ['model-alone', 'scheduler/node-turns.ts', 'ledgers.needsModelAlone.get(chatKindOf(request))', undefined, 2236],
   ['backlog', 'targets/side-probe.ts', 'isWorthWaitingFor(ledger)', false, 98],
   ['abandoned-work', 'targets/side-probe.ts', 'wasGivenUp(request, outcome)', false, 21],
-  ['repeat-alone', 'transports/send-http.ts', 'hasFailedUnderOwnLoad(ledgers, visit, outcome, fromMs)', false, 9],
-  ['time-behind-chat', 'targets/time-limits.ts', 'extensionBehindChatMs(ledgers, visit, sentMs, limitMs)', 0, 698],
+  ['repeat-alone', 'transports/send-http.ts', 'hasFailedUnderOwnLoad(ledgers, visit, outcome, fromMs)', false],
+  ['time-behind-chat', 'targets/time-limits.ts', 'extensionBehindChatMs(ledgers, visit, sentMs, limitMs)', 0, 2236],
   ['time-for-queue', 'targets/time-limits.ts', "isSlow(longestMs, 'chat')", false, 116],
   ['second-limit', 'targets/time-limits.ts', '!hasTimedOut(ledger)', false, 116],
   ['short-time-outs', 'transports/resend-if-blocked.ts', 'shortenedTimeoutMs(ledgers, request)', undefined, 73],
   ['overdue-reads', 'targets/in-flight.ts', 'isOverdue(ledgers, request, nowMs - sentMs)', false, 1],
   ['give-up', 'transports/send-http.ts', 'knownFailure(ledgers, request)', undefined, 7],
-  ['give-up-lookups', 'targets/target-health.ts', 'lookupFailureOf(ledger, cluster)', undefined, 0],
-  ['skip-slow', 'transports/send-http.ts', 'skipIfSlow(session.ledgers, request)', undefined, 0],
+  ['give-up-lookups', 'targets/target-health.ts', 'lookupFailureOf(ledger, cluster)', undefined],
+  ['skip-slow', 'transports/send-http.ts', 'skipIfSlow(session.ledgers, request)', undefined, 17],
   ['skip-stuck', 'transports/send-http.ts', 'skipIfStuck(session.ledgers, request)', undefined, 21],
   ['wait-budget', 'transports/send-http.ts', 'skipIfBudgetUsedUp(session.ledgers, request)', undefined, 1],
-  ['overdue-run', 'scheduler/wait-budget.ts', 'isTooSlowWhenOverdue(ledgers, ledger)', false, 0],
+  ['overdue-run', 'scheduler/wait-budget.ts', 'isTooSlowWhenOverdue(ledgers, ledger)', false],
 ];
 
 export const MECHANISMS: readonly Mechanism[] = ROWS.map(([name, file, code, off, seed]) => ({ name, file, code, off, seed }));
