@@ -17,8 +17,9 @@ const CACHE_LOG_PATTERNS = [
 /** A node that cannot reach Redis at startup falls back to local caches for good, and only its log shows that. */
 async function findRedisProblem(node: LabNode, lab: Lab): Promise<string | undefined> {
   const { cache, response_cache: responses } = node.setup.current().aisbf;
-  // A team's files may choose other caches.
-  if (cache.type !== 'redis' || responses.backend !== 'redis' || !Number.isInteger(cache.redis_port)) return undefined;
+  // A team's files may choose other caches. Without a response cache, a released node connects only when it needs Redis.
+  const usesRedis = cache.type === 'redis' && Number.isInteger(cache.redis_port) && responses.enabled && responses.backend === 'redis';
+  if (!usesRedis) return undefined;
   const log = node.log();
   const hasLocalCache = CACHE_LOG_PATTERNS.some((pattern) => {
     const lastMatch = [...log.matchAll(pattern)].at(-1);
