@@ -81,7 +81,18 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'drill-'));
   const providers = Object.entries(TYPES).map(([id, type], index) => {
     const models = [{ name: 'a' }, { name: 'b' }];
-    return [id, { id, name: id, type, endpoint: `http://127.0.0.1:${index + 1}`, api_key_required: false, models }];
+    return [
+      id,
+      {
+        id,
+        name: id,
+        type,
+        endpoint: `http://127.0.0.1:${index + 1}`,
+        api_key_required: true,
+        api_key: 'a-key-that-works-in-the-lab',
+        models,
+      },
+    ];
   });
   const rotations = mapValues(ROTATIONS, (members, model_name) => ({
     model_name,
