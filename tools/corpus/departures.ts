@@ -21,7 +21,7 @@ function fieldMismatches(finding: Finding, wanted: WantedFinding): readonly stri
   ];
 }
 
-/** Compares the report of a run with the hand-written expectation for its record, and returns one line for each mismatch. */
+/** Compares the report of a run with the model-labelled expectation for its record, and returns one line for each mismatch. */
 export function departures({ exitCode, findings, coverage }: Report, wanted: Wanted): readonly string[] {
   const pairs = wanted.findings.map((expected) => ({
     expected,

@@ -13,7 +13,7 @@ export interface StoredRecord {
   readonly text: string;
   /** It is empty if the cluster was healthy. */
   readonly faults: readonly InForce[];
-  /** A hand-written expectation. If it is set, the findings are compared with it instead of with the faults. */
+  /** A model-labelled expectation. If it is set, the findings are compared with it instead of with the faults. */
   readonly wanted?: Wanted | undefined;
 }
 

@@ -24,7 +24,7 @@ export const wantedShape = z.strictObject({
   notCovered: pattern.optional(),
 });
 
-/** The report that an operator expects for a stored run record. It was written by hand before the run was recorded. */
+/** The report that an operator expects for a stored run record. It is model-labelled, and was written before the run was recorded. */
 export type Wanted = z.output<typeof wantedShape>;
 export type WantedFinding = Wanted['findings'][number];
 
