@@ -29,16 +29,20 @@ interface Row<Id = QuotedErrorClass> {
   readonly words?: RegExp;
 }
 
-/** If the words of several classes match, the first wins. Numbers that MySQL and MariaDB use for different errors are left out. */
+/** If the words of several classes match, the first wins. A number has one meaning in MySQL and MariaDB, unless a comment says otherwise. */
 const TABLE = [
   { id: 'tokenizer', words: /tiktoken/ },
-  { id: 'proxy', http: [407], words: /proxy authentication|ProxyError|(connect to|through|via) (the )?proxy|tunnel connection failed/i },
+  {
+    id: 'proxy',
+    http: [407, 511],
+    words: /proxy authentication|ProxyError|(connect to|through|via) (the )?proxy|tunnel connection failed/i,
+  },
   { id: 'certificate', words: /certificate[_ ](verify|has expired|is not)|self.signed cert|unknown ca\b|hostname mismatch/i },
   { id: 'tls', words: /\[SSL[:\]]|SSLError|wrong.version.number|handshake (fail|error)|tlsv1 alert/i },
   {
     id: 'name-resolution',
     words:
-      /name resolution|name or service not known|nodename nor servname|getaddrinfo|no address associated|no such host|(not|unable to) resolve|unknown \w+ server host/i,
+      /name resolution|name or service not known|nodename nor servname|getaddrinfo|no address associated|no such host|(not|unable to|failed to) resolve (the )?(host|name|address|')|unknown \w+ server host/i,
   },
   {
     id: 'disk',
@@ -68,6 +72,13 @@ const TABLE = [
   },
 
   {
+    id: 'account-locked',
+    outcome: 'store-rejected',
+    // 4151 is MariaDB's number. MySQL gives it to an error of bulk loading, which no node does.
+    mysql: [1820, 1862, 3118, 3955, 4151],
+    words: /account is (locked|blocked)|password has expired/i,
+  },
+  {
     id: 'login',
     outcome: 'store-rejected',
     // A connection without TLS to an account with `REQUIRE SSL` also gets 1045.
@@ -77,15 +88,16 @@ const TABLE = [
     words: /access denied for user|invalid username-password/i,
   },
   { id: 'privilege', outcome: 'store-denied', mysql: [1044, 1142, 1143, 1227, 1370], redis: ['NOPERM'] },
-  { id: 'read-only', mysql: [1036, 1874, 3989], words: /--(super-)?read-only option/ },
+  { id: 'read-only', mysql: [1036, 1792, 1874, 3989], words: /--(super-)?read-only option/ },
   { id: 'read-only', outcome: 'store-read-only', mysql: [1836] },
   { id: 'read-only', outcome: 'store-unready', redis: ['READONLY'] },
   { id: 'lock', mysql: [1213, 3572], sqlState: ['40'] },
   { id: 'lock', outcome: 'store-locked', mysql: [1205] },
   { id: 'damaged-table', mysql: [1033, 1034, 1035, 1194, 1195, 1712, 1877] },
-  { id: 'schema', mysql: [1051, 1054, 1109, 1136, 1146, 1364] },
-  { id: 'constraint', mysql: [1048, 1062, 1451, 1452, 3819], sqlState: ['23'] },
-  { id: 'column-value', mysql: [1264, 1265, 1366, 1406, 1467], sqlState: ['22'] },
+  // An ambiguous column (1052) has the SQLSTATE of a constraint, but means that a table has a column too many.
+  { id: 'schema', mysql: [1051, 1052, 1054, 1109, 1136, 1146, 1364] },
+  { id: 'constraint', mysql: [1048, 1062, 1451, 1452, 1467, 3819], sqlState: ['23'] },
+  { id: 'column-value', mysql: [1264, 1265, 1366, 1406], sqlState: ['22'] },
   { id: 'interrupted', mysql: [1317, 1927, 1969, 3024, 3169], sqlState: ['70'] },
   { id: 'trigger', mysql: [1644], sqlState: ['45'] },
   { id: 'restarting', outcome: 'store-unready', mysql: [1053], redis: ['LOADING'] },
@@ -96,6 +108,8 @@ const TABLE = [
   { id: 'busy-script', outcome: 'store-unready', redis: ['BUSY'] },
   { id: 'key-type', redis: ['WRONGTYPE'] },
 
+  // Google calls its rate limits quotas.
+  { id: 'rate-limit', words: /quota.*(per[ _-]?(second|minute|hour|day)|retry (in|after) \d)/is },
   {
     id: 'quota',
     http: [402],
@@ -106,7 +120,7 @@ const TABLE = [
     id: 'too-large',
     mysql: [1153],
     http: [413, 414, 431],
-    openAi: ['context_length_exceeded', 'string_above_max_length'],
+    openAi: ['context_length_exceeded', 'string_above_max_length', 'request_too_large'],
     words: /maximum context length|exceeds the (available )?context|prompt is too long|header or cookie too large/i,
   },
   { id: 'content-policy', openAi: ['content_filter', 'content_policy_violation'], words: /content (management )?policy|safety system/i },
@@ -117,7 +131,7 @@ const TABLE = [
   },
   {
     id: 'credentials',
-    http: [401, 511],
+    http: [401],
     openAi: ['invalid_api_key', 'authentication_error'],
     words: /(invalid|incorrect|expired)[_ ](x-)?api[_ -]key|API key (required|not valid)/i,
   },
@@ -127,7 +141,12 @@ const TABLE = [
     openAi: ['unsupported_country_region_territory', 'account_deactivated', 'permission_error'],
     words: /unsupported_country|location is not supported|(account|organization).{0,20}(deactivated|suspended|disabled)/i,
   },
-  { id: 'rate-limit', http: [429], openAi: ['rate_limit_exceeded'], words: /rate.limit (reached|exceeded)|too many requests/i },
+  {
+    id: 'rate-limit',
+    http: [429],
+    openAi: ['rate_limit_exceeded', 'rate_limit_error'],
+    words: /rate.limit (reached|exceeded)|too many requests/i,
+  },
   {
     id: 'bad-request',
     http: [400, 422],
@@ -143,15 +162,18 @@ const TABLE = [
   { id: 'not-found', http: [404, 410] },
   { id: 'protocol', http: [405, 406, 411, 415, 417, 421, 426, 501, 505] },
   { id: 'redirect', http: [301, 302, 303, 307, 308] },
-  { id: 'server-error', http: [500, 502, 503, 529] },
+  { id: 'server-error', http: [500, 502, 503, 529], openAi: ['overloaded_error'] },
 
   { id: 'no-connection', words: /connection refused|all connection attempts failed|no route to host|network is unreachable/i },
-  { id: 'broken-connection', words: /connection reset|server disconnected|peer closed connection|broken pipe/i },
+  {
+    id: 'broken-connection',
+    words: /connection reset|server disconnected|peer closed connection|broken pipe|lost connection to|server has gone away/i,
+  },
   { id: 'timeout', http: [408, 504, 524], words: /timed out|(Connect|Read)Timeout/i },
   // A node puts these words before the cause, which is empty if the connection was cut.
   { id: 'no-connection', words: /cannot connect to \S+ at \S+:\s*$/i },
   // No advice fits all errors of one of these rows.
-  { outcome: 'store-rejected', mysql: [1130, 1820, 1862, 3118, 3955, 4151] },
+  { outcome: 'store-rejected', mysql: [1130] },
   { outcome: 'store-denied', redis: ['DENIED'] },
   { outcome: 'store-tls', mysql: [1251, 3159] },
   { outcome: 'store-unknown-database', mysql: [1046, 1049], redis: ['ERR DB index is out of range', 'ERR invalid DB index'] },
@@ -165,7 +187,15 @@ export type QuotedErrorClass = Extract<(typeof TABLE)[number], { id: string }>['
 const ROWS: readonly Row[] = TABLE;
 
 /** The words of the other classes are about HTTP calls, and match the message of a store only by accident. */
-const STORE_CLASSES: readonly QuotedErrorClass[] = ['disk', 'memory', 'process-limit', 'connection-limit', 'login', 'read-only'];
+const STORE_CLASSES: readonly QuotedErrorClass[] = [
+  'disk',
+  'memory',
+  'process-limit',
+  'connection-limit',
+  'account-locked',
+  'login',
+  'read-only',
+];
 
 const classWith = (matches: (row: Row) => boolean | undefined): QuotedErrorClass | undefined => ROWS.find(matches)?.id;
 

@@ -37,7 +37,7 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
     name: 'a proxy error',
     isInfrastructure: true,
     firstCheck: ({ caller, isGateway }) =>
-      `Check the outbound proxy of ${isGateway ? 'this machine and ' : ''}${caller} (HTTP_PROXY, HTTPS_PROXY, NO_PROXY): its address and its account. Status 407 means that it rejects the login.`,
+      `Check the outbound proxy of ${isGateway ? 'this machine and ' : ''}${caller} (HTTP_PROXY, HTTPS_PROXY, NO_PROXY): its address and its account. Status 407 means that it rejects the login, and 511 that the network demands one.`,
   },
   certificate: {
     name: 'a certificate error',
@@ -94,6 +94,11 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
       isGateway
         ? `Find the rule by which ${reporter} asks for its own login (nginx: \`auth_basic\`, \`auth_request\`), and exempt the API: applications send only their AISBF token.`
         : `Compare the API key that ${caller} sends to ${target} with a valid key of that account.`,
+  },
+  'account-locked': {
+    name: 'a locked or expired account',
+    isInfrastructure: true,
+    firstCheck: () => 'On the MySQL server, run `SHOW CREATE USER` for the account, then unlock it or renew its password.',
   },
   login: {
     name: 'a rejected login',

@@ -17,6 +17,8 @@ it.each([
   ['All connection attempts failed', 'no-connection'],
   ['Cannot connect to Ollama at http://alpha.internal: ', 'no-connection'],
   ['Connection error.', undefined],
+  ['Could not resolve host: alpha.internal', 'name-resolution'],
+  ['Could not resolve authentication method. Expected api_key to be set', undefined],
   ['Error code: 500 - 407 tokens', 'server-error'],
 ])('%s has the class %s', (words, errorClass) => {
   expect(classifyError(fieldsInText(words))).toBe(errorClass);
@@ -65,6 +67,13 @@ it.each([
   ["Error code: 429 - {'error': {'message': 'no', 'code': 'insufficient_quota'}}", 'quota'],
   ['Error code: 400 - {"error":{"code":"context_length_exceeded"}}', 'too-large'],
   ['Error code: 418 - tea', undefined],
+  ['Error code: 429 - You exceeded your current quota. Limit: requests per minute. Please retry in 21s.', 'rate-limit'],
+  ['Error code: 429 - You exceeded your current quota, please check your plan and billing details.', 'quota'],
+  ['Error code: 511 - Network Authentication Required', 'proxy'],
+  ["1052 (23000): Column 'id' in field list is ambiguous", 'schema'],
+  ["3118 (HY000): Access denied for user 'a'@'b'. Account is locked.", 'account-locked'],
+  ['1820 (HY000): You must SET PASSWORD before executing this statement', 'account-locked'],
+  ['2013 (HY000): Lost connection to MySQL server during query', 'broken-connection'],
 ])('the codes of %s give the class %s', (text, errorClass) => {
   expect(classifyError(fieldsInText(text))).toBe(errorClass);
 });

@@ -9,7 +9,7 @@ import {
   isOfCheck,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { knownStoreError } from '../../model/error-classes.js';
+import { classifyError, knownStoreError } from '../../model/error-classes.js';
 import { isMissingTableOrColumnError } from '../../model/mysql-missing.js';
 import type { ErrorClass } from '../../model/observation.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -26,6 +26,10 @@ export const storeErrorMatches = (testCase: JudgedCase, pattern: RegExp): boolea
 
 export const isRedisClusterError = (testCase: JudgedCase): boolean =>
   knownStoreError(dataString(testCase, 'message') ?? '')?.id === 'redis-cluster';
+
+/** For an error of MySQL, `basis.status` holds the server's error number. */
+export const isAccountLocked = (testCase: JudgedCase): boolean =>
+  classifyError({ store: 'mysql', text: dataString(testCase, 'message') ?? '', errorNumber: testCase.basis?.status }) === 'account-locked';
 
 export const isMissingInSchema = (testCase: JudgedCase): boolean => isMissingTableOrColumnError(dataString(testCase, 'message'));
 

@@ -4,7 +4,14 @@ import type { ErrorClass } from '../../../model/observation.js';
 import { countText, factIfDefined, joinDistinct, joinDistinctWithAnd, listFromFailures, nodeNames } from '../../describe/fact-text.js';
 import { failedLookUpsFact, storeMessages } from '../../describe/store-text.js';
 import { effectsOfFailedDbLookups, failedDatabaseLookups, isErrorOfEveryNode, userCasesIfNonePassed } from '../../facts/look-ups.js';
-import { isAccessError, isMysqlServing, isRedisClusterError, storeErrorMatches, storeNameOf } from '../../facts/store-errors.js';
+import {
+  isAccessError,
+  isAccountLocked,
+  isMysqlServing,
+  isRedisClusterError,
+  storeErrorMatches,
+  storeNameOf,
+} from '../../facts/store-errors.js';
 import { mysqlSuspect, nodesAccountSuspect, settingSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
 import type { Detection, Explanation, FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
@@ -149,10 +156,7 @@ export const nodesAccountRejected = {
       firstCheck: 'On the MySQL server, run `SELECT @@require_secure_transport` and look for `REQUIRE SSL` in `SHOW CREATE USER`.',
     },
     'locked-or-expired': {
-      refinesWhen: (match) =>
-        quotedRejections(match).some(
-          (testCase) => usesNodesAccount(testCase) && storeErrorMatches(testCase, /account is locked|password has expired/i),
-        ),
+      refinesWhen: (match) => quotedRejections(match).some((testCase) => usesNodesAccount(testCase) && isAccountLocked(testCase)),
       title: 'The MySQL account of the nodes is locked or has expired',
       firstCheck: 'On the MySQL server, run `SHOW CREATE USER` for `database.mysql_user`, then unlock the account or renew its password.',
     },
@@ -184,6 +188,15 @@ export const storeCredentialsRejected = {
   values: { store: listFromFailures(storeNameOf) },
   variants: {
     redis: { when: isAboutRedis, layer: 'cache', firstCheck: 'Compare user name and password of {suspect} with the account in Redis.' },
+    'locked-or-expired': {
+      when: ({ failures }) => failures.every(isAccountLocked),
+      title: {
+        one: 'The MySQL account in {suspect} is locked or has expired',
+        several: 'Several declared MySQL accounts are locked or have expired',
+      },
+      fix: 'infrastructure',
+      firstCheck: 'On the MySQL server, run `SHOW CREATE USER` for the account in {suspect}, then unlock it or renew its password.',
+    },
   },
 } as const satisfies FindingDefinition;
 
