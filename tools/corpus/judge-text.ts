@@ -1,5 +1,6 @@
 import { allChecks, assessOnItsDay, type Finding, type RunView, type Suspect } from 'aisbf-check';
 import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
+import { brokenLaws } from './broken-laws.js';
 import { departures } from './departures.js';
 import { errorsIn } from './errors-in.js';
 import { brokenFindingRules } from './finding-rules.js';
@@ -41,6 +42,7 @@ export function judgeText(text: string, faults: readonly InForce[], wanted?: Wan
       ...(wanted === undefined ? errorsIn(findings, faults) : departures(document, wanted)),
       ...brokenVerdictRules(assessment),
       ...brokenFindingRules(assessment),
+      ...brokenLaws(assessment),
     ],
     fails: faults.length === 1 && wanted === undefined ? failuresIn(view) : undefined,
     snapshot: findings.flatMap((finding) => snapshotOf(finding, casesExplainedBy(finding))),

@@ -1,4 +1,4 @@
-import { allChecks, assessOnItsDay, type Finding, fingerprintOf, type RunRecord, type RunView } from 'aisbf-check';
+import { allChecks, assessOnItsDay, type Finding, fingerprintOf, includesFinding, type RunRecord, type RunView } from 'aisbf-check';
 import { maxBy } from 'es-toolkit';
 import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
 import { EarlyFindings } from '../../packages/aisbf-check/src/run/early/early-findings.js';
@@ -69,7 +69,7 @@ export function firstWordOf({ name, text, faults, wanted }: StoredRecord, live?:
     waitedFor: longestBefore(record, firstMs),
     isFound: faults.length > 0 && final.size > 0,
     early,
-    takenBack: early.filter((one) => !final.has(one)),
+    takenBack: early.filter((one) => ![...final].some((whole) => includesFinding(whole, one))),
     wrong: wanted === undefined ? errorsIn(document.findings, faults) : [],
     load: record.ended?.observer?.load,
   };

@@ -58,8 +58,13 @@ const inWords = ({ layer, culprits }: Pick<Expected, 'layer' | 'culprits'>): str
 
 /** A pair passes if there is no false positive, and either both faults are found or one is found and masks the other. */
 function judge({ findings }: Document, lab: Lab, pair: Pair): { readonly ok: boolean; readonly told: string } {
-  const found = findings.map(({ layer, culprits }) => inWords({ layer: layer ?? '', culprits }));
-  const wanted = lab.internals.expected.map(inWords);
+  const { expected } = lab.internals;
+  const wanted = expected.map(inWords);
+  // Two faults that look alike on two nodes are one finding.
+  const asOne = inWords({ layer: expected[0]?.layer ?? '', culprits: expected.flatMap(({ culprits }) => culprits) });
+  const found = findings
+    .map(({ layer, culprits }) => inWords({ layer: layer ?? '', culprits }))
+    .flatMap((one) => (one === asOne ? wanted : one));
   const extra = found.filter((one) => !wanted.includes(one));
   const missed = wanted.flatMap((one, index) => (found.includes(one) ? [] : [index]));
   const [index] = missed;

@@ -5,6 +5,7 @@ import type { ChatMeaning, ResponseView } from './contract.js';
 import { meaningOfDetail } from './error-texts.js';
 import { readStream } from './event-stream.js';
 import { isMadeByGateway } from './node-grammar.js';
+import { providerErrorIn } from './provider-error.js';
 import { refusalOf } from './refusals.js';
 import {
   allProvidersFailedSchema,
@@ -68,6 +69,11 @@ function meaningOfCompletion(response: ResponseView): ChatMeaning | undefined {
   }
   if (response.status < 200 || response.status > 299) return undefined;
   const chat = chatSchema.safeParse(response.json);
+  const error = providerErrorIn(response.json);
+  if (error !== undefined && !chat.data?.choices.some(({ message }) => textOf(message.content)))
+    return meaning(error.status === 429 ? 'upstream-rate-limited' : 'upstream-failed', PROVIDER_CALLED, firstLine(error.text), {
+      lastError: error.text,
+    });
   if (!chat.success) {
     const issue = chat.error.issues[0];
     const where = issue === undefined || issue.path.length === 0 ? '' : ` at ${issue.path.join('.')}`;

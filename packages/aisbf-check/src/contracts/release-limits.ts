@@ -26,6 +26,14 @@ export function differOnlyInAttachments({ release }: Release, a: unknown, b: unk
   return isEqual(withoutAttachments(first), withoutAttachments(second));
 }
 
+const FIELDS_PASSED_ON: readonly string[] = ['model', 'messages', 'max_tokens', 'temperature', 'stream', 'tools', 'tool_choice'];
+
+/** Returns the fields of a chat that no provider sees (aisbf/models.py). */
+export function droppedFields({ release }: Release, body: unknown): readonly string[] {
+  const fields = release === AS_DESIGNED ? [] : Object.keys(chatBody.safeParse(body).data ?? {});
+  return fields.filter((field) => !FIELDS_PASSED_ON.includes(field));
+}
+
 /** Returns the parts of a chat that the node did not pass on, because a provider of the type `ollama` answered it. */
 export function droppedForOllama({ release }: Release, body: unknown, { completionId }: ChatMeaning): readonly ('tools' | 'images')[] {
   const chat = chatBody.safeParse(body).data;

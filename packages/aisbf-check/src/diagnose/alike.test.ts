@@ -106,8 +106,8 @@ const wrongs: readonly (readonly [string, (sick: readonly string[]) => readonly 
 describe.each([1, 2, 3])('the same fault on %i of five nodes', (many) => {
   const sick = nodes.slice(-many);
 
-  it.for(wrongs)('%s names each of them, and blames nothing else', ([id, edits, more]) => {
-    expect(found(edits(sick), more)).toEqual(sick.map((node) => ({ id, nodes: [node] })));
+  it.for(wrongs)('%s is one finding that names them, and blames nothing else', ([id, edits, more]) => {
+    expect(found(edits(sick), more)).toEqual([{ id, nodes: sick }]);
   });
 
   it('balancer-cannot-reach-node is one finding that names them', () => {
@@ -148,7 +148,7 @@ describe('nodes that each have a rotation under another name', () => {
 
   it.each([1, 2, 3])('are the only suspects if they are %i of five', (many) => {
     const sick = nodes.slice(-many);
-    expect(foundOn(sick)).toEqual(sick.map((node) => ({ id: 'node-config-differs', nodes: [node] })));
+    expect(foundOn(sick)).toEqual([{ id: 'node-config-differs', nodes: sick }]);
   });
 });
 
@@ -192,7 +192,7 @@ describe.each([
       }),
     ];
     const { findings } = diagnosedRerun({ record: six, checks: checksNamed('node-health', 'shared-cache'), edits });
-    expect(named(findings).toSorted()).toEqual(sick.map((node) => `node-uses-another-cache: node ${node}`));
+    expect(named(findings)).toEqual([`node-uses-another-cache: ${sick.map((node) => `node ${node}`).join(', ')}`]);
   });
 });
 
@@ -205,7 +205,7 @@ describe('a fault on every node', () => {
     ['node-drops-connections', 'every-node-drops-connections', dropping],
   ])('is not %s but %s, unless one node is healthy', (own, every, edits) => {
     expect(found(edits(nodes))).toEqual([{ id: every, nodes: [] }]);
-    expect(ids(edits(nodes.slice(1)))).toEqual(nodes.slice(1).map(() => own));
+    expect(found(edits(nodes.slice(1)))).toEqual([{ id: own, nodes: nodes.slice(1) }]);
   });
 
   it('is still reported for every node if another node is down', () => {
@@ -229,6 +229,6 @@ describe('a fault on every node', () => {
   });
 
   it('one provider that is late on two of five nodes is not two slow nodes', () => {
-    expect(ids(late(nodes.slice(-2), over('alpha')))).toEqual(['node-cannot-reach-provider', 'node-cannot-reach-provider']);
+    expect(found(late(nodes.slice(-2), over('alpha')))).toEqual([{ id: 'node-cannot-reach-provider', nodes: nodes.slice(-2) }]);
   });
 });

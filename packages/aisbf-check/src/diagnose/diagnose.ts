@@ -24,6 +24,7 @@ import { applyWaivers } from './policy/waivers.js';
 import { withCasesBlockedByChats } from './resolve/aspects.js';
 import { claimsAcrossVantages } from './resolve/claims-across.js';
 import { withCommonSlowness } from './resolve/common-slowness.js';
+import { enforceLaws } from './resolve/laws/laws.js';
 import { locatedClaims } from './resolve/located-claims.js';
 import { missingResults } from './resolve/missing-results.js';
 import { resolveClaims } from './resolve/resolve.js';
@@ -101,7 +102,7 @@ function claimsIn(view: RunView, rules: readonly Rule[]): Claims {
       withSeverityOfRoutes(builtInView, claim),
     );
     const claims = attachSpecsToClaims(view, builtInClaims);
-    return withHiddenFailures(view, [...claims, ...claimsForSpecs(view, explainedBy(claims))]);
+    return enforceLaws(view, withHiddenFailures(view, [...claims, ...claimsForSpecs(view, explainedBy(claims))]));
   });
   return { byRules, all };
 }
@@ -156,7 +157,7 @@ export function diagnoseFully(
     ...described,
     ...findingsOfMissingNodes(view.ctx.cluster),
     ...coverageFindingsOf(view),
-    ...findingsOfUnclearSpecs(view),
+    ...findingsOfUnclearSpecs(view, claims),
   ];
   const findings = applyWaivers(view.ctx.cluster, beforeWaivers, now, (waiver) => isUntested(view, waiver));
   // applyWaivers keeps the order and only appends findings, so each claim has the index of its finding.

@@ -1,7 +1,7 @@
 import type { JudgedCase } from '../judge/run-view.js';
 import type { Finding, Suspect } from '../model/finding.js';
 import { adviceFitsOf, describeFinding } from './describe/describe-finding.js';
-import type { MatchedFinding, NamedFinding } from './describe/named-finding.js';
+import { type MatchedFinding, type NamedFinding, wordingOf } from './describe/named-finding.js';
 import type { Claim } from './rule.js';
 
 export interface ClaimParts {
@@ -28,6 +28,7 @@ export function makeClaim(rule: string, parts: ClaimParts): Claim {
   const { firstCheck, ...described } = describeFinding(finding, suspects);
   return {
     rule,
+    wording: wordingOf(finding),
     finding: {
       ...described,
       ...(parts.isHarmless === true ? { severity: 'warning' } : {}),

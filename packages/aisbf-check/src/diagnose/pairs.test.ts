@@ -97,7 +97,6 @@ const pairs: readonly (readonly [Part, Part])[] = [
   [prefix, lacks],
   [misses, scope],
   [prefix, errors],
-  [stranger('aisbf-1'), stranger('aisbf-2')],
   [['provider-too-expensive', 'provider-too-expensive@earlier'], cutOff],
   [['balancer-fails', 'balancer-ejects-every-node@earlier'], lacks],
   [['node-drops-connections', 'node-flaps@earlier'], down('aisbf-1')],

@@ -3,6 +3,13 @@ import type { CaseId } from '../model/case-id.js';
 import type { QuotedErrorClass } from '../model/error-classes.js';
 import type { Finding } from '../model/finding.js';
 
+/** The definition, variants and values from which a finding is worded. */
+export interface ChosenWording {
+  readonly id: string;
+  readonly variants: readonly (string | undefined)[];
+  readonly values: Readonly<Record<string, string | number>>;
+}
+
 /** A finding that a rule proposes. */
 export interface Claim {
   /** The id of the proposing rule. */
@@ -14,6 +21,7 @@ export interface Claim {
     /** The command that the user should run next, or undefined for the default. */
     readonly next: string | undefined;
   };
+  readonly wording: ChosenWording;
   /** The test cases that failed, were inconclusive or were skipped because of this problem. */
   readonly explains: readonly CaseId[];
   /** The part of `explains` that shows the cause itself. The other test cases are only effects. Default: all of `explains`. */

@@ -156,8 +156,7 @@ describe('versions without a majority', () => {
 
   it('most of them are wrong where another release is declared: the one that is as declared is not blamed', () => {
     expect(brief(diagnosedWith({ checks, edits: [runs('aisbf-1', '0.99.1'), runs('aisbf-2', '0.99.1')] }))).toEqual([
-      { id: 'node-other-version', culprits: ['aisbf-1'], attribution: 'attributed' },
-      { id: 'node-other-version', culprits: ['aisbf-2'], attribution: 'attributed' },
+      { id: 'node-other-version', culprits: ['aisbf-1', 'aisbf-2'], attribution: 'attributed' },
     ]);
   });
 

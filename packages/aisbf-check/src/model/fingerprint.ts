@@ -13,3 +13,17 @@ export const suspectsName = (suspects: readonly { readonly factor: string; reado
  */
 export const fingerprintOf = ({ id, culprits, about }: Pick<Finding, 'id' | 'culprits' | 'about'>): string =>
   `${id}: ${about ?? suspectsName(culprits)}`;
+
+function partsOf(fingerprint: string) {
+  const [id = '', ...rest] = fingerprint.split(': ');
+  const suspects = rest.join(': ').split(',');
+  return { id, suspects, kinds: new Set(suspects.map((suspect) => suspect.split(' ', 1)[0])) };
+}
+
+/** True if the finding `whole` says all that `part` says: it is the same, or the same with further suspects of a kind that `part` has. */
+export function includesFinding(whole: string, part: string): boolean {
+  const [outer, inner] = [partsOf(whole), partsOf(part)];
+  return (
+    outer.id === inner.id && outer.kinds.size === inner.kinds.size && inner.suspects.every((suspect) => outer.suspects.includes(suspect))
+  );
+}

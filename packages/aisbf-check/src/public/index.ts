@@ -20,7 +20,7 @@ export type { JudgedCase, JudgedCase as JudgedCell, RunView } from '../judge/run
 export { type CaseId, type CaseId as CellId, caseId, caseId as cellId } from '../model/case-id.js';
 export type { Allowance, Effect } from '../model/effect.js';
 export type { ClusterChange, Evidence, Finding, Fix, Suspect, Suspect as Culprit, Symptom } from '../model/finding.js';
-export { fingerprintOf, suspectsName } from '../model/fingerprint.js';
+export { fingerprintOf, includesFinding, suspectsName } from '../model/fingerprint.js';
 export type { Observation } from '../model/observation.js';
 export type {
   Bearer,

@@ -1,3 +1,4 @@
+import { includesFinding } from 'aisbf-check';
 import { areTestedAgain, type SpecsOnNodes } from 'aisbf-check/runs';
 import { orderBy, pick } from 'es-toolkit';
 import type { RunFinding } from './run-summary.js';
@@ -76,6 +77,8 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
     if (!isWhole) continue;
     for (const [fingerprint, episode] of open) {
       if (reportedFingerprints.has(fingerprint) || !coversPermissions(allowed, permissionsAtLastSeen.get(fingerprint))) continue;
+      // A finding that has become a part of another is not repaired.
+      if (findings.some((finding) => includesFinding(finding.fingerprint, fingerprint))) continue;
       const { untestedSince = at, ...lastSeen } = episode;
       if (testedSpecs !== undefined && !areTestedAgain(specsAtLastSeen.get(fingerprint) ?? [], testedSpecs)) {
         open.set(fingerprint, { ...lastSeen, untestedSince });

@@ -2,7 +2,8 @@ import { compact } from 'es-toolkit';
 import type { Finding, Suspect } from '../../model/finding.js';
 import { definitionOf } from '../findings/catalogue.js';
 import { PLACEHOLDER, type Text, type Variant, type Wording } from '../findings/definition.js';
-import type { MatchedFinding, NamedFinding } from './named-finding.js';
+import type { ChosenWording } from '../rule.js';
+import { type NamedFinding, wordingOf } from './named-finding.js';
 import { joinAllNames, joinNamesShort, suspectNames } from './suspect-names.js';
 
 export type Description = Pick<Finding, 'id' | 'title' | 'severity' | 'symptom' | 'layer' | 'fix' | 'likely' | 'firstCheck'>;
@@ -20,19 +21,28 @@ const fill = (text: string, values: Values): string =>
   text.replace(PLACEHOLDER, (placeholder, name: string) => String(values[name] ?? placeholder));
 
 /** A later variant overrides an earlier variant. */
-function variantsOf(named: NamedFinding | MatchedFinding): readonly (Variant | undefined)[] {
-  const names = 'variants' in named ? named.variants : [named.variant, named.refinement];
-  return names.map((name) => (name === undefined ? undefined : definitionOf(named.id).variants?.[name]));
+function variantsOf(named: NamedFinding | ChosenWording): readonly (Variant | undefined)[] {
+  return wordingOf(named).variants.map((name) => (name === undefined ? undefined : definitionOf(named.id).variants?.[name]));
 }
 
-export const adviceFitsOf = (named: NamedFinding | MatchedFinding): Wording['adviceFits'] =>
+export const adviceFitsOf = (named: NamedFinding | ChosenWording): Wording['adviceFits'] =>
   [definitionOf(named.id), ...variantsOf(named)].findLast((wording) => wording?.adviceFits !== undefined)?.adviceFits;
+
+/** True if the first check is one for any failure of the component, which should give way to anything that the run knows. */
+export const hasStockAdvice = (named: ChosenWording): boolean =>
+  [definitionOf(named.id), ...variantsOf(named)].findLast((wording) => wording?.firstCheck !== undefined)?.isStockAdvice === true;
+
+/** True if that text has a form for several suspects. */
+export function hasPlural(named: ChosenWording, field: 'title' | 'firstCheck'): boolean {
+  const { [field]: text }: Wording = Object.assign({}, definitionOf(named.id), ...variantsOf(named));
+  return typeof text !== 'string' && text.several !== undefined;
+}
 
 /**
  * Builds the texts of a finding from its definition and the chosen variants, which override parts of that definition.
  * The title names at most 2 suspects (components that may be at fault). The first troubleshooting step, `firstCheck`, names all.
  */
-export function describeFinding(named: NamedFinding | MatchedFinding, suspects: readonly Suspect[]): Description {
+export function describeFinding(named: NamedFinding | ChosenWording, suspects: readonly Suspect[]): Description {
   const { id, values } = named;
   const definition = definitionOf(id);
   const variants = variantsOf(named);

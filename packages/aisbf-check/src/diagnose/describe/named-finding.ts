@@ -1,4 +1,5 @@
 import type { FindingId, KnownDefinition } from '../findings/catalogue.js';
+import type { ChosenWording } from '../rule.js';
 
 // These types extract the placeholders from each definition, so that the compiler demands a value for each.
 
@@ -41,8 +42,9 @@ type Named<Definition extends KnownDefinition, Variants = VariantsOf<Definition>
 export type NamedFinding = { [Definition in KnownDefinition as Definition['id']]: Named<Definition> }[FindingId];
 
 /** A finding whose variants and values were computed at run time, so the compiler cannot check them. Unknown variant names are ignored. */
-export interface MatchedFinding {
+export interface MatchedFinding extends ChosenWording {
   readonly id: FindingId;
-  readonly variants: readonly (string | undefined)[];
-  readonly values: Readonly<Record<string, string>>;
 }
+
+export const wordingOf = (named: NamedFinding | ChosenWording): ChosenWording =>
+  'variants' in named ? named : { id: named.id, variants: [named.variant, named.refinement], values: named.values ?? {} };

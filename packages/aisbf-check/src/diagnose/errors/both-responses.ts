@@ -17,7 +17,7 @@ const AUTHORS: Readonly<Partial<Record<Author, string>>> = {
   store: 'MySQL or Redis',
 };
 
-const requestLine = ({ method, path }: HttpRequest): string => `${method} ${path.replace(/\?.*/, '')}`;
+export const requestLine = ({ method, path }: HttpRequest): string => `${method} ${path.replace(/\?.*/, '')}`;
 
 /** Query and prompt are left out, because they only make a probe unique for caches. */
 function requestKey(request: HttpRequest): string {
@@ -41,10 +41,8 @@ function directResponseTo(view: RunView, { request, http }: ExchangeWithResponse
   return direct.http.status === http.status && direct.http.headers['content-type'] === http.headers['content-type'] ? undefined : direct;
 }
 
-/** Adds to a claim against the balancer what one failed request got there and on a node, and who wrote each response. */
-export function withBothResponses(view: RunView, claim: Claim): Claim {
-  const { culprits, facts } = claim.finding;
-  if (!culprits.some(({ factor }) => factor === 'entry')) return claim;
+/** Returns the response to one request of the claim that failed through the balancer, and that of a node to the same request. */
+export function differingResponses(view: RunView, claim: Claim): Readonly<Record<'failed' | 'direct', ExchangeWithResponse>> | undefined {
   const failures = casesWithIds(view, claim.restsOn ?? claim.explains).filter(isFailedCase);
   const keys = new Set(failures.flatMap(({ verdict }) => verdict.evidence));
   const errors = exchangesWith(view, 'balancer').filter(
@@ -57,7 +55,13 @@ export function withBothResponses(view: RunView, claim: Claim): Claim {
       return direct === undefined ? [] : [{ failed, direct }];
     });
   // Some probes are invalid on purpose, and make a poor example.
-  const pair = minBy(pairs, ({ direct }) => direct.http.status);
+  return minBy(pairs, ({ direct }) => direct.http.status);
+}
+
+/** Adds to a claim against the balancer what one failed request got there and on a node, and who wrote each response. */
+export function withBothResponses(view: RunView, claim: Claim): Claim {
+  const { culprits, facts } = claim.finding;
+  const pair = culprits.some(({ factor }) => factor === 'entry') ? differingResponses(view, claim) : undefined;
   if (pair === undefined) return claim;
   const { failed, direct } = pair;
   const fact = `${requestLine(failed.request)} through the balancer: ${describeResponse(failed)}; on ${destinationName(direct.request.to)}: ${describeResponse(direct)}`;

@@ -1,4 +1,6 @@
 import type { Exchange } from '../../contracts/exchange.js';
+import { responseView } from '../../contracts/http-response.js';
+import { providerErrorIn } from '../../contracts/provider-error.js';
 import { storeReplyIn } from '../../contracts/store-errors.js';
 import { unique } from '../../judge/result-queries.js';
 import { classifyError, type ErrorFields, type QuotedErrorClass } from '../../model/error-classes.js';
@@ -36,7 +38,8 @@ export function fieldsInText(text: string): ErrorFields {
 }
 
 export function fieldsOf(exchange: Exchange): ErrorFields {
-  const fields = fieldsInText(errorTextOf(exchange));
+  const inSuccess = exchange.http?.status === 200 ? providerErrorIn(responseView(exchange.http).json) : undefined;
+  const fields = inSuccess ?? fieldsInText(errorTextOf(exchange));
   return exchange.reading.isFromGateway ? { ...fields, status: exchange.reading.status } : fields;
 }
 

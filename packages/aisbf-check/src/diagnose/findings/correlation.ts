@@ -42,6 +42,7 @@ export const failuresCorrelateWithEntry = {
   layer: 'balancer',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
+  isStockAdvice: true,
   firstCheck: 'Send one failed request through the balancer, then to a node, and compare the responses.',
   variants: {
     tied: {

@@ -33,6 +33,8 @@ export interface Wording {
   readonly fix: Fix | null;
   /** The first thing that the user should look at. */
   readonly firstCheck: Text;
+  /** Marks a `firstCheck` that is only a last resort. The law `useWhatIsKnown` replaces it if the responses say more. */
+  readonly isStockAdvice?: true;
   /** Two or three possible causes, the most likely first. A variant with its own title does not inherit the causes of its finding. */
   readonly likely?: readonly [PossibleCause, PossibleCause, PossibleCause?];
   /**

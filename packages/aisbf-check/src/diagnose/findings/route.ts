@@ -119,6 +119,7 @@ export const routeExpectationFails = {
   layer: 'route',
   symptom: null,
   fix: null,
+  isStockAdvice: true,
   firstCheck: 'Compare the received response with the expect of {suspect} in the cluster file. Either may be wrong.',
   variants: {
     limit: {

@@ -15,8 +15,21 @@ export const specFails = {
   symptom: null,
   fix: null,
   adviceFits: [],
+  isStockAdvice: true,
   firstCheck: 'Compare the received response with that line of the spec. Either may be wrong.',
-  variants: RELEASE_LIMITS,
+  variants: {
+    ...RELEASE_LIMITS,
+    'dropped-field': {
+      title: { one: 'Nodes drop {fields}, so spec "{name}" fails', several: 'Nodes drop {fields}, so several specs fail' },
+      layer: 'node',
+      firstCheck:
+        'No node of this release passes {fields} on, so no provider or route can obey it. Ask for the same in the prompt or with a tool, or let the application call the provider itself.',
+    },
+    'not-compared': {
+      firstCheck:
+        'Run the spec again, with `passes: 5 of 5`: completions and response times vary. If it fails only on {nodes} again, compare the route there with the other nodes.',
+    },
+  },
 } as const satisfies FindingDefinition;
 
 export const specUnclear = {
@@ -75,6 +88,7 @@ export const specFailsOnComponent = {
       title: '{specsFail} through the balancer',
       layer: 'balancer',
       fix: null,
+      isStockAdvice: true,
       firstCheck:
         "Send the request through the balancer and to a node, several times. Compare the responses and the balancer's rules for that path.",
     },

@@ -1,5 +1,6 @@
+import { isEqual } from 'es-toolkit';
 import type { Finding, SpecFailure } from '../../model/finding.js';
-import { fingerprintOf } from '../../model/fingerprint.js';
+import { fingerprintOf, includesFinding } from '../../model/fingerprint.js';
 import { severityRank } from '../../model/severity.js';
 import { withUncovered } from './spec-failures.js';
 
@@ -25,15 +26,27 @@ function newFailures({ unmet = [] }: Finding, earlier: Finding): readonly SpecFa
   return unmet.filter((failure) => !known.has(failureKey(failure)));
 }
 
+/** Equal findings for several nodes or identities are one, so the baseline may have this one with more suspects, or in parts. */
+function earlierFormOf(finding: Finding, earlier: readonly Finding[]): Finding | undefined {
+  const fingerprint = fingerprintOf(finding);
+  const whole =
+    earlier.find((one) => fingerprintOf(one) === fingerprint) ?? earlier.find((one) => includesFinding(fingerprintOf(one), fingerprint));
+  if (whole !== undefined) return whole;
+  const parts = earlier.filter((one) => includesFinding(fingerprint, fingerprintOf(one)));
+  const isKnown = finding.culprits.every((suspect) => parts.some(({ culprits }) => culprits.some((other) => isEqual(other, suspect))));
+  const [first] = parts;
+  const unmet = parts.flatMap((part) => part.unmet ?? []);
+  return isKnown && first ? { ...first, specs: parts.flatMap(({ specs = [] }) => specs), ...(unmet.length > 0 && { unmet }) } : undefined;
+}
+
 /**
  * Marks the findings that the baseline already had as waived: they stay listed, but do not fail the run. A finding is not marked if it became
  * worse, if a spec fails at another expectation, or if it was already waived in the baseline.
  */
 export function applyBaseline(findings: readonly Finding[], baseline: Baseline, now: Date): readonly Finding[] {
   const earlierUnwaived = baseline.findings.filter(({ waived }) => waived === null);
-  const earlierByFingerprint = new Map(earlierUnwaived.map((finding) => [fingerprintOf(finding), finding]));
   return findings.map((finding) => {
-    const earlier = earlierByFingerprint.get(fingerprintOf(finding));
+    const earlier = earlierFormOf(finding, earlierUnwaived);
     const isNew = earlier === undefined || isWorse(finding, earlier);
     if (finding.waived !== null || isNew) return finding;
     const uncovered = newFailures(finding, earlier);

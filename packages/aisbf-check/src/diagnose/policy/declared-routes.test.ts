@@ -24,7 +24,8 @@ it.each([
   [
     503,
     "Provider 'alpha' is manually disabled from the dashboard (re-enable it there)",
-    'Provider alpha is switched off by hand on every node',
+    // The MySQL of that run has no such switch.
+    'Nodes refuse provider alpha, which no store disables',
   ],
   [503, "Provider 'alpha' is in failure cooldown for another 200s", 'Provider alpha is in cooldown on every node'],
   [500, "Client error '404 Not Found' for url 'http://alpha'", 'Calls to provider alpha fail with HTTP 404'],

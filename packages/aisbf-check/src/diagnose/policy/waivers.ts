@@ -25,7 +25,7 @@ const matchesSuspect = (nameInWaiver: string, suspect: Suspect): boolean =>
   nameInWaiver === suspect.level || nameInWaiver === `${suspect.factor}:${suspect.level}`;
 
 /** True if the waiver has the finding's id, and names only components that the finding blames (at least 1). */
-const isAbout = (waiver: Waiver, { id, culprits }: Finding): boolean =>
+export const isAbout = (waiver: Waiver, { id, culprits }: Pick<Finding, 'id' | 'culprits'>): boolean =>
   currentFindingId(waiver.finding) === id &&
   waiver.culprits.length > 0 &&
   waiver.culprits.every((written) => culprits.some((suspect) => matchesSuspect(written, suspect)));

@@ -7,6 +7,7 @@ const claim = (rule: string, explains: readonly string[]): Claim => ({
   rule,
   explains,
   comparedWith: 'same-questions',
+  wording: { id: rule, variants: [], values: {} },
   finding: {
     id: rule,
     title: rule,

@@ -18,7 +18,6 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Refusal } from '../../model/refusal.js';
 import { identityProbeCommand } from '../describe/follow-up.js';
 import type { NamedFinding } from '../describe/named-finding.js';
-import { isGlobalCase } from '../facts/case-kinds.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
 import { acceptedIdentities, nodesOnOtherDatabase, nodesWithAuthSignal } from '../facts/node-states.js';
@@ -184,26 +183,6 @@ function claimsForAllUsers(view: RunView, authFacts: AuthFacts): readonly Claim[
   ];
 }
 
-/** Makes one claim if there are several global tokens and the nodes reject all as unknown. A node keeps all of them in one list. */
-function claimsForAllGlobalTokens(view: RunView, authFacts: AuthFacts): readonly Claim[] {
-  const cases = tokenAcceptanceCases(view).filter(
-    (testCase) => isGlobalCase(view, testCase) && authFacts.authenticatingNodes.has(testCase.cell.node ?? ''),
-  );
-  const identities = unique(cases.flatMap(({ cell }) => cell.identity ?? []));
-  const [first, second] = identities;
-  const [node = ''] = probedNodesOf(view);
-  if (first === undefined || second === undefined || !cases.every((testCase) => wasRejectedAs(testCase, 'unknown-token'))) return [];
-  return [
-    makeClaim('credentials', {
-      finding: { id: 'token-unknown-everywhere', variant: 'global' },
-      suspects: identities.map((id) => ({ factor: 'identity', level: id })),
-      facts: [`every node rejects all declared global tokens as unknown: ${identities.join(', ')}`],
-      next: identityProbeCommand(view, node, first),
-      explains: identities.flatMap((id) => explainedCases(view, authFacts, id, ['unknown-token'])),
-    }),
-  ];
-}
-
 /** If every node rejects an identity, the mistake is in the cluster file or in the token, and not in a node. */
 export const credentials: Rule = {
   id: 'credentials',
@@ -219,7 +198,6 @@ export const credentials: Rule = {
     return [
       ...claims,
       ...claimsForAllUsers(view, authFacts),
-      ...claimsForAllGlobalTokens(view, authFacts),
       ...claimsForSwappedTokens(view, claims),
     ];
   },

@@ -1,12 +1,10 @@
 import {
   casesOfCheck,
   dataString,
-  dataStrings,
   didNotPass,
   directCasesOn,
   directChatsOn,
   failedWith,
-  groupedBy,
   isFailedCase,
   isOfCheck,
   isPassedCase,
@@ -18,7 +16,6 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { NamedFinding } from '../describe/named-finding.js';
-import { joinAllNames } from '../describe/suspect-names.js';
 import { configGaps } from '../facts/config-gaps.js';
 import {
   balancerChatsExplainedBy,
@@ -92,37 +89,17 @@ interface Drift {
   readonly alsoExplains: readonly JudgedCase[];
 }
 
-/** Returns a key that is equal for nodes which differ from the majority in the same way. Any other node gets a unique key. */
-function groupKeyOf({ node, differences }: Drift): string {
-  const differencesFromMajority = differences.filter((testCase) => failedWith(testCase, 'differs'));
-  const canBeGrouped = differencesFromMajority.length > 0 && differencesFromMajority.length === differences.length;
-  if (!canBeGrouped) return JSON.stringify(node);
-  // The field `nodes` of a comparison lists the nodes that have the same value as this one.
-  return JSON.stringify(
-    differencesFromMajority.map((testCase) => [testCase.cell.check, testCase.cell.part, dataStrings(testCase, 'nodes')]),
-  );
-}
-
-function claimForGroup(view: RunView, group: readonly Drift[]): Claim {
-  const nodes = group.map(({ node }) => node);
-  const failures = group.flatMap(({ differences }) => differences);
-  const missingRoutes = unique(nodes.flatMap((node) => chatsOverMissingRoutes(view, node)).flatMap(({ cell }) => cell.route ?? []));
-  const isSingleNode = nodes.length === 1;
+function claimForDrift(view: RunView, { node, differences, alsoExplains }: Drift, all: readonly Drift[]): Claim {
+  const failedReads = balancerReadsExplainedBy(view, all.map((drift) => drift.node));
+  const missingRoutes = unique(chatsOverMissingRoutes(view, node).flatMap(({ cell }) => cell.route ?? []));
   return makeClaim('inventory', {
-    finding: { id: failures.some(isVersion) ? 'node-other-version' : 'node-config-differs', variant: undefined },
-    suspects: nodes.map(nodeSuspect),
+    finding: { id: differences.some(isVersion) ? 'node-other-version' : 'node-config-differs', variant: undefined },
+    suspects: [nodeSuspect(node)],
     facts: [
-      `${joinAllNames(nodes)} ${isSingleNode ? 'differs' : 'agree with each other, and differ from the rest'} in: ${comparedItemsOf(failures).join(', ') || 'the routes it knows'}`,
-      ...(missingRoutes.length > 0 ? [`${isSingleNode ? 'it alone does' : 'they alone do'} not know: ${missingRoutes.join(', ')}`] : []),
+      `${node} differs in: ${comparedItemsOf(differences).join(', ') || 'the routes it knows'}`,
+      ...(missingRoutes.length > 0 ? [`${node} does not know: ${missingRoutes.join(', ')}`] : []),
     ],
-    explains: [
-      ...group.flatMap(({ node, differences, alsoExplains }) => [
-        ...differences,
-        ...alsoExplains,
-        ...effectsOfDrift(view, node, differences),
-      ]),
-      ...balancerReadsExplainedBy(view, nodes),
-    ],
+    explains: [...differences, ...alsoExplains, ...effectsOfDrift(view, node, differences), ...failedReads],
   });
 }
 
@@ -230,7 +207,7 @@ export const inventory: Rule = {
         },
       ];
     });
-    const driftClaims = [...groupedBy(drifts, groupKeyOf).values()].map((group) => claimForGroup(view, group));
+    const driftClaims = drifts.map((drift) => claimForDrift(view, drift, drifts));
     return [
       ...gapClaims,
       ...driftClaims,

@@ -1,6 +1,6 @@
 import { partition } from 'es-toolkit';
 import { type Exchange, hasResponse } from '../../contracts/exchange.js';
-import { failedWith, isFailedCase, probedNodesOf, unique } from '../../judge/result-queries.js';
+import { dataString, failedWith, isFailedCase, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { failureText } from '../../model/failure-text.js';
 import type { Suspect } from '../../model/finding.js';
@@ -33,26 +33,11 @@ const nodesWithFailover = (view: RunView, provider: string): readonly string[] =
     ),
   );
 
-/** The provider is no longer the main suspect once this many later calls complete on other nodes. The number depends on the failure. */
-const MIN_LATER_COMPLETIONS = { afterStatus: 12, afterNoReply: 3 } as const;
-
 /** True if every unanswered request to the call's node may have gone to this provider. */
 const isOnlyHangingProvider = (view: RunView, call: Exchange, provider: string): boolean =>
   (requestSeriesOfComponent(view, 'node', nodesIn([call])[0])?.samples ?? []).every(
     ({ exchange }) => exchange?.lost === undefined || exchange.request.chat?.providers?.includes(provider),
   );
-
-/** The OpenAI client in a node waits at least this long before a retry (docs/internals/aisbf 8). */
-const BACKOFF_MS = 350;
-
-/** A node retries plain calls, but not streams. So if a stream failed, slow completions may hide the same failure behind a retry. */
-function mayBeRetried(failure: Exchange, later: readonly Exchange[]): boolean {
-  const controls = later.filter(({ request }) => request.chat?.variant?.startsWith('control'));
-  const durationsMs = controls.map(({ tookMs }) => tookMs);
-  const fastestMs = Math.min(...durationsMs);
-  const slowCompletions = durationsMs.filter((ms) => ms >= fastestMs + BACKOFF_MS).length;
-  return failure.request.chat?.stream === true && slowCompletions > 1;
-}
 
 const failsEveryStream = (view: RunView, provider: string): boolean =>
   providerStatuses(streamControlsOf(view)).some((status) => status.provider === provider && status.working.length === 0);
@@ -75,10 +60,8 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   const failsOnlyStreams = failures.every(({ request }) => request.chat?.stream === true) && failsEveryStream(view, provider);
   if (failsOnlyStreams && (failures.length > 1 || !providerReturnedErrors)) return [];
   const isOverloaded = failures.every(({ reading }) => OVERLOADED.test(reading.words));
-  // Each sign points to the provider. A single one also fits a fault in one node's link or key, so two are needed.
-  const signs = [failingNodes.length > 1, alsoCompletesOnFailingNode, providerReturnedErrors, isOverloaded];
-  const hasEnoughSigns = signs.filter(Boolean).length >= 2;
-  if (!hasEnoughSigns && !alsoCompletesOnFailingNode) return [];
+  // Failures on some nodes and completions on others are the matter of the rule `provider`.
+  if (!alsoCompletesOnFailingNode && !isOverloaded) return [];
   // A known cause, such as a rejected key, is not intermittent.
   if (commonPermanentCause(failures) !== undefined) return [];
   const explains = casesExplainedByProvider(view, provider).filter(
@@ -89,20 +72,13 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
       failures.some(({ request }) => testCase.verdict.evidence.includes(request.key)),
   );
   const failedOnlyOnce = failures.length === 1 && failingNodes.length === 1 && explains.filter(isFailedCase).length <= 1;
-  const laterCompletions = completed.filter(
-    (call) => call.fromMs > firstFailure.fromMs && !failingNodes.includes(nodesIn([call])[0] ?? ''),
-  );
-  const isProviderCleared =
-    laterCompletions.length >= MIN_LATER_COMPLETIONS[providerReturnedErrors ? 'afterStatus' : 'afterNoReply'] &&
-    !mayBeRetried(firstFailure, laterCompletions);
-  const [suspectedNode] = failingNodes.length === 1 && !isOverloaded && isProviderCleared ? failingNodes : [];
+  // The law `requireControls` takes the node out again, unless enough calls through the others completed.
+  const [suspectedNode] = failingNodes.length === 1 && !isOverloaded ? failingNodes : [];
   const providerOnly: readonly Suspect[] = [{ factor: 'provider', level: provider }];
   const linkSuspects = [...failingNodes.map(nodeSuspect), ...providerOnly];
   const hasStopped = series !== undefined && patternOfSeries(series)?.pattern === 'stopped';
   const repeatedVariant = hasStopped ? 'stopped' : undefined;
   const variant = failedOnlyOnce ? 'once' : repeatedVariant;
-  const isCertain = hasEnoughSigns && suspectedNode === undefined;
-  const alternativeSuspects = suspectedNode === undefined ? linkSuspects : providerOnly;
   return [
     makeClaim('provider-intermittent', {
       finding:
@@ -114,13 +90,10 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
       facts: [
         `${failures.length} of ${calls.length} direct calls failed, the first with "${firstFailure.lost === undefined ? firstFailure.reading.meaning.detail : failureText(firstFailure.lost)}"`,
         `${provider} failed through ${failingNodes.join(', ')}, and completed through ${nodesIn(completed).join(', ')}`,
-        ...(suspectedNode === undefined
-          ? []
-          : [`${laterCompletions.length} later calls through other nodes completed; ${suspectedNode} got no more, to avoid a cooldown`]),
       ],
       next: uncachedChatCommand(view, firstFailure.request),
       explains,
-      ...(isCertain ? {} : { attribution: 'ambiguous', rivals: [alternativeSuspects] }),
+      ...(suspectedNode !== undefined && { attribution: 'ambiguous', rivals: [providerOnly] }),
       comparedWith: 'same-checks',
     }),
   ];
@@ -130,7 +103,8 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
 export const providerIntermittent: Rule = {
   id: 'provider-intermittent',
   propose(view) {
-    if (!view.cells.some(isFailedCase)) return [];
+    // A stream that its provider rate-limits leaves its test case without a result.
+    if (!view.cells.some((testCase) => isFailedCase(testCase) || dataString(testCase, 'chat') === 'rate-limited')) return [];
     const providers = unique(providerControlsOf(view).map(({ provider }) => provider));
     return providers.flatMap((provider) => claimFor(view, provider));
   },

@@ -59,7 +59,9 @@ export const provider: Rule = {
     const statuses = providerStatuses(reachability);
     const down = statuses.filter(failsEverywhere);
     const neverWorking = new Set(statuses.filter(({ working }) => working.length === 0).map((status) => status.provider));
-    const streamStatuses = providerStatuses(streamControlsOf(view).filter((control) => !neverWorking.has(control.provider)));
+    const failsPlainChats = (id: string): boolean =>
+      neverWorking.has(id) || failedCallsTo(view, id).some(({ request }) => !request.chat?.stream);
+    const streamStatuses = providerStatuses(streamControlsOf(view).filter((control) => !failsPlainChats(control.provider)));
     return [
       ...streamStatuses.filter(failsEverywhere).map((status) => streamClaim(view, status)),
       ...groupsByCause(view, down, statuses).map((group) => asWarningIfSpareServes(view, failingProvidersClaim(view, group, neverWorking))),

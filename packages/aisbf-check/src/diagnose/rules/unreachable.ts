@@ -90,12 +90,10 @@ function tlsFacts(view: RunView, node: string): readonly string[] {
     : [];
 }
 
-function variantOf(view: RunView, node: string): 'no-address' | 'no-tls' | 'only-from-here' | 'hangs-up' | undefined {
+function variantOf(view: RunView, node: string): 'no-address' | 'no-tls' | 'only-from-here' | undefined {
   if (isUnknownName(view, node)) return 'no-address';
   if (speaksNoTls(view, node)) return 'no-tls';
-  if (isServedThroughBalancer(view, node)) return 'only-from-here';
-  const errorClasses = errorClassesOn(view, node);
-  return errorClasses.length > 0 && errorClasses.every((name) => name === 'closed' || name === 'reset') ? 'hangs-up' : undefined;
+  return isServedThroughBalancer(view, node) ? 'only-from-here' : undefined;
 }
 
 /** True if all requests through the balancer succeed. Only the direct probes from this machine then show that the node is down. */

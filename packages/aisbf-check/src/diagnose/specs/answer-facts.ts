@@ -1,6 +1,7 @@
-import { droppedForOllama } from '../../contracts/release-limits.js';
+import { droppedFields, droppedForOllama } from '../../contracts/release-limits.js';
 import { dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Expected } from '../../model/spec.js';
 import { joinNamesShort } from '../describe/suspect-names.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import { cachedResponseOf } from './cached-responses.js';
@@ -18,6 +19,36 @@ export function droppedPartOf(view: RunView, failures: readonly JudgedCase[]): '
     return dropped.find((part) => (part === 'images' ? isAboutText : kind === 'toolCall' || kind === 'finishReason' || kind === 'json'));
   });
   return unique(parts).length === 1 ? parts[0] : undefined;
+}
+
+const TEXT: readonly Expected['kind'][] = ['content', 'contentSchema', 'json', 'body', 'schema'];
+const LENGTH: readonly Expected['kind'][] = [...TEXT, 'finishReason', 'maxTokens'];
+const CALLS: readonly Expected['kind'][] = ['toolCall', 'noToolCall', 'finishReason', 'json'];
+
+/** The expectations that a field of a chat decides. Other fields, such as `user` and `top_p`, explain no failure. */
+const DECIDED_BY_FIELD: Readonly<Record<string, readonly Expected['kind'][]>> = {
+  response_format: TEXT,
+  logit_bias: TEXT,
+  stop: LENGTH,
+  max_completion_tokens: ['finishReason', 'maxTokens', 'json'],
+  seed: ['sameOnAllNodes'],
+  n: ['json', 'schema'],
+  logprobs: ['json', 'schema'],
+  top_logprobs: ['json', 'schema'],
+  parallel_tool_calls: CALLS,
+  functions: CALLS,
+  function_call: CALLS,
+};
+
+/** Returns the fields that nodes dropped from all these chats, and that decide what the tests missed. */
+export function droppedFieldsOf(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
+  const fields = failures.map((failure) => {
+    const kind = failedAssertionOf(view, failure)?.kind;
+    const exchange = decisiveExchange(view, failure);
+    if (kind === undefined || exchange?.reading.meaning.code !== 'completed') return [];
+    return droppedFields(view.ctx.contract, exchange.request.body).filter((field) => DECIDED_BY_FIELD[field]?.includes(kind));
+  });
+  return fields.every(({ length }) => length > 0) ? unique(fields.flat()) : [];
 }
 
 /** Returns `alpha, beta`. A choice such as `beta or gamma` is named only if no response of either is known. */
@@ -43,7 +74,7 @@ export function answerFacts(view: RunView, failures: readonly JudgedCase[]): rea
   const siblings = passes.length === 0 && failures[0] !== undefined ? passingSiblings(view, failures[0]) : [];
   const failingMembers = unique(wrong.flatMap((failure) => dataStrings(failure, 'failingMembers')));
   return [
-    ...(wrong.length === 0 ? [] : [`answered by ${providerList(wrong.map(possibleAnswerers))}${control}`]),
+    ...(wrong.length === 0 ? [] : [`answered by ${providerList(wrong.map((failure) => possibleAnswerers(view, failure)))}${control}`]),
     ...(failingMembers.length === 0 ? [] : [`sent to each member by itself, it fails with ${failingMembers.join(', ')}`]),
     ...(siblings.length === 0 ? [] : [`passed in the same each: ${joinNamesShort(siblings)}`]),
   ];

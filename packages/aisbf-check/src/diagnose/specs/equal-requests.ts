@@ -5,6 +5,7 @@ import { isJsonObject } from '../../model/json-value.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { Action, Assertion, Spec } from '../../model/spec.js';
 import { ROUTE_EXPECTATIONS } from '../../specs/run-on-members.js';
+import { answerersOf, decisiveChat } from '../facts/answerers.js';
 import { specCases, specOfCase } from './spec-cases.js';
 
 // Tests that send the same request to different routes are each other's controls.
@@ -39,13 +40,17 @@ export function hasWrongAnswer(view: RunView, test: JudgedCase): boolean {
   if (status !== 'fail' || (code !== 'unmet-expectation' && code !== 'too-slow') || dataNumber(test, 'status') >= 300) return false;
   const kind = failedAssertionOf(view, test)?.kind;
   const isAboutRoute = kind !== undefined && (ROUTE_EXPECTATIONS.includes(kind) || kind === 'status' || kind === 'refused');
-  return !isAboutRoute && possibleAnswerers(test).length > 0;
+  return !isAboutRoute && possibleAnswerers(view, test).length > 0;
 }
 
 /** Returns the provider that answered, or all that may have if nothing tells. */
-export function possibleAnswerers(test: JudgedCase): readonly string[] {
+export function possibleAnswerers(view: RunView, test: JudgedCase): readonly string[] {
   const provider = dataString(test, 'servedProvider') ?? test.factors.provider;
-  return provider === undefined ? providersOf(test) : [provider];
+  if (provider !== undefined) return [provider];
+  const chat = decisiveChat(view, test);
+  const responders = dataStrings(test, 'responders');
+  const candidates = responders.length > 0 ? responders : providersOf(test);
+  return chat === undefined ? candidates : answerersOf(view, chat, candidates);
 }
 
 /** Returns the tests that send the same requests as a failed test, and have the expectation that it missed. */
@@ -73,10 +78,12 @@ const answersCache = memoizePerObject((_: RunView) => new Map<string, Answers>()
 
 function collectAnswers(view: RunView, failure: JudgedCase): Answers {
   const tests = equalTests(view, failure);
-  const wrongAnswerers = tests.filter((test) => hasWrongAnswer(view, test)).map(possibleAnswerers);
+  const wrongAnswerers = tests.filter((test) => hasWrongAnswer(view, test)).map((test) => possibleAnswerers(view, test));
   const passingMembers = tests.flatMap((test) => dataStrings(test, 'passingMembers')).map((member) => [member]);
   return {
-    passes: [...tests.filter(isPassedCase).map(possibleAnswerers), ...passingMembers].filter(({ length }) => length > 0),
+    passes: [...tests.filter(isPassedCase).map((test) => possibleAnswerers(view, test)), ...passingMembers].filter(
+      ({ length }) => length > 0,
+    ),
     wrongFrom: unique([
       ...wrongAnswerers.filter(({ length }) => length === 1).flat(),
       ...tests.flatMap((test) => dataStrings(test, 'failingMembers')),
@@ -96,6 +103,6 @@ export function providersAtFault(view: RunView, failure: JudgedCase): readonly s
   if (!hasWrongAnswer(view, failure)) return [];
   const { passes, wrongFrom } = answersTo(view, failure);
   const isCleared = (provider: string): boolean => passes.some((providers) => isEqual(providers, [provider]));
-  const suspects = possibleAnswerers(failure).filter((provider) => wrongFrom.includes(provider) && !isCleared(provider));
+  const suspects = possibleAnswerers(view, failure).filter((provider) => wrongFrom.includes(provider) && !isCleared(provider));
   return passes.some((providers) => !providers.some((provider) => suspects.includes(provider))) ? suspects : [];
 }

@@ -8,7 +8,7 @@ import { rerunDiagnoseCommand } from '../describe/follow-up.js';
 import { joinAllNames } from '../describe/suspect-names.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
-import { answerFacts, cacheFacts, droppedPartOf } from './answer-facts.js';
+import { answerFacts, cacheFacts, droppedFieldsOf, droppedPartOf } from './answer-facts.js';
 import { cachedResponseOf } from './cached-responses.js';
 import { possibleAnswerers } from './equal-requests.js';
 import type { FailureScope, ScopedFailures } from './failure-scope.js';
@@ -20,7 +20,7 @@ const MAX_FACTS = 4;
 /** A longer curl command, as for a long prompt, would fill the screen. */
 export const MAX_COMMAND_LENGTH = 800;
 /** The longest spec name that keeps a title within 70 characters, for titles without and with the name of a component. */
-const MAX_NAME_LENGTH = { alone: 57, withComponent: 26 } as const;
+const MAX_NAME_LENGTH = { alone: 57, withComponent: 26, withField: 26 } as const;
 
 function shortened(name: string, max: number): string {
   const characters = [...name];
@@ -69,10 +69,21 @@ function knownLimitOf(view: RunView, failures: readonly JudgedCase[], scope: Fai
   return scope === undefined || scope.kind === 'provider' ? droppedPartOf(view, failures) : undefined;
 }
 
-function claimFor(view: RunView, failures: readonly JudgedCase[], scope: FailureScope | undefined): Claim {
+/** A variant of the finding `spec-fails`, with the values of its texts. */
+interface Wording {
+  readonly variant: string;
+  readonly values: Readonly<Record<string, string>>;
+}
+
+function droppedFieldWording(view: RunView, failures: readonly JudgedCase[], name: string): Wording | undefined {
+  const fields = joinAllNames(droppedFieldsOf(view, failures));
+  return fields === '' ? undefined : { variant: 'dropped-field', values: { fields, name: shortened(name, MAX_NAME_LENGTH.withField) } };
+}
+
+function claimFor(view: RunView, failures: readonly JudgedCase[], scope: FailureScope | undefined, wording?: Wording): Claim {
   const [name = '', ...otherNames] = specNamesOf(failures);
   const limit = knownLimitOf(view, failures, scope);
-  const answerers = joinAllNames(unique(failures.flatMap(possibleAnswerers)));
+  const answerers = joinAllNames(unique(failures.flatMap((failure) => possibleAnswerers(view, failure))));
   const commonFields = {
     facts: [...factsOfScope(view, failures, scope), ...factsOf(failures)],
     next: nextCommand(view, failures),
@@ -80,7 +91,12 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
     isHarmless: failures.every((testCase) => specOfCase(view, testCase)?.severity === 'warning'),
   };
   if (scope === undefined) {
-    const finding = { id: 'spec-fails', variants: [limit], values: { name: shortened(name, MAX_NAME_LENGTH.alone), answerers } } as const;
+    const { variant, values } = droppedFieldWording(view, failures, name) ?? wording ?? {};
+    const finding = {
+      id: 'spec-fails',
+      variants: [limit ?? variant],
+      values: { name: shortened(name, MAX_NAME_LENGTH.alone), answerers, ...values },
+    } as const;
     return makeClaim(RULE, { ...commonFields, finding, suspects: [{ factor: 'spec', level: name }] });
   }
   const titleStart =
@@ -93,6 +109,10 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
   } as const;
   return makeClaim(RULE, { ...commonFields, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });
 }
+
+/** Returns one claim for each spec, which blames no component. */
+export const claimsWithoutScope = (view: RunView, failures: readonly JudgedCase[], wording: Wording): readonly Claim[] =>
+  [...groupedBy(failures, ({ cell }) => cell.part).values()].map((ofSpec) => claimFor(view, ofSpec, undefined, wording));
 
 const groupKeyOf = ({ failures, scope }: ScopedFailures): string =>
   scope === undefined ? `spec ${failures[0]?.cell.part}` : `${isCache(scope)} ${suspectsName(scope.suspects)}`;

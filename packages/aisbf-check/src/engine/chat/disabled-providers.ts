@@ -15,6 +15,8 @@ export interface DisabledProvider {
   /** The cause: a manual switch (`hand`), a usage limit, or a cooldown after failed calls. Undefined if it is unknown. */
   readonly by: 'hand' | 'usage-limit' | 'cooldown' | undefined;
   readonly facts: readonly string[];
+  /** Set if the stores were read, and do not hold what the nodes give as the reason. */
+  readonly isDeniedByStores?: boolean;
 }
 
 /** The Redis key of a cooldown expires this much later than the cooldown itself. */
@@ -56,7 +58,12 @@ export function whyDisabled(
       by: 'hand',
       facts: [`MySQL: provider_manual_disabled has a row for ${provider}, ${isGlobal ? 'for all users' : 'for its owner'}`],
     };
-  if (code === 'manually-disabled') return { by: 'hand', facts: [] };
+  // A user may have switched a global provider off for that user alone.
+  const lacksProvider = (read: ReadRequest | undefined): boolean => {
+    const response = responseToRead(read);
+    return response?.kind === 'sql' && !response.rows.some((row) => row['provider_id'] === provider);
+  };
+  if (code === 'manually-disabled') return { by: 'hand', facts: [], isDeniedByStores: lacksProvider(switches) };
   // The date is invalid if no row of a usage limit exists.
   const until = new Date(1000 * Number(providerRowIn(limits)?.['disabled_until']));
   if (!Number.isNaN(until.getTime()))
@@ -65,7 +72,8 @@ export function whyDisabled(
   const cooldownResponse = responseToRead(cooldown);
   const ttl = cooldownResponse?.kind === 'redis' ? (cooldownResponse.ttl ?? 0) : 0;
   if (ttl > 0) return { by: 'cooldown', facts: [`Redis: the cooldown ends in ${Math.max(0, ttl - KEY_OUTLIVES_SECONDS)} s`] };
-  return { by: detail.includes('cooldown') ? 'cooldown' : undefined, facts: [] };
+  const isDeniedByStores = isGlobal && lacksProvider(switches) && lacksProvider(limits) && cooldownResponse !== undefined;
+  return { by: detail.includes('cooldown') ? 'cooldown' : undefined, facts: [], isDeniedByStores };
 }
 
 export const saysDisabled = ({ code }: ChatMeaning): boolean => code === 'in-cooldown' || code === 'manually-disabled';

@@ -65,22 +65,26 @@ export function judgeAgainstMajority({ item, node, value, evidence }: NodeItemVa
   if (groups.length === 1 || largestGroup === undefined)
     return pass(`${answered} of ${asked} nodes respond and agree on ${item}`, evidence, { item });
   const hasMajority = largestGroup.processes * 2 > comparison.processes;
+  const nodeGroup = comparison.groupOf.get(node);
+  const otherGroup = groups.find((group) => group !== nodeGroup) ?? largestGroup;
+  const sides = () => ({
+    nodes: nodeGroup?.nodes ?? [node],
+    comparedWith: otherGroup.nodes,
+    diff: structuralDiff(otherGroup.value, value),
+  });
   if (!hasMajority) {
-    const data = { item, groups: groups.map((group) => ({ nodes: group.nodes, value: truncated(group.value) })) };
+    const data = { item, ...sides(), groups: groups.map((group) => ({ nodes: group.nodes, value: truncated(group.value) })) };
     return fail('differs-no-majority', `the nodes differ on ${item}, and no value has a majority`, evidence, data);
   }
-  const nodeGroup = comparison.groupOf.get(node);
   if (nodeGroup === largestGroup) return pass(`${node} agrees with the majority on ${item}`, evidence, { item, nodes: largestGroup.nodes });
-  const diff = structuralDiff(largestGroup.value, value);
   const data = {
     item,
     value: truncated(value),
     majorityNodes: largestGroup.nodes,
-    nodes: nodeGroup?.nodes ?? [node],
-    diff,
+    ...sides(),
     hasOnlyMore: containsAll(value, largestGroup.value),
   };
-  return fail('differs', `${node} differs from ${largestGroup.nodes.join(', ')} on ${item}: ${diff.join('; ')}`, evidence, data);
+  return fail('differs', `${node} differs from ${largestGroup.nodes.join(', ')} on ${item}: ${data.diff.join('; ')}`, evidence, data);
 }
 
 /** Passes if a node has the expected value. `source` names the origin of that value in the message, such as "declared". */

@@ -14,6 +14,8 @@ export interface AgreementKind {
     readonly hasOnlyMore: boolean;
     /** The nodes that have the same value as this node. */
     readonly nodes: readonly string[];
+    /** The nodes whose value `diff` starts from: the largest other group. */
+    readonly comparedWith: readonly string[];
     readonly majorityNodes: readonly string[];
     /** The nodes grouped by value. Set if no value has a majority. */
     readonly groups: readonly { readonly nodes: readonly string[]; readonly value: Json }[];

@@ -1,4 +1,4 @@
-import { groupBy, isPlainObject, uniq } from 'es-toolkit';
+import { groupBy, isPlainObject, uniqBy } from 'es-toolkit';
 import { type Exchange, httpExchanges } from '../../../contracts/exchange.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observeAll } from '../../../engine/judging.js';
@@ -40,8 +40,16 @@ function repeatedChat(ctx: CheckContext, { to, bearer, method, path, body, facto
   };
 }
 
+/** If some of a provider's calls failed, returns one completed call of each node without a failure, to be repeated there. */
+function templatesIn(calls: readonly Exchange[]): readonly Exchange[] {
+  const failingNodes = new Set(calls.filter(isProvidersFailure).map(nodeOf));
+  if (failingNodes.size === 0) return [];
+  const completed = calls.filter((call) => isCompleted(call) && call.request.to.kind === 'node' && call.request.chat?.stream === undefined);
+  return uniqBy(completed, nodeOf).filter((call) => !failingNodes.has(nodeOf(call)));
+}
+
 /**
- * Finds a provider that failed through exactly one node, and calls it repeatedly through the other nodes. The calls stop early once one of
+ * Finds a provider that failed through some nodes and only completed through others, and calls it repeatedly through the other nodes. The calls stop early once one of
  * them has failed and a later one has completed. Nothing is returned, because the diagnosis reads the responses from the stored run.
  */
 export function* repeatCalls(ctx: CheckContext, observations: readonly Observation[]): Judging<void> {
@@ -49,16 +57,8 @@ export function* repeatCalls(ctx: CheckContext, observations: readonly Observati
   const directCalls = httpExchanges(observations).filter(
     ({ request }) => request.chat?.kind === 'direct' && request.chat.providers?.length === 1,
   );
-  const failingNodesIn = (calls: readonly Exchange[]) => uniq(calls.filter(isProvidersFailure).map(nodeOf));
   const callsByProvider = Object.values(groupBy(directCalls, ({ request }) => String(request.chat?.providers)));
-  const suspectCalls = callsByProvider.find((calls) => failingNodesIn(calls).length === 1) ?? [];
-  const [failingNode] = failingNodesIn(suspectCalls);
-  const completed = suspectCalls.filter(
-    (call) => isCompleted(call) && call.request.to.kind === 'node' && call.request.chat?.stream === undefined,
-  );
-  const completedByNode = Object.values(groupBy(completed, (call) => nodeOf(call) ?? ''));
-  // One completed call of each other node serves as the template for the repetitions through that node.
-  let templates = completedByNode.flatMap((calls) => calls.slice(0, 1)).filter((call) => nodeOf(call) !== failingNode);
+  let templates = callsByProvider.map(templatesIn).find(({ length }) => length > 0) ?? [];
   let hasRepetitionFailed = false;
   for (let nth = 0; nth < MAX_CALLS; nth += 1) {
     const template = templates[nth % templates.length];

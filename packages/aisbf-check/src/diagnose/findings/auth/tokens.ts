@@ -57,7 +57,7 @@ export const nodeLacksGlobalToken = {
 
 export const tokenUnknownEverywhere = {
   id: 'token-unknown-everywhere',
-  title: 'No node knows the token of {suspect}',
+  title: { one: 'No node knows the token of {suspect}', several: 'No node knows the tokens of {suspects}' },
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
@@ -148,12 +148,16 @@ export const tierBlocksUser = {
 
 export const tokenLacksScope = {
   id: 'token-lacks-scope',
-  title: 'The token of {suspect} lacks the API scope',
+  title: { one: 'The token of {suspect} lacks the API scope', several: 'The tokens of {suspects} lack the API scope' },
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
   fix: 'credentials',
-  firstCheck: 'Create a token of scope api or both for {suspect} and replace the present one.',
+  firstCheck: {
+    one: 'Create a token of scope api or both for {suspect} and replace the present one.',
+    several:
+      'Look at the column user_api_tokens.scope: did an upgrade or a script set it for many rows? Correct it, or create tokens of scope api or both for {suspects}.',
+  },
   outranks: ['identity-differs-from-database'],
 } as const satisfies FindingDefinition;
 

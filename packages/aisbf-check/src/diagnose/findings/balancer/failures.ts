@@ -83,6 +83,7 @@ export const balancerFails = {
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   adviceFits: UPSTREAM_ERRORS,
+  isStockAdvice: true,
   firstCheck: "Read the balancer's error log at one failing request: which upstream did it choose?",
   detect: {
     component: 'balancer',
@@ -114,6 +115,7 @@ export const balancerFails = {
     'every-request': {
       when: (match) => !someTrafficPasses(match),
       symptom: null,
+      isStockAdvice: true,
       firstCheck:
         'Check which nodes the balancer considers healthy, and read its error log. A health check of /health without a token gets 401.',
     },
@@ -127,6 +129,7 @@ export const balancerFails = {
     'changes-requests': {
       when: (match) => !someTrafficPasses(match) && shareOfNodeErrors(match.view) > MIN_SHARE_OF_NODE_ERRORS,
       title: 'Every node rejects requests that come through the balancer',
+      isStockAdvice: true,
       firstCheck:
         'Compare a request as it arrives at a node with the one that was sent: the balancer may rewrite its path, or drop headers. Check the path in `entry.url` too.',
     },
@@ -202,6 +205,7 @@ export const balancerUnreachable = {
   layer: 'balancer',
   symptom: null,
   fix: 'infrastructure',
+  isStockAdvice: true,
   firstCheck: 'Check whether the balancer runs and listens at the declared address.',
   outranks: ['balancer-fails'],
   detect: {

@@ -112,6 +112,7 @@ export const nodeStaleUserConfig = {
   id: 'node-stale-user-config',
   title: {
     one: '{suspect} serves user configuration from before a database change',
+    several: '{suspects} serve outdated user configuration',
     all: 'Every node serves user configuration from before a database change',
   },
   severity: 'error',
@@ -125,6 +126,7 @@ export const nodeStaleUserConfig = {
   detect: {
     component: 'node',
     where: showsStaleConfiguration,
+    combine: false,
     when: ({ view, cases }) => cases.some((testCase) => readsSharedDatabase(testCase, view)),
     comparable: readsSharedDatabase,
     explains: effectsOfStaleConfiguration,
@@ -135,6 +137,17 @@ export const nodeStaleUserConfig = {
         factIfDefined`user routes that only this node does not know: ${joinDistinct(chats, ({ cell }) => cell.route)}`,
         factIf(isOnEveryNode, `all ${nodes.length} nodes agree, so comparing them reveals nothing`),
       ];
+    },
+  },
+  variants: {
+    'lacks-row': {
+      title: "MySQL has a user's route that no node knows",
+      firstCheck:
+        'Restart the nodes, one after the other: each keeps the configuration that it first read for a user. Then find out who changed the row without that reload.',
+    },
+    'other-database': {
+      title: "MySQL has a user's route that no node knows",
+      firstCheck: 'Make the nodes use the declared database first. Then restart them, so that they read the row.',
     },
   },
 } as const satisfies FindingDefinition;

@@ -70,11 +70,12 @@ function effectsOfOutages(match: Match): readonly JudgedCase[] {
 
 export const nodeUnreachable = {
   id: 'node-unreachable',
-  title: '{suspect} does not respond',
+  title: { one: '{suspect} does not respond', several: '{suspects} do not respond' },
   severity: 'error',
   layer: 'node',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
+  isStockAdvice: true,
   firstCheck: "From the balancer's machine, check whether the process of {suspect} runs and listens at the declared address.",
   outranks: ['node-drops-connections'],
   variants: {
@@ -89,14 +90,9 @@ export const nodeUnreachable = {
       firstCheck:
         'Compare how the balancer connects to {suspect} with its declared address: port, firewall, and what its listener expects (PROXY protocol, TLS).',
     },
-    // Every connection was closed or reset.
-    'hangs-up': {
-      firstCheck:
-        'Find what closes the connections to {suspect}: a port forward without a node behind it, a firewall, or a listener that expects PROXY protocol or TLS.',
-    },
     // The balancer's requests are unaffected, so the node may be down or only unreachable from this machine.
     unconfirmed: {
-      title: '{suspect} does not respond from here',
+      title: { one: '{suspect} does not respond from here', several: '{suspects} do not respond from here' },
       likely: [
         { cause: '{suspect} is down, and the balancer avoids it', check: "the balancer's statistics show it as down" },
         { cause: 'a firewall or route keeps only this machine from {suspect}', check: "send GET / to it from the balancer's machine" },

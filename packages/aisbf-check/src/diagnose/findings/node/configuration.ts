@@ -75,6 +75,13 @@ export const nodeConfigDiffers = {
   firstCheck: "Compare providers.json, rotations.json and autoselect.json of {suspect} with another node's, and restart after the change.",
   variants: {
     'no-majority': { title: '{suspects} report different configurations (no majority)', firstCheck: NO_MAJORITY_ADVICE },
+    'fails-there': {
+      title: {
+        one: '{suspect} differs from {working}, where requests work',
+        several: '{suspects} differ from {working}, where requests work',
+      },
+      firstCheck: 'Copy the differing values of {setting} from {working} to {suspects}, and restart there. Leave {working} unchanged.',
+    },
     // An {item} is a provider, rotation or autoselect. The {owners} are the nodes that have the item.
     'lacks-item': {
       title: { one: '{suspect} lacks {item}, which a route needs', several: '{suspects} lack {item}, which a route needs' },
@@ -98,6 +105,13 @@ export const nodeOtherVersion = {
   firstCheck: 'Install the version of the other nodes on {suspect}, and restart.',
   variants: {
     'no-majority': { title: '{suspects} run different versions, without a majority', firstCheck: NO_MAJORITY_ADVICE },
+    'fails-there': {
+      title: {
+        one: '{suspect} fails, and runs another version than {working}',
+        several: '{suspects} fail, and run another version than {working}',
+      },
+      firstCheck: 'Install the version of {working} on {suspects}, and restart there. Leave {working} unchanged.',
+    },
   },
 } as const satisfies FindingDefinition;
 

@@ -85,6 +85,21 @@ export const providerIntermittent = {
   variants: {
     stopped: { title: 'Calls to provider {suspect} began to fail during the run', likely: CAUSES_OF_FAILED_CALLS },
     once: { title: 'One call to provider {suspect} failed, and the others completed', severity: 'warning' },
+    slow: {
+      title: 'Some calls to provider {suspect} are too slow',
+      firstCheck: "Time twenty requests to the endpoint of {suspect} itself, and compare the slowest with the routes' limit.",
+    },
+    expensive: {
+      title: 'Some responses of provider {suspect} cost more than routes allow',
+      firstCheck: "Compare the usage in several responses of {suspect} with the routes' limit.",
+    },
+    'not-compared': {
+      title: 'Calls to provider {suspect} failed; {compared} could not be compared',
+      layer: null,
+      fix: null,
+      firstCheck:
+        'Send the chat again {where}, and several times elsewhere. If it fails only {where}, compare endpoint, API key and outbound network of {suspect} there. If not, it is the provider.',
+    },
     // The next 2 variants blame the network link between one node and the provider.
     link: {
       title: 'Calls to provider {provider} failed through {node} only',

@@ -104,6 +104,14 @@ export const providerUnavailable = {
       title: 'Provider {suspect} has reached its usage limit',
       firstCheck: 'Raise the quota of the account at {suspect}, or give its routes another provider until the limit is reset.',
     },
+    'not-in-stores': {
+      title: 'Nodes refuse provider {suspect}, which no store disables',
+      layer: 'node',
+      symptom: 'change-not-visible',
+      fix: 'infrastructure',
+      firstCheck:
+        'Restart one node. If it calls {suspect} again, the nodes keep an old state. If not, they read another MySQL, Redis or key prefix than the declared ones.',
+    },
     cooldown: {
       title: 'Provider {suspect} is in cooldown on every node',
       firstCheck: "Search the nodes' logs for the last errors of {suspect}: calls of applications failed before this run.",

@@ -1,0 +1,124 @@
+import type { Member } from '../../../contracts/contract.js';
+import type { Exchange } from '../../../contracts/exchange.js';
+import { casesWithIds, isFailedCase, plural, unique } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { errorResponseFacts } from '../../describe/quote-responses.js';
+import { joinAllNames } from '../../describe/suspect-names.js';
+import { isBareServerError } from '../../errors/stated-error.js';
+import {
+  answerersOf,
+  chatsOf,
+  decisiveChat,
+  errorKeyOf,
+  isEmptyStream,
+  isProviderError,
+  modelOfChat,
+  neverCompletes,
+  nodeOfChat,
+  reachableBy,
+} from '../../facts/answerers.js';
+import { nodeListings } from '../../facts/node-listings.js';
+import { isCompleted } from '../../facts/provider-calls.js';
+import { isAttributed } from '../../locate/cases/attributed-claim.js';
+import type { Claim } from '../../rule.js';
+import { failedAssertionOf } from '../../specs/equal-requests.js';
+import { isSpecClaim } from '../../specs/spec-claims.js';
+import { absorbing, hasWaiver, type Law, replacing, suspectsOf, withFacts } from './law.js';
+
+/** Returns the rotations that a chat may use, as its node lists them. */
+function rotationsOf(view: RunView, chat: Exchange): readonly (readonly Member[])[] {
+  const model = view.ctx.contract.parseModel(modelOfChat(chat) ?? '');
+  const node = nodeOfChat(chat);
+  return nodeListings(view)
+    .filter((listings) => node === undefined || listings.node === node)
+    .flatMap(({ rotations, autoselects }) => {
+      const ids = model?.kind === 'autoselect' ? (autoselects.get(model.id)?.rotations ?? []) : [model?.id ?? ''];
+      return ids.map((id) => rotations.get(id) ?? []);
+    });
+}
+
+/** True if a spare gave the wrong answer, in place of a member that the route or the spec prefers and that does not work. */
+function wasAnsweredBySpare(view: RunView, failure: JudgedCase, chat: Exchange, provider: string): boolean {
+  if (!isCompleted(chat) || !neverCompletes(view, provider)) return false;
+  const expected = failedAssertionOf(view, failure);
+  if (expected?.kind === 'servedBy' || expected?.kind === 'answeredBy') return expected.providers.includes(provider);
+  const spares = answerersOf(view, chat);
+  const weightIn = (members: readonly Member[], providers: readonly string[]): number =>
+    Math.max(...members.filter((member) => providers.includes(member.provider)).map(({ weight = 1 }) => weight));
+  return rotationsOf(view, chat).some(
+    (members) => Number.isFinite(weightIn(members, spares)) && weightIn(members, [provider]) > weightIn(members, spares),
+  );
+}
+
+const hasNoSuspect = ({ finding }: Claim): boolean => finding.culprits.every(({ factor }) => factor === 'spec');
+
+type Link = 'same-error' | 'spare' | 'crash';
+
+/** Says how a failure follows from a claim against a provider, if it does. */
+function linkTo(view: RunView, cause: Claim, effect: Claim, failure: JudgedCase): Link | undefined {
+  const chat = decisiveChat(view, failure);
+  const nodes = suspectsOf(cause, 'node');
+  const isOnSuspects = (one: Exchange): boolean => nodes.length === 0 || nodes.includes(nodeOfChat(one) ?? nodes[0] ?? '');
+  if (chat === undefined || !isOnSuspects(chat)) return undefined;
+  const providers = suspectsOf(cause, 'provider').filter((provider) => reachableBy(chat).includes(provider));
+  if (providers.some((provider) => wasAnsweredBySpare(view, failure, chat, provider))) return 'spare';
+  const effectKeys = new Set(casesWithIds(view, effect.explains).flatMap(({ verdict }) => verdict.evidence.slice(0, 1)));
+  const errors = chatsOf(view).filter(
+    (other) =>
+      !effectKeys.has(other.request.key) &&
+      providers.includes(other.request.factors.provider ?? '') &&
+      isProviderError(other) &&
+      isOnSuspects(other),
+  );
+  if (isProviderError(chat) && errors.some((error) => errorKeyOf(error) === errorKeyOf(chat))) return 'same-error';
+  // A node does not report every error of a provider: not one of the model that selects the route, and not one within a stream.
+  const saysNothing = isEmptyStream(chat) || (isBareServerError(chat) && chat.request.chat?.kind !== 'direct');
+  return saysNothing && errors.length > 0 && hasNoSuspect(effect) ? 'crash' : undefined;
+}
+
+function factsOf(view: RunView, cause: Claim, failuresBy: (link: Link) => readonly JudgedCase[]): readonly string[] {
+  const providers = joinAllNames(suspectsOf(cause, 'provider'));
+  const spareFacts = failuresBy('spare').flatMap((failure) => {
+    const chat = decisiveChat(view, failure);
+    const subject = failure.cell.route ?? `spec "${failure.cell.part}"`;
+    return chat === undefined
+      ? []
+      : `${subject} fails with the answer of ${answerersOf(view, chat).join(' or ')}, which stood in for ${providers}`;
+  });
+  const crashes = failuresBy('crash');
+  const crashFacts = errorResponseFacts(view, crashes).map(
+    (fact) => `${plural(crashes.length, 'more chat')} that may reach ${providers} failed; ${fact}`,
+  );
+  return unique([...spareFacts, ...crashFacts]);
+}
+
+function withCauseOf(view: RunView, claims: readonly Claim[], effect: Claim): readonly Claim[] {
+  const failures = casesWithIds(view, effect.explains).filter(isFailedCase);
+  if (failures.length === 0 || hasWaiver(view, effect)) return claims;
+  const cause = claims.find(
+    (claim) =>
+      claim !== effect &&
+      !isSpecClaim(claim) &&
+      suspectsOf(claim, 'provider').length > 0 &&
+      !hasWaiver(view, claim) &&
+      failures.every((failure) => linkTo(view, claim, effect, failure) !== undefined),
+  );
+  if (cause === undefined) return claims;
+  const facts = factsOf(view, cause, (link) => failures.filter((failure) => linkTo(view, cause, effect, failure) === link));
+  return replacing(
+    claims.filter((claim) => claim !== effect),
+    [cause],
+    withFacts(absorbing(cause, [effect]), ...facts),
+  );
+}
+
+/** A claim that only says what fails goes under the claim against the provider that makes it fail. */
+export const absorbEffects: Law = (view, claims) =>
+  claims
+    .filter(
+      (claim) =>
+        isSpecClaim(claim) ||
+        claim.finding.id === 'route-expectation-fails' ||
+        (isAttributed(claim) && suspectsOf(claim, 'provider').length === 0),
+    )
+    .reduce((all, effect) => withCauseOf(view, all, effect), claims);

@@ -1,0 +1,103 @@
+import { isEqual, omit, uniqWith } from 'es-toolkit';
+import { groupedBy, unique } from '../../../judge/result-queries.js';
+import type { RunView } from '../../../judge/run-view.js';
+import type { FactorName } from '../../../model/finding.js';
+import { suspectsName } from '../../../model/fingerprint.js';
+import { describeFinding, hasPlural } from '../../describe/describe-finding.js';
+import { errorResponseFacts } from '../../describe/quote-responses.js';
+import { joinAllNames, joinNamesShort } from '../../describe/suspect-names.js';
+import { majorityErrorClass } from '../../errors/stated-error.js';
+import { errorResponsesOf } from '../../facts/error-responses.js';
+import { isAttributed } from '../../locate/cases/attributed-claim.js';
+import type { Claim } from '../../rule.js';
+import { failuresOf, hasWaiver, highestSeverity, type Law, replacing, suspectsOf } from './law.js';
+
+/** The evidence of further suspects would only repeat that of these. */
+const MAX_SUSPECTS_WITH_FACTS = 3;
+
+/** These values of a wording name the suspect itself. */
+const OWN_VALUES = ['node', 'username', 'name', 'answerers'] as const;
+
+/** Specs fail for reasons of their own, unless a limit of the release explains them. */
+const isMergeable = (claim: Claim, kind: FactorName): boolean => kind !== 'spec' || claim.wording.variants.includes('dropped-field');
+
+/** Returns a key that is the same for claims which differ only in their suspects of one kind, and in measured numbers. */
+function keyOf(view: RunView, claim: Claim, kind: FactorName): string | undefined {
+  if (suspectsOf(claim, kind).length === 0 || !isMergeable(claim, kind) || hasWaiver(view, claim)) return undefined;
+  const { finding, wording } = claim;
+  const withoutNames = suspectsOf(claim, kind).reduce((text, name) => text.replaceAll(name, ''), Object.values(omit(wording.values, OWN_VALUES)).join());
+  const values = withoutNames.replaceAll(/\d+/g, '');
+  const otherSuspects = suspectsName(finding.culprits.filter(({ factor }) => factor !== kind));
+  const errorClass = majorityErrorClass(errorResponsesOf(view, failuresOf(view, claim)))?.id;
+  // Nodes that differ from the others in different ways have different causes.
+  const settings = unique(failuresOf(view, claim).flatMap(({ verdict: { data } }) => (data['value'] === undefined ? [] : JSON.stringify(data['value']))));
+  // A correlation has no wording that would say what fails.
+  const results = isAttributed(claim) && unique(failuresOf(view, claim).map(({ cell, verdict }) => `${cell.check} ${verdict.code}`)).toSorted();
+  const differences = claim.rule === 'inventory' && settings;
+  return JSON.stringify([finding.id, wording.variants.filter(Boolean), values, otherSuspects, errorClass, results, differences]);
+}
+
+function factsOf(view: RunView, equal: readonly Claim[]): readonly string[] {
+  const quoteOf = (claims: readonly Claim[]) =>
+    errorResponseFacts(
+      view,
+      claims.flatMap((claim) => failuresOf(view, claim)),
+    );
+  // Each claim counts only its own responses.
+  return unique(
+    equal
+      .slice(0, MAX_SUSPECTS_WITH_FACTS)
+      .flatMap((claim) => claim.finding.facts.flatMap((fact) => (quoteOf([claim]).includes(fact) ? quoteOf(equal) : fact))),
+  );
+}
+
+function merged(view: RunView, first: Claim, equal: readonly Claim[], kind: FactorName): Claim {
+  const culprits = uniqWith(
+    equal.flatMap(({ finding }) => finding.culprits),
+    isEqual,
+  ).toSorted((a, b) => Number(b.factor === kind) - Number(a.factor === kind));
+  const names = unique(equal.flatMap((claim) => suspectsOf(claim, kind)));
+  const namesItself = kind === 'node' && 'node' in first.wording.values;
+  const wordedWith = (list: string) => ({ ...first.wording, values: { ...first.wording.values, ...(namesItself && { node: list }) } });
+  const wording = wordedWith(joinAllNames(names));
+  const others = names.filter((name) => !suspectsOf(first, kind).includes(name));
+  // A number in the title, such as a date, may hold for the first suspect only.
+  const haveSameValues = equal.every((claim) => isEqual(omit(claim.wording.values, OWN_VALUES), omit(first.wording.values, OWN_VALUES)));
+  const title =
+    haveSameValues && (namesItself || hasPlural(wording, 'title'))
+      ? describeFinding(wordedWith(joinNamesShort(names)), culprits).title
+      : `${first.finding.title} (also ${joinNamesShort(others)})`;
+  const firstCheck = hasPlural(wording, 'firstCheck')
+    ? describeFinding(wording, culprits).firstCheck
+    : `${first.finding.firstCheck} The same goes for ${joinAllNames(others)}.`;
+  return {
+    ...first,
+    wording,
+    finding: {
+      ...first.finding,
+      ...(others.length > 0 && { title, firstCheck }),
+      culprits,
+      severity: highestSeverity(equal),
+      facts: factsOf(view, equal),
+      rivals: uniqWith(
+        equal.flatMap(({ finding }) => finding.rivals),
+        isEqual,
+      ),
+    },
+    explains: unique(equal.flatMap(({ explains }) => explains)),
+    restsOn: unique(equal.flatMap(({ restsOn, explains }) => restsOn ?? explains)),
+  };
+}
+
+function mergeAlong(view: RunView, claims: readonly Claim[], kind: FactorName): readonly Claim[] {
+  return [...groupedBy(claims, (claim) => keyOf(view, claim, kind)).values()].reduce((all, equal) => {
+    const [first, second] = equal;
+    return first === undefined || second === undefined ? all : replacing(all, equal, merged(view, first, equal, kind));
+  }, claims);
+}
+
+const MERGED_KINDS: readonly FactorName[] = ['node', 'identity', 'spec', 'everything'];
+
+/** Equal claims against several nodes or identities are one. */
+export const mergeEqualClaims: Law = (view, claims) =>
+  claims.length < 2 ? claims : MERGED_KINDS.reduce((all, kind) => mergeAlong(view, all, kind), claims);

@@ -1,0 +1,114 @@
+import type { ExchangeWithResponse } from '../../../contracts/exchange.js';
+import { refusalText } from '../../../contracts/refusals.js';
+import { dataString, unique } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { destinationName } from '../../../model/key.js';
+import { hasStockAdvice } from '../../describe/describe-finding.js';
+import { joinAllNames } from '../../describe/suspect-names.js';
+import { differingResponses, requestLine } from '../../errors/both-responses.js';
+import { decisiveChat, modelOfChat } from '../../facts/answerers.js';
+import { decisiveExchange } from '../../facts/gateway-responses.js';
+import { isCompleted } from '../../facts/provider-calls.js';
+import type { Claim } from '../../rule.js';
+import { possibleAnswerers } from '../../specs/equal-requests.js';
+import { failuresOf, type Law, suspectsOf } from './law.js';
+
+const HANGS_UP =
+  'accepts connections and closes them. Look for a port forward with nothing behind it, a firewall, or a listener that expects TLS or PROXY protocol.';
+const IS_SILENT =
+  'does not even accept or refuse connections. Look for a firewall or route that drops packets, and check that its machine is up.';
+
+/** What the way in which all requests were lost says about a process. */
+const ADVICE_BY_LOSS: Readonly<Record<string, string>> = {
+  refused:
+    'refuses connections. Run `ss -ltnp` on its machine: is the process down, or does it listen on another port, or on 127.0.0.1 only?',
+  reset: HANGS_UP,
+  closed: HANGS_UP,
+  'connect-timeout': IS_SILENT,
+  unreachable: IS_SILENT,
+  'headers-timeout':
+    'accepts connections and never responds. Look at what its process waits for (`ps`, its log), and at its connection limit.',
+  tls: 'fails the TLS handshake. Run `openssl s_client` against its declared address: does that port use TLS, and with which certificate?',
+};
+
+/** Returns what all test cases have in common, if each has it. */
+function common<T>(failures: readonly JudgedCase[], read: (failure: JudgedCase) => T | undefined): T | undefined {
+  const [first, ...others] = unique(failures.map(read));
+  return others.length === 0 ? first : undefined;
+}
+
+function adviceForLoss(claim: Claim, failures: readonly JudgedCase[]): string | undefined {
+  const lost = failures.filter(
+    (failure) =>
+      dataString(failure, 'class') !== undefined && (failure.cell.entry === 'balancer') === suspectsOf(claim, 'entry').length > 0,
+  );
+  const advice = common(lost, (failure) => ADVICE_BY_LOSS[dataString(failure, 'class') ?? '']);
+  return advice && `The address of ${joinAllNames(suspectsOf(claim, 'node')) || 'the balancer'} ${advice}`;
+}
+
+/** What a gateway's own status says about its way to the nodes. */
+const GATEWAY_ADVICE: Readonly<Record<number, string>> = {
+  502: 'It gets no valid response from its upstream: compare host, port and scheme in its configuration with the declared nodes, and read its error log.',
+  503: 'It has no upstream for the request: read its statistics, and the result of its health checks. A health check of /health without a token gets 401.',
+  504: 'It gives up waiting: compare its time limits with that, and check that its upstream addresses can be reached from its machine.',
+};
+
+function alteredPart({ request, http: { status }, reading }: ExchangeWithResponse): string {
+  // A node that serves a request without a token demands one only for another path.
+  if (status === 404 || (reading.refusal !== undefined && request.bearer.kind === 'none'))
+    return 'its path: look for a rewrite, a stripped prefix or a path in `proxy_pass`, and check the path in `entry.url`';
+  if (status === 405) return 'its method: look for a redirect or a rule that turns a POST into a GET';
+  if (reading.refusal !== undefined) return 'its Authorization header or the user in its path: look for a rule that sets or rewrites them';
+  if (status < 400) return 'its Host or X-Forwarded-Proto header, or the slash at the end of its path';
+  return status < 500
+    ? 'its body, Content-Type or Host header: look for a filter or a rule that sets headers'
+    : "something on which the node fails: read the traceback in the node's log";
+}
+
+function adviceForBalancer(view: RunView, claim: Claim): string | undefined {
+  const pair = differingResponses(view, claim);
+  if (pair === undefined) return undefined;
+  const { failed, direct } = pair;
+  const { status } = failed.http;
+  const control = `${destinationName(direct.request.to)} returns ${direct.http.status} directly`;
+  if (!failed.reading.isFromGateway)
+    return `A node itself returns ${status} to ${requestLine(failed.request)} through the balancer, and ${control}. So the balancer alters ${alteredPart(failed)}.`;
+  const advice = GATEWAY_ADVICE[status];
+  const time = status === 504 ? ` after ${Math.round(failed.tookMs)} ms` : '';
+  return advice && `The balancer itself returns ${status} to ${requestLine(failed.request)}${time}, and ${control}. ${advice}`;
+}
+
+/** For a response that misses an expectation, and follows no component. */
+function adviceForResponse(view: RunView, failures: readonly JudgedCase[]): string | undefined {
+  const refusal = common(failures, (failure) => decisiveExchange(view, failure)?.reading.refusal);
+  if (refusal !== undefined)
+    return `The nodes reject the caller (${refusalText(refusal)}). Compare its token, scope and role with the path of the request.`;
+  const unknownModel = common(failures, (failure) => {
+    const chat = decisiveChat(view, failure);
+    return chat?.reading.meaning.code.endsWith('-unknown') ? modelOfChat(chat) : undefined;
+  });
+  if (unknownModel !== undefined)
+    return `No node knows ${unknownModel}. Compare that name with the models that a node lists for this caller.`;
+  const answerer = common(failures, (failure) => {
+    const chat = decisiveChat(view, failure);
+    const [provider, another] = chat !== undefined && isCompleted(chat) ? possibleAnswerers(view, failure) : [];
+    return another === undefined ? provider : undefined;
+  });
+  return (
+    answerer &&
+    `Provider ${answerer} answered. Send the request to its endpoint itself: if the answer is the same, change the prompt, the route's members or the expectation. If not, the request is altered on its way.`
+  );
+}
+
+function adviceFor(view: RunView, claim: Claim): string | undefined {
+  const failures = failuresOf(view, claim);
+  if (suspectsOf(claim, 'entry').length > 0) return adviceForBalancer(view, claim) ?? adviceForLoss(claim, failures);
+  return suspectsOf(claim, 'node').length > 0 ? adviceForLoss(claim, failures) : adviceForResponse(view, failures);
+}
+
+/** A stock first check gives way to one that follows from the responses: their status, their author, or how they were lost. */
+export const useWhatIsKnown: Law = (view, claims) =>
+  claims.map((claim) => {
+    const firstCheck = hasStockAdvice(claim.wording) ? adviceFor(view, claim) : undefined;
+    return firstCheck === undefined ? claim : { ...claim, finding: { ...claim.finding, firstCheck } };
+  });

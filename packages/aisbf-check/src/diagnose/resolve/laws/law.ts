@@ -1,0 +1,50 @@
+import { maxBy } from 'es-toolkit';
+import { casesWithIds, isFailedCase, unique } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import type { FactorName } from '../../../model/finding.js';
+import { severityRank } from '../../../model/severity.js';
+import type { Severity } from '../../../model/test-case.js';
+import { isAbout } from '../../policy/waivers.js';
+import type { Claim } from '../../rule.js';
+
+/** A law holds for every finding, whichever rule proposed it. It returns the claims, corrected where they break it. */
+export type Law = (view: RunView, claims: readonly Claim[]) => readonly Claim[];
+
+/** No law changes the id or the suspects of a claim that a waiver names, because the waiver would stop working. */
+export const hasWaiver = (view: RunView, { finding }: Claim): boolean =>
+  view.ctx.cluster.waivers.some((waiver) => isAbout(waiver, finding));
+
+export const suspectsOf = ({ finding }: Claim, kind: FactorName): readonly string[] =>
+  finding.culprits.filter(({ factor }) => factor === kind).map(({ level }) => level);
+
+/** Returns the failed test cases that show the cause itself. */
+export const failuresOf = (view: RunView, { restsOn, explains }: Claim): readonly JudgedCase[] =>
+  casesWithIds(view, restsOn ?? explains).filter(isFailedCase);
+
+export const withFacts = (claim: Claim, ...facts: readonly string[]): Claim => ({
+  ...claim,
+  finding: { ...claim.finding, facts: unique([...claim.finding.facts, ...facts]) },
+});
+
+export const highestSeverity = (claims: readonly Claim[]): Severity =>
+  maxBy(
+    claims.map(({ finding }) => finding.severity),
+    severityRank,
+  ) ?? 'warning';
+
+/** Lets a cause explain all that its effects did. It is as severe as the worst of them, so that no run passes for it. */
+export const absorbing = (cause: Claim, effects: readonly Claim[]): Claim => ({
+  ...cause,
+  finding: { ...cause.finding, severity: highestSeverity([cause, ...effects]) },
+  explains: unique([cause, ...effects].flatMap(({ explains }) => explains)),
+  restsOn: cause.restsOn ?? cause.explains,
+});
+
+/** Puts one claim in the place of the first of several. */
+export function replacing(claims: readonly Claim[], replaced: readonly Claim[], by: Claim): readonly Claim[] {
+  const first = claims.find((claim) => replaced.includes(claim));
+  return claims.flatMap((claim) => {
+    if (claim === first) return by;
+    return replaced.includes(claim) ? [] : claim;
+  });
+}

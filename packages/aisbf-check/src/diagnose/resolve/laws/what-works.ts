@@ -1,0 +1,197 @@
+import { uniqBy } from 'es-toolkit';
+import { type Exchange, hasResponse } from '../../../contracts/exchange.js';
+import {
+  casesWithIds,
+  dataStrings,
+  failedWith,
+  groupedBy,
+  isFailedCase,
+  isOfCheck,
+  isPassedCase,
+  unique,
+} from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { uncachedChatCommand } from '../../describe/follow-up.js';
+import { errorResponseFacts, quoteResponses } from '../../describe/quote-responses.js';
+import { joinNamesShort } from '../../describe/suspect-names.js';
+import { chatsOf, decisiveChat, isProviderError, modelOfChat, nodeOfChat, reachableBy } from '../../facts/answerers.js';
+import { isDirect } from '../../facts/case-kinds.js';
+import { sameCaseOnEachNode } from '../../facts/node-comparisons.js';
+import { isCompleted } from '../../facts/provider-calls.js';
+import { nodeSuspect } from '../../facts/suspects.js';
+import { makeClaim } from '../../make-claim.js';
+import type { Claim } from '../../rule.js';
+import { absorbing, failuresOf, hasWaiver, type Law, replacing, suspectsOf, withFacts } from './law.js';
+
+const MAX_DIFFERENCES = 4;
+
+const FILE_OF_ITEM: Readonly<Record<string, string>> = {
+  providers: 'providers.json',
+  rotations: 'rotations.json',
+  autoselects: 'autoselect.json',
+};
+
+const isDifference = (testCase: JudgedCase): boolean =>
+  isOfCheck(testCase, 'same-inventory', 'same-version', 'consistency') && failedWith(testCase, 'differs', 'differs-no-majority');
+
+const differencesOf = (view: RunView, claim: Claim): readonly JudgedCase[] =>
+  claim.rule === 'inventory' ? casesWithIds(view, claim.explains).filter(isDifference) : [];
+
+/** Turns a line of a structural diff, such as `~ a.b: 1 -> 2`, into one that says which nodes have which value. */
+function valuesIn(line: string, nodes: string, otherNodes: string): string {
+  const text = line.slice('~ '.length);
+  if (line.startsWith('- ')) return `${text} on ${otherNodes}, not on ${nodes}`;
+  if (line.startsWith('+ ')) return `${text} on ${nodes}, not on ${otherNodes}`;
+  return line.startsWith('~ ') ? text.replace(/ -> (.*)$/s, (_, value) => ` on ${otherNodes}, ${value} on ${nodes}`) : line;
+}
+
+function valueFacts(differences: readonly JudgedCase[]): readonly string[] {
+  const sidesOf = (testCase: JudgedCase) => [dataStrings(testCase, 'nodes'), dataStrings(testCase, 'comparedWith')].map(joinNamesShort);
+  const lines = uniqBy(differences, (testCase) => `${testCase.cell.part} ${sidesOf(testCase).toSorted()}`).flatMap((testCase) => {
+    const [nodes = '', otherNodes = ''] = sidesOf(testCase);
+    return dataStrings(testCase, 'diff').map((line) => `${testCase.cell.part}: ${valuesIn(line, nodes, otherNodes)}`);
+  });
+  return lines.length <= MAX_DIFFERENCES ? lines : [...lines.slice(0, MAX_DIFFERENCES), 'further values differ'];
+}
+
+/** One compared item on which the nodes differ. */
+interface Setting {
+  readonly item: string;
+  /** The nodes, grouped by their value. */
+  readonly groups: readonly (readonly string[])[];
+  /** The ids in the differing values, such as that of a provider. */
+  readonly names: ReadonlySet<string>;
+}
+
+function settingOf(view: RunView, difference: JudgedCase): Setting {
+  const comparisons = sameCaseOnEachNode(view, difference);
+  const lines = comparisons.flatMap((testCase) => dataStrings(testCase, 'diff'));
+  return {
+    item: difference.cell.part ?? '',
+    groups: uniqBy(
+      comparisons.map((testCase) => dataStrings(testCase, 'nodes')),
+      (nodes) => nodes.join(),
+    ).filter(({ length }) => length > 0),
+    // An id may hold dots, which also separate the keys of a path.
+    names: new Set(lines.flatMap((line) => line.match(/[\w.-]+/g) ?? []).flatMap((word) => [word, word.replace(/\.[^.]*$/, '')])),
+  };
+}
+
+/** A version, or a value that the user compares, may matter to any request. */
+const isGeneral = ({ item }: Setting): boolean => FILE_OF_ITEM[item] === undefined;
+
+function governs(view: RunView, setting: Setting, chat: Exchange): boolean {
+  if (isGeneral(setting)) return true;
+  const reachesNamedProvider = reachableBy(chat).some((provider) => setting.names.has(provider));
+  if (setting.item === 'providers') return reachesNamedProvider;
+  const model = view.ctx.contract.parseModel(modelOfChat(chat) ?? '');
+  return setting.names.has(model?.id ?? '') ? chat.request.chat?.kind !== 'direct' : model?.kind === 'autoselect' && reachesNamedProvider;
+}
+
+function mayFollowFrom(view: RunView, setting: Setting, failure: JudgedCase): boolean {
+  // Tokens and connections depend on none of the compared settings.
+  if (failedWith(failure, 'refused', 'gateway-error')) return false;
+  const chat = decisiveChat(view, failure);
+  if (chat !== undefined) return governs(view, setting, chat);
+  return isGeneral(setting) && (isOfCheck(failure, 'specs') || failedWith(failure, 'unexpected-status', 'internal-error', 'garbage'));
+}
+
+/** Returns where the requests fail that the setting may affect, and where the same requests pass. */
+function outcomesOf(view: RunView, setting: Setting, failures: readonly JudgedCase[]) {
+  const compared = failures.filter(isDirect).flatMap((failure) => {
+    const equalCases = sameCaseOnEachNode(view, failure);
+    return equalCases.some(isPassedCase) ? [failure, ...equalCases.filter(isPassedCase)] : [];
+  });
+  // The chat that tests a member of a route has no test case.
+  const calls = chatsOf(view).filter(
+    (chat) =>
+      setting.item === 'providers' &&
+      chat.request.chat?.kind === 'direct' &&
+      chat.request.to.kind === 'node' &&
+      governs(view, setting, chat),
+  );
+  const comparedCalls = [...groupedBy(calls, modelOfChat).values()]
+    .filter((same) => same.some(isProviderError) && same.some(isCompleted))
+    .flat();
+  const failedCalls = comparedCalls.filter(isProviderError);
+  return {
+    failing: unique([...compared.filter(isFailedCase).map(({ cell }) => cell.node), ...failedCalls.map(nodeOfChat)]),
+    working: unique([...compared.filter(isPassedCase).map(({ cell }) => cell.node), ...comparedCalls.filter(isCompleted).map(nodeOfChat)]),
+    failedCalls,
+  };
+}
+
+function isSymptomOf(view: RunView, setting: Setting, claim: Claim): boolean {
+  if (claim.rule === 'inventory' || hasWaiver(view, claim)) return false;
+  const failures = failuresOf(view, claim);
+  if (failures.length > 0) return failures.every((failure) => mayFollowFrom(view, setting, failure));
+  return setting.item === 'providers' && suspectsOf(claim, 'provider').some((provider) => setting.names.has(provider));
+}
+
+function blameWhereItFails(view: RunView, claims: readonly Claim[], setting: Setting): readonly Claim[] {
+  const drifts = claims.filter((claim) => differencesOf(view, claim).some(({ cell }) => cell.part === setting.item));
+  // A declaration, or a route that needs what some nodes lack, has decided already.
+  const isByMajority = (claim: Claim): boolean =>
+    claim.wording.variants.every((variant) => variant === undefined || variant === 'no-majority') &&
+    !failuresOf(view, claim).some((failure) => failedWith(failure, 'not-as-declared'));
+  if (drifts.length === 0 || !drifts.every(isByMajority) || drifts.some((claim) => hasWaiver(view, claim))) return claims;
+  const candidates = claims.filter((claim) => isSymptomOf(view, setting, claim));
+  const attached = drifts
+    .flatMap((claim) => casesWithIds(view, claim.explains))
+    .filter((testCase) => isFailedCase(testCase) && !isDifference(testCase));
+  const failures = [
+    ...candidates.flatMap((claim) => failuresOf(view, claim)),
+    ...attached.filter((one) => mayFollowFrom(view, setting, one)),
+  ];
+  const { failing, working, failedCalls } = outcomesOf(view, setting, failures);
+  const nodesLike = (nodes: readonly (string | undefined)[]) =>
+    setting.groups.filter((group) => group.some((node) => nodes.includes(node))).flat();
+  const [suspects, healthy] = [nodesLike(failing), nodesLike(working)];
+  if (suspects.length === 0 || healthy.length === 0 || suspects.some((node) => healthy.includes(node))) return claims;
+  const isBlamedAlready = drifts.every((claim) => suspectsOf(claim, 'node').every((node) => suspects.includes(node)));
+  // Nothing ties a failure to a general setting but its place, which two faults of one node share too.
+  if (isGeneral(setting) && isBlamedAlready) return claims;
+  const isOnSuspects = (claim: Claim): boolean =>
+    [
+      ...suspectsOf(claim, 'node'),
+      ...failuresOf(view, claim)
+        .filter(isDirect)
+        .map(({ cell }) => cell.node ?? ''),
+    ].every((node) => suspects.includes(node));
+  const symptoms = candidates.filter(isOnSuspects);
+  const cause = makeClaim('inventory', {
+    finding: {
+      id: setting.item === 'version' ? 'node-other-version' : 'node-config-differs',
+      variants: ['fails-there'],
+      values: { working: joinNamesShort(healthy), setting: FILE_OF_ITEM[setting.item] ?? setting.item },
+    },
+    suspects: suspects.map(nodeSuspect),
+    facts: [
+      ...errorResponseFacts(view, failures),
+      ...(failures.length === 0
+        ? [
+            `direct chats fail on ${failing.join(', ')}, and complete on ${working.join(', ')}: ${quoteResponses(failedCalls.filter(hasResponse))}`,
+          ]
+        : []),
+    ],
+    next: failedCalls[0] && uncachedChatCommand(view, failedCalls[0].request),
+    explains: [...drifts.flatMap((claim) => differencesOf(view, claim)), ...symptoms.flatMap((claim) => failuresOf(view, claim))],
+  });
+  return replacing(claims, [...drifts, ...symptoms], absorbing(cause, [...drifts, ...symptoms]));
+}
+
+/** Where nodes differ in a setting, the suspects are those on which requests fail. The majority decides only if nothing fails. */
+export const preferWhatWorks: Law = (view, claims) => {
+  const differences = uniqBy(
+    claims.flatMap((claim) => differencesOf(view, claim)),
+    ({ cell }) => cell.part,
+  );
+  // The listings `root` and `models` only repeat the ids in the others.
+  const settings = differences.filter(({ cell }) => cell.part !== 'root' && cell.part !== 'models').map((one) => settingOf(view, one));
+  const decided = view.vantages === undefined ? settings.reduce((all, setting) => blameWhereItFails(view, all, setting), claims) : claims;
+  return decided.map((claim) => {
+    const own = differencesOf(view, claim);
+    const specific = own.filter(({ cell }) => cell.part !== 'root' && cell.part !== 'models');
+    return own.length === 0 ? claim : withFacts(claim, ...valueFacts(specific.length > 0 ? specific : own));
+  });
+};

@@ -1,0 +1,125 @@
+import type { Assessment, Finding, RunView } from 'aisbf-check';
+
+// The five laws of docs/internals/diagnosis.md, as properties. They read the report as a user does, and share no code with their enforcement.
+
+type Case = RunView['cells'][number];
+
+interface Subject {
+  readonly finding: Finding;
+  readonly others: readonly Finding[];
+  readonly view: RunView;
+  readonly failures: readonly Case[];
+}
+
+const named = ({ culprits }: Finding, kind: string): readonly string[] =>
+  culprits.filter(({ factor }) => factor === kind).map(({ level }) => level);
+
+const says = ({ evidence }: Finding, pattern: RegExp): boolean => evidence.facts.some((fact) => pattern.test(fact));
+
+function bodyOf(view: RunView, { verdict }: Case): string {
+  const outcome = view.seen.get(verdict.evidence[0] ?? '')?.outcome;
+  return outcome?.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.body : '';
+}
+
+/** Returns the responses to the chats over the finding's provider that did not go through its nodes. */
+function responsesElsewhere({ finding, view }: Subject) {
+  return [...view.seen.all()].flatMap(({ question, outcome }) => {
+    if (question.kind !== 'http' || outcome.kind !== 'answered' || outcome.answer.kind !== 'http') return [];
+    const node = question.to.kind === 'node' ? question.to.id : outcome.answer.servedBy?.node;
+    const reachesProvider = named(finding, 'provider').some((provider) => question.chat?.providers?.includes(provider));
+    return reachesProvider && node !== undefined && !named(finding, 'node').includes(node) ? outcome.answer : [];
+  });
+}
+
+const confinesProvider = ({ finding, failures }: Subject): boolean =>
+  named(finding, 'node').length > 0 && named(finding, 'provider').length > 0 && failures.some(({ basis }) => basis?.author === 'provider');
+
+const isDrift = ({ id }: Finding): boolean => id === 'node-config-differs' || id === 'node-other-version';
+
+function blamesWorkingNode({ finding, view }: Subject): boolean {
+  const chatsOn = (isSuspect: boolean) =>
+    view.cells.filter(({ cell }) => cell.check === 'route-matrix' && cell.node && named(finding, 'node').includes(cell.node) === isSuspect);
+  const passingRoutes = chatsOn(true).flatMap(({ cell, verdict }) => (verdict.status === 'pass' ? [cell.route] : []));
+  return (
+    !chatsOn(true).some(({ verdict }) => verdict.status === 'fail') &&
+    chatsOn(false).some(
+      ({ cell, basis, verdict }) => verdict.status === 'fail' && basis?.author === 'provider' && passingRoutes.includes(cell.route),
+    )
+  );
+}
+
+const sqlRowsIn = (view: RunView) =>
+  [...view.seen.all()].flatMap(({ outcome }) =>
+    outcome.kind === 'answered' && outcome.answer.kind === 'sql' ? [outcome.answer.rows] : [],
+  );
+
+function lacksStoredRoute({ finding, view }: Subject): boolean {
+  const ids = view.ctx.cluster.routes.flatMap(({ id, model }) =>
+    named(finding, 'route').includes(id) ? (/^user-\w+[:/]([^/]+)/.exec(model)?.[1] ?? []) : [],
+  );
+  return sqlRowsIn(view).some((rows) =>
+    rows.some((row) => 'username' in row && Object.values(row).some((value) => ids.includes(String(value)))),
+  );
+}
+
+function anonymousTitle(finding: Finding): string {
+  const names = [...named(finding, 'node'), ...named(finding, 'identity')];
+  return names.reduce((title, name) => title.replaceAll(name, ''), finding.title).replaceAll(/\d+/g, '');
+}
+
+const STOCK_CHECKS = /^(From the balancer's machine, check whether the process|Check whether the balancer runs and listens)/;
+
+const isLostAlike = (failures: readonly Case[]): boolean =>
+  new Set(failures.flatMap(({ cell, verdict }) => (cell.entry === 'balancer' ? [] : (verdict.data['class'] ?? [])))).size <= 1;
+
+const BREACHES: Readonly<Record<string, (subject: Subject) => boolean>> = {
+  '1: confines a failure to nodes, and no equal request passed elsewhere': ({ finding }) => {
+    const { inside, outside } = finding.evidence;
+    return (
+      named(finding, 'node').length > 0 &&
+      /\b(through|on) \S+ only$/.test(finding.title) &&
+      inside.failed > 0 &&
+      outside.failed === outside.of
+    );
+  },
+  "1: confines a provider's error to nodes, and other nodes returned it too": (subject) =>
+    confinesProvider(subject) &&
+    responsesElsewhere(subject).some(({ body }) => subject.failures.some((failure) => bodyOf(subject.view, failure) === body)),
+  "1: confines a provider's error to nodes, with counts that a coin would give": (subject) =>
+    confinesProvider(subject) &&
+    !says(subject.finding, /\b40[0-4]\b/) &&
+    responsesElsewhere(subject).filter(({ status }) => status === 200).length + subject.failures.length < 6,
+  '2: blames the nodes on which requests work': (subject) => isDrift(subject.finding) && blamesWorkingNode(subject),
+  '2: does not show both values': ({ finding, failures }) =>
+    isDrift(finding) && failures.some(({ verdict }) => verdict.code.startsWith('differs')) && !says(finding, / on .+, .*on /),
+  '3: changes route policy, although MySQL has the route': (subject) => subject.finding.fix === 'route-policy' && lacksStoredRoute(subject),
+  '3: changes route policy, and does not say that MySQL was not read': ({ finding, view }) =>
+    finding.fix === 'route-policy' && sqlRowsIn(view).length === 0 && !says(finding, /not read/),
+  '4: equals another finding but for its node or identity': ({ finding, others }) =>
+    others.some((other) => other.id === finding.id && other.title !== finding.title && anonymousTitle(other) === anonymousTitle(finding)),
+  '4: warns of a dropped field beside the failure of its spec': ({ finding, others }) =>
+    finding.id === 'spec-unclear' &&
+    says(finding, /drop this field/) &&
+    others.some((other) => other.id === 'spec-fails' && named(other, 'spec').join() === named(finding, 'spec').join()),
+  "5: does not quote a provider's error in a 200": ({ finding, view, failures }) =>
+    failures.some((failure) => failure.basis?.status === 200 && /^\{.*"error":\{"message"/.test(bodyOf(view, failure))) &&
+    !says(finding, /HTTP 200 "/),
+  '5: says that either may be wrong, although the provider is known': ({ finding, failures }) =>
+    finding.firstCheck.includes('Either may be wrong') &&
+    failures.length > 0 &&
+    failures.every(
+      ({ factors, verdict }) =>
+        verdict.data['meaning'] === 'completed' && (factors.provider ?? verdict.data['servedProvider']) !== undefined,
+    ),
+  '5: has a stock first check, although all requests were lost alike': ({ finding, failures }) =>
+    STOCK_CHECKS.test(finding.firstCheck) && isLostAlike(failures),
+};
+
+/** Returns one line for each law that a finding of the run breaks. */
+export function brokenLaws({ view, causes, document: { findings } }: Assessment): readonly string[] {
+  return findings.flatMap((finding) => {
+    const failures = view.cells.filter(({ id, verdict }) => verdict.status === 'fail' && causes.get(id)?.includes(finding) === true);
+    const subject = { finding, others: findings.filter((other) => other !== finding), view, failures };
+    return Object.entries(BREACHES).flatMap(([breach, applies]) => (applies(subject) ? `${finding.id} breaks law ${breach}` : []));
+  });
+}
