@@ -8,6 +8,10 @@ const BENCHMARKS: Tasks = {
     description: 'labs on generated AISBF files, compared with the release on the same files',
     steps: [BUILD_STEP, ['tools/config-differential/run.mjs']],
   },
+  majority: {
+    description: 'findings for node faults at 2 of 3 nodes, and for provider faults at half of the calls',
+    steps: [BUILD_STEP, ['tools/majority/run.mjs']],
+  },
   reproduce: {
     description: 'how many records of `aisbf-check score --records DIR` are enough to reproduce their fault',
     steps: [BUILD_STEP, ['scripts/closed-loop.mjs']],
