@@ -21,7 +21,11 @@ Options:
 
 const OBSERVE_MS = 2000;
 /** Some faults need a user with a provider of her own. */
-const LAB = { ...SMALL_LAB, identities: ['ops', 'admin', 'probe', 'alice'], routes: ['direct-alpha', 'direct-beta', 'direct-gamma', 'support-private', 'alice-own'] };
+const LAB = {
+  ...SMALL_LAB,
+  identities: ['ops', 'admin', 'probe', 'alice'],
+  routes: ['direct-alpha', 'direct-beta', 'direct-gamma', 'support-private', 'alice-own'],
+};
 
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
 

@@ -41,7 +41,8 @@ test.each([
   const { findings } = await runSpecs(
     chat('a', '"rotation:r"'),
     ({ method, url, body }) => {
-      if (method === 'POST') return body.includes('alpha/m') ? { status: 503, json: { detail: 'Provider temporarily unavailable' } } : says('no');
+      if (method === 'POST')
+        return body.includes('alpha/m') ? { status: 503, json: { detail: 'Provider temporarily unavailable' } } : says('no');
       return { json: url.startsWith('/api/rotations') ? { r: { model_name: 'r', models } } : { status: 'ok', providers } };
     },
     SPENDS,

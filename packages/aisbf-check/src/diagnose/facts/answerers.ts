@@ -31,8 +31,7 @@ export const isProviderError = (chat: Exchange): boolean =>
   (chat.reading.author === 'provider' && !isCompleted(chat)) || isEmptyStream(chat);
 
 /** Errors are the same if they differ only in numbers, such as times and ids. */
-export const errorKeyOf = (chat: Exchange): string =>
-  chat.lost ?? errorTextOf(chat).replaceAll(/\d{4,}|\d+\.\d+/g, '');
+export const errorKeyOf = (chat: Exchange): string => chat.lost ?? errorTextOf(chat).replaceAll(/\d{4,}|\d+\.\d+/g, '');
 
 export const reachableBy = ({ request: { factors, chat } }: Exchange): readonly string[] =>
   factors.provider === undefined ? (factors.candidates ?? chat?.providers ?? []) : [factors.provider];

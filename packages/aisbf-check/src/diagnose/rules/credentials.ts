@@ -195,10 +195,6 @@ export const credentials: Rule = {
     const claims = view.ctx.cluster.identities.flatMap(({ id }) =>
       MISTAKES.flatMap((mistake) => claimsForIdentity(view, authFacts, id, mistake)),
     );
-    return [
-      ...claims,
-      ...claimsForAllUsers(view, authFacts),
-      ...claimsForSwappedTokens(view, claims),
-    ];
+    return [...claims, ...claimsForAllUsers(view, authFacts), ...claimsForSwappedTokens(view, claims)];
   },
 };

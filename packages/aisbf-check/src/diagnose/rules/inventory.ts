@@ -90,7 +90,10 @@ interface Drift {
 }
 
 function claimForDrift(view: RunView, { node, differences, alsoExplains }: Drift, all: readonly Drift[]): Claim {
-  const failedReads = balancerReadsExplainedBy(view, all.map((drift) => drift.node));
+  const failedReads = balancerReadsExplainedBy(
+    view,
+    all.map((drift) => drift.node),
+  );
   const missingRoutes = unique(chatsOverMissingRoutes(view, node).flatMap(({ cell }) => cell.route ?? []));
   return makeClaim('inventory', {
     finding: { id: differences.some(isVersion) ? 'node-other-version' : 'node-config-differs', variant: undefined },

@@ -25,14 +25,20 @@ const isMergeable = (claim: Claim, kind: FactorName): boolean => kind !== 'spec'
 function keyOf(view: RunView, claim: Claim, kind: FactorName): string | undefined {
   if (suspectsOf(claim, kind).length === 0 || !isMergeable(claim, kind) || hasWaiver(view, claim)) return undefined;
   const { finding, wording } = claim;
-  const withoutNames = suspectsOf(claim, kind).reduce((text, name) => text.replaceAll(name, ''), Object.values(omit(wording.values, OWN_VALUES)).join());
+  const withoutNames = suspectsOf(claim, kind).reduce(
+    (text, name) => text.replaceAll(name, ''),
+    Object.values(omit(wording.values, OWN_VALUES)).join(),
+  );
   const values = withoutNames.replaceAll(/\d+/g, '');
   const otherSuspects = suspectsName(finding.culprits.filter(({ factor }) => factor !== kind));
   const errorClass = majorityErrorClass(errorResponsesOf(view, failuresOf(view, claim)))?.id;
   // Nodes that differ from the others in different ways have different causes.
-  const settings = unique(failuresOf(view, claim).flatMap(({ verdict: { data } }) => (data['value'] === undefined ? [] : JSON.stringify(data['value']))));
+  const settings = unique(
+    failuresOf(view, claim).flatMap(({ verdict: { data } }) => (data['value'] === undefined ? [] : JSON.stringify(data['value']))),
+  );
   // A correlation has no wording that would say what fails.
-  const results = isAttributed(claim) && unique(failuresOf(view, claim).map(({ cell, verdict }) => `${cell.check} ${verdict.code}`)).toSorted();
+  const results =
+    isAttributed(claim) && unique(failuresOf(view, claim).map(({ cell, verdict }) => `${cell.check} ${verdict.code}`)).toSorted();
   const differences = claim.rule === 'inventory' && settings;
   return JSON.stringify([finding.id, wording.variants.filter(Boolean), values, otherSuspects, errorClass, results, differences]);
 }
