@@ -101,9 +101,11 @@ const BREACHES: Readonly<Record<string, (subject: Subject) => boolean>> = {
     finding.id === 'spec-unclear' &&
     says(finding, /drop this field/) &&
     others.some((other) => other.id === 'spec-fails' && named(other, 'spec').join() === named(finding, 'spec').join()),
-  "5: does not quote a provider's error in a 200": ({ finding, view, failures }) =>
-    failures.some((failure) => failure.basis?.status === 200 && /^\{.*"error":\{"message"/.test(bodyOf(view, failure))) &&
-    !says(finding, /HTTP 200 "/),
+  "5: does not quote a provider's error in a 200": ({ finding, view, failures }) => {
+    const bodies = failures.filter(({ basis }) => basis?.status === 200).map((failure) => bodyOf(view, failure));
+    const messages = bodies.flatMap((body) => /^\{.*"error":\{"message":"([^"]+)"/.exec(body)?.[1] ?? []);
+    return messages.length > 0 && !messages.some((message) => finding.evidence.facts.some((fact) => fact.includes(message)));
+  },
   '5: says that either may be wrong, although the provider is known': ({ finding, failures }) =>
     finding.firstCheck.includes('Either may be wrong') &&
     failures.length > 0 &&

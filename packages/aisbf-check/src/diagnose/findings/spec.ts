@@ -23,7 +23,7 @@ export const specFails = {
       title: { one: 'Nodes drop {fields}, so spec "{name}" fails', several: 'Nodes drop {fields}, so several specs fail' },
       layer: 'node',
       firstCheck:
-        'No node of this release passes {fields} on, so no provider or route can obey it. Ask for the same in the prompt or with a tool, or let the application call the provider itself.',
+        'No node of this release passes {fields} on, so no provider or route can obey it. Request the same in the prompt or with a tool, or let the application call the provider itself.',
     },
     'not-compared': {
       firstCheck:

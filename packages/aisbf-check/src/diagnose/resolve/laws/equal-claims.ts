@@ -25,11 +25,8 @@ const isMergeable = (claim: Claim, kind: FactorName): boolean => kind !== 'spec'
 function keyOf(view: RunView, claim: Claim, kind: FactorName): string | undefined {
   if (suspectsOf(claim, kind).length === 0 || !isMergeable(claim, kind) || hasWaiver(view, claim)) return undefined;
   const { finding, wording } = claim;
-  const withoutNames = suspectsOf(claim, kind).reduce(
-    (text, name) => text.replaceAll(name, ''),
-    Object.values(omit(wording.values, OWN_VALUES)).join(),
-  );
-  const values = withoutNames.replaceAll(/\d+/g, '');
+  const words = Object.values(omit(wording.values, OWN_VALUES)).flatMap((value) => String(value).split(' '));
+  const values = words.filter((word) => !suspectsOf(claim, kind).includes(word)).map((word) => word.replaceAll(/\d+/g, ''));
   const otherSuspects = suspectsName(finding.culprits.filter(({ factor }) => factor !== kind));
   const errorClass = majorityErrorClass(errorResponsesOf(view, failuresOf(view, claim)))?.id;
   // Nodes that differ from the others in different ways have different causes.
