@@ -1,5 +1,4 @@
 import { isIP } from 'node:net';
-import { range } from 'es-toolkit';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { Cluster, ClusterNode, DnsName } from './cluster.js';
 import { matchesNoProxy } from './no-proxy.js';
@@ -41,7 +40,7 @@ export const fixedNodes = ({ nodes }: Cluster): readonly ClusterNode[] => nodes.
 /** Gives each DNS name `count` nodes without a lookup. They serve to validate specs and options, and to plan a lab. */
 export function withPlaceholderNodes(cluster: Cluster, defaultCount = 1): Cluster {
   if (cluster.dns === undefined) return cluster;
-  const placeholders = cluster.dns.flatMap((name) => range(name.count ?? defaultCount).map((index) => nodeOf(name, index)));
+  const placeholders = cluster.dns.flatMap((name) => Array.from({ length: name.count ?? defaultCount }, (_, index) => nodeOf(name, index)));
   return { ...cluster, nodes: [...fixedNodes(cluster), ...placeholders] };
 }
 
@@ -66,4 +65,4 @@ export const nodeLabel = ({ id, url, dns }: ClusterNode): string => (dns === und
 
 /** Returns the ids that the missing nodes of all DNS names would have. */
 export const missingNodeIds = ({ dns = [] }: Cluster): readonly string[] =>
-  dns.flatMap((name) => range(name.addresses?.length ?? 0, minimumOf(name)).map((index) => nodeOf(name, index).id));
+  dns.flatMap((name) => Array.from({ length: minimumOf(name) }, (_, index) => nodeOf(name, index).id).slice(name.addresses?.length ?? 0));
