@@ -13,8 +13,8 @@ import { install, npmEnv, packInto, VITEST } from '../../support/tarballs.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 /** The size limits for an install of the core package. */
-const MAX_PACKAGES = 150;
-const MAX_BYTES = 80 * 2 ** 20;
+const MAX_PACKAGES = 105;
+const MAX_BYTES = 66 * 2 ** 20;
 
 const lockfile = z.object({ packages: z.record(z.string(), z.unknown()) });
 
