@@ -108,9 +108,9 @@ it('suggests a DNS lookup for a node whose name does not resolve', () => {
 describe('the scenarios', () => {
   it('show every finding of the catalogue but those that no rule makes', () => {
     // Those of merged records are shown in claims-across.test.ts and merge-records.test.ts, those of specs in tests/probe/specs,
-    // and those of `gate --against` in changes/against.
+    // those of `gate --against` in changes/against, and that of a DNS name in tests/cli/dns-nodes.test.ts.
     const general =
-      /^(?:failures-correlate-with-.*|requests-fail|everything-fails|unattributed|waiver-.*|coverage-too-small|vantage-cannot-reach|shard-fails|spec-fails.*|spec-unclear|configuration-differs|environments-share-store|comparison-incomplete)$/;
+      /^(?:failures-correlate-with-.*|requests-fail|everything-fails|unattributed|waiver-.*|coverage-too-small|vantage-cannot-reach|shard-fails|spec-fails.*|spec-unclear|configuration-differs|environments-share-store|comparison-incomplete|nodes-missing)$/;
     // Findings whose definitions detect them have a test of their own.
     const shown = new Set([...scenarios.map(({ says }) => says.split(':')[0]), ...definitionRules.map(({ id }) => id)]);
     expect(catalogue.map(({ id }) => id).filter((id) => !general.test(id) && !shown.has(id))).toEqual([]);
