@@ -32,6 +32,7 @@ const ROTATIONS = {
     ['rotation', 'review', 1],
   ],
   plain: [['spare', 'a', 1]],
+  offline: [['local', 'a', 1]],
 };
 const autoselect = (selection_model: string, fallback: string, ...choices: string[]) => ({
   selection_model,
@@ -59,6 +60,8 @@ routes:
   - { id: choice, model: "autoselect:choice", identities: [ops] }
   - { id: selector, model: "autoselect:selector", identities: [ops] }
   - { id: fallback, model: "autoselect:fallback", identities: [ops] }
+  - { id: offline, model: "rotation:offline", identities: [ops] }
+  - { id: unstreamed, model: "rotation:offline", identities: [ops], expect: { streaming: false } }
 specs: [specs.yaml]
 `;
 const SPECS = `
@@ -133,6 +136,13 @@ test('the drill is inconclusive, and says what was assumed and what happens othe
 test('a node gets to give up on a hanging provider whose type has a time-out', () => {
   expect(cell('route tied', 'local hangs')).toMatchObject({ status: 'pass', servedBy: ['spare/a'] });
   expect(cell('route tied', 'spare hangs')).toMatchObject({ status: 'fail', failure: 'no-answer' });
+});
+
+test('a route whose stream never works survives nothing, unless it says that it is not streamed', () => {
+  expect(row('route offline')?.healthy.status).toBe('pass');
+  expect(cell('route offline', 'a node down')).toMatchObject({ status: 'fail', streamed: true });
+  expect(cell('route unstreamed', 'a node down')).toMatchObject({ status: 'pass' });
+  expect(renderText(report)).toContain('route unstreamed (plain only)');
 });
 
 test('a spec that uses several nodes meets each outage too', () => {

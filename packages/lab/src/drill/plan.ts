@@ -42,6 +42,8 @@ export interface PlannedRow {
   readonly isDrilled: boolean;
   /** False for a route that lives in a user's rows of the database, which no file has. */
   readonly isInLab: boolean;
+  /** True for a route that does not say whether applications stream it. It survives an outage only if its stream does too. */
+  readonly needsStream: boolean;
   /** The fake providers behind its routes. */
   readonly upstreams: readonly string[];
   /** The stand-ins that its chats could reach, without those that the user has accepted. */
@@ -113,10 +115,11 @@ function rowsOf(
       spec: specOfRoute(route, lab),
       label: routes.filter(({ model }) => model === route.model).length === 1 ? route.model : routeName(route),
       isInLab: lab.routes.some(({ id }) => id === route.id),
+      needsStream: route.expect.streaming === undefined,
     })),
     ...specs
       .filter((spec) => tags?.some((tag) => spec.tags.includes(tag)) ?? true)
-      .map((spec) => ({ spec, label: spec.name, isInLab: true })),
+      .map((spec) => ({ spec, label: spec.name, isInLab: true, needsStream: false })),
   ];
   const hasRequirement = ({ survives = [] }: Spec): boolean => survives.length > 0;
   const planned = rows

@@ -66,7 +66,7 @@ export interface DrillRow {
   /** The name of the first row that calls the same models. */
   readonly sameRouteAs?: string;
   readonly healthy: Outcome & Pick<DrillCell, 'command'>;
-  /** Set if a plain spec fails as a stream without any outage, or the reverse. The cells then cover only its own mode. */
+  /** Set if a plain spec fails as a stream without any outage, or the reverse. A spec's cells then cover only its own mode. */
   readonly otherMode?: Outcome;
   /** It is empty for a spec that fails without an outage, is not in the lab, or has neither a chat nor `survives`. */
   readonly cells: readonly DrillCell[];

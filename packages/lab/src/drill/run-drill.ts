@@ -17,6 +17,8 @@ import { SYMPTOM_COUNT, trySymptoms } from './symptoms.js';
 
 /** A released node serves one chat at a time, but a fake one lets the waits of several overlap. */
 const FAKE_NODE_LIMITS = { perNode: 8 };
+const BROKEN_STREAM_ADVICE =
+  'Its stream fails without any outage too. If no application streams this route, give it expect: { streaming: false }.';
 const NOT_IN_LAB: Outcome = { status: 'unknown', reason: "the route is in a user's rows of the database, which the lab does not have" };
 
 function stepsOf(plan: DrillPlan): readonly Step[] {
@@ -65,7 +67,11 @@ function rowOf(plan: DrillPlan, planned: PlannedRow, asWrittenOutcome: Outcome, 
     const reason = `sent as in an outage, it does not pass even without one: ${own.reason}`;
     return { ...row, healthy, cells: cellsFrom(() => ({ status: 'unknown', reason })) };
   }
-  return { ...row, healthy, ...omitUndefined({ otherMode: failedControls[0] }), cells: cellsFrom((outage) => worstOf(outcomesOf(outage))) };
+  const [otherMode] = failedControls;
+  if (planned.needsStream && otherMode?.status === 'fail') {
+    return { ...row, healthy, otherMode, cells: cellsFrom(() => otherMode).map((cell) => ({ ...cell, advice: BROKEN_STREAM_ADVICE })) };
+  }
+  return { ...row, healthy, ...omitUndefined({ otherMode }), cells: cellsFrom((outage) => worstOf(outcomesOf(outage))) };
 }
 
 /** Starts the lab of a plan, runs the specs without an outage, in each outage and with each symptom, and stops the lab. */

@@ -51,14 +51,12 @@ export function standInSentences({ standIns, rows }: DrillReport): readonly stri
   });
 }
 
-/** Says that a row was drilled in its own mode only. */
+/** Says that a row works in its own mode only. */
 export function otherModeNotes({ label, otherMode }: DrillRow): readonly string[] {
   if (otherMode === undefined) return [];
   const { streamed, reason, httpStatus = 0 } = otherMode;
   const why = httpStatus >= 400 ? `status ${httpStatus}` : reason;
-  return [
-    `✗ ${label} fails ${streamed ? 'as a stream' : 'as a plain chat'} without any outage (${why}), so it was not drilled ${streamed ? 'streamed' : 'plain'}.`,
-  ];
+  return [`✗ ${label} fails ${streamed ? 'as a stream' : 'as a plain chat'} without any outage (${why}).`];
 }
 
 /** Returns the notes that the report does not show in a more prominent place. */

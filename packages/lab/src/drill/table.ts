@@ -62,7 +62,8 @@ function linesOf(report: DrillReport, row: DrillRow): readonly (readonly string[
       names: uniq(ofProvider.map(([outage]) => providerNameOf(outage))),
       texts: COLUMNS.flatMap(([kind]) => ofProvider.filter(([outage]) => outage.kind === kind).map(([, cell]) => cellText(cell))),
     }));
-  const mode = row.otherMode === undefined ? '' : ` (${row.otherMode.streamed ? 'plain' : 'streams'} only)`;
+  const hasTick = row.cells.some(({ status }) => status === 'pass');
+  const mode = row.otherMode !== undefined && hasTick ? ` (${row.otherMode.streamed ? 'plain' : 'streams'} only)` : '';
   return Object.values(groupBy(byProvider, ({ texts }) => JSON.stringify(texts))).map((alike, index) => [
     index === 0 ? `${row.sameRouteAs === undefined ? '' : '  '}${row.label}${mode}` : '',
     shortList(alike.flatMap(({ names }) => names)),
