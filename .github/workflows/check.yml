@@ -8,6 +8,7 @@ on:
       against: { type: string, default: "", description: cluster file or run record that a gate compares the cluster with }
       allow: { type: string, default: "", description: "permissions: spends, mutates, harm" }
       fail-on: { type: string, default: error, description: "lowest severity that fails the job: error or warning" }
+      wait: { type: string, default: "", description: "how long a gate waits for the rollout, such as 5m" }
       options: { type: string, default: "", description: more options of the command }
       packages: { type: string, default: "", description: what npm installs instead of building this workflow's checkout }
       artifact: { type: string, default: aisbf-check, description: name of the artifact with the reports }
@@ -49,6 +50,7 @@ jobs:
           against: ${{ inputs.against }}
           allow: ${{ inputs.allow }}
           fail-on: ${{ inputs.fail-on }}
+          wait: ${{ inputs.wait }}
           options: ${{ inputs.options }}
           variables: ${{ secrets.variables }}
           packages: ${{ inputs.packages }}

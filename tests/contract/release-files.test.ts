@@ -25,7 +25,7 @@ const filesIn = (folder: string): readonly string[] =>
 
 describe('the files of releases/', () => {
   it('are named after their release, and one that the lab can start is the default', () => {
-    expect(readdirSync(releasesFolder()).sort()).toEqual(RELEASES.map(({ release }) => `${release}.json`).sort());
+    expect(readdirSync(releasesFolder()).sort()).toEqual([...RELEASES.map(({ release }) => `${release}.json`), 'config-schemas'].sort());
     expect(RELEASES.filter(({ supported }) => supported).map(({ release }) => release)).toContain(DEFAULT_RELEASE);
   });
 

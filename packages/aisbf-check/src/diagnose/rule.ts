@@ -21,7 +21,8 @@ export interface Claim {
     /** The command that the user should run next, or undefined for the default. */
     readonly next: string | undefined;
   };
-  readonly wording: ChosenWording;
+  /** A rule that a user has written has none. */
+  readonly wording?: ChosenWording;
   /** The test cases that failed, were inconclusive or were skipped because of this problem. */
   readonly explains: readonly CaseId[];
   /** The part of `explains` that shows the cause itself. The other test cases are only effects. Default: all of `explains`. */

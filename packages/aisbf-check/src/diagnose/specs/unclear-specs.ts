@@ -60,7 +60,7 @@ function findingOf(view: RunView, lines: readonly UnclearLine[]): Finding {
 /** Specs that share a line, through `defaults` or `each`, share one finding. */
 export function findingsOfUnclearSpecs(view: RunView, claims: readonly Claim[]): readonly Finding[] {
   // The warning about a dropped field has come true in these specs. Any other is shown again once they are mended.
-  const failing = claims.filter(({ wording }) => wording.variants.includes('dropped-field')).flatMap(({ finding }) => finding.culprits);
+  const failing = claims.filter(({ wording }) => wording?.variants.includes('dropped-field')).flatMap(({ finding }) => finding.culprits);
   const isSaid = (finding: Finding): boolean =>
     finding.culprits.every(({ level }) => failing.some((spec) => spec.level === level)) &&
     !view.ctx.cluster.waivers.some((waiver) => isAbout(waiver, finding));

@@ -1,5 +1,5 @@
-import { isPlainObject } from 'es-toolkit';
 import type { ProviderConfig } from '../config.js';
+import { isObject } from '../json.js';
 
 interface CoderaiSettings {
   readonly isHttpDisabled: boolean;
@@ -11,7 +11,7 @@ interface CoderaiSettings {
 /** Reads `coderai_config`, which other types ignore. */
 export function coderaiSettings(config: ProviderConfig): CoderaiSettings {
   const written = config.type === 'coderai' ? config['coderai_config'] : undefined;
-  const { transport, http_enabled = true, broker_mode, broker_preferred, request_timeout } = isPlainObject(written) ? written : {};
+  const { transport, http_enabled = true, broker_mode, broker_preferred, request_timeout } = isObject(written) ? written : {};
   return {
     isHttpDisabled: !http_enabled && !broker_mode && String(transport || 'http').toLowerCase() === 'http',
     refusesDirectCalls: Boolean(broker_preferred),

@@ -35,13 +35,17 @@ it('repeats calls through the other nodes, each with a new prompt, if a provider
   expect(new Set(controls.map(({ body }) => JSON.stringify(body))).size).toBe(16);
 });
 
+it('repeats calls through the one node that has only completed them', () => {
+  expect(byNode(controlsOf(['aisbf-2', 'aisbf-3']))).toEqual({ 'aisbf-1': 16 });
+});
+
 it('skips a node after its first failure, and stops at the next completion', () => {
   expect(byNode(controlsOf(['aisbf-3'], { alsoFails: 'control 2' }))).toEqual({ 'aisbf-1': 2, 'aisbf-2': 2 });
 });
 
 it.each([
   ['nothing fails', [], 1],
-  ['the provider fails through two nodes', ['aisbf-2', 'aisbf-3'], 1],
+  ['the provider fails through every node', ['aisbf-1', 'aisbf-2', 'aisbf-3'], 1],
   ['observeMs is 0', ['aisbf-3'], 0],
 ])('repeats no call if %s', (_, failing, observeMs) => {
   expect(controlsOf(failing, { observeMs })).toEqual([]);

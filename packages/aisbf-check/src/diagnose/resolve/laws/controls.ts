@@ -115,7 +115,7 @@ function withControlsFor(view: RunView, claims: readonly Claim[], provider: stri
 
 /** A wrong answer or a late response on one node names that node only if it is more than chance. */
 function withControlsForSpecs(view: RunView, claim: Claim): readonly Claim[] {
-  if (!claim.wording.variants.includes('may-vary') || hasWaiver(view, claim)) return [claim];
+  if (!claim.wording?.variants.includes('may-vary') || hasWaiver(view, claim)) return [claim];
   const { inside, outside } = evidenceOf(view, claim);
   if (outside.failed === 0 && isBeyondChance(inside, outside.of, choicesOf(view, [claim]))) return [claim];
   const nodes = joinAllNames(suspectsOf(claim, 'node'));

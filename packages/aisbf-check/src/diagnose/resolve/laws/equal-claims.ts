@@ -9,7 +9,7 @@ import { joinAllNames, joinNamesShort } from '../../describe/suspect-names.js';
 import { majorityErrorClass } from '../../errors/stated-error.js';
 import { errorResponsesOf } from '../../facts/error-responses.js';
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
-import type { Claim } from '../../rule.js';
+import type { ChosenWording, Claim } from '../../rule.js';
 import { failuresOf, hasWaiver, highestSeverity, type Law, replacing, suspectsOf } from './law.js';
 
 /** The evidence of further suspects would only repeat that of these. */
@@ -19,12 +19,16 @@ const MAX_SUSPECTS_WITH_FACTS = 3;
 const OWN_VALUES = ['node', 'username', 'name', 'answerers'] as const;
 
 /** Specs fail for reasons of their own, unless a limit of the release explains them. */
-const isMergeable = (claim: Claim, kind: FactorName): boolean => kind !== 'spec' || claim.wording.variants.includes('dropped-field');
+const isMergeable = ({ wording }: Claim, kind: FactorName): boolean =>
+  wording !== undefined && (kind !== 'spec' || wording.variants.includes('dropped-field'));
+
+const wordingIn = ({ wording, finding }: Claim): ChosenWording => wording ?? { id: finding.id, variants: [], values: {} };
 
 /** Returns a key that is the same for claims which differ only in their suspects of one kind, and in measured numbers. */
 function keyOf(view: RunView, claim: Claim, kind: FactorName): string | undefined {
   if (suspectsOf(claim, kind).length === 0 || !isMergeable(claim, kind) || hasWaiver(view, claim)) return undefined;
-  const { finding, wording } = claim;
+  const { finding } = claim;
+  const wording = wordingIn(claim);
   const words = Object.values(omit(wording.values, OWN_VALUES)).flatMap((value) => String(value).split(' '));
   const values = words.filter((word) => !suspectsOf(claim, kind).includes(word)).map((word) => word.replaceAll(/\d+/g, ''));
   const otherSuspects = suspectsName(finding.culprits.filter(({ factor }) => factor !== kind));
@@ -60,12 +64,17 @@ function merged(view: RunView, first: Claim, equal: readonly Claim[], kind: Fact
     isEqual,
   ).toSorted((a, b) => Number(b.factor === kind) - Number(a.factor === kind));
   const names = unique(equal.flatMap((claim) => suspectsOf(claim, kind)));
-  const namesItself = kind === 'node' && 'node' in first.wording.values;
-  const wordedWith = (list: string) => ({ ...first.wording, values: { ...first.wording.values, ...(namesItself && { node: list }) } });
+  const namesItself = kind === 'node' && 'node' in wordingIn(first).values;
+  const wordedWith = (list: string) => ({
+    ...wordingIn(first),
+    values: { ...wordingIn(first).values, ...(namesItself && { node: list }) },
+  });
   const wording = wordedWith(joinAllNames(names));
   const others = names.filter((name) => !suspectsOf(first, kind).includes(name));
   // A number in the title, such as a date, may hold for the first suspect only.
-  const haveSameValues = equal.every((claim) => isEqual(omit(claim.wording.values, OWN_VALUES), omit(first.wording.values, OWN_VALUES)));
+  const haveSameValues = equal.every((claim) =>
+    isEqual(omit(wordingIn(claim).values, OWN_VALUES), omit(wordingIn(first).values, OWN_VALUES)),
+  );
   const title =
     haveSameValues && (namesItself || hasPlural(wording, 'title'))
       ? describeFinding(wordedWith(joinNamesShort(names)), culprits).title

@@ -109,6 +109,6 @@ function adviceFor(view: RunView, claim: Claim): string | undefined {
 /** A stock first check gives way to one that follows from the responses: their status, their author, or how they were lost. */
 export const useWhatIsKnown: Law = (view, claims) =>
   claims.map((claim) => {
-    const firstCheck = hasStockAdvice(claim.wording) ? adviceFor(view, claim) : undefined;
+    const firstCheck = claim.wording !== undefined && hasStockAdvice(claim.wording) ? adviceFor(view, claim) : undefined;
     return firstCheck === undefined ? claim : { ...claim, finding: { ...claim.finding, firstCheck } };
   });

@@ -70,7 +70,7 @@ function afterSwitches(view: RunView, claim: Claim, provider: string): Claim {
     next: claim.finding.next,
     explains: [],
   });
-  return { ...claim, wording: stale.wording, finding: { ...stale.finding, severity: claim.finding.severity } };
+  return { ...claim, ...(stale.wording && { wording: stale.wording }), finding: { ...stale.finding, severity: claim.finding.severity } };
 }
 
 const wasRead = (view: RunView, kind: 'sql' | 'redis'): boolean =>
