@@ -132,8 +132,7 @@ function blameWhereItFails(view: RunView, claims: readonly Claim[], setting: Set
   const drifts = claims.filter((claim) => differencesOf(view, claim).some(({ cell }) => cell.part === setting.item));
   // A declaration, or a route that needs what some nodes lack, has decided already.
   const isByMajority = (claim: Claim): boolean =>
-    claim.wording !== undefined &&
-    claim.wording.variants.every((variant) => variant === undefined || variant === 'no-majority') &&
+    claim.wording?.variants.every((variant) => variant === undefined || variant === 'no-majority') === true &&
     !failuresOf(view, claim).some((failure) => failedWith(failure, 'not-as-declared'));
   if (drifts.length === 0 || !drifts.every(isByMajority) || drifts.some((claim) => hasWaiver(view, claim))) return claims;
   const candidates = claims.filter((claim) => isSymptomOf(view, setting, claim));
