@@ -73,7 +73,9 @@ const expectation = z.strictObject({
   content: optional(regularExpression).describe('Regular expression that the text of the response must match.'),
   maxLatencyMs: optional(positiveInteger).describe('Maximum time until the response is complete, in milliseconds.'),
   maxTokens: optional(positiveInteger).describe('Maximum usage.total_tokens of one response.'),
-  streaming: optional(z.boolean()).describe('true: the route is also tested with a stream. false: a drill accepts that its streams never work.'),
+  streaming: optional(z.boolean()).describe(
+    'true: the route is also tested with a stream. false: a drill accepts that its streams never work.',
+  ),
 });
 
 const budget = z
