@@ -25,7 +25,7 @@ export interface PlainScalar {
   /** The value before its conversion, such as `007`. */
   readonly text: string;
   readonly tag: string | undefined;
-  /** What follows the value on its line, such as a comment. */
+  /** The text after the value on its line, such as a comment. */
   readonly restOfLine: string;
 }
 

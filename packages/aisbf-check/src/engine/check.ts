@@ -45,7 +45,7 @@ export interface Cost {
 /** The cost of some of a test case's requests. Parts with the same `sharedAs` name stand for the same requests, and are counted once. */
 export interface CostPart extends Cost {
   readonly sharedAs?: string | undefined;
-  /** What the completions are for, as `--plan` says it. */
+  /** The purpose of the completions, as `--plan` says it. */
   readonly purpose?: string;
 }
 

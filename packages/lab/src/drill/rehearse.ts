@@ -149,7 +149,7 @@ async function killNode(drill: DrillLab, outage: Outage, specs: readonly Spec[],
   for (const inMode of partition(specs, (spec) => !isStreamed(spec))) {
     const outcomes = new Map(untimed(await drill.run(inMode)));
     await drill.reset(inMode);
-    // Only a chat that is sent alone can show that the outage is to blame.
+    // Only a chat that is sent alone can show that the outage is the cause.
     for (const spec of inMode.filter(({ name }) => outcomes.get(name)?.status !== 'pass')) {
       for (const entry of await measureRoute(wholeCluster(drill, outage.target), [spec], { outage })) outcomes.set(...entry);
     }

@@ -26,7 +26,7 @@ const OUTCOME_LABELS: Readonly<Record<ReplayedCase['outcome'], string>> = {
   different: 'DIFFERENT',
   'cannot-replay': 'CANNOT REPLAY',
 };
-/** Of several repeats, the worst counts. */
+/** The worst of several repeats counts. */
 const RANK_BY_STATUS = { fail: 0, unknown: 1, 'not-evaluated': 1, 'not-applicable': 1, pass: 2 } as const;
 const COLUMN_GAP = 2;
 const LABEL_WIDTH = Math.max(...Object.values(OUTCOME_LABELS).map((label) => label.length)) + COLUMN_GAP;
