@@ -1,5 +1,5 @@
 import { DEFAULT_TIMEOUTS_MS } from '../../packages/aisbf-check/src/cluster-file/timeouts.js';
-import type { Suspect } from '../../packages/aisbf-check/src/model/finding.js';
+import type { Finding, Suspect } from '../../packages/aisbf-check/src/model/finding.js';
 import type { Gate } from './gate.js';
 import type { Fault } from './world/draw.js';
 
@@ -29,15 +29,20 @@ function isGuilty({ factor, level }: Suspect, fault: Fault | undefined): boolean
   return usesProvider || (fault !== undefined && factor === 'everything') || level === fault?.target;
 }
 
+/** True if a finding says that it cannot tell its suspects from others, and the broken component alone is one of those. */
+export const isUndecided = ({ attribution, rivals }: Finding, fault: Fault | undefined): boolean =>
+  attribution === 'ambiguous' && rivals.some((rival) => rival.every((suspect) => isGuilty(suspect, fault)));
+
 /** Compares the result of a gate with the known health of its world. */
 export function mistakesOf(gate: Gate): readonly Mistake[] {
   const { fault, document } = gate;
   const suspects = document.findings.flatMap(({ culprits }) => culprits);
+  const accused = document.findings.filter((finding) => !isUndecided(finding, fault)).flatMap(({ culprits }) => culprits);
   const mistakes: Readonly<Record<Mistake, boolean>> = {
     red: fault === undefined && document.exitCode === 1,
     inconclusive: fault === undefined && document.exitCode === 2,
     green: isCovered(gate) && document.exitCode === 0 && !suspects.some((suspect) => isGuilty(suspect, fault)),
-    'innocent suspect': suspects.some((suspect) => !isGuilty(suspect, fault)),
+    'innocent suspect': accused.some((suspect) => !isGuilty(suspect, fault)),
   };
   return (['red', 'inconclusive', 'green', 'innocent suspect'] as const).filter((mistake) => mistakes[mistake]);
 }

@@ -2,7 +2,7 @@ import { countBy, partition } from 'es-toolkit';
 import { quantile } from '../../packages/aisbf-check/src/patterns/quantile.js';
 import type { RunEvent } from '../../packages/aisbf-check/src/record/events.js';
 import type { Gate } from './gate.js';
-import { isCovered, type Mistake, mistakesOf, seconds } from './oracle.js';
+import { isCovered, isUndecided, type Mistake, mistakesOf, seconds } from './oracle.js';
 
 export const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -16,8 +16,9 @@ export function printRequest(event: RunEvent): void {
   const { atMs, durationMs, question, outcome, isRepeatAlone } = event.observation;
   const status = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.status : outcome.kind;
   const failure = outcome.kind === 'unanswered' ? outcome.class : status;
+  const over = question.kind === 'http' && question.chat ? ` (${question.chat.kind} over ${question.chat.providers})` : '';
   print(
-    `  ${atMs} +${durationMs} ${outcome.kind === 'withheld' ? outcome.because : failure}${isRepeatAlone ? ' (alone)' : ''} ${question.key}`,
+    `  ${atMs} +${durationMs} ${outcome.kind === 'withheld' ? outcome.because : failure}${isRepeatAlone ? ' (alone)' : ''} ${question.key}${over}`,
   );
 }
 
@@ -40,6 +41,7 @@ export function printGate(seed: number, gate: Gate, withTestCases: boolean): voi
 export interface Result {
   readonly isHealthy: boolean;
   readonly isCovered: boolean;
+  readonly isUndecided: boolean;
   readonly mistakes: readonly Mistake[];
   readonly tookMs: number;
 }
@@ -47,6 +49,7 @@ export interface Result {
 export const resultOf = (gate: Gate): Result => ({
   isHealthy: gate.fault === undefined,
   isCovered: isCovered(gate),
+  isUndecided: gate.document.findings.some((finding) => isUndecided(finding, gate.fault)),
   mistakes: mistakesOf(gate),
   tookMs: gate.tookMs,
 });
@@ -61,8 +64,9 @@ function summaryOf(results: readonly Result[]): string {
 export function printSummary(results: readonly Result[]): void {
   const [healthy, sick] = partition(results, ({ isHealthy }) => isHealthy);
   if (healthy.length > 0) print(`${healthy.length} healthy: ${summaryOf(healthy)}`);
-  if (sick.length > 0)
-    print(`${sick.length} with a fault, ${sick.filter((one) => one.isCovered).length} of them covered: ${summaryOf(sick)}`);
+  const [covered, undecided] = [sick.filter((one) => one.isCovered), sick.filter((one) => one.isUndecided)];
+  if (sick.length > 0) print(`${sick.length} with a fault, ${covered.length} of them covered: ${summaryOf(sick)}`);
+  if (undecided.length > 0) print(`${undecided.length} name the broken component only as one of several possible causes`);
   const { user, system } = process.cpuUsage();
   print(`${seconds((user + system) / 1000)} of CPU time`);
 }

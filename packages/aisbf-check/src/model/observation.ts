@@ -257,12 +257,17 @@ export interface Admission {
   readonly limited?: { readonly status: number; readonly by: 'node' | 'gateway'; readonly times: number };
 }
 
-/** A `GET /` that was sent to a node during a slow chat. It needs no store and no provider, so it is slow only if the whole node is blocked. */
+/**
+ * A `GET /` that was sent to a node during a slow chat, or to all nodes during a slow request through the balancer. It needs no store and no
+ * provider, so it is slow only if the whole node is blocked.
+ */
 export interface SideProbe {
   /** When it was sent, in milliseconds since the run began. */
   readonly atMs: number;
   /** How long it waited: for its response, or until the chat ended. */
   readonly waitedMs: number;
+  /** Beside a request through the balancer: the nodes that did not respond in the first half of `waitedMs`. */
+  readonly silentNodes?: readonly string[];
 }
 
 /** One probe with its outcome and timing, as the run record stores it. It never contains a token. */

@@ -18,7 +18,8 @@ export function isExpensive(request: ProbeRequest): boolean {
 /** On a healthy node, a read waits behind at most this many requests of other clients. */
 export const MAX_QUEUED_REQUESTS = 4;
 
-export const showsStandstill = ({ sideProbe }: Observation): boolean => isSlow(sideProbe?.waitedMs ?? 0, 'chat');
+export const showsStandstill = ({ sideProbe }: Observation): boolean =>
+  sideProbe?.silentNodes === undefined && isSlow(sideProbe?.waitedMs ?? 0, 'chat');
 
 /** The chat must go on for this long after its side probe was sent. Otherwise the node may have responded only because the chat ended. */
 const MIN_CHAT_REMAINDER_MS = 2 * SLOW_CHAT_MS;

@@ -1,6 +1,6 @@
-import { partition } from 'es-toolkit';
+import { maxBy, partition } from 'es-toolkit';
 import { isTimingFailure, observationsOf } from '../../judge/observer/timing-failures.js';
-import { dataNumber, failedWith, plural, providersOf } from '../../judge/result-queries.js';
+import { dataNumber, failedWith, groupedBy, plural, probedNodesOf, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
@@ -78,6 +78,15 @@ function queuedBehindOtherClients(sent: readonly HttpObservation[], blockers: re
   return ({ question, durationMs }) => durationMs <= longestQueueMs && quickProviders.has(question.factors.provider);
 }
 
+/** Returns the node whose last request timed out, if it is the only one. A queue ends, and a provider would block the other nodes too. */
+function stoppedNodeIn(view: RunView, sent: readonly HttpObservation[]): string | undefined {
+  const lastRequests = [...groupedBy(sent, ({ question: { to } }) => (to.kind === 'node' ? to.id : undefined)).values()].flatMap(
+    (requests) => maxBy(requests, endMsOf) ?? [],
+  );
+  const [stopped, ...others] = lastRequests.filter(hasTimedOut).map(targetNameOf);
+  return others.length === 0 && probedNodesOf(view).length > 1 ? stopped : undefined;
+}
+
 function queuedBehindBlockers(view: RunView, blockers: readonly BlockingProvider[]): WasQueued {
   const sent = [...view.seen.all()].filter(wasSentOverHttp);
   const behindThisRun = queuedBehindThisRun(view, sent, blockers);
@@ -86,7 +95,11 @@ function queuedBehindBlockers(view: RunView, blockers: readonly BlockingProvider
   const quickTargets = new Set(
     sent.filter((observation) => isAnswered(observation) && observation.durationMs < SLOW_CHAT_MS).map(targetNameOf),
   );
-  return (late) => quickTargets.has(targetNameOf(late)) && (behindThisRun(late) || behindOtherClients(late));
+  const stopped = stoppedNodeIn(view, sent);
+  const mayHaveMetStoppedNode = (late: HttpObservation): boolean =>
+    stopped !== undefined && (late.question.to.kind === 'balancer' || targetNameOf(late) === stopped);
+  return (late) =>
+    quickTargets.has(targetNameOf(late)) && !mayHaveMetStoppedNode(late) && (behindThisRun(late) || behindOtherClients(late));
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(1);

@@ -67,6 +67,8 @@ function showsSameError(testCase: JudgedCase, { claim, failures }: Cause): boole
   if (!hasError(testCase)) return false;
   if (failedOnlyByTiming(testCase)) return failures.some(failedOnlyByTiming);
   if (suspectsOfKind(claim, 'provider').length > 0) return isProviderCode(testCase.verdict.code) || hasCode(testCase, 'in-cooldown');
+  // A balancer responds with an error of its own where its node gives no response.
+  if (testCase.basis?.author === 'balancer' && failures.some((failure) => hasCode(failure, 'no-answer'))) return true;
   const providers = providersOf(testCase);
   // A failed chat is comparable only if it shares a provider or the result code with the test.
   const isComparable = (failure: JudgedCase): boolean =>

@@ -8,6 +8,7 @@ import { dataNumber, hasCode, isOfCheck } from '../result-queries.js';
 import type { JudgedCase } from '../run-view.js';
 import { involvesAnyComponent, outlierComponents } from './outlier-components.js';
 import { failedOnlyByTiming, isTimingFailure, observationsOf } from './timing-failures.js';
+import { unresponsiveTargets } from './unresponsive-targets.js';
 
 /** A pause that is this close to a request still counts as delaying it. */
 const MARGIN_MS = 1000;
@@ -92,6 +93,8 @@ export function withoutOwnDelays(
   );
   const pauses = observer.starved;
   if (pauses.length === 0) return cases;
+  // Nodes wait for a store that hangs, so that store explains more than the pauses do.
+  if (['sql', 'redis'].some((store) => unresponsiveTargets(responses).has(store))) return cases;
   const late = cases.filter(
     (testCase) => isTimingFailure(testCase) && !isSurelySlowMysql(testCase) && !isSurelyBuffered(testCase, responses, observer),
   );

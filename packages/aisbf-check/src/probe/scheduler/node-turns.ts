@@ -21,8 +21,8 @@ export const chatKindOf = ({ chat, factors }: HttpRequest): string =>
 export const leavesNodeResponsive = (ledgers: Ledgers, request: HttpRequest): boolean =>
   ledgers.of(request).staysResponsive.get(chatKindOf(request)) === true;
 
-/** True if the cluster file asks for more concurrency than the default. */
-export const allowsOverlap = ({ cluster }: Ledgers): boolean => cluster.limits.perNode > DEFAULT_PER_NODE;
+/** True if the cluster file asks for more concurrency than the default. After a lost chat, only single ones can show what hangs. */
+export const allowsOverlap = (ledgers: Ledgers): boolean => ledgers.cluster.limits.perNode > DEFAULT_PER_NODE && !ledgers.hasLostChat;
 
 function mayShareNode(first: HttpRequest, second: HttpRequest): boolean {
   if (first.to.kind === second.to.kind) return destinationName(first.to) === destinationName(second.to);

@@ -43,5 +43,5 @@ export function chatResultOf(request: HttpRequest, outcome: Outcome, late = fals
   };
 }
 
-export const isLateCompletion = (result: ChatResult): boolean =>
-  result.kind === 'meaning' && result.code === 'completed' && result.late === true;
+export const isLateCompletion = (result: ChatResult | undefined): boolean =>
+  result?.kind === 'meaning' && result.code === 'completed' && result.late === true;

@@ -63,6 +63,8 @@ export interface Ledger {
   stuckOn?: HttpRequest | undefined;
   /** Resolves when the node has worked off what piled up behind our last long request. */
   backlog?: () => Promise<void>;
+  /** The side probe that all hanging requests through the balancer share. It resolves to true if it timed out. */
+  sideProbe?: Promise<boolean> | undefined;
 }
 
 export const chatOf = (request: ProbeRequest): HttpRequest['chat'] => (request.kind === 'http' ? request.chat : undefined);
@@ -87,6 +89,7 @@ export const BALANCER = destinationName({ kind: 'balancer' });
 export class Ledgers {
   readonly #byTarget = new Map<string, Ledger>();
   #lastResponseMs = 0;
+  hasLostChat = false;
   readonly responseTimes = new ResponseTimes();
   /** The requests that wait for their turn, oldest first, each with the function that starts it. */
   readonly waiting = new Map<Visit<HttpRequest>, () => void>();
@@ -152,6 +155,7 @@ export class Ledgers {
     const ledger = this.of(request);
     ledger.seen.push(seen);
     if (isUnusual) ledger.unusual.push(seen);
+    this.hasLostChat ||= chatOf(request) !== undefined && isTimeout(failure?.class ?? '');
     if (showsOrdinaryWait(seen)) ledger.longestWaitMs = Math.max(ledger.longestWaitMs, waitedMs);
     if (failure === undefined) [this.#lastResponseMs, ledger.stuckOn] = [endMs, undefined];
     // A server error may follow a long wait for a store or a provider, so its duration is not a typical response time.

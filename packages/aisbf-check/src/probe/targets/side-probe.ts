@@ -21,8 +21,10 @@ export type SendSideProbe = (node: string, confirmStart?: () => boolean) => Prom
 const MIN_CHAT_REMAINDER_MS = 500;
 /** A node alternates between the requests in its queue, so one quick response may have slipped in between them. */
 const QUICK_RESPONSES_IN_ROW = 2;
+/** This is half the default time-out of a read, which leaves the other half to the side probe. */
+const HANGING_MS = 5000;
 
-/** Sends the side probe if a chat becomes slow. Call the result when the chat has ended. */
+/** Sends the side probe if a chat becomes slow. */
 export function probeBesideChat(ledgers: Ledgers, send: SendSideProbe, request: HttpRequest): () => SideProbe | undefined {
   const { clock } = ledgers;
   const { name, staysResponsive } = ledgers.of(request);
@@ -54,6 +56,42 @@ export function probeBesideChat(ledgers: Ledgers, send: SendSideProbe, request: 
     hasEnded = true;
     return probe && { atMs: probe.atMs, waitedMs: probe.waitedMs ?? clock.now() - probe.atMs };
   };
+}
+
+/** A request that hangs may wait for the balancer or for a node. Only a request to the nodes at the same time tells these apart. */
+function probeBesideBalancer(ledgers: Ledgers, send: SendSideProbe): () => SideProbe | undefined {
+  const { clock } = ledgers;
+  const respondedMs = new Map<string, number>();
+  let atMs: number | undefined;
+  let hasEnded = false;
+  const poll = async (node: Ledger): Promise<void> => {
+    while (!hasEnded && !respondedMs.has(node.name)) {
+      const sentMs = clock.now();
+      node.sideProbe ??= send(node.name).then((isAnswered) => {
+        node.sideProbe = undefined;
+        return !isAnswered && clock.now() - sentMs >= SLOW_CHAT_MS;
+      });
+      if (!(await node.sideProbe)) respondedMs.set(node.name, clock.now());
+    }
+  };
+  const timer = setTimeout(() => {
+    atMs = clock.now();
+    for (const node of ledgers.nodes) void poll(node);
+  }, HANGING_MS);
+  return () => {
+    clearTimeout(timer);
+    hasEnded = true;
+    if (atMs === undefined) return undefined;
+    const halfTimeMs = (atMs + clock.now()) / 2;
+    const silentNodes = ledgers.nodes.map(({ name }) => name).filter((name) => (respondedMs.get(name) ?? Infinity) > halfTimeMs);
+    return { atMs, waitedMs: clock.now() - atMs, silentNodes };
+  };
+}
+
+/** Call the result when the request has ended. */
+export function startSideProbe(ledgers: Ledgers, send: SendSideProbe, request: HttpRequest): (() => SideProbe | undefined) | undefined {
+  if (request.to.kind === 'balancer') return probeBesideBalancer(ledgers, send);
+  return request.chat && probeBesideChat(ledgers, send, request);
 }
 
 /** Polls a node until it has caught up. After abandoned work, any response shows that. */

@@ -8,7 +8,7 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { timeModel } from '../scheduler/node-turns.js';
 import type { Session } from '../session.js';
 import type { Visit } from '../targets/ledger.js';
-import { probeBesideChat } from '../targets/side-probe.js';
+import { startSideProbe } from '../targets/side-probe.js';
 import { extensionMs, shortenedTimeoutMs } from '../targets/time-limits.js';
 import type { HttpAttempt } from './http/http-probe.js';
 import { outcomeOfThrown } from './safe-outcome.js';
@@ -33,7 +33,7 @@ async function sendOnce(session: Session, visit: Visit<HttpRequest>, traceparent
   const headersTimeoutMs = shortenedTimeoutMs(ledgers, request);
   const isShortened = headersTimeoutMs !== undefined && (request.chat !== undefined || headersTimeoutMs < limitMs);
   const extension = isShortened ? undefined : (reachedMs: number) => extensionMs(ledgers, visit, sentMs, reachedMs);
-  const endSideProbe = request.chat && probeBesideChat(ledgers, session.sendSideProbe, request);
+  const endSideProbe = startSideProbe(ledgers, session.sendSideProbe, request);
   const noteCompletion = request.chat && timeModel(ledgers, request, limitMs);
   const isUninterruptible = !session.signal.aborted && session.uninterruptible.has(request.key);
   Object.assign(visit, { sentMs, limitMs });

@@ -8,7 +8,7 @@ import { skipIfEffectForbidden, withheldOutcome } from '../scheduler/permissions
 import { chatLocks, orderLock, possibleTargetsOf } from '../scheduler/required-locks.js';
 import { skipIfBudgetUsedUp } from '../scheduler/wait-budget.js';
 import type { SentProbe, Session } from '../session.js';
-import { type ChatResult, chatResultOf, isLateCompletion } from '../targets/chat-result.js';
+import { chatResultOf, isLateCompletion } from '../targets/chat-result.js';
 import type { Visit } from '../targets/ledger.js';
 import { hasFailedUnderOwnLoad, hasWaitedAtModel } from '../targets/own-load.js';
 import { noteBacklog, waitForBacklog } from '../targets/side-probe.js';
@@ -149,11 +149,12 @@ async function send(session: Session, visit: Visit<HttpRequest>, options: SendOp
     if (retryPauseMs === undefined || !isLocalFailure(thrown) || session.signal.aborted) {
       const isInDoubt = hasFailedUnderOwnLoad(ledgers, visit, outcome, fromMs) && !visit.isAlone;
       const doubted = isInDoubt ? doubtFailure(session, request, { outcome, fromMs, sent }, options) : undefined;
-      const result = doubted === undefined ? informProviderGuard(session, request, outcome, fromMs) : undefined;
-      const isLate = result !== undefined && isLateCompletion(result);
+      const isLate =
+        doubted === undefined && isOverLimit(session, request, fromMs) && isLateCompletion(chatResultOf(request, outcome, true));
+      const hasWaited = isLate && hasWaitedAtModel(ledgers, request, fromMs);
+      if (doubted === undefined) informProviderGuard(session, request, outcome, isLate && !hasWaited);
       noteBacklog(ledgers, session.sendSideProbe, request, outcome, toMs - fromMs);
-      const isDoubted = doubted !== undefined || (isLate && hasWaitedAtModel(ledgers, request, fromMs));
-      ledgers.record(request, outcome, fromMs, { isLate, isDoubted });
+      ledgers.record(request, outcome, fromMs, { isLate, isDoubted: doubted !== undefined || hasWaited });
       return doubted ?? { outcome, fromMs, sent, late: isLate };
     }
     await pause(retryPauseMs, session.signal);
@@ -180,21 +181,20 @@ function chargeBudget(session: Session, request: HttpRequest): Outcome | undefin
 }
 
 /** Returns true if a chat exceeded its latency limit even without the time in which this machine was starved of CPU. */
-function isLate(session: Session, { chat }: HttpRequest, sentAt: number): boolean {
+function isOverLimit(session: Session, { chat }: HttpRequest, sentAt: number): boolean {
   const limitMs = chat?.lateAfterMs ?? Number.POSITIVE_INFINITY;
   return session.now() - sentAt > limitMs && session.loadMonitor.unstarvedMsSince(sentAt) > limitMs;
 }
 
 /** This runs before the locks are released, so that waiting chats see the result. */
-function informProviderGuard(session: Session, request: HttpRequest, outcome: Outcome, sentAt: number): ChatResult | undefined {
+function informProviderGuard(session: Session, request: HttpRequest, outcome: Outcome, isLate: boolean): void {
   const target = destinationName(request.to);
   if (outcome.kind === 'answered') session.providerGuard.recordResponse(target);
   if (outcome.kind === 'unanswered')
     session.providerGuard.recordNoResponse(request, possibleTargetsOf(request, session.cluster), outcome.class);
-  if (!request.chat || !session.context) return undefined;
-  const result = chatResultOf(request, outcome, isLate(session, request, sentAt));
+  if (!request.chat || !session.context) return;
+  const result = chatResultOf(request, outcome, isLate);
   const servingNode = outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer.servedBy?.node : undefined;
   if (result)
     session.providerGuard.record(request, servingNode === undefined ? possibleTargetsOf(request, session.cluster) : [servingNode], result);
-  return result;
 }

@@ -1,7 +1,7 @@
 import type { Exchange } from '../../../contracts/exchange.js';
 import { failurePatternOf } from '../../../patterns/failure-pattern.js';
 import { countFailureStreaks, countOutages } from '../../../patterns/outages.js';
-import { sampleOf } from '../../../patterns/sample.js';
+import { type Sample, sampleOf } from '../../../patterns/sample.js';
 import { failsByRequestKind } from './traffic.js';
 
 /** These errors mean that no process accepted the connection, or that the process died while it was open. */
@@ -30,6 +30,8 @@ const isServed = (exchange: Exchange): boolean => exchange.http !== undefined &&
 const samplesOf = (exchanges: readonly Exchange[]) =>
   exchanges.filter((exchange) => isDown(exchange) || isServed(exchange)).map((exchange) => sampleOf(exchange, isDown(exchange)));
 
+const showOutages = (samples: readonly Sample[]): boolean => ['outages', 'stopped'].includes(failurePatternOf(samples)?.pattern ?? '');
+
 /** True if the node both served requests and seemed down, and the failures are not limited to certain kinds of request. */
 const mayHaveOutages = (exchanges: readonly Exchange[]): boolean =>
   exchanges.some(isDown) && exchanges.some(isServed) && !failsByRequestKind(exchanges, isDown);
@@ -43,9 +45,8 @@ export function needsMoreOutagePolls(exchanges: readonly Exchange[]): boolean {
   const failures = exchanges.filter(isDown);
   const isSingleGlitch = failures.length === 1 && failures[0]?.lost !== 'refused';
   if (isSingleGlitch) return false;
-  const provenOutages = outagesOf(exchanges);
-  if (provenOutages !== undefined) return !provenOutages.isBack;
-  return countFailureStreaks(samplesOf(exchanges)) < MIN_SCATTERED_STREAKS;
+  const samples = samplesOf(exchanges);
+  return showOutages(samples) ? samples.at(-1)?.failed === true : countFailureStreaks(samples) < MIN_SCATTERED_STREAKS;
 }
 
 /**
@@ -55,7 +56,9 @@ export function needsMoreOutagePolls(exchanges: readonly Exchange[]): boolean {
 export function outagesOf(exchanges: readonly Exchange[]): Outages | undefined {
   if (!mayHaveOutages(exchanges)) return undefined;
   const samples = samplesOf(exchanges);
-  const pattern = failurePatternOf(samples)?.pattern;
-  if (pattern !== 'outages' && pattern !== 'stopped') return undefined;
-  return { lost: exchanges.filter(isDown), of: exchanges.length, outages: countOutages(samples), isBack: samples.at(-1)?.failed === false };
+  const lost = exchanges.filter(isDown);
+  // A node that listens refuses no connection, so refusals in a row need no statistics.
+  const wasRefusedInRow = countFailureStreaks(samples) === 1 && lost.every((exchange) => exchange.lost === 'refused');
+  if (!wasRefusedInRow && !showOutages(samples)) return undefined;
+  return { lost, of: exchanges.length, outages: countOutages(samples), isBack: samples.at(-1)?.failed === false };
 }

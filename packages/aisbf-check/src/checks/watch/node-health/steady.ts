@@ -198,7 +198,7 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
     failure ??= judgeOverload(node, exchanges);
     failure ??= judgeWorkers(ctx, node, exchanges, doOtherNodesFail);
     failure ??= yield* judgeDelivery(ctx, toNode(node));
-    if (healthyNodes.has(node) && areTimingsMeaningful) failure ??= yield* judgePauses(ctx, node, comparisonNodes, earlierTraffic);
+    if (healthyNodes.has(node)) failure ??= yield* judgePauses(ctx, node, comparisonNodes, earlierTraffic);
     return failure;
   }
   /** Looks for one kind of read request that is late. If reads failed instead, repeats them to give the later diagnosis more samples. */
@@ -228,7 +228,7 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
   }
 
   const hasLostRequests = exchanges.some(({ lost }) => lost !== undefined);
-  const firstFailure = (yield* findFirstFailure()) ?? (hasLostRequests ? undefined : yield* judgeAtEnd(ctx, node, comparisonNodes));
+  const firstFailure = (yield* findFirstFailure()) ?? (yield* judgeAtEnd(ctx, node, comparisonNodes));
   if (firstFailure !== undefined) return firstFailure;
   const successfulRoot = rootPageAttempts.find((root) => root.kind === 'value');
   if (successfulRoot === undefined || hasLostRequests) {

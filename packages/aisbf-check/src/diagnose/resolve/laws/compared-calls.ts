@@ -31,7 +31,8 @@ function exceedsLimitsOf(failures: readonly JudgedCase[]): (chat: Exchange) => b
   const limitOf = (code: 'too-slow' | 'too-expensive'): number =>
     Math.min(...failures.filter((failure) => failedWith(failure, code)).map((failure) => dataNumber(failure, 'max') || Infinity));
   const [maxMs, maxTokens] = [limitOf('too-slow'), limitOf('too-expensive')];
-  const areLate = failures.some((failure) => failedWith(failure, 'too-slow', 'no-answer'));
+  // A chat that tests a member of a route has no test case that could have failed.
+  const areLate = failures.length === 0 || failures.some((failure) => failedWith(failure, 'too-slow', 'no-answer'));
   const decisiveKeys = new Set(failures.map(({ verdict }) => verdict.evidence[0]));
   return ({ request, lost, tookMs, reading }) =>
     decisiveKeys.has(request.key) || (areLate && isTimeout(lost ?? '')) || tookMs > maxMs || (reading.meaning.totalTokens ?? 0) > maxTokens;

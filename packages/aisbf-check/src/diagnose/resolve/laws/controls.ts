@@ -5,6 +5,7 @@ import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../../model/finding.js';
 import { suspectsName } from '../../../model/fingerprint.js';
 import { binomial } from '../../../patterns/chance.js';
+import { showsStandstill } from '../../../patterns/standstills.js';
 import { suspectsLocationPhrase } from '../../describe/counts-sentence.js';
 import { evidenceOf } from '../../describe/evidence.js';
 import { uncachedChatCommand } from '../../describe/follow-up.js';
@@ -13,7 +14,7 @@ import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { joinAllNames } from '../../describe/suspect-names.js';
 import { answerersOf, decisiveChat, isProviderError, nodeOfChat } from '../../facts/answerers.js';
 import { commonPermanentCause } from '../../facts/provider-calls.js';
-import { providerSuspect } from '../../facts/suspects.js';
+import { nodeSuspect, providerSuspect } from '../../facts/suspects.js';
 import { makeClaim } from '../../make-claim.js';
 import type { Claim } from '../../rule.js';
 import { claimsWithoutScope } from '../../specs/spec-claims.js';
@@ -91,6 +92,18 @@ function claimAgainstProvider(view: RunView, provider: string, confined: readonl
   return { ...claim, explains, finding: { ...claim.finding, severity: highestSeverity(confined) } };
 }
 
+/** A node that hangs for a while loses whichever chat it has then. One lost chat is no evidence against its provider. */
+function withSilentNodeAsRival(view: RunView, claim: Claim, { inside, outside }: ComparedCalls): Claim {
+  const [chat, ...others] = [...inside.failed, ...outside.failed];
+  const observation = chat && view.seen.get(chat.request.key);
+  const node = chat && nodeOfChat(chat);
+  if (others.length > 0 || node === undefined || observation?.outcome.kind !== 'unanswered' || !showsStandstill(observation)) return claim;
+  return withFacts(
+    { ...claim, finding: { ...claim.finding, attribution: 'ambiguous', rivals: [...claim.finding.rivals, [nodeSuspect(node)]] } },
+    `only one call was lost, and ${node} did not respond to GET / meanwhile: the node itself may have stood still`,
+  );
+}
+
 function withControlsFor(view: RunView, claims: readonly Claim[], provider: string, confined: readonly Claim[]): readonly Claim[] {
   if (confined.some((claim) => hasWaiver(view, claim))) return claims;
   const failures = confined.flatMap((claim) => failuresOf(view, claim));
@@ -100,7 +113,8 @@ function withControlsFor(view: RunView, claims: readonly Claim[], provider: stri
   const rate = { failed: inside.failed.length, of: inside.failed.length + inside.passed.length };
   // No provider rejects a key or a path by chance.
   const isCertain = inside.passed.length === 0 && outside.passed.length > 0 && commonPermanentCause(inside.failed) !== undefined;
-  if (outside.failed.length === 0 && (isCertain || isBeyondChance(rate, outside.passed.length, choicesOf(view, confined)))) return claims;
+  if (outside.failed.length === 0 && (isCertain || isBeyondChance(rate, outside.passed.length, choicesOf(view, confined))))
+    return claims.map((claim) => (confined.includes(claim) ? withSilentNodeAsRival(view, claim, calls) : claim));
   const isOverLimit = (claim: Claim): boolean => claim.finding.id === 'provider-too-expensive' || claim.finding.id === 'provider-slow';
   const known = claims.find(
     (claim) =>
@@ -109,7 +123,7 @@ function withControlsFor(view: RunView, claims: readonly Claim[], provider: stri
       !(isOverLimit(claim) && inside.failed.some(isProviderError)),
   );
   return known === undefined
-    ? replacing(claims, confined, claimAgainstProvider(view, provider, confined, calls))
+    ? replacing(claims, confined, withSilentNodeAsRival(view, claimAgainstProvider(view, provider, confined, calls), calls))
     : replacing(claims, [known, ...confined], absorbing(known, confined));
 }
 

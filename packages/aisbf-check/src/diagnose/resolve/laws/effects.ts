@@ -2,6 +2,7 @@ import type { Member } from '../../../contracts/contract.js';
 import type { Exchange } from '../../../contracts/exchange.js';
 import { casesWithIds, isFailedCase, plural, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { isTimeout } from '../../../model/lost-connection.js';
 import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { joinAllNames } from '../../describe/suspect-names.js';
 import { isBareServerError } from '../../errors/stated-error.js';
@@ -52,6 +53,8 @@ function wasAnsweredBySpare(view: RunView, failure: JudgedCase, chat: Exchange, 
 
 const hasNoSuspect = ({ finding }: Claim): boolean => finding.culprits.every(({ factor }) => factor === 'spec');
 
+const mayHaveFailedAtProvider = (chat: Exchange): boolean => isProviderError(chat) || isTimeout(chat.lost ?? '');
+
 type Link = 'same-error' | 'spare' | 'crash';
 
 /** Says how a failure follows from a claim against a provider, if it does. */
@@ -67,10 +70,10 @@ function linkTo(view: RunView, cause: Claim, effect: Claim, failure: JudgedCase)
     (other) =>
       !effectKeys.has(other.request.key) &&
       providers.includes(other.request.factors.provider ?? '') &&
-      isProviderError(other) &&
+      mayHaveFailedAtProvider(other) &&
       isOnSuspects(other),
   );
-  if (isProviderError(chat) && errors.some((error) => errorKeyOf(error) === errorKeyOf(chat))) return 'same-error';
+  if (mayHaveFailedAtProvider(chat) && errors.some((error) => errorKeyOf(error) === errorKeyOf(chat))) return 'same-error';
   // A node does not report every error of a provider: not one of the model that selects the route, and not one within a stream.
   const saysNothing = isEmptyStream(chat) || (isBareServerError(chat) && chat.request.chat?.kind !== 'direct');
   return saysNothing && errors.length > 0 && hasNoSuspect(effect) ? 'crash' : undefined;

@@ -5,6 +5,7 @@ import { absorbEffects } from './effects.js';
 import { mergeEqualClaims } from './equal-claims.js';
 import { useWhatIsKnown } from './known.js';
 import type { Law } from './law.js';
+import { requireControlsForTimeouts } from './timeouts.js';
 import { preferWhatWorks } from './what-works.js';
 import { hearStores } from './witnesses.js';
 
@@ -14,6 +15,7 @@ const LAWS: readonly Law[] = [
   preferWhatWorks,
   // "Only" needs a control.
   requireControls,
+  requireControlsForTimeouts,
   // The stores are witnesses.
   hearStores,
   // One cause is one finding.

@@ -1,0 +1,120 @@
+import { intersection } from 'es-toolkit';
+import type { Exchange } from '../../../contracts/exchange.js';
+import { casesWithIds, failedWith, plural, probedNodesOf, providersOf, unique } from '../../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { isTimeout } from '../../../model/lost-connection.js';
+import { sentExchanges } from '../../describe/expectation.js';
+import { joinAllNames } from '../../describe/suspect-names.js';
+import { chatsOf, nodeOfChat, reachableBy } from '../../facts/answerers.js';
+import { passesOnSomeNode } from '../../facts/node-comparisons.js';
+import { timedOut, unreachableNodes } from '../../facts/node-states.js';
+import { isCompleted } from '../../facts/provider-calls.js';
+import { nodeSuspect, providerSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
+import { makeClaim } from '../../make-claim.js';
+import type { Claim } from '../../rule.js';
+import { absorbing, failuresOf, hasWaiver, type Law, replacing, suspectsOf, withFacts } from './law.js';
+
+// A request that times out does not say where it waited, so any component on its way may seem to fail.
+
+const GATEWAY_TIMEOUT = 504;
+/** A node may be silent for this many calls of a model. A balancer that gives up sooner has too short a time-out. */
+const MAX_CALLS_IN_QUEUE = 2;
+
+const wasGivenUp = ({ lost, reading }: Exchange): boolean =>
+  isTimeout(lost ?? '') || (reading.status === GATEWAY_TIMEOUT && reading.isFromGateway);
+
+const suspectsOnly = (claim: Claim, kind: 'node' | 'spec'): boolean =>
+  claim.finding.culprits.length > 0 && suspectsOf(claim, kind).length === claim.finding.culprits.length;
+
+const under = (claims: readonly Claim[], cause: Claim, effects: readonly Claim[], ...facts: readonly string[]): readonly Claim[] =>
+  replacing(claims, [cause, ...effects], withFacts(absorbing(cause, effects), ...facts));
+
+function suspectsHangingStore(view: RunView, claim: Claim): boolean {
+  const kinds = suspectsOf(claim, 'store').map((store) => (store === 'mysql' ? 'sql' : store));
+  return [...view.seen.all()].some(
+    ({ question, outcome }) => kinds.includes(question.kind) && outcome.kind === 'unanswered' && outcome.class === 'store-timeout',
+  );
+}
+
+/** True if every node has responded to something and has let something time out. */
+function doAllNodesTimeOut(view: RunView): boolean {
+  const nodes = new Set(sentExchanges(view).flatMap((exchange) => (wasGivenUp(exchange) ? exchange.request.factors.node : [])));
+  return probedNodesOf(view).every((node) => nodes.has(node) && !unreachableNodes(view).has(node));
+}
+
+const stoodStillFor = (view: RunView, claim: Claim, failures: readonly JudgedCase[]): boolean =>
+  suspectsOnly(claim, 'node') &&
+  failuresOf(view, claim).some((failure) => timedOut(failure) || failedWith(failure, 'pauses')) &&
+  failures.every(({ cell }) => cell.node === undefined || suspectsOf(claim, 'node').includes(cell.node));
+
+/** Time-outs name a node only if an equal request passed on another. Else they go under what the nodes wait for. */
+function withCauseOfTimeouts(view: RunView, claims: readonly Claim[], claim: Claim): readonly Claim[] {
+  const nodes = suspectsOf(claim, 'node');
+  const failures = failuresOf(view, claim);
+  const isConfined = suspectsOnly(claim, 'node') && nodes.length < probedNodesOf(view).length;
+  if (!(isConfined || suspectsOnly(claim, 'spec')) || failures.length === 0 || !failures.every(timedOut)) return claims;
+  const others = claims.filter((other) => other !== claim && !hasWaiver(view, other));
+  const store = others.find((other) => suspectsOf(other, 'store').length > 0 && suspectsHangingStore(view, other));
+  if (store !== undefined && doAllNodesTimeOut(view)) return under(claims, store, [claim], 'requests to every node timed out too');
+  if (!isConfined) {
+    const node = others.find((other) => stoodStillFor(view, other, failures));
+    return node === undefined ? claims : under(claims, node, [claim]);
+  }
+  if (failures.some((failure) => passesOnSomeNode(view, failure))) return claims;
+  const providers = unique(failures.flatMap(providersOf));
+  const cause = store ?? others.find((other) => intersection(suspectsOf(other, 'provider'), providers).length > 0);
+  const fact = `nodes could not be compared: requests to ${joinAllNames(nodes)} timed out, and no equal request passed on another node`;
+  if (cause !== undefined) return under(claims, cause, [claim], fact);
+  const rivals = providers.length === 0 ? [[wholeClusterSuspect]] : providers.map((provider) => [providerSuspect(provider)]);
+  return replacing(claims, [claim], withFacts({ ...claim, finding: { ...claim.finding, attribution: 'ambiguous', rivals } }, fact));
+}
+
+/** Returns the nodes that were silent beside every lost request which had a side probe. */
+function nodesSilentBeside(view: RunView, lost: readonly Exchange[]): readonly string[] {
+  const lists = lost.map(({ request }) => view.seen.get(request.key)?.sideProbe?.silentNodes).filter((nodes) => nodes !== undefined);
+  return lists.reduce((common, nodes) => intersection(common, nodes), lists[0] ?? []);
+}
+
+function claimAgainstNodes(view: RunView, nodes: readonly string[], effects: readonly Claim[], lost: readonly Exchange[]): Claim {
+  // A node is also silent while it waits for the provider of a plain chat.
+  const mayWaitForProvider = lost.every(({ request: { chat } }) => chat !== undefined && chat.stream !== true);
+  const rivals = mayWaitForProvider ? unique(lost.flatMap(reachableBy)).map((provider) => [providerSuspect(provider)]) : [];
+  return makeClaim('controls', {
+    finding: { id: 'node-drops-connections', variant: 'hangs' },
+    suspects: nodes.map(nodeSuspect),
+    facts: [],
+    explains: effects.flatMap(({ explains }) => casesWithIds(view, explains)),
+    comparedWith: 'same-checks',
+    ...(rivals.length > 0 && { attribution: 'ambiguous', rivals }),
+  });
+}
+
+/** Time-outs name the balancer only if the nodes responded meanwhile. Else the nodes that were silent take its place. */
+function withControlsForBalancer(view: RunView, claims: readonly Claim[]): readonly Claim[] {
+  const againstBalancer = claims.filter((claim) => suspectsOf(claim, 'entry').includes('balancer') && !hasWaiver(view, claim));
+  if (againstBalancer.length === 0) return claims;
+  const throughBalancer = sentExchanges(view).filter(({ request }) => request.to.kind === 'balancer');
+  const lost = throughBalancer.filter(wasGivenUp);
+  const longestChatMs = Math.max(0, ...chatsOf(view).flatMap((chat) => (isCompleted(chat) && nodeOfChat(chat) ? chat.tookMs : [])));
+  if (lost.length === throughBalancer.length || lost.every(({ tookMs }) => tookMs <= MAX_CALLS_IN_QUEUE * longestChatMs)) return claims;
+  const silent = nodesSilentBeside(view, lost);
+  const lostKeys = new Set(lost.map(({ request }) => request.key));
+  const effects = againstBalancer.filter(({ explains }) =>
+    casesWithIds(view, explains).some(({ verdict }) => verdict.evidence.some((key) => lostKeys.has(key))),
+  );
+  if (silent.length === 0 || silent.length === probedNodesOf(view).length || effects.length === 0) return claims;
+  const isAgainstSilent = (claim: Claim): boolean =>
+    suspectsOnly(claim, 'node') && suspectsOf(claim, 'node').every((node) => silent.includes(node)) && !hasWaiver(view, claim);
+  const fact = `${plural(lost.length, 'request')} through the balancer timed out; meanwhile ${joinAllNames(silent)} did not respond to GET /, and the other nodes did`;
+  return under(claims, claims.find(isAgainstSilent) ?? claimAgainstNodes(view, silent, effects, lost), effects, fact);
+}
+
+/** "Only" needs a control, also where requests time out. */
+export const requireControlsForTimeouts: Law = (view, proposed) => {
+  const claims = withControlsForBalancer(view, proposed);
+  // A claim that has absorbed another is a cause, and is no longer in the list as it was.
+  return claims.reduce(
+    (all, claim) => (all.includes(claim) && !hasWaiver(view, claim) ? withCauseOfTimeouts(view, all, claim) : all),
+    claims,
+  );
+};
