@@ -113,8 +113,8 @@ const TABLE = [
   {
     id: 'quota',
     http: [402],
-    openAi: ['insufficient_quota', 'billing_hard_limit_reached', 'billing_not_active'],
-    words: /insufficient[_ ](quota|balance|credits?|funds)|exceeded your current quota|credit balance/i,
+    openAi: ['insufficient_quota', 'billing_hard_limit_reached', 'billing_not_active', 'billing_error', 'credit_balance_exhausted'],
+    words: /insufficient[_ ](quota|balance|credits?|funds)|exceeded your current quota|credit balance|(spend|usage)[_ ]limit/i,
   },
   {
     id: 'too-large',
@@ -139,7 +139,8 @@ const TABLE = [
     id: 'forbidden',
     http: [403, 451],
     openAi: ['unsupported_country_region_territory', 'account_deactivated', 'permission_error'],
-    words: /unsupported_country|location is not supported|(account|organization).{0,20}(deactivated|suspended|disabled)/i,
+    words:
+      /unsupported_country|\bIP.{0,20}not authorized|location is not supported|(account|organization).{0,20}(deactivated|suspended|disabled)/i,
   },
   {
     id: 'rate-limit',
@@ -162,7 +163,7 @@ const TABLE = [
   { id: 'not-found', http: [404, 410] },
   { id: 'protocol', http: [405, 406, 411, 415, 417, 421, 426, 501, 505] },
   { id: 'redirect', http: [301, 302, 303, 307, 308] },
-  { id: 'server-error', http: [500, 502, 503, 529], openAi: ['overloaded_error'] },
+  { id: 'server-error', http: [500, 502, 503, 529], openAi: ['overloaded_error', 'server_is_overloaded'] },
 
   { id: 'no-connection', words: /connection refused|all connection attempts failed|no route to host|network is unreachable/i },
   {

@@ -10,6 +10,8 @@ it.each([
   ['[SSL: CERTIFICATE_VERIFY_FAILED] certificate verify failed: certificate has expired', 'certificate'],
   ['[SSL: WRONG_VERSION_NUMBER] wrong version number', 'tls'],
   ['Error code: 407', 'proxy'],
+  ['Error code: 401 - IP not authorized', 'forbidden'],
+  ["Error code: 429 - {'error': {'message': 'No.', 'code': 'project_spend_limit_exceeded'}}", 'quota'],
   ["[Errno 28] No space left on device: '/tmp/x'", 'disk'],
   ['[Errno 24] Too many open files', 'process-limit'],
   ['1040 (08004): Too many connections', 'connection-limit'],

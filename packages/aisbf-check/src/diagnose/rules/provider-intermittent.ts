@@ -1,37 +1,22 @@
 import { partition } from 'es-toolkit';
 import { type Exchange, hasResponse } from '../../contracts/exchange.js';
-import { dataString, failedWith, isFailedCase, probedNodesOf, unique } from '../../judge/result-queries.js';
+import { dataString, failedWith, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { failureText } from '../../model/failure-text.js';
 import type { Suspect } from '../../model/finding.js';
 import { uncachedChatCommand } from '../describe/follow-up.js';
 import { providerControlsOf, providerStatuses, streamControlsOf } from '../facts/controls.js';
 import { patternOfSeries, requestSeriesOfComponent } from '../facts/failure-patterns.js';
-import { exchangesWith } from '../facts/gateway-responses.js';
 import { brokenNodes } from '../facts/node-states.js';
-import { commonPermanentCause, directCallsToProvider, isCompleted, providerStatusOf } from '../facts/provider-calls.js';
+import { commonPermanentCause, isCompleted, providerStatusOf } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
-/** Only a provider sends such an error message. A proxy between one node and the provider does not. */
-const OVERLOADED = /overloaded|over capacity|please (retry|try again)/i;
-
 const nodesIn = (calls: readonly Exchange[]): readonly string[] =>
   unique(calls.flatMap(({ request, http }) => request.factors.node ?? http?.servedBy?.node ?? []));
-
-/** Returns the nodes on which a rotation had to try a second member, and this provider is the only member with failed calls. */
-const nodesWithFailover = (view: RunView, provider: string): readonly string[] =>
-  probedNodesOf(view).filter((node) =>
-    exchangesWith(view, node).some(
-      ({ request: { chat }, reading }) =>
-        chat?.providers?.includes(provider) === true &&
-        reading.meaning.failedOver === true &&
-        chat.providers.every((other) => other === provider || directCallsToProvider(view, other).every(isCompleted)),
-    ),
-  );
 
 /** True if every unanswered request to the call's node may have gone to this provider. */
 const isOnlyHangingProvider = (view: RunView, call: Exchange, provider: string): boolean =>
@@ -53,15 +38,14 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   const [completed, failures] = partition(calls, isCompleted);
   const [firstFailure] = failures;
   if (firstFailure === undefined || completed.length === 0) return [];
-  const failingNodes = unique([...nodesIn(failures), ...nodesWithFailover(view, provider)]);
+  const failingNodes = nodesIn(failures);
   const alsoCompletesOnFailingNode = failingNodes.some((node) => nodesIn(completed).includes(node));
   const providerReturnedErrors = failures.every((call) => providerStatusOf(call) >= 500 || providerStatusOf(call) === 429);
   // If no stream completed, the failures follow the kind of request and not time. One server error may still be chance.
   const failsOnlyStreams = failures.every(({ request }) => request.chat?.stream === true) && failsEveryStream(view, provider);
   if (failsOnlyStreams && (failures.length > 1 || !providerReturnedErrors)) return [];
-  const isOverloaded = failures.every(({ reading }) => OVERLOADED.test(reading.words));
   // Failures on some nodes and completions on others are the matter of the rule `provider`.
-  if (!alsoCompletesOnFailingNode && !isOverloaded) return [];
+  if (!alsoCompletesOnFailingNode) return [];
   // A known cause, such as a rejected key, is not intermittent.
   if (commonPermanentCause(failures) !== undefined) return [];
   const explains = casesExplainedByProvider(view, provider).filter(
@@ -73,7 +57,7 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   );
   const failedOnlyOnce = failures.length === 1 && failingNodes.length === 1 && explains.filter(isFailedCase).length <= 1;
   // The law `requireControls` takes the node out again, unless enough calls through the others completed.
-  const [suspectedNode] = failingNodes.length === 1 && !isOverloaded ? failingNodes : [];
+  const [suspectedNode] = failingNodes.length === 1 ? failingNodes : [];
   const providerOnly: readonly Suspect[] = [{ factor: 'provider', level: provider }];
   const linkSuspects = [...failingNodes.map(nodeSuspect), ...providerOnly];
   const hasStopped = series !== undefined && patternOfSeries(series)?.pattern === 'stopped';

@@ -8,10 +8,8 @@ import type { SharedCacheKind } from './kind.js';
 
 /** A TTL below this share of the usual TTL is too short. */
 const TOO_SHORT_RATIO = 0.7;
-/** A TTL of at least this share of the usual TTL counts as the same setting. */
-const SAME_TTL_RATIO = 0.9;
-/** A TTL is compared only if at least this many other nodes agree on theirs. */
-const MIN_AGREEING_NODES = 2;
+/** Of 2 nodes, either may have the intended TTL. */
+const MIN_NODES = 3;
 
 /** The TTL of a cache entry, in seconds. */
 interface Lifetime {
@@ -68,7 +66,7 @@ function* unlessExpired(
 
 /**
  * Compares the TTL of a node's cache entries with the TTL of the other nodes. A much shorter TTL is within the declared maximum, but causes
- * cache misses on the other nodes. The node fails only if most of the other nodes, and at least 2, have the usual TTL.
+ * cache misses on the other nodes.
  *
  * @param writeResult the result of the test that the node writes to the cache. It is returned unchanged if the TTLs show nothing new.
  */
@@ -78,14 +76,12 @@ export function* judgeLifetime(
   writeResult: TestResult<SharedCacheKind>,
 ): Judging<TestResult<SharedCacheKind>> {
   if (writeResult.code === 'key-nowhere') return yield* unlessExpired(ctx, node, writeResult);
-  if (writeResult.status !== 'pass' || probedNodes(ctx.cluster).length <= MIN_AGREEING_NODES) return writeResult;
+  if (writeResult.status !== 'pass' || probedNodes(ctx.cluster).length < MIN_NODES) return writeResult;
   const lifetimeByNode = yield* lifetimes(ctx, undefined);
   const lifetime = lifetimeByNode.get(node);
   const otherTtls = [...lifetimeByNode].filter(([other]) => other !== node).map(([, { remaining }]) => remaining);
-  const usual = Math.max(0, ...otherTtls);
-  const agreeing = otherTtls.filter((otherTtl) => otherTtl >= SAME_TTL_RATIO * usual).length;
-  const doOthersAgree = agreeing >= MIN_AGREEING_NODES && agreeing * 2 > otherTtls.length;
-  if (lifetime === undefined || lifetime.upperBound >= TOO_SHORT_RATIO * usual || !doOthersAgree) return writeResult;
+  const usual = Math.max(0, ...otherTtls.filter((otherTtl) => otherTtl <= (ctx.cluster.redis?.maxTtlSeconds ?? 0)));
+  if (lifetime === undefined || lifetime.upperBound >= TOO_SHORT_RATIO * usual) return writeResult;
   const ttl = lifetime.remaining;
   const reason = `the entry of a chat through ${node} lives ${ttl} s, those of other nodes ${usual} s`;
   return fail('ttl-too-short', reason, writeResult.evidence, { ttl, usual });
