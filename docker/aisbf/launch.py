@@ -1,6 +1,6 @@
 """Starts one node of released AISBF. The working directory is the folder of its package that holds main.py; no file of it is changed.
 
-usage: launch.py [--repair] [--unprivileged] -- ARGUMENTS OF main.py
+usage: launch.py [--repair] [--unprivileged] -- main.py ARGUMENTS
 
 --repair        For a release that replaces DatabaseManager.__init__ by a function that never makes the connection pool its connections
                 come from, so that no node of it can open MySQL. The pool is set up, by the release's own means, before the tables are made.
@@ -40,13 +40,13 @@ def main():
     at = sys.argv.index("--")
     switches, arguments = sys.argv[1:at], sys.argv[at + 1 :]
     sys.path.insert(0, os.getcwd())
-    sys.argv = ["main.py", *arguments]
+    sys.argv = arguments
     use_one_tokenizer()
     if "--unprivileged" in switches:
         os.geteuid = lambda: 65534
     if "--repair" in switches:
         repair()
-    runpy.run_path("main.py", run_name="__main__")
+    runpy.run_path(arguments[0], run_name="__main__")
 
 
 main()

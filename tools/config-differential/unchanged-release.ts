@@ -31,7 +31,7 @@ export async function outcomesOfRelease({ release, folder, routes, geminiUrl }: 
     SSL_CERT_DIR: dirname(launcherFile()),
     GOOGLE_GEMINI_BASE_URL: geminiUrl,
   };
-  const words = ['-B', launcherFile(), '--unprivileged', '--', '--port', String(PORT)];
+  const words = ['-B', launcherFile(), '--unprivileged', '--', 'main.py', '--port', String(PORT)];
   const node = execa(python, words, {
     cwd: share(release),
     env,

@@ -66,8 +66,8 @@ export async function localLaunchCommand(node: NodeStart, { repair }: LaunchOpti
   if (repair) switches.push('--repair');
   // Without a user namespace, `--unprivileged` hides from AISBF that it runs as root.
   if (isRoot && unshareCommand === undefined) switches.push('--unprivileged');
-  // The switches belong to the lab's launcher script, which applies them and then runs AISBF's main.py.
-  const pythonArgs = [launcherFile(), ...switches, '--', '--port', String(node.port)];
+  // The switches belong to the lab's launcher script. Users' scripts find a node in the process list by `main.py --port`.
+  const pythonArgs = [launcherFile(), ...switches, '--', 'main.py', '--port', String(node.port)];
   const command = unshareCommand ?? python;
   const args = unshareCommand === undefined ? pythonArgs : [...AS_NOBODY_ARGS, python, ...pythonArgs];
   return { command, args, env: environment(node), cwd: share(node.release) };
@@ -81,7 +81,7 @@ export function containerLaunchCommand(node: ContainerNodeStart, { repair }: Lau
   const paths = places();
   const switches = ['--unprivileged', ...(repair ? ['--repair'] : [])];
   return {
-    command: ['python3', launcherFile(), ...switches, '--', '--port', String(node.port)],
+    command: ['python3', launcherFile(), ...switches, '--', 'main.py', '--port', String(node.port)],
     env: { ...pythonSettings(), PYTHONPATH: paths.packages, TIKTOKEN_CACHE_DIR: paths.tokenizers },
     mounts: [paths.environment, paths.release(node.release), dirname(launcherFile())],
     workingDir: paths.share(node.release),
