@@ -54,6 +54,8 @@ export interface ChatMeaning {
   readonly servedBy?: string;
   /** The providers that a failed rotation tried, as the response lists them. */
   readonly failedProviders?: readonly string[];
+  /** Those of `failedProviders` against which the node has counted failures. */
+  readonly countedProviders?: readonly string[];
   /** The providers of a rotation that failed without any attempt, because all of them were in cooldown. */
   readonly skippedProviders?: readonly string[];
   /** The error of the rotation's last attempt. */

@@ -97,13 +97,17 @@ function meaningOfCompletion(response: ResponseView): ChatMeaning | undefined {
 }
 
 /** Parses the message of a failed rotation, which has one line for each member and one for the last error (docs/internals/aisbf 1.7). */
-function parseRotationFailure(message: string): Pick<ChatMeaning, 'failedProviders' | 'skippedProviders' | 'lastError'> {
+function parseRotationFailure(
+  message: string,
+): Pick<ChatMeaning, 'failedProviders' | 'countedProviders' | 'skippedProviders' | 'lastError'> {
   // A member's line is `• PROVIDER: ...`. The last error follows the heading `**Last error:**`, and is `None` if there was no error.
   const members = [...message.matchAll(/^• ([^:\n]+): /gm)].flatMap(([, provider]) => provider ?? []);
+  const counted = [...message.matchAll(/^• ([^:\n]+): (?:Rate limited|.*failures: [1-9])/gm)].flatMap(([, provider]) => provider ?? []);
   const tried = /^All providers in rotation '.*' failed after [1-9]\d* attempts/.test(message);
   const lastError = /^\*\*Last error:\*\*\n(?!None$)(.+)$/m.exec(message)?.[1];
   return {
     ...(members.length > 0 && (tried ? { failedProviders: members } : { skippedProviders: members })),
+    ...(tried && counted.length > 0 && { countedProviders: counted }),
     ...omitUndefined({ lastError }),
   };
 }

@@ -5,6 +5,8 @@ export const PAUSE_MS = 500;
 
 /** A component needs at least this many separate pauses to stand out. */
 const MIN_PAUSES = 4;
+/** It needs this many more for each pause of its peers. */
+const PAUSES_PER_PEER_PAUSE = 3;
 
 /** Describes how often one component, such as a node, paused while its peers kept responding. */
 export interface Pauses<T extends TimeSpan> {
@@ -15,7 +17,7 @@ export interface Pauses<T extends TimeSpan> {
   readonly longestMs: number;
   /** The number of times that other components paused while this component responded in time. */
   readonly controlPauseCount: number;
-  /** True if the component pauses clearly more often than its peers. Among 3 equal components, that happens by chance in about 1% of runs. */
+  /** True if the component pauses clearly more often than its peers. */
   readonly standsOut: boolean;
 }
 
@@ -45,5 +47,11 @@ export function pausesOf<T extends TimeSpan>(spans: readonly T[], peerSpans: rea
   const ownPauses = countSeparateIncidents(late);
   const peerPauses = countSeparateIncidents(lateWhileOthersFast(peerSpans, spans, lateMs));
   const longestMs = Math.round(Math.max(0, ...late.map(spanLengthMs)));
-  return { late, pauseCount: ownPauses, longestMs, controlPauseCount: peerPauses, standsOut: ownPauses >= MIN_PAUSES + 2 * peerPauses };
+  return {
+    late,
+    pauseCount: ownPauses,
+    longestMs,
+    controlPauseCount: peerPauses,
+    standsOut: ownPauses >= MIN_PAUSES + PAUSES_PER_PEER_PAUSE * peerPauses,
+  };
 }

@@ -63,10 +63,11 @@ export const neverCompletes = (view: RunView, provider: string): boolean => habi
 
 /**
  * Returns the providers that may have written the response to a chat. A completion may name its provider. If it does not, those are ruled out
- * that always name themselves or never complete. An error is that of the provider which gave it to a direct chat too.
+ * that always name themselves or never complete. An error is that of the provider which gave it to a direct chat too, or else of those
+ * against which the node counts failures.
  */
 export function answerersOf(view: RunView, chat: Exchange, candidates = reachableBy(chat)): readonly string[] {
-  const { servedBy } = chat.reading.meaning;
+  const { servedBy, countedProviders = candidates } = chat.reading.meaning;
   if (servedBy !== undefined) return [servedBy];
   const fits = (provider: string): boolean => {
     const habits = habitsByProvider(view).get(provider);
@@ -76,5 +77,5 @@ export function answerersOf(view: RunView, chat: Exchange, candidates = reachabl
     return !wouldBeNamed && habits?.neverCompletes !== true;
   };
   const remaining = candidates.filter(fits);
-  return remaining.length > 0 ? remaining : candidates;
+  return remaining.length > 0 ? remaining : countedProviders;
 }

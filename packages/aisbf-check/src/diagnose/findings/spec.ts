@@ -9,7 +9,7 @@ const RELEASE_LIMITS = { tools: droppedForOllama('tools'), images: droppedForOll
 
 export const specFails = {
   id: 'spec-fails',
-  title: 'Spec "{name}" fails',
+  title: { one: 'Spec "{name}" fails', several: 'Several specs fail with the same server error' },
   severity: 'error',
   layer: null,
   symptom: null,

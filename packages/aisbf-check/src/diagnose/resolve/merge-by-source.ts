@@ -63,11 +63,16 @@ function generalClaim(source: RequestSeries): Claim {
   });
 }
 
-/** True if the source is a link, and a claim that is more than a warning already blames one of its ends. */
-function hasFaultyEnd(claims: readonly Claim[], { site }: RequestSeries): boolean {
-  const isLink = site.length > 1;
-  const blamesAnEnd = (claim: Claim): boolean => site.some((end) => blamesSuspectsOf(claim, { site: [end], samples: [] }));
-  return isLink && claims.some((claim) => claim.finding.severity !== 'warning' && blamesAnEnd(claim));
+/** True if claims that are more than warnings already blame an end of the link, or every node at which the balancer's requests failed. */
+function hasFaultyEnd(claims: readonly Claim[], { site, samples }: RequestSeries): boolean {
+  const isBlamed = (end: RequestSeries['site'][0] | undefined): boolean =>
+    claims.some(
+      (claim) => claim.finding.severity !== 'warning' && end !== undefined && blamesSuspectsOf(claim, { site: [end], samples: [] }),
+    );
+  if (site.length > 1) return site.some(isBlamed);
+  return (
+    site[0].kind === 'balancer' && failuresIn(samples).every(({ exchange }) => isBlamed(exchange?.path.find(({ kind }) => kind === 'node')))
+  );
 }
 
 function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: RequestSeries): readonly Claim[] {

@@ -14,19 +14,15 @@ function targetOf({ question }: Observation): string | undefined {
   return question.to.kind === 'node' ? `node ${question.to.id}` : question.to.kind;
 }
 
-/** Returns the targets that never responded and let several requests wait for seconds, while other targets did respond. */
+/** Returns the targets that let several requests wait for seconds and never responded again, while other targets did respond. */
 export function unresponsiveTargets(observations: Responses): ReadonlySet<string> {
-  const counts = new Map<string, { responses: number; ignored: number }>();
-  for (const observation of observations.all()) {
-    const target = targetOf(observation);
-    if (target === undefined) continue;
-    const count = counts.get(target) ?? { responses: 0, ignored: 0 };
-    if (observation.outcome.kind === 'answered') count.responses += 1;
-    if (observation.outcome.kind === 'unanswered' && observation.durationMs >= MIN_IGNORED_WAIT_MS) count.ignored += 1;
-    counts.set(target, count);
-  }
-  const totalResponses = [...counts.values()].reduce((sum, count) => sum + count.responses, 0);
-  if (totalResponses < MIN_TOTAL_RESPONSES) return new Set();
-  const unresponsive = [...counts].filter(([, count]) => count.responses === 0 && count.ignored >= MIN_IGNORED_REQUESTS);
-  return new Set(unresponsive.map(([target]) => target));
+  const all = [...observations.all()].filter((observation) => targetOf(observation) !== undefined);
+  const responses = all.filter(({ outcome }) => outcome.kind === 'answered');
+  const ignored = all.filter(({ outcome, durationMs }) => outcome.kind === 'unanswered' && durationMs >= MIN_IGNORED_WAIT_MS);
+  const hasStopped = (target: string | undefined): boolean => {
+    const sinceMs = responses.reduce((last, one) => (targetOf(one) === target ? Math.max(last, one.atMs) : last), -1);
+    const ignoredSince = ignored.filter((one) => targetOf(one) === target && one.atMs > sinceMs);
+    return ignoredSince.length >= MIN_IGNORED_REQUESTS && responses.filter(({ atMs }) => atMs > sinceMs).length >= MIN_TOTAL_RESPONSES;
+  };
+  return new Set([...new Set(ignored.flatMap((one) => targetOf(one) ?? []))].filter(hasStopped));
 }

@@ -49,31 +49,31 @@ const wholeRun = sharedAcrossCases(
 );
 
 /** A request that was lost after a node's last response may have been lost on that node, even if it went through the balancer. */
-function* judgeRollCall(
-  ctx: CheckContext,
-  node: string,
-  own: readonly Exchange[],
-  lostElsewhere: readonly Exchange[],
-): Judging<Result | undefined> {
+function* callRoll(ctx: CheckContext, node: string, own: readonly Exchange[], lostElsewhere: readonly Exchange[]) {
   const lastServedMs = maxBy(own.filter(hasResponse), ({ fromMs }) => fromMs)?.fromMs;
   const isUnresolved = ({ toMs }: Exchange): boolean => lastServedMs !== undefined && toMs >= lastServedMs;
   const lostBefore = own.filter((exchange) => !hasResponse(exchange) && isUnresolved(exchange));
-  if (lostBefore.length === 0 && !lostElsewhere.some(isUnresolved)) return undefined;
-  const calls = nodeExchanges(
-    yield* observeAll(Array.from({ length: ROLL_CALLS }, (_, nth) => rootRequest(ctx, node, `roll-call-${nth + 1}`))),
-  );
-  if (calls.length < ROLL_CALLS || calls.some(hasResponse)) return undefined;
-  const lost = [...lostBefore, ...calls];
-  const data = { class: lost[0]?.lost ?? '', lost: lost.length, of: own.length + calls.length, outages: 1, isBack: false };
+  const count = lostBefore.length === 0 && !lostElsewhere.some(isUnresolved) ? 0 : ROLL_CALLS;
+  const requests = Array.from({ length: count }, (_, nth) => rootRequest(ctx, node, `roll-call-${nth + 1}`));
+  return { lostBefore, calls: count === 0 ? [] : nodeExchanges(yield* observeAll(requests)) };
+}
+
+function stopped(node: string, lost: readonly Exchange[], of: number): Result {
+  const data = { class: lost[0]?.lost ?? '', lost: lost.length, of, outages: 1, isBack: false, pattern: 'outages' } as const;
   const evidence = lost.map(({ request }) => request.key);
-  return fail('no-answer', `${node} responded to none of its last ${lost.length} requests`, evidence, { ...data, pattern: 'outages' });
+  return fail('no-answer', `${node} responded to none of its last ${lost.length} requests`, evidence, data);
 }
 
 /** A node that is busy with the chats of applications stands still too, but then so do the others. */
-function* judgeStandstill(ctx: CheckContext, node: string, controls: readonly string[]): Judging<Result | undefined> {
+function* judgeStandstill(
+  ctx: CheckContext,
+  node: string,
+  controls: readonly string[],
+  rollCalls: readonly Exchange[],
+): Judging<Result | undefined> {
   const { byNode, expensive } = yield* wholeRun(ctx, undefined);
   const waitsOn = (id: string, minMs: number): readonly Exchange[] =>
-    (byNode.get(id) ?? []).filter((read) => {
+    [...(byNode.get(id) ?? []), ...(id === node ? rollCalls : [])].filter((read) => {
       const { request, lost, tookMs } = read;
       if (tookMs < minMs || request.effect !== 'read' || (lost !== undefined && !isTimeout(lost))) return false;
       const needsOnlyNode = !isExpensive(request) && !request.needsCache && !needsTokenLookup(request, ctx.cluster);
@@ -102,6 +102,8 @@ export function* judgeAtEnd(ctx: CheckContext, node: string, controls: readonly 
   const { byNode, lostThroughBalancer } = yield* wholeRun(ctx, undefined);
   // If all other nodes lost requests, they share a cause, such as a store.
   if (controls.length === 0 && byNode.size > 1) return undefined;
-  const stopped = yield* judgeRollCall(ctx, node, byNode.get(node) ?? [], lostThroughBalancer);
-  return stopped ?? (mayRepeatReads(ctx) ? yield* judgeStandstill(ctx, node, controls) : undefined);
+  const own = byNode.get(node) ?? [];
+  const { lostBefore, calls } = yield* callRoll(ctx, node, own, lostThroughBalancer);
+  if (calls.length === ROLL_CALLS && !calls.some(hasResponse)) return stopped(node, [...lostBefore, ...calls], own.length + calls.length);
+  return mayRepeatReads(ctx) && own.every(hasResponse) ? yield* judgeStandstill(ctx, node, controls, calls) : undefined;
 }

@@ -25,6 +25,11 @@ const ROUND_INTERVAL_MS = 250;
 /** Watching stops after this many rounds (6 s) without a pause. */
 const MAX_QUIET_ROUNDS = 25;
 
+/** A control may be late this often for no reason. */
+const MAX_STRAY_PAUSES = 1;
+/** Fewer pauses may be the chats of applications, which have met no control by chance. */
+const MIN_PAUSES_IF_CHATS_BLOCK = 7;
+
 const roundRequests = (ctx: CheckContext, node: string, round: number): readonly HttpRequest[] =>
   Array.from({ length: REQUESTS_PER_ROUND }, (_, nth) =>
     getRequest(ctx, {
@@ -68,11 +73,15 @@ function* watchWithControls(
   ctx: CheckContext,
   nodes: readonly string[],
   earlierTraffic: EarlierTraffic,
+  doChatsBlock: boolean,
 ): Judging<ReturnType<typeof comparePauses> | undefined> {
   let trafficPerNode = yield* together(nodes.map((node) => watchNode(ctx, node, earlierTraffic(node))));
   let comparison = comparePauses(ctx, trafficPerNode);
-  const isDecided = (): boolean => comparison.pausesMoreOften || comparison.controlPauseCount > comparison.pauseCount;
-  if (isDecided()) return comparison;
+  // Pauses of the controls show that applications keep the nodes busy, which explains every pause. Where chats block, one is enough.
+  const isBusy = (): boolean => comparison.controlPauseCount > (doChatsBlock ? 0 : Math.min(comparison.pauseCount, MAX_STRAY_PAUSES));
+  const isDecided = (): boolean =>
+    isBusy() || (comparison.pausesMoreOften && (!doChatsBlock || comparison.pauseCount >= MIN_PAUSES_IF_CHATS_BLOCK));
+  if (isDecided()) return isBusy() ? undefined : comparison;
   return yield* confirmSuspect<typeof comparison>(MAX_QUIET_ROUNDS, function* (round) {
     const observations = yield* observeAll(nodes.flatMap((node) => roundRequests(ctx, node, round)));
     trafficPerNode = trafficPerNode.map((exchanges, index) => {
@@ -81,7 +90,7 @@ function* watchWithControls(
     });
     const knownPauses = comparison.pauseCount;
     comparison = comparePauses(ctx, trafficPerNode);
-    if (isDecided()) return { proof: comparison };
+    if (isDecided()) return isBusy() ? 'give-up' : { proof: comparison };
     return comparison.pauseCount > knownPauses ? 'late' : 'on-time';
   });
 }
@@ -97,6 +106,7 @@ export function* judgePauses(
   node: string,
   controls: readonly string[],
   earlierTraffic: EarlierTraffic,
+  doChatsBlock: boolean,
 ): Judging<TestResult<NodeHealthKind> | undefined> {
   const exchanges = yield* watchNode(ctx, node, earlierTraffic(node));
   if (controls.length === 0) return undefined;
@@ -104,7 +114,7 @@ export function* judgePauses(
   // Delays with another explanation, such as waiting behind this run's own requests, are left out.
   const unqueued = withoutQueuedRequests(ctx, exchanges, controlTraffic);
   if (!seemsToPause(notBehindLongResponses(unqueued, controlTraffic.flat()))) return undefined;
-  const comparison = yield* watchWithControls(ctx, [node, ...controls], earlierTraffic);
+  const comparison = yield* watchWithControls(ctx, [node, ...controls], earlierTraffic, doChatsBlock);
   if (!comparison?.pausesMoreOften || !comparison.exceedsJitter) return undefined;
   const { pauseCount, controlPauseCount, responseCount, late, longestMs } = comparison;
   const reason = `${node} was late ${pauseCount} times in ${responseCount} responses, by up to ${longestMs} ms; other nodes ${controlPauseCount} times`;

@@ -51,7 +51,9 @@ export function* judgeLinks(
   const suspectRead = findSuspectRead(exchanges, otherNodes.flatMap(earlierTraffic));
   if (suspectRead === undefined) return undefined;
   const delay = yield* repeatSlowRead(ctx, suspectRead, otherNodes.map(toNode), delayPatternOf);
-  if (delay === undefined) return undefined;
+  // The chats of applications make every node pause in turn, and a few such pauses may meet one node.
+  const isLateRoot = ({ request, tookMs }: Exchange): boolean => request.path === ctx.contract.endpoints.root.path && tookMs >= PAUSE_MS;
+  if (delay === undefined || (delay.pattern === 'pauses' && otherNodes.flatMap(earlierTraffic).some(isLateRoot))) return undefined;
   const { request } = suspectRead;
   const neededStores = [...(needsTokenLookup(request, ctx.cluster) ? ['MySQL'] : []), ...(request.needsCache ? ['Redis'] : [])];
   const evidence = delay.late.map(({ key }) => key);

@@ -1,4 +1,4 @@
-import type { Exchange } from '../../../contracts/exchange.js';
+import { type Exchange, hasResponse } from '../../../contracts/exchange.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { type Judging, observeAll } from '../../../engine/judging.js';
 import { asNobody, getRequest, toNode } from '../../../engine/probes/http.js';
@@ -55,7 +55,10 @@ export function* judgeSpeed(
   const { path } = ctx.contract.endpoints.root;
   const confirmation = (nth: number) => getRequest(ctx, { to: toNode(node), bearer: asNobody, path, nth: `speed-${nth + 1}`, fresh: true });
   const confirmations = Array.from({ length: CONFIRMATIONS }, (_, nth) => confirmation(nth));
-  let all = [...exchanges, ...nodeExchanges(yield* observeAll(confirmations))];
+  const confirmed = nodeExchanges(yield* observeAll(confirmations));
+  // A node that is stuck on a lost chat cannot show that its first responses were not merely unlucky.
+  if (!confirmed.some(hasResponse) && exchanges.some((one) => one.request.chat !== undefined && !hasResponse(one))) return undefined;
+  let all = [...exchanges, ...confirmed];
   const isSlowRoot = ({ request, tookMs }: Exchange): boolean => request.path === path && isSlow(tookMs, 'response');
   const areOthersBusy = [...trafficByNode].some(([nodeId, traffic]) => nodeId !== node && traffic.some(isSlowRoot));
   // A burst may wait in one queue behind the chats of applications. Requests in a row find the gaps between those.

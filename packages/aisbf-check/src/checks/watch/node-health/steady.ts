@@ -188,8 +188,7 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
     .filter((id) => id !== node && healthyNodes.has(id))
     .slice(0, MAX_PAUSE_CONTROLS);
   const failedSeries = seriesWithFailures.find(({ site: [component] }) => component.kind === 'node' && component.id === node);
-  // If several nodes froze while they waited for a provider, every request was delayed. Timings then say nothing about this node.
-  const areTimingsMeaningful = !severalNodesStoodStill(observations);
+  const doChatsBlock = severalNodesStoodStill(observations);
   const doOtherNodesFail = [...failingNodes].some((id) => id !== node);
 
   /** Looks for failures that affect any kind of request. */
@@ -198,7 +197,7 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
     failure ??= judgeOverload(node, exchanges);
     failure ??= judgeWorkers(ctx, node, exchanges, doOtherNodesFail);
     failure ??= yield* judgeDelivery(ctx, toNode(node));
-    if (healthyNodes.has(node)) failure ??= yield* judgePauses(ctx, node, comparisonNodes, earlierTraffic);
+    if (healthyNodes.has(node)) failure ??= yield* judgePauses(ctx, node, comparisonNodes, earlierTraffic, doChatsBlock);
     return failure;
   }
   /** Looks for one kind of read request that is late. If reads failed instead, repeats them to give the later diagnosis more samples. */
@@ -207,7 +206,8 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
       yield* repeatFailedRead(ctx, toNode(node), failedSeries.samples, allExchanges);
       return undefined;
     }
-    if (!areTimingsMeaningful) return undefined;
+    // A chat that blocks a node delays every kind of read.
+    if (doChatsBlock) return undefined;
     return yield* judgeLinks(ctx, node, comparisonNodes, earlierTraffic);
   }
   /** Repeats calls for the whole cluster, to give the later diagnosis more samples. It never returns a failure. */

@@ -166,6 +166,16 @@ export const noNodeUsesTheDatabase = {
       rivals: () => [[nodesAccountSuspect]],
     },
     // Rejected tokens alone do not prove the cause.
-    'by-tokens': { when: isShownOnlyByTokens, attribution: 'ambiguous' },
+    'by-tokens': {
+      when: isShownOnlyByTokens,
+      attribution: 'ambiguous',
+      title: 'No node knows a token of the shared database',
+      likely: [
+        { cause: 'no node uses that database', check: 'the start log of a node names another backend than MySQL' },
+        { cause: 'the tokens were changed, deactivated or deleted', check: 'user_api_tokens has no active rows for these users' },
+      ],
+      firstCheck:
+        'Run again with `--allow mutates`, which tries a new token and so tells these causes apart. Or read user_api_tokens, then the start log of a node.',
+    },
   },
 } as const satisfies FindingDefinition;

@@ -17,7 +17,7 @@ import { commonPermanentCause } from '../../facts/provider-calls.js';
 import { nodeSuspect, providerSuspect } from '../../facts/suspects.js';
 import { makeClaim } from '../../make-claim.js';
 import type { Claim } from '../../rule.js';
-import { claimsWithoutScope } from '../../specs/spec-claims.js';
+import { claimsWithoutScope, isSpecClaim } from '../../specs/spec-claims.js';
 import { isBeyondChance } from './chance.js';
 import { type ComparedCalls, compareCalls } from './compared-calls.js';
 import { absorbing, failuresOf, hasWaiver, highestSeverity, type Law, replacing, suspectsOf, withFacts } from './law.js';
@@ -127,9 +127,20 @@ function withControlsFor(view: RunView, claims: readonly Claim[], provider: stri
     : replacing(claims, [known, ...confined], absorbing(known, confined));
 }
 
-/** A wrong answer or a late response on one node names that node only if it is more than chance. */
+/** True if all failures are errors of providers that another call need not get. */
+function failsAtProviders(view: RunView, claim: Claim): boolean {
+  const chats = failuresOf(view, claim).map((failure) => decisiveChat(view, failure));
+  const errors = chats.filter((chat) => chat !== undefined).filter(isProviderError);
+  return errors.length === chats.length && commonPermanentCause(errors) === undefined;
+}
+
+const mayVary = (view: RunView, claim: Claim): boolean =>
+  claim.wording?.variants.includes('may-vary') === true ||
+  (claim.wording?.variants.includes('node') === true && isSpecClaim(claim) && failsAtProviders(view, claim));
+
+/** A wrong answer, a late response or a provider's error on one node names that node only if it is more than chance. */
 function withControlsForSpecs(view: RunView, claim: Claim): readonly Claim[] {
-  if (!claim.wording?.variants.includes('may-vary') || hasWaiver(view, claim)) return [claim];
+  if (!mayVary(view, claim) || hasWaiver(view, claim)) return [claim];
   const { inside, outside } = evidenceOf(view, claim);
   if (outside.failed === 0 && isBeyondChance(inside, outside.of, choicesOf(view, [claim]))) return [claim];
   const nodes = joinAllNames(suspectsOf(claim, 'node'));

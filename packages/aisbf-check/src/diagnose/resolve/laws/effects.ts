@@ -38,9 +38,13 @@ function rotationsOf(view: RunView, chat: Exchange): readonly (readonly Member[]
     });
 }
 
-/** True if a spare gave the wrong answer, in place of a member that the route or the spec prefers and that does not work. */
+const hasFailedBefore = (view: RunView, provider: string, chat: Exchange): boolean =>
+  chatsOf(view).some((other) => other.toMs <= chat.fromMs && isProviderError(other) && answerersOf(view, other).join() === provider);
+
+/** True if a spare gave the wrong answer or the error, in place of a member that the route or the spec prefers and that has failed. */
 function wasAnsweredBySpare(view: RunView, failure: JudgedCase, chat: Exchange, provider: string): boolean {
-  if (!isCompleted(chat) || !neverCompletes(view, provider)) return false;
+  if (!isCompleted(chat) && !isProviderError(chat)) return false;
+  if (!neverCompletes(view, provider) && !hasFailedBefore(view, provider, chat)) return false;
   const expected = failedAssertionOf(view, failure);
   if (expected?.kind === 'servedBy' || expected?.kind === 'answeredBy') return expected.providers.includes(provider);
   const spares = answerersOf(view, chat);
@@ -86,7 +90,7 @@ function factsOf(view: RunView, cause: Claim, failuresBy: (link: Link) => readon
     const subject = failure.cell.route ?? `spec "${failure.cell.part}"`;
     return chat === undefined
       ? []
-      : `${subject} fails with the answer of ${answerersOf(view, chat).join(' or ')}, which stood in for ${providers}`;
+      : `${subject} fails with the response of ${answerersOf(view, chat).join(' or ')}, which stood in for ${providers}`;
   });
   const crashes = failuresBy('crash');
   const crashFacts = errorResponseFacts(view, crashes).map(

@@ -7,6 +7,7 @@ import { describeFinding, hasPlural } from '../../describe/describe-finding.js';
 import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { joinAllNames, joinNamesShort } from '../../describe/suspect-names.js';
 import { majorityErrorClass } from '../../errors/stated-error.js';
+import { decisiveChat, errorKeyOf, modelOfChat } from '../../facts/answerers.js';
 import { errorResponsesOf } from '../../facts/error-responses.js';
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
 import type { ChosenWording, Claim } from '../../rule.js';
@@ -18,15 +19,23 @@ const MAX_SUSPECTS_WITH_FACTS = 3;
 /** These values of a wording name the suspect itself. */
 const OWN_VALUES = ['node', 'username', 'name', 'answerers'] as const;
 
-/** Specs fail for reasons of their own, unless a limit of the release explains them. */
-const isMergeable = ({ wording }: Claim, kind: FactorName): boolean =>
-  wording !== undefined && (kind !== 'spec' || wording.variants.includes('dropped-field'));
+/** Returns what the chats of all failures asked for and got, if each got a server error. */
+function serverErrorsOf(view: RunView, claim: Claim): readonly string[] | undefined {
+  const chats = failuresOf(view, claim).map((failure) => decisiveChat(view, failure));
+  const errors = chats.flatMap((chat) => (chat && (chat.reading.status ?? 0) >= 500 ? `${modelOfChat(chat)} ${errorKeyOf(chat)}` : []));
+  return errors.length === chats.length ? unique(errors).toSorted() : undefined;
+}
+
+/** Specs fail for reasons of their own, unless a limit of the release or one server error explains them. */
+const isMergeable = (view: RunView, claim: Claim, kind: FactorName): boolean =>
+  claim.wording !== undefined &&
+  (kind !== 'spec' || claim.wording.variants.includes('dropped-field') || serverErrorsOf(view, claim) !== undefined);
 
 const wordingIn = ({ wording, finding }: Claim): ChosenWording => wording ?? { id: finding.id, variants: [], values: {} };
 
 /** Returns a key that is the same for claims which differ only in their suspects of one kind, and in measured numbers. */
 function keyOf(view: RunView, claim: Claim, kind: FactorName): string | undefined {
-  if (suspectsOf(claim, kind).length === 0 || !isMergeable(claim, kind) || hasWaiver(view, claim)) return undefined;
+  if (suspectsOf(claim, kind).length === 0 || !isMergeable(view, claim, kind) || hasWaiver(view, claim)) return undefined;
   const { finding } = claim;
   const wording = wordingIn(claim);
   const words = Object.values(omit(wording.values, OWN_VALUES)).flatMap((value) => String(value).split(' '));
@@ -41,7 +50,8 @@ function keyOf(view: RunView, claim: Claim, kind: FactorName): string | undefine
   const results =
     isAttributed(claim) && unique(failuresOf(view, claim).map(({ cell, verdict }) => `${cell.check} ${verdict.code}`)).toSorted();
   const differences = claim.rule === 'inventory' && settings;
-  return JSON.stringify([finding.id, wording.variants.filter(Boolean), values, otherSuspects, errorClass, results, differences]);
+  const errors = kind === 'spec' && serverErrorsOf(view, claim);
+  return JSON.stringify([finding.id, wording.variants.filter(Boolean), values, otherSuspects, errorClass, results, differences, errors]);
 }
 
 function factsOf(view: RunView, equal: readonly Claim[]): readonly string[] {

@@ -1,11 +1,12 @@
 import type { ExchangeWithResponse } from '../../../contracts/exchange.js';
 import { refusalText } from '../../../contracts/refusals.js';
-import { dataString, unique } from '../../../judge/result-queries.js';
+import { dataString, servingNodeOf, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { destinationName } from '../../../model/key.js';
 import { hasStockAdvice } from '../../describe/describe-finding.js';
 import { joinAllNames } from '../../describe/suspect-names.js';
 import { differingResponses, requestLine } from '../../errors/both-responses.js';
+import { isBareServerError } from '../../errors/stated-error.js';
 import { decisiveChat, modelOfChat } from '../../facts/answerers.js';
 import { decisiveExchange } from '../../facts/gateway-responses.js';
 import { isCompleted } from '../../facts/provider-calls.js';
@@ -89,6 +90,14 @@ function adviceForResponse(view: RunView, failures: readonly JudgedCase[]): stri
   });
   if (unknownModel !== undefined)
     return `No node knows ${unknownModel}. Compare that name with the models that a node lists for this caller.`;
+  const crashed = common(failures, (failure) => {
+    const exchange = decisiveExchange(view, failure);
+    return exchange && isBareServerError(exchange) ? (modelOfChat(exchange) ?? requestLine(exchange.request)) : undefined;
+  });
+  if (crashed !== undefined) {
+    const nodes = joinAllNames(unique(failures.flatMap((failure) => servingNodeOf(failure) ?? [])).toSorted());
+    return `The nodes themselves fail on ${crashed}, and do not say why. Read the traceback in the log of ${nodes || 'a node'}.`;
+  }
   const answerer = common(failures, (failure) => {
     const chat = decisiveChat(view, failure);
     const [provider, another] = chat !== undefined && isCompleted(chat) ? possibleAnswerers(view, failure) : [];
