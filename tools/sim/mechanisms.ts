@@ -12,7 +12,6 @@ export interface Mechanism {
 
 const ROWS: readonly (readonly [name: string, file: string, code: string, off: Mechanism['off'], seed?: number])[] = [
   ['turns', 'scheduler/node-turns.ts', 'disturb(ledgers, turn, rival)', false, 2236],
-  ['responsive-chats', 'scheduler/node-turns.ts', 'ledgers.of(request).staysResponsive.get(chatKindOf(request)) === true', false],
   ['model-alone', 'scheduler/node-turns.ts', 'ledgers.needsModelAlone.get(chatKindOf(request))', undefined, 2236],
   ['backlog', 'targets/side-probe.ts', 'isWorthWaitingFor(ledger)', false, 98],
   ['abandoned-work', 'targets/side-probe.ts', 'wasGivenUp(request, outcome)', false, 21],
@@ -23,11 +22,10 @@ const ROWS: readonly (readonly [name: string, file: string, code: string, off: M
   ['short-time-outs', 'transports/resend-if-blocked.ts', 'shortenedTimeoutMs(ledgers, request)', undefined, 73],
   ['overdue-reads', 'targets/in-flight.ts', 'isOverdue(ledgers, request, nowMs - sentMs)', false, 1],
   ['give-up', 'transports/send-http.ts', 'knownFailure(ledgers, request)', undefined, 7],
-  ['give-up-lookups', 'targets/target-health.ts', 'lookupFailureOf(ledger, cluster)', undefined],
   ['skip-slow', 'transports/send-http.ts', 'skipIfSlow(session.ledgers, request)', undefined, 17],
   ['skip-stuck', 'transports/send-http.ts', 'skipIfStuck(session.ledgers, request)', undefined, 21],
   ['wait-budget', 'transports/send-http.ts', 'skipIfBudgetUsedUp(session.ledgers, request)', undefined, 1],
-  ['overdue-run', 'scheduler/wait-budget.ts', 'isTooSlowWhenOverdue(ledgers, ledger)', false],
+  ['overdue-run', 'scheduler/wait-budget.ts', 'isTooSlowWhenOverdue(ledgers, ledger)', false, 10_101],
 ];
 
 export const MECHANISMS: readonly Mechanism[] = ROWS.map(([name, file, code, off, seed]) => ({ name, file, code, off, seed }));

@@ -42,9 +42,16 @@ export const lateWhileOthersFast = <T extends TimeSpan>(
     return spanLengthMs(span) >= lateMs && peerSpans.some(isFastMeanwhile);
   });
 
+/** Late responses without a timely one between them show one long queue, and count as one pause. */
+function countPauses(late: readonly TimeSpan[], spans: readonly TimeSpan[], lateMs: number): number {
+  const timely = spans.filter((span) => spanLengthMs(span) < lateMs);
+  const timelyBefore = ({ fromMs }: TimeSpan): number => timely.filter((span) => span.fromMs <= fromMs + SLACK_MS).length;
+  return Math.min(countSeparateIncidents(late), new Set(late.map(timelyBefore)).size);
+}
+
 export function pausesOf<T extends TimeSpan>(spans: readonly T[], peerSpans: readonly TimeSpan[], { lateMs = PAUSE_MS } = {}): Pauses<T> {
   const late = lateWhileOthersFast(spans, peerSpans, lateMs);
-  const ownPauses = countSeparateIncidents(late);
+  const ownPauses = countPauses(late, spans, lateMs);
   const peerPauses = countSeparateIncidents(lateWhileOthersFast(peerSpans, spans, lateMs));
   const longestMs = Math.round(Math.max(0, ...late.map(spanLengthMs)));
   return {

@@ -50,6 +50,7 @@ export function withoutQueuedRequests(
   return exchanges.filter((exchange) => {
     const isFast = exchange.tookMs < PAUSE_MS;
     const isChat = exchange.request.chat !== undefined;
-    return isFast || isChat || !wasQueued(exchange);
+    const isPoll = exchange.request.pauseMs !== undefined;
+    return isFast || isChat || isPoll || !wasQueued(exchange);
   });
 }

@@ -27,8 +27,9 @@ const MAX_QUEUED_CALLS = 4;
 
 const GATEWAY_TIMEOUT = 504;
 
+/** Pauses are reported only if the other nodes had none, which no provider explains. */
 const wasDelayed = (testCase: JudgedCase): boolean =>
-  isTimingFailure(testCase) ||
+  (isTimingFailure(testCase) && !failedWith(testCase, 'pauses')) ||
   testCase.verdict.flaky === true ||
   (failedWith(testCase, 'gateway-error') && dataNumber(testCase, 'status') === GATEWAY_TIMEOUT);
 

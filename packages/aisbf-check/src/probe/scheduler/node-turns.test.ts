@@ -5,7 +5,6 @@ import { DEFAULT_PER_NODE } from '../../cluster-file/cluster.js';
 import { userAccessProbe } from '../../contracts/chat-target.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { Ledgers } from '../targets/ledger.js';
-import { probeBesideChat, type SendSideProbe } from '../targets/side-probe.js';
 import { takeTurn, timeModel } from './node-turns.js';
 
 const chatOn = (id: string, provider = 'alpha'): HttpRequest => chat(node(id), 'direct', [provider]);
@@ -24,15 +23,6 @@ async function begun(requests: readonly HttpRequest[], { ledgers = newLedgers(),
   for (const [index, request] of requests.entries()) void takeTurn(ledgers, request, false).then(() => indexes.add(index));
   await vi.advanceTimersByTimeAsync(waitMs);
   return requests.map((_, index) => indexes.has(index));
-}
-
-async function afterChat(sideProbeMs: number, tookMs: number): Promise<Ledgers> {
-  const ledgers = newLedgers();
-  const send: SendSideProbe = (_, begin) => new Promise((resolve) => setTimeout(resolve, sideProbeMs, begin?.() === true));
-  const ends = [probeBesideChat(ledgers, send, chatOn('n1')), timeModel(ledgers, chatOn('n1'), 60_000)];
-  await vi.advanceTimersByTimeAsync(tookMs);
-  for (const end of ends) end();
-  return ledgers;
 }
 
 beforeEach(() => void vi.useFakeTimers({ now: 0 }));
@@ -64,15 +54,10 @@ it('chats overlap if that is their subject, or if the cluster file raises the li
   expect(await begun([chatOn('n1'), listing, read], { ledgers: newLedgers(8) })).toEqual([true, true, true]);
 });
 
-it.each([
-  [5, true],
-  [1900, false],
-])('after a side probe of %i ms, a read may join that kind of chat: %s', async (sideProbeMs, mayJoin) => {
-  const ledgers = await afterChat(sideProbeMs, 3000);
-  expect(await begun([chatOn('n1'), read, chatOn('n1', 'untried')], { ledgers })).toEqual([true, mayJoin, false]);
-});
-
 it('the nodes take turns to call a model that needs much of its time limit', async () => {
-  const ledgers = await afterChat(50_000, 51_000);
+  const ledgers = newLedgers();
+  const noteCompletion = timeModel(ledgers, chatOn('n1'), 60_000);
+  await vi.advanceTimersByTimeAsync(51_000);
+  noteCompletion();
   expect(await begun([chatOn('n1'), chatOn('n2'), chatOn('n3', 'beta')], { ledgers })).toEqual([true, false, true]);
 });

@@ -14,12 +14,9 @@ const MAX_CHEAP_TURN_MS = 2000;
 /** A model may serve one call at a time. If fewer than this many calls fit into the limit of a chat, the nodes take turns to call it. */
 const MIN_CALLS_WITHIN_LIMIT = 3;
 
-/** Chats of one kind take the same code path in a node. A stream may leave a node responsive while a plain chat blocks it. */
-export const chatKindOf = ({ chat, factors }: HttpRequest): string =>
+/** Chats of one kind call the same models. */
+const chatKindOf = ({ chat, factors }: HttpRequest): string =>
   `${chat?.kind} ${chat?.stream} ${chat?.providers ?? chat?.sentinel} ${factors.provider}`;
-
-export const leavesNodeResponsive = (ledgers: Ledgers, request: HttpRequest): boolean =>
-  ledgers.of(request).staysResponsive.get(chatKindOf(request)) === true;
 
 /** True if the cluster file asks for more concurrency than the default. After a lost chat, only single ones can show what hangs. */
 export const allowsOverlap = (ledgers: Ledgers): boolean => ledgers.cluster.limits.perNode > DEFAULT_PER_NODE && !ledgers.hasLostChat;
@@ -40,7 +37,7 @@ function disturb(ledgers: Ledgers, first: Turn, second: Turn): boolean {
   if (!mayShareNode(first.request, second.request)) return false;
   if (either(({ isAlone }) => isAlone)) return true;
   if (allowsOverlap(ledgers) && !either(({ request }) => request.health)) return false;
-  return either(({ request }) => isExpensive(request) && !leavesNodeResponsive(ledgers, request));
+  return either(({ request }) => isExpensive(request));
 }
 
 function admit(ledgers: Ledgers, turn: Turn): void {
@@ -56,7 +53,7 @@ const cheapTurnsOf = ({ visits }: Ledger): readonly Turn[] =>
   [...visits].filter((visit): visit is Turn => visit.request.kind === 'http' && !visit.isExclusive && visit.isOverdue !== true);
 
 /** Starts the requests that may have waited for this one. */
-export function admitAfter(ledgers: Ledgers, request: HttpRequest): void {
+function admitAfter(ledgers: Ledgers, request: HttpRequest): void {
   const unblocked = [...ledgers.waiting.keys()].filter(
     (next) => mayShareNode(request, next.request) || mayShareProvider(request, next.request),
   );

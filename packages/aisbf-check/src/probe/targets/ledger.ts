@@ -55,8 +55,6 @@ export interface Ledger {
   readonly unusual: Seen[];
   /** The longest that the node took for a request that a healthy node may be slow to serve (`showsOrdinaryWait`). */
   longestWaitMs: number;
-  /** For each kind of chat, whether the node answered every side probe during one. */
-  readonly staysResponsive: Map<string, boolean>;
   /** A request failed while no other of this run was on the target. So later failures are not put down to our load either. */
   hasFailedAlone?: true;
   /** The expensive request that the run gave up, if the node has responded to nothing since. */
@@ -111,7 +109,7 @@ export class Ledgers {
     if (existing !== undefined) return existing;
     const isNode =
       typeof target !== 'string' && 'to' in target ? target.to.kind === 'node' : this.cluster.nodes.some(({ id }) => id === name);
-    const ledger: Ledger = { name, isNode, visits: new Set(), seen: [], unusual: [], longestWaitMs: 0, staysResponsive: new Map() };
+    const ledger: Ledger = { name, isNode, visits: new Set(), seen: [], unusual: [], longestWaitMs: 0 };
     this.#byTarget.set(name, ledger);
     return ledger;
   }

@@ -3,7 +3,7 @@ import type { Outcome, SideProbe } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import { isExpensive, SLOW_CHAT_MS } from '../../patterns/standstills.js';
-import { admitAfter, allowsOverlap, chatKindOf } from '../scheduler/node-turns.js';
+import { allowsOverlap } from '../scheduler/node-turns.js';
 import { possibleTargetsOf } from '../scheduler/required-locks.js';
 import type { Ledger, Ledgers } from './ledger.js';
 import { wasGivenUp } from './own-load.js';
@@ -17,39 +17,26 @@ import { wasGivenUp } from './own-load.js';
  */
 export type SendSideProbe = (node: string, confirmStart?: () => boolean) => Promise<boolean>;
 
-/** A quick side probe proves nothing if the chat ends within this time after it. */
-const MIN_CHAT_REMAINDER_MS = 500;
 /** A node alternates between the requests in its queue, so one quick response may have slipped in between them. */
 const QUICK_RESPONSES_IN_ROW = 2;
 /** This is half the default time-out of a read, which leaves the other half to the side probe. */
 const HANGING_MS = 5000;
 
 /** Sends the side probe if a chat becomes slow. */
-export function probeBesideChat(ledgers: Ledgers, send: SendSideProbe, request: HttpRequest): () => SideProbe | undefined {
+function probeBesideChat(ledgers: Ledgers, send: SendSideProbe, request: HttpRequest): () => SideProbe | undefined {
   const { clock } = ledgers;
-  const { name, staysResponsive } = ledgers.of(request);
-  const kind = chatKindOf(request);
   let hasEnded = false;
   let probe: { readonly atMs: number; waitedMs?: number } | undefined;
   const begin = (): boolean => {
     if (!hasEnded) probe = { atMs: clock.now() };
     return !hasEnded;
   };
-  const noteResponsive = (): void => {
-    if (hasEnded || staysResponsive.has(kind)) return;
-    staysResponsive.set(kind, true);
-    admitAfter(ledgers, request);
-  };
   const timer = setTimeout(async () => {
-    const isAnswered = request.to.kind === 'node' && (await send(name, begin));
+    const isAnswered = request.to.kind === 'node' && (await send(request.to.id, begin));
     if (probe === undefined) return;
     const waitedMs = clock.now() - probe.atMs;
     // A side probe that failed quickly proves nothing. One that timed out shows a blocked node.
     probe = isAnswered || waitedMs >= SLOW_CHAT_MS ? { ...probe, waitedMs } : undefined;
-    // A later step or another member of a route may still block the node.
-    if (!isAnswered || request.chat?.kind !== 'direct') return;
-    if (isSlow(waitedMs, 'response')) staysResponsive.set(kind, false);
-    else setTimeout(noteResponsive, MIN_CHAT_REMAINDER_MS).unref();
   }, SLOW_CHAT_MS);
   return () => {
     clearTimeout(timer);

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { answered } from '../../../testing/checks/outcomes.js';
-import { clusterOf } from '../../../testing/probe/clusters.js';
-import { ledgersOf, TIMEOUT } from '../../../testing/probe/ledgers.js';
+import { ledgersOf } from '../../../testing/probe/ledgers.js';
 import { chat, get, node } from '../../../testing/probe/requests.js';
 import type { Ledgers } from './ledger.js';
 import { knownFailure, skipIfSlow } from './target-health.js';
@@ -59,18 +58,6 @@ describe('a node that takes five seconds for every response', () => {
     expect(skipIfSlow(ledgers, get(to, '/more'))).toMatchObject({ detail: 'the balancer takes 3.0 s or more for every response' });
     expect(skipIfSlow(ledgers, get(to, '/', { fresh: true }))).toBeUndefined();
   });
-});
-
-it('hanging lookups are given up separately from their node, and through the balancer once they hang on every node', () => {
-  const { ledgers, send } = ledgersOf(clusterOf(['http://a', 'http://b']));
-  const balancer = { kind: 'balancer' } as const;
-  const lookup = (to: Parameters<typeof get>[0]) => get(to, '/health', { bearer: { kind: 'wrong' } });
-  for (let times = 0; times < 4; times++) send(lookup(node('n1')), 10_040, answered(500, {}, { headersMs: 10_040 }));
-  expect(knownFailure(ledgers, lookup(node('n1')))).toMatchObject({ message: expect.stringContaining('get HTTP 500 after 10 s') });
-  expect([get(node('n1'), '/'), lookup(balancer)].flatMap((request) => knownFailure(ledgers, request) ?? [])).toEqual([]);
-  for (let times = 0; times < 4; times++) send(lookup(node('n2')), 11_000, TIMEOUT);
-  expect(knownFailure(ledgers, lookup(balancer))).toMatchObject({ class: 'headers-timeout' });
-  expect(knownFailure(ledgers, get(balancer, '/'))).toBeUndefined();
 });
 
 it.each([

@@ -6,7 +6,6 @@ import { needsTokenLookup } from '../../patterns/series.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import { MIN_WAITS_IF_BUSY } from '../../patterns/slowness.js';
 import { withheldOutcome } from '../scheduler/permissions.js';
-import { possibleTargetsOf } from '../scheduler/required-locks.js';
 import { countsAgainstTarget, isTimedOut, type Ledger, type Ledgers, type Seen } from './ledger.js';
 import { isStoreHanging, longestQueueMs } from './time-limits.js';
 
@@ -42,36 +41,13 @@ function needsOnlyNode(request: ProbeRequest, cluster: Cluster): boolean {
   return request.needsCache !== true && !needsTokenLookup(request, cluster);
 }
 
-/** A slow server error counts as a time-out, because the node gave up waiting for its database. */
-function asLookup(seen: Seen): Seen {
-  if ((seen.status ?? 0) < 500 || !isSlow(seen.waitedMs, 'stalledResponse')) return seen;
-  const message = `requests that need the database get HTTP ${seen.status} after ${(seen.waitedMs / 1000).toFixed(0)} s`;
-  return { ...seen, failure: { kind: 'unanswered', class: 'headers-timeout', message } };
-}
-
-/** If its database hangs, a node still serves the requests that need no token lookup. So its lookups are given up separately. */
-function lookupFailureOf({ seen, unusual, isNode }: Ledger, cluster: Cluster): Outcome | undefined {
-  if (unusual.length === 0) return undefined;
-  // The time-out of a chat says nothing about lookups, because the chat may be waiting for its provider.
-  const isLookup = ({ request, failure }: Seen): boolean =>
-    request.kind === 'http' && needsTokenLookup(request, cluster) && (request.chat === undefined || failure === undefined);
-  return failureAfter(cluster, seen.filter(countsAgainstTarget).filter(isLookup).map(asLookup), () => isNode);
-}
-
-/** Returns the failure to report instead of sending the request, if the run has given up on the target or on the target's token lookups. */
+/** Returns the failure to report instead of sending the request, if the run has given up on the target. */
 export function knownFailure(ledgers: Ledgers, request: HttpRequest | TlsRequest): Outcome | undefined {
   const { cluster } = ledgers;
   const ledger = ledgers.of(request);
+  if (!ledger.unusual.some(({ failure }) => failure !== undefined)) return undefined;
   // Only a node can be blamed for a time-out. Behind a balancer, other nodes may still respond.
-  const isOwnFault = (sent: ProbeRequest): boolean => ledger.isNode && needsOnlyNode(sent, cluster);
-  const hasFailed = ledger.unusual.some(({ failure }) => failure !== undefined);
-  const failure = hasFailed ? failureAfter(cluster, ledger.seen.filter(countsAgainstTarget), isOwnFault) : undefined;
-  if (failure !== undefined || request.kind === 'tls' || !needsTokenLookup(request, cluster)) return failure;
-  const lookupFailure = lookupFailureOf(ledger, cluster);
-  if (lookupFailure !== undefined || request.to.kind !== 'balancer') return lookupFailure;
-  // A request through the balancer is pointless only if the lookups of every node were given up.
-  const nodeFailures = possibleTargetsOf(request, cluster).map((node) => lookupFailureOf(ledgers.of(node), cluster));
-  return nodeFailures.includes(undefined) ? undefined : nodeFailures[0];
+  return failureAfter(cluster, ledger.seen.filter(countsAgainstTarget), (sent) => ledger.isNode && needsOnlyNode(sent, cluster));
 }
 
 /** Requests on a new connection are left out, because connecting alone may be slow. */

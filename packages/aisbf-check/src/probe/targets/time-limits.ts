@@ -2,7 +2,7 @@ import { DEFAULT_CHAT_TIMEOUT_MS, isDeclared, TIMEOUT_KEYS } from '../../cluster
 import type { HttpRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
 import { MAX_QUEUED_REQUESTS, SLOW_CHAT_MS } from '../../patterns/standstills.js';
-import { leavesNodeResponsive, mayShareProvider } from '../scheduler/node-turns.js';
+import { mayShareProvider } from '../scheduler/node-turns.js';
 import { chatOf, countsAgainstTarget, hasTimedOut, isTimedOut, type Ledger, type Ledgers, type Seen, type Visit } from './ledger.js';
 import { ALL_CHATS, ALL_READS, endpointOf } from './response-times.js';
 
@@ -30,7 +30,7 @@ function extensionBehindChatMs(ledgers: Ledgers, visit: Visit<HttpRequest>, sent
   const nowMs = ledgers.clock.now();
   const mayBlock = ({ request, sentMs: fromMs = nowMs }: Visit): boolean => {
     const isSlowChat = request.kind === 'http' && request.chat !== undefined && nowMs - fromMs >= SLOW_CHAT_MS;
-    return isSlowChat && fromMs < sentMs + limitMs && !leavesNodeResponsive(ledgers, request);
+    return isSlowChat && fromMs < sentMs + limitMs;
   };
   const shared = ledgers.sharing(visit.request);
   // Only a chat with a longer limit extends the request. With equal limits, requests to a hanging node would extend each other forever.

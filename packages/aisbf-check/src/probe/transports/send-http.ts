@@ -3,7 +3,7 @@ import { destinationName } from '../../model/key.js';
 import type { Observation, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { LockRequest, Release } from '../scheduler/locks.js';
-import { leavesNodeResponsive, takeTurn } from '../scheduler/node-turns.js';
+import { takeTurn } from '../scheduler/node-turns.js';
 import { skipIfEffectForbidden, withheldOutcome } from '../scheduler/permissions.js';
 import { chatLocks, orderLock, possibleTargetsOf } from '../scheduler/required-locks.js';
 import { skipIfBudgetUsedUp } from '../scheduler/wait-budget.js';
@@ -167,8 +167,7 @@ function doubtFailure(session: Session, request: HttpRequest, first: SentRequest
   if (chat?.atOnce || step?.mayFailProvider) return undefined;
   const repeat = repeatOf(request, maySkip !== true);
   if (repeat !== undefined && (chat === undefined || session.providerGuard.allowsRepeat(request))) return { ...first, repeat };
-  // A node that stayed responsive had no queue.
-  if (chat === undefined || leavesNodeResponsive(session.ledgers, request)) return undefined;
+  if (chat === undefined) return undefined;
   const result = chatResultOf(request, first.outcome);
   if (result !== undefined) session.providerGuard.record(request, possibleTargetsOf(request, session.cluster), result);
   const why = 'the chat failed while other requests of this run were on its node, and it cannot safely be repeated alone';

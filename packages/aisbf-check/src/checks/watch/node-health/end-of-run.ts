@@ -105,5 +105,7 @@ export function* judgeAtEnd(ctx: CheckContext, node: string, controls: readonly 
   const own = byNode.get(node) ?? [];
   const { lostBefore, calls } = yield* callRoll(ctx, node, own, lostThroughBalancer);
   if (calls.length === ROLL_CALLS && !calls.some(hasResponse)) return stopped(node, [...lostBefore, ...calls], own.length + calls.length);
-  return mayRepeatReads(ctx) && own.every(hasResponse) ? yield* judgeStandstill(ctx, node, controls, calls) : undefined;
+  // Any other lost request fails a test case of its own.
+  const hasLostOnlyPolls = own.every((exchange) => hasResponse(exchange) || exchange.request.pauseMs !== undefined);
+  return mayRepeatReads(ctx) && hasLostOnlyPolls ? yield* judgeStandstill(ctx, node, controls, calls) : undefined;
 }
