@@ -152,7 +152,8 @@ export class Session {
   readonly sendSideProbe: SendSideProbe = async (node, confirmStart = () => true) => {
     if (this.context === undefined) return false;
     const { path } = this.context.contract.endpoints.root;
-    const request = getRequest(this.context, { to: toNode(node), bearer: asNobody, path, fresh: true });
+    // A new connection would make a node that is slow to connect look blocked.
+    const request = getRequest(this.context, { to: toNode(node), bearer: asNobody, path });
     const releaseSlot = await this.concurrency.acquire(node);
     try {
       if (!confirmStart()) return false;
