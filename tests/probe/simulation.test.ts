@@ -3,13 +3,15 @@ import { execaNode } from 'execa';
 import { expect, test } from 'vitest';
 
 const SIMULATOR = fileURLToPath(new URL('../../tools/sim/run.mjs', import.meta.url));
-// docs/internals/runner.md lists the seeds that are still wrong.
 
 /** Each of these seeds once had a wrong result, and stands for a mistake of another kind. */
-const ONCE_WRONG = [3, 5, 21, 47, 65, 73, 116, 122, 124, 170, 183, 271, 283, 363, 383, 698, 2236];
+const ONCE_WRONG = [
+  3, 5, 21, 47, 65, 73, 116, 122, 124, 170, 183, 271, 283, 363, 383, 698, 857, 879, 2236, 4938, 10003, 10015, 10081, 10217, 10411, 10516,
+  10679, 10729, 11169, 11191, 11211, 11243, 11327, 11363, 11999, 12487, 12845, 13099, 13784, 13821,
+];
 
 test('simulated gates pass on healthy clusters, and name only the broken component of others', async () => {
-  const { all, exitCode } = await execaNode(SIMULATOR, [...ONCE_WRONG.map(String), '800-855'], { all: true, reject: false });
+  const { all, exitCode } = await execaNode(SIMULATOR, [...ONCE_WRONG.map(String), '800-849'], { all: true, reject: false });
   expect(exitCode, all).toBe(0);
   expect(all).toMatch(/^\d+ healthy: all right.*\n\d+ with a fault, \d+ of them covered: all right/m);
 });

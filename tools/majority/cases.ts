@@ -18,6 +18,9 @@ export interface Case {
 
 const FAULTY_NODES = ['aisbf-1', 'aisbf-3'];
 const PROVIDER = 'beta';
+/** No request fails under these, so the majority decides, and the third node is the one that differs. */
+const HARMLESS_DIFFERENCES = ['node-other-upstream', 'node-other-weights'];
+const THIRD_NODE = { layer: 'node', culprits: [{ factor: 'node', level: 'aisbf-2' }] } as const;
 
 const nodeCases = allFaults
   .filter(({ at, engine }) => (at === 'node' || at === 'node/provider') && engine !== 'docker')
@@ -26,7 +29,8 @@ const nodeCases = allFaults
       name: `${fault.id}@majority`,
       async run(lab, diagnose) {
         const faults = FAULTY_NODES.map((node) => fault.on(lab, fault.at === 'node' ? node : `${node}/${PROVIDER}`));
-        await withFaults(faults, () => diagnose(faults.map(({ expected }) => ({ id: fault.id, expected }))));
+        const truth = HARMLESS_DIFFERENCES.includes(fault.id) ? [THIRD_NODE] : faults.map(({ expected }) => expected);
+        await withFaults(faults, () => diagnose(truth.map((expected) => ({ id: fault.id, expected }))));
       },
     }),
   );
