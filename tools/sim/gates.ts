@@ -29,8 +29,7 @@ async function isNeeded(name: string, seed: number, gate: Gate): Promise<boolean
 async function showMechanisms(): Promise<boolean> {
   let areAllNeeded = true;
   for (const { name, seed } of MECHANISMS) {
-    if (seed === undefined) print(`No seed is known for ${name}.`);
-    if (seed === undefined || (await isNeeded(name, seed, await simulate(seed)))) continue;
+    if (await isNeeded(name, seed, await simulate(seed))) continue;
     print(`Seed ${seed} does not need ${name}. Please find another with --needs ${name}, or delete the mechanism.`);
     areAllNeeded = false;
   }

@@ -6,16 +6,15 @@ export interface Mechanism {
   /** An expression in that file, and the value that it has while the mechanism is off. */
   readonly code: string;
   readonly off: false | 0 | undefined;
-  /** Undefined if none has been found yet. */
-  readonly seed: number | undefined;
+  readonly seed: number;
 }
 
-const ROWS: readonly (readonly [name: string, file: string, code: string, off: Mechanism['off'], seed?: number])[] = [
+const ROWS: readonly (readonly [name: string, file: string, code: string, off: Mechanism['off'], seed: number])[] = [
   ['turns', 'scheduler/node-turns.ts', 'disturb(ledgers, turn, rival)', false, 2236],
   ['model-alone', 'scheduler/node-turns.ts', 'ledgers.needsModelAlone.get(chatKindOf(request))', undefined, 2236],
   ['backlog', 'targets/side-probe.ts', 'isWorthWaitingFor(ledger)', false, 98],
   ['abandoned-work', 'targets/side-probe.ts', 'wasGivenUp(request, outcome)', false, 21],
-  ['repeat-alone', 'transports/send-http.ts', 'hasFailedUnderOwnLoad(ledgers, visit, outcome, fromMs)', false],
+  ['repeat-alone', 'transports/send-http.ts', 'hasFailedUnderOwnLoad(ledgers, visit, outcome, fromMs)', false, 10_078],
   ['time-behind-chat', 'targets/time-limits.ts', 'extensionBehindChatMs(ledgers, visit, sentMs, limitMs)', 0, 2236],
   ['time-for-queue', 'targets/time-limits.ts', "isSlow(longestMs, 'chat')", false, 116],
   ['second-limit', 'targets/time-limits.ts', '!hasTimedOut(ledger)', false, 116],

@@ -32,6 +32,12 @@ const gatewayError = (status: number, text: string, atMs: number): Reply => ({
   text: `<html><head><title>${status} ${text}</title></head></html>`,
 });
 
+const within = (reply: Reply, limitMs: number): Reply => (reply.atMs > limitMs ? gatewayError(504, 'Gateway Time-out', limitMs) : reply);
+
+/** In some clusters each node has a proxy whose limit suffices for any request alone, but not for the queue of a raised `perNode`. */
+const sidecarTimeoutMsOf = ({ perNode, appShare, serialModels, chatMs, listingMs }: Shape): number =>
+  perNode !== undefined && appShare === 0 && !serialModels ? Math.max(2.5 * chatMs, 1.5 * listingMs) + 5000 : Number.POSITIVE_INFINITY;
+
 let current: World | undefined;
 
 export function currentWorld(): World {
@@ -81,13 +87,15 @@ export class World implements Backends {
 
   /** Returns undefined if the connection is refused. */
   async send(call: Call): Promise<Reply | undefined> {
-    if (call.port !== BALANCER_PORT) return this.#sendToNode(call.port - BALANCER_PORT - 1, call);
     const sentMs = now();
+    if (call.port !== BALANCER_PORT) {
+      const direct = await this.#sendToNode(call.port - BALANCER_PORT - 1, call);
+      return direct && within(direct, sentMs + sidecarTimeoutMsOf(this.shape));
+    }
     if (this.faults.meet('balancer-hangs', 'balancer')) return gatewayError(504, '', Number.POSITIVE_INFINITY);
     const node = this.loops.nextNode(sentMs);
     const reply = (await this.#sendToNode(node, call)) ?? gatewayError(502, 'Bad Gateway', sentMs + 1);
-    const limitMs = sentMs + GATEWAY_TIMEOUT_MS;
-    const { atMs, status, headers, text } = reply.atMs > limitMs ? gatewayError(504, 'Gateway Time-out', limitMs) : reply;
+    const { atMs, status, headers, text } = within(reply, sentMs + GATEWAY_TIMEOUT_MS);
     const delayMs = this.faults.meet('balancer-slow', 'balancer')?.ms ?? 1;
     return { atMs: atMs + delayMs, status, text, headers: { ...headers, 'x-upstream': `n${node + 1}` } };
   }

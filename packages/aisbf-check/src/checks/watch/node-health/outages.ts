@@ -20,12 +20,12 @@ export interface Outages {
   readonly isBack: boolean;
 }
 
-/** True for the error page of a proxy that could not connect to the node either. */
-const isGatewayPage = ({ reading }: Exchange): boolean => [502, 503, 504].includes(reading.status ?? 0) && reading.isFromGateway;
+/** True for the error page of a proxy that could not connect to the node either. After a 504 the node may only be slow. */
+const isGatewayPage = ({ reading }: Exchange): boolean => [502, 503].includes(reading.status ?? 0) && reading.isFromGateway;
 
 const isDown = (exchange: Exchange): boolean => CONNECTION_FAILURES.includes(exchange.lost) || isGatewayPage(exchange);
 
-const isServed = (exchange: Exchange): boolean => exchange.http !== undefined && !isDown(exchange);
+const isServed = (exchange: Exchange): boolean => exchange.http !== undefined && !isDown(exchange) && exchange.http.status !== 504;
 
 const samplesOf = (exchanges: readonly Exchange[]) =>
   exchanges.filter((exchange) => isDown(exchange) || isServed(exchange)).map((exchange) => sampleOf(exchange, isDown(exchange)));

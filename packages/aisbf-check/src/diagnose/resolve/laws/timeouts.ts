@@ -10,6 +10,7 @@ import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { timedOut, unreachableNodes } from '../../facts/node-states.js';
 import { isCompleted } from '../../facts/provider-calls.js';
 import { nodeSuspect, providerSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
+import { isAttributed } from '../../locate/cases/attributed-claim.js';
 import { makeClaim } from '../../make-claim.js';
 import type { Claim } from '../../rule.js';
 import { absorbing, failuresOf, hasWaiver, type Law, replacing, suspectsOf, withFacts } from './law.js';
@@ -42,6 +43,24 @@ function doAllNodesTimeOut(view: RunView): boolean {
   return probedNodesOf(view).every((node) => nodes.has(node) && !unreachableNodes(view).has(node));
 }
 
+const hangingStoreIn = (view: RunView, claims: readonly Claim[]): Claim | undefined =>
+  claims.find((claim) => suspectsOf(claim, 'store').length > 0 && !isAttributed(claim) && suspectsHangingStore(view, claim));
+
+/** While a store hangs and requests time out on every node, time-outs are no evidence against anything else behind the balancer. */
+function withStoreAsCause(view: RunView, claims: readonly Claim[]): readonly Claim[] {
+  const candidates = claims.filter((claim) => !hasWaiver(view, claim) && suspectsOf(claim, 'entry').length === 0);
+  const store = hangingStoreIn(view, candidates);
+  if (store === undefined || !doAllNodesTimeOut(view)) return claims;
+  const lostKeys = new Set(sentExchanges(view).flatMap((exchange) => (wasGivenUp(exchange) ? exchange.request.key : [])));
+  const hasTimedOut = (failure: JudgedCase): boolean => timedOut(failure) || failure.verdict.evidence.some((key) => lostKeys.has(key));
+  const effects = candidates.filter((claim) => {
+    const failures = failuresOf(view, claim);
+    const isOtherStore = !isAttributed(claim) && suspectsOf(claim, 'store').length > 0;
+    return !isOtherStore && failures.length > 0 && failures.every(hasTimedOut);
+  });
+  return effects.length === 0 ? claims : under(claims, store, effects, 'requests to every node timed out too');
+}
+
 const stoodStillFor = (view: RunView, claim: Claim, failures: readonly JudgedCase[]): boolean =>
   suspectsOnly(claim, 'node') &&
   failuresOf(view, claim).some((failure) => timedOut(failure) || failedWith(failure, 'pauses')) &&
@@ -54,15 +73,13 @@ function withCauseOfTimeouts(view: RunView, claims: readonly Claim[], claim: Cla
   const isConfined = suspectsOnly(claim, 'node') && nodes.length < probedNodesOf(view).length;
   if (!(isConfined || suspectsOnly(claim, 'spec')) || failures.length === 0 || !failures.every(timedOut)) return claims;
   const others = claims.filter((other) => other !== claim && !hasWaiver(view, other));
-  const store = others.find((other) => suspectsOf(other, 'store').length > 0 && suspectsHangingStore(view, other));
-  if (store !== undefined && doAllNodesTimeOut(view)) return under(claims, store, [claim], 'requests to every node timed out too');
   if (!isConfined) {
     const node = others.find((other) => stoodStillFor(view, other, failures));
     return node === undefined ? claims : under(claims, node, [claim]);
   }
   if (failures.some((failure) => passesOnSomeNode(view, failure))) return claims;
   const providers = unique(failures.flatMap(providersOf));
-  const cause = store ?? others.find((other) => intersection(suspectsOf(other, 'provider'), providers).length > 0);
+  const cause = hangingStoreIn(view, others) ?? others.find((other) => intersection(suspectsOf(other, 'provider'), providers).length > 0);
   const fact = `nodes could not be compared: requests to ${joinAllNames(nodes)} timed out, and no equal request passed on another node`;
   if (cause !== undefined) return under(claims, cause, [claim], fact);
   const rivals = providers.length === 0 ? [[wholeClusterSuspect]] : providers.map((provider) => [providerSuspect(provider)]);
@@ -111,7 +128,7 @@ function withControlsForBalancer(view: RunView, claims: readonly Claim[]): reado
 
 /** "Only" needs a control, also where requests time out. */
 export const requireControlsForTimeouts: Law = (view, proposed) => {
-  const claims = withControlsForBalancer(view, proposed);
+  const claims = withStoreAsCause(view, withControlsForBalancer(view, proposed));
   // A claim that has absorbed another is a cause, and is no longer in the list as it was.
   return claims.reduce(
     (all, claim) => (all.includes(claim) && !hasWaiver(view, claim) ? withCauseOfTimeouts(view, all, claim) : all),
