@@ -52,7 +52,10 @@ function countPauses(late: readonly TimeSpan[], spans: readonly TimeSpan[], late
 export function pausesOf<T extends TimeSpan>(spans: readonly T[], peerSpans: readonly TimeSpan[], { lateMs = PAUSE_MS } = {}): Pauses<T> {
   const late = lateWhileOthersFast(spans, peerSpans, lateMs);
   const ownPauses = countPauses(late, spans, lateMs);
-  const peerPauses = countSeparateIncidents(lateWhileOthersFast(peerSpans, spans, lateMs));
+  // A pause of this machine ends for all components at once.
+  const isShared = ({ toMs }: TimeSpan): boolean =>
+    spans.some((span) => spanLengthMs(span) >= lateMs && Math.abs(span.toMs - toMs) <= SLACK_MS);
+  const peerPauses = countSeparateIncidents(lateWhileOthersFast(peerSpans, spans, lateMs).filter((span) => !isShared(span)));
   const longestMs = Math.round(Math.max(0, ...late.map(spanLengthMs)));
   return {
     late,

@@ -30,7 +30,8 @@ const suspectsOnly = (claim: Claim, kind: 'node' | 'spec'): boolean =>
 const under = (claims: readonly Claim[], cause: Claim, effects: readonly Claim[], ...facts: readonly string[]): readonly Claim[] =>
   replacing(claims, [cause, ...effects], withFacts(absorbing(cause, effects), ...facts));
 
-function suspectsHangingStore(view: RunView, claim: Claim): boolean {
+function suspectsStallingStore(view: RunView, claim: Claim): boolean {
+  if (failuresOf(view, claim).some((failure) => failedWith(failure, 'slow'))) return true;
   const kinds = suspectsOf(claim, 'store').map((store) => (store === 'mysql' ? 'sql' : store));
   return [...view.seen.all()].some(
     ({ question, outcome }) => kinds.includes(question.kind) && outcome.kind === 'unanswered' && outcome.class === 'store-timeout',
@@ -43,13 +44,13 @@ function doAllNodesTimeOut(view: RunView): boolean {
   return probedNodesOf(view).every((node) => nodes.has(node) && !unreachableNodes(view).has(node));
 }
 
-const hangingStoreIn = (view: RunView, claims: readonly Claim[]): Claim | undefined =>
-  claims.find((claim) => suspectsOf(claim, 'store').length > 0 && !isAttributed(claim) && suspectsHangingStore(view, claim));
+const stallingStoreIn = (view: RunView, claims: readonly Claim[]): Claim | undefined =>
+  claims.find((claim) => suspectsOf(claim, 'store').length > 0 && !isAttributed(claim) && suspectsStallingStore(view, claim));
 
-/** While a store hangs and requests time out on every node, time-outs are no evidence against anything else behind the balancer. */
+/** While a store hangs or is slow, and requests time out on every node, time-outs are no evidence against anything else behind the balancer. */
 function withStoreAsCause(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const candidates = claims.filter((claim) => !hasWaiver(view, claim) && suspectsOf(claim, 'entry').length === 0);
-  const store = hangingStoreIn(view, candidates);
+  const store = stallingStoreIn(view, candidates);
   if (store === undefined || !doAllNodesTimeOut(view)) return claims;
   const lostKeys = new Set(sentExchanges(view).flatMap((exchange) => (wasGivenUp(exchange) ? exchange.request.key : [])));
   const hasTimedOut = (failure: JudgedCase): boolean => timedOut(failure) || failure.verdict.evidence.some((key) => lostKeys.has(key));
@@ -79,7 +80,7 @@ function withCauseOfTimeouts(view: RunView, claims: readonly Claim[], claim: Cla
   }
   if (failures.some((failure) => passesOnSomeNode(view, failure))) return claims;
   const providers = unique(failures.flatMap(providersOf));
-  const cause = hangingStoreIn(view, others) ?? others.find((other) => intersection(suspectsOf(other, 'provider'), providers).length > 0);
+  const cause = stallingStoreIn(view, others) ?? others.find((other) => intersection(suspectsOf(other, 'provider'), providers).length > 0);
   const fact = `nodes could not be compared: requests to ${joinAllNames(nodes)} timed out, and no equal request passed on another node`;
   if (cause !== undefined) return under(claims, cause, [claim], fact);
   const rivals = providers.length === 0 ? [[wholeClusterSuspect]] : providers.map((provider) => [providerSuspect(provider)]);
