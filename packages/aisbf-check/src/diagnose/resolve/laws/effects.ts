@@ -57,8 +57,7 @@ function wasAnsweredBySpare(view: RunView, failure: JudgedCase, chat: Exchange, 
 
 const hasNoSuspect = ({ finding }: Claim): boolean => finding.culprits.every(({ factor }) => factor === 'spec');
 
-const mayHaveFailedAtProvider = (chat: Exchange): boolean =>
-  isProviderError(chat) || isTimeout(chat.lost ?? '') || isBareServerError(chat);
+const mayHaveFailedAtProvider = (chat: Exchange): boolean => isProviderError(chat) || isTimeout(chat.lost ?? '') || isBareServerError(chat);
 
 type Link = 'same-error' | 'spare' | 'crash';
 
