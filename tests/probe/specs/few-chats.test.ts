@@ -80,18 +80,16 @@ describe('a quick run', () => {
     expect(chats.filter(({ prompt }) => prompt === 'hi')).toHaveLength(1);
   });
 
-  // The error is the provider's own. With too few failures to rule out chance, the node is the rival of the provider.
-  test.each([
-    ['n1', 'suspect'],
-    ['n2', 'rival'],
-    ['n3', 'rival'],
-  ])('sends control chats to the other nodes once a chat fails on %s, and names that node as a %s', async (broken, role) => {
-    const { exitCode, document, ownChats } = await run(spec('hi'), withRoute(), ({ node }) => node === broken);
-    const named = role === 'suspect' ? document.findings[0]?.culprits : document.findings[0]?.rivals.flat();
-    expect(exitCode).toBe(1);
-    expect(named).toContainEqual({ factor: 'node', level: broken });
-    expect(ownChats('alpha/m').filter(({ node }) => node !== broken)).toHaveLength(2);
-  });
+  // One failure and two passes are too few to accuse a node.
+  test.each(['n1', 'n2', 'n3'])(
+    'sends control chats to the other nodes once a chat fails on %s, and names that node as a rival',
+    async (broken) => {
+      const { exitCode, document, ownChats } = await run(spec('hi'), withRoute(), ({ node }) => node === broken);
+      expect(exitCode).toBe(1);
+      expect(document.findings[0]?.rivals.flat()).toContainEqual({ factor: 'node', level: broken });
+      expect(ownChats('alpha/m').filter(({ node }) => node !== broken)).toHaveLength(2);
+    },
+  );
 });
 
 test.each([
