@@ -5,7 +5,7 @@ export const PAUSE_MS = 500;
 
 /** A component needs at least this many separate pauses to stand out. */
 const MIN_PAUSES = 4;
-/** It needs this many more for each pause of its peers. */
+/** A component needs this many more pauses for each pause of its peers. */
 const PAUSES_PER_PEER_PAUSE = 3;
 
 /** Describes how often one component, such as a node, paused while its peers kept responding. */

@@ -27,7 +27,7 @@ const MAX_QUEUED_CALLS = 4;
 
 const GATEWAY_TIMEOUT = 504;
 
-/** Pauses are reported only if the other nodes had none, which no provider explains. */
+/** Pauses were already compared with those of other nodes, and a provider would delay all nodes alike. */
 const wasDelayed = (testCase: JudgedCase): boolean =>
   (isTimingFailure(testCase) && !failedWith(testCase, 'pauses')) ||
   testCase.verdict.flaky === true ||

@@ -8,7 +8,7 @@ import type { SharedCacheKind } from './kind.js';
 
 /** A TTL below this share of the usual TTL is too short. */
 const TOO_SHORT_RATIO = 0.7;
-/** Of 2 nodes, either may have the intended TTL. */
+/** A cluster of 2 nodes is not compared, because either node may have the intended TTL. */
 const MIN_NODES = 3;
 
 /** The TTL of a cache entry, in seconds. */

@@ -92,7 +92,7 @@ function claimAgainstProvider(view: RunView, provider: string, confined: readonl
   return { ...claim, explains, finding: { ...claim.finding, severity: highestSeverity(confined) } };
 }
 
-/** A node that hangs for a while loses whichever chat it has then. One lost chat is no evidence against its provider. */
+/** A node that hangs for a while loses the chat that it is serving. One lost chat is no evidence against its provider. */
 function withSilentNodeAsRival(view: RunView, claim: Claim, { inside, outside }: ComparedCalls): Claim {
   const [chat, ...others] = [...inside.failed, ...outside.failed];
   const observation = chat && view.seen.get(chat.request.key);
