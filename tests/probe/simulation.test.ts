@@ -11,7 +11,7 @@ const ONCE_WRONG = [
 ];
 
 test('simulated gates pass on healthy clusters, and name only the broken component of others', async () => {
-  const { all, exitCode } = await execaNode(SIMULATOR, [...ONCE_WRONG.map(String), '800-849'], { all: true, reject: false });
+  const { all, exitCode } = await execaNode(SIMULATOR, [...ONCE_WRONG.map(String), '800-855'], { all: true, reject: false });
   expect(exitCode, all).toBe(0);
   expect(all).toMatch(/^\d+ healthy: all right.*\n\d+ with a fault, \d+ of them covered: all right/m);
 });
