@@ -1,13 +1,12 @@
 import { type Completion, firstModelOfferedInPrompt, wordToRepeat } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
+import type { ToolCall } from './response.js';
 import { matchingRules, type ScriptRule } from './script.js';
 
-/** What a fake provider replies to a chat: a text or a tool call. */
+/** What a fake provider replies to a chat: a text or tool calls. */
 export interface ChatAnswer {
-  /** The message, or the arguments of the tool call as JSON. */
   readonly text: string;
-  /** The name of the tool that the answer calls. */
-  readonly tool?: string;
+  readonly calls?: readonly ToolCall[];
 }
 
 /**
@@ -21,14 +20,14 @@ function mayCall(tool: string, { tools, toolChoice, endsWithToolResult }: Comple
 function scriptedAnswer({ text, json, toolCall }: ScriptRule, request: Completion): ChatAnswer | undefined {
   if (text !== undefined) return { text };
   if (json !== undefined) return { text: JSON.stringify(json) };
-  if (toolCall === undefined || !mayCall(toolCall.name, request)) return undefined;
-  return { tool: toolCall.name, text: JSON.stringify(toolCall.arguments ?? {}) };
+  const calls = [toolCall ?? []].flat().map((call) => ({ name: call.name, arguments: JSON.stringify(call.arguments ?? {}) }));
+  return calls.length > 0 && calls.every(({ name }) => mayCall(name, request)) ? { text: '', calls } : undefined;
 }
 
 function forcedCall({ tools, toolChoice }: Completion): ChatAnswer | undefined {
   if (toolChoice === 'auto' || toolChoice === 'none') return undefined;
   const tool = toolChoice === 'required' ? tools[0] : tools.find((name) => name === toolChoice.function.name);
-  return tool === undefined ? undefined : { tool, text: '{}' };
+  return tool === undefined ? undefined : { text: '', calls: [{ name: tool, arguments: '{}' }] };
 }
 
 /** `completionNumber` counts the provider's completions, from 1. */

@@ -1,25 +1,33 @@
 import type { Dialect } from './behaviour.js';
 import { gemini } from './gemini.js';
-import { type CompletionContent, type OpenaiDeviations, ollama, openaiProtocolWith, type Protocol, sse } from './response.js';
+import {
+  type CompletionContent,
+  type OpenaiDeviations,
+  ollama,
+  openaiProtocolWith,
+  type Protocol,
+  sse,
+  type ToolCall,
+} from './response.js';
 import { responsesProtocol } from './responses-api.js';
 
 /** The reasoning that some models put before their reply. It includes non-ASCII characters, as real reasoning may. */
 const THINK_BLOCK = '<think>\n好的, überlegen 🤔\n</think>\n\n';
 const AZURE_FILTER_RESULTS = [{ prompt_index: 0, content_filter_results: { hate: { filtered: false, severity: 'safe' } } }];
-const TOOL = { id: 'call_1', type: 'function' } as const;
 const BEFORE_EACH_SPACE = /(?= )/;
 
-/** A stream sends the name first, then the arguments word by word. */
-function toolCallDeviations(name: string, argumentsOf: (text: string) => string): OpenaiDeviations {
+const callAt = (index: number, call: ToolCall) => ({ id: `call_${index + 1}`, type: 'function', function: call });
+
+/** A stream sends the name of each call first, then its arguments word by word. */
+function toolCallDeviations(callsOf: (text: string) => readonly ToolCall[]): OpenaiDeviations {
   return {
     finish: 'tool_calls',
-    message: (text) => ({ content: null, tool_calls: [{ ...TOOL, function: { name, arguments: argumentsOf(text) } }] }),
-    deltas: (text) => [
-      { content: null, tool_calls: [{ index: 0, ...TOOL, function: { name, arguments: '' } }] },
-      ...argumentsOf(text)
-        .split(BEFORE_EACH_SPACE)
-        .map((piece) => ({ tool_calls: [{ index: 0, function: { arguments: piece } }] })),
-    ],
+    message: (text) => ({ content: null, tool_calls: callsOf(text).map((call, index) => callAt(index, call)) }),
+    deltas: (text) =>
+      callsOf(text).flatMap((call, index) => [
+        { content: null, tool_calls: [{ index, ...callAt(index, { ...call, arguments: '' }) }] },
+        ...call.arguments.split(BEFORE_EACH_SPACE).map((piece) => ({ tool_calls: [{ index, function: { arguments: piece } }] })),
+      ]),
   };
 }
 
@@ -29,7 +37,7 @@ const DEVIATIONS_BY_DIALECT: Readonly<Record<Dialect, OpenaiDeviations>> = {
   empty: { finish: 'length' },
   'think-tags': {},
   refusal: { message: (text) => ({ content: null, refusal: text }) },
-  'tool-calls': toolCallDeviations('say', (text) => JSON.stringify({ text })),
+  'tool-calls': toolCallDeviations((text) => [{ name: 'say', arguments: JSON.stringify({ text }) }]),
   'no-usage': { usage: () => undefined },
   'fractional-usage': {
     usage: (usage) => ({ ...usage, completion_tokens: usage.completion_tokens + 0.5, total_tokens: usage.total_tokens + 0.5 }),
@@ -54,12 +62,12 @@ const ollamaWithoutUsage: Protocol = { ...ollama, whole: ({ model, text }) => ({
 
 export type ProtocolName = 'openai' | 'ollama' | 'gemini' | 'responses';
 
-/** @param tool if given, the response calls this tool, and the response's text becomes the call's arguments */
-export function protocolForDialect(dialect: Dialect, name: ProtocolName, tool?: string): Protocol {
+/** @param calls if given, the response has these in place of a text */
+export function protocolForDialect(dialect: Dialect, name: ProtocolName, calls?: readonly ToolCall[]): Protocol {
   if (name === 'gemini') return gemini;
-  if (name === 'responses') return responsesProtocol(tool);
+  if (name === 'responses') return responsesProtocol(calls);
   if (name === 'openai') {
-    const toolCall = tool === undefined ? {} : toolCallDeviations(tool, (text) => text);
+    const toolCall = calls === undefined ? {} : toolCallDeviations(() => calls);
     return openaiProtocolWith({ ...DEVIATIONS_BY_DIALECT[dialect], ...toolCall });
   }
   return dialect === 'no-usage' ? ollamaWithoutUsage : ollama;

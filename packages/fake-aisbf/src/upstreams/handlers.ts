@@ -55,12 +55,12 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
   const isSelectionPrompt = firstModelOfferedInPrompt(text) !== undefined;
   const dialect = isSelectionPrompt ? 'plain' : (state.dialect ?? 'plain');
   const answer = chatAnswer(state, completionNumber, completion);
-  const protocol = protocolForDialect(dialect, protocolName, answer.tool);
+  const protocol = protocolForDialect(dialect, protocolName, answer.calls);
   const content: CompletionContent = {
     provider: state.name,
     number: completionNumber,
     model,
-    text: answer.tool === undefined ? textInDialect(dialect, answer.text) : answer.text,
+    text: textInDialect(dialect, answer.text),
     usage: usageInDialect(dialect, usageOf(state)),
   };
   const { kind } = state.behaviour;

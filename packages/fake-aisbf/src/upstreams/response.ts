@@ -1,5 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
+export interface ToolCall {
+  readonly name: string;
+  /** A JSON text. */
+  readonly arguments: string;
+}
+
 /** The content of a completion, independent of the protocol. */
 export interface CompletionContent {
   readonly provider: string;

@@ -1,7 +1,7 @@
 /** OpenAI's Responses API. From 0.99.92 on, the provider type `codex` calls it to offer tools to a reasoning model. */
 import { z } from 'zod';
 import { type Completion, readCompletion } from './prompt.js';
-import { type CompletionContent, type Protocol, splitIntoWords, sse } from './response.js';
+import { type CompletionContent, type Protocol, splitIntoWords, sse, type ToolCall } from './response.js';
 
 const itemSchema = z.looseObject({ type: z.string().catch(''), content: z.unknown().optional(), output: z.unknown().optional() });
 const requestSchema = z.looseObject({
@@ -22,29 +22,34 @@ export function readResponsesCompletion(body: unknown): Completion {
 
 const event = (type: string, fields: object): string => `event: ${type}\n${sse({ type, ...fields })}`;
 
-/** @param tool if given, the response calls this tool, and the response's text holds the call's arguments */
-export function responsesProtocol(tool: string | undefined): Protocol {
-  const itemOf = (text: string): object =>
-    tool === undefined
-      ? { id: 'item_1', type: 'message', role: 'assistant', content: [{ type: 'output_text', text }] }
-      : { id: 'item_1', type: 'function_call', call_id: 'call_1', name: tool, arguments: text };
+/** @param calls if given, the response has these in place of a text */
+export function responsesProtocol(calls: readonly ToolCall[] | undefined): Protocol {
+  const textsOf = (text: string): readonly string[] => calls?.map((call) => call.arguments) ?? [text];
+  const itemOf = (text: string, index: number) => ({
+    id: `item_${index + 1}`,
+    ...(calls === undefined
+      ? { type: 'message', role: 'assistant', content: [{ type: 'output_text', text }] }
+      : { type: 'function_call', call_id: `call_${index + 1}`, name: calls[index]?.name, arguments: text }),
+  });
   const whole = ({ provider, number, model, text, usage }: CompletionContent) => ({
     id: `resp_${provider}_${number}`,
     object: 'response',
     status: 'completed',
     model,
-    output: [itemOf(text)],
+    output: textsOf(text).map(itemOf),
     usage: { input_tokens: usage.prompt, output_tokens: usage.completion, total_tokens: usage.prompt + usage.completion },
   });
-  const deltaType = tool === undefined ? 'response.output_text.delta' : 'response.function_call_arguments.delta';
+  const deltaType = calls === undefined ? 'response.output_text.delta' : 'response.function_call_arguments.delta';
   return {
     streamType: 'text/event-stream',
     whole,
     stream: (content) => [
       event('response.created', { response: { ...whole(content), status: 'in_progress', output: [], usage: null } }),
-      event('response.output_item.added', { output_index: 0, item: itemOf('') }),
-      ...splitIntoWords(content.text).map((delta) => event(deltaType, { output_index: 0, item_id: 'item_1', delta })),
-      event('response.output_item.done', { output_index: 0, item: itemOf(content.text) }),
+      ...textsOf(content.text).flatMap((text, index) => [
+        event('response.output_item.added', { output_index: index, item: itemOf('', index) }),
+        ...splitIntoWords(text).map((delta) => event(deltaType, { output_index: index, item_id: itemOf('', index).id, delta })),
+        event('response.output_item.done', { output_index: index, item: itemOf(text, index) }),
+      ]),
       event('response.completed', { response: whole(content) }),
     ],
   };

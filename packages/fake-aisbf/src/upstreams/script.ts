@@ -13,13 +13,16 @@ const conditionSchema = z.strictObject({
 
 export const embeddingSizeSchema = z.int().min(1).max(MAX_EMBEDDING_SIZE);
 
+const toolCallSchema = z.strictObject({ name: z.string(), arguments: z.record(z.string(), z.json()).optional() });
+
 const ruleSchema = z
   .strictObject({
     when: conditionSchema.optional(),
     text: z.string().optional(),
     /** The provider replies with this value, serialised as JSON. */
     json: z.json().optional(),
-    toolCall: z.strictObject({ name: z.string(), arguments: z.record(z.string(), z.json()).optional() }).optional(),
+    /** A list makes parallel calls. */
+    toolCall: z.union([toolCallSchema, z.array(toolCallSchema).min(1)]).optional(),
     embedding: z.union([z.array(z.number()), z.strictObject({ size: embeddingSizeSchema })]).optional(),
   })
   .refine((rule) => REPLY_KEYS.filter((key) => rule[key] !== undefined).length === 1, {
