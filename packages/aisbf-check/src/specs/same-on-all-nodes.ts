@@ -17,7 +17,7 @@ import { allOf, type Evaluation, MET, metWithWarning, mismatch, undecided } from
 import { lengthOf, quote } from './expect/values.js';
 import { judgeCall } from './judge-call.js';
 import type { StepCall } from './step-call.js';
-import { comparedNodes } from './targets.js';
+import { comparedNodes, spansNodes } from './targets.js';
 import { withUnmetExpectations } from './unmet-expectations.js';
 import { fillExpression } from './variables.js';
 
@@ -81,10 +81,7 @@ function evaluateAgreement(callResult: CallResult, expression: string, compariso
   const lacksSecondValue = answered < 2 && asked > 1;
   if (largestGroup === undefined || lacksSecondValue)
     return undecided('no other node gave a value to compare with', 'nobody-to-compare-with');
-  if (groups.length === 1 && isEqual(value, largestGroup.value)) {
-    const warning = asked === 1 ? 'sameOnAllNodes has only one node to compare: run the spec on two nodes or more' : undefined;
-    return allOf([evaluateSharedValue(value, expression, callResult, step), metWithWarning(warning)]);
-  }
+  if (groups.length === 1 && isEqual(value, largestGroup.value)) return evaluateSharedValue(value, expression, callResult, step);
   const hasMajority = largestGroup.nodes.length * 2 > answered;
   if (!hasMajority) {
     const values = groups.slice(0, MAX_LISTED).map((group) => `${quote(group.value)} on ${listNodes(group.nodes)}`);
@@ -98,6 +95,14 @@ function evaluateAgreement(callResult: CallResult, expression: string, compariso
   return { ...differences, diff: { expected: largestGroup.value, received: value } };
 }
 
+/** A node that differs fails only its own test, so it goes unnoticed if it has none. */
+function evaluateCoverage({ ctx, spec, step }: StepCall, { asked }: Comparison): Evaluation {
+  if (asked === 1) return metWithWarning('sameOnAllNodes has only one node to compare: run the spec on two nodes or more');
+  return spansNodes(ctx, spec, step)
+    ? MET
+    : metWithWarning('"on" leaves at most one node, so sameOnAllNodes misses another node that differs: remove "on", or name more nodes');
+}
+
 function* judgeAgreement(callResult: CallResult, call: StepCall, callFor: CallFor): Judging<SpecResult> {
   let { result } = callResult;
   const problems: SpecResult[] = [];
@@ -105,7 +110,7 @@ function* judgeAgreement(callResult: CallResult, call: StepCall, callFor: CallFo
     if (assertion.kind !== 'sameOnAllNodes') continue;
     const expression = fillExpression(assertion.expression, call.variables);
     const comparison = yield* comparisonOf(call.ctx, { call, callFor, expression });
-    const evaluation = evaluateAgreement(callResult, expression, comparison, call.step);
+    const evaluation = allOf([evaluateAgreement(callResult, expression, comparison, call.step), evaluateCoverage(call, comparison)]);
     if (evaluation.kind !== 'met') problems.push(locatedAt(withEvaluation(result, evaluation, 'differs'), call.spec, assertion.at));
     result = withWarnings(result, warningsAt(evaluation, assertion.at));
   }

@@ -42,6 +42,13 @@ export function comparedNodes(ctx: CheckContext, spec: Spec): readonly string[] 
   return nodes.length > 1 ? nodes : nodeIds(ctx);
 }
 
+/** Returns true if the tests of a spec take a step to 2 nodes or more. With `on: others`, the first step has visited one more node. */
+export function spansNodes(ctx: CheckContext, spec: Spec, step: SpecStep): boolean {
+  if (step.on === 'others') return nodeIds(ctx).length > 1;
+  const targets = step.on === 'same' ? specTargets(ctx, spec) : stepTargets(ctx, step, BALANCER);
+  return targets.filter(({ kind }) => kind === 'node').length > 1;
+}
+
 /** A spec with only SQL and Redis steps gets one for each identity. */
 export function testCasesOf(ctx: CheckContext, spec: Spec): readonly TestCase[] {
   const casesPerIdentity = spec.identities.map((identity) => ({
