@@ -53,6 +53,12 @@ export type JsonSchema = boolean | { readonly [keyword: string]: Json };
 /** Makes one member of a union for each kind, so that a `switch` can narrow it. */
 type OfEachKind<Kind, Fields> = Kind extends string ? { readonly kind: Kind } & Fields : never;
 
+export interface ExpectedCall {
+  readonly name: string;
+  /** Maps JMESPath expressions over the parsed arguments to matchers. */
+  readonly arguments?: Readonly<Record<string, Matcher>>;
+}
+
 /** One entry of `expect`. Each header and each JMESPath expression is an entry of its own. */
 export type Expected =
   | { readonly kind: 'status'; readonly accepted: readonly StatusPattern[] }
@@ -66,8 +72,12 @@ export type Expected =
   | { readonly kind: 'sameOnAllNodes'; readonly expression: string }
   /** `rows` and `keys` match the result list of an SQL step or a Redis scan. A plain number in the spec file matches the list's length. */
   | OfEachKind<'body' | 'content' | 'finishReason' | 'rows' | 'keys' | 'ttl', { readonly matcher: Matcher }>
-  /** `arguments` maps JMESPath expressions over the parsed arguments to matchers. */
-  | { readonly kind: 'toolCall'; readonly name: string; readonly arguments?: Readonly<Record<string, Matcher>> }
+  | { readonly kind: 'contentJson'; readonly expression: string; readonly matcher: Matcher }
+  /** `besides` holds the earlier items of the list that name the same tool. Each needs a call of its own. */
+  | ({ readonly kind: 'toolCall'; readonly besides?: readonly ExpectedCall[] } & ExpectedCall)
+  | ({ readonly kind: 'forbiddenToolCall' } & ExpectedCall)
+  /** Each name allows one call. */
+  | { readonly kind: 'noOtherToolCall'; readonly names: readonly string[] }
   | { readonly kind: 'noToolCall' }
   | OfEachKind<'servedBy' | 'answeredBy', { readonly providers: readonly string[] }>
   | OfEachKind<'maxLatencyMs' | 'maxFirstTokenMs' | 'maxTokens', { readonly limit: number }>

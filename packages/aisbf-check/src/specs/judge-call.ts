@@ -18,7 +18,7 @@ import { evaluateCapture } from './expect/captures.js';
 import { type Evaluation, MET, metWithWarning, mismatch } from './expect/mismatch.js';
 import { evaluateStatus } from './expect/status.js';
 import { unassembledStream } from './expect/stream.js';
-import { evaluateUnexpectedCalls } from './expect/tool-calls.js';
+import { evaluateCallIds, evaluateUnexpectedCalls } from './expect/tool-calls.js';
 import { judgeRejection } from './judge-rejection.js';
 import { dashboardAccountOf, logInAndReturnFailure } from './send/login.js';
 import { sendStep } from './send/send-step.js';
@@ -135,8 +135,9 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
     evaluations.push({ at: capture.at, evaluation: evaluateCapture(capture, response, captured[capture.name] !== null) });
   if (exchange !== undefined) {
     evaluations.push(...(yield* judgeRejection(call, exchange)));
-    const testsCalls = step.expect.some(({ kind }) => kind === 'toolCall' || kind === 'noToolCall');
+    const testsCalls = step.expect.some(({ kind }) => kind === 'toolCall' || kind === 'noToolCall' || kind === 'forbiddenToolCall');
     if (!testsCalls) evaluations.push({ at: step.at, evaluation: evaluateUnexpectedCalls(exchange) });
+    evaluations.push({ at: step.at, evaluation: evaluateCallIds(exchange) });
   }
   // The finding of a failed spec mentions what was dropped.
   if (exchange !== undefined && evaluations.every(({ evaluation }) => evaluation.kind === 'met'))

@@ -109,7 +109,7 @@ export const needsWholeCluster = ({ steps, cleanup }: Spec): boolean =>
 
 const inOwnMode = (step: Step): Step => inMode(step, step.action.kind === 'chat' && step.action.fields['stream'] === true);
 
-const messagesSchema = z.array(z.record(z.string(), z.json()));
+const messagesSchema = z.array(z.json());
 
 /** A node remembers an autoselect's choice for an hour, even through a reload. Only a new conversation reaches the selection model. */
 export function asNewConversation(spec: Spec): Spec {

@@ -1,6 +1,6 @@
 import { omitUndefined } from '../omit-undefined.js';
 import type { WrittenSpec } from '../spec/spec.js';
-import type { Assertion, Spec, Step } from '../user-files/spec-calls.js';
+import { type Assertion, type ExpectedCall, requiredCalls, type Spec, type Step } from '../user-files/spec-calls.js';
 
 type Body = NonNullable<Extract<Step['action'], { kind: 'request' }>['body']>;
 
@@ -26,6 +26,15 @@ function writtenAction({ action, effect }: Step): WrittenSpec {
   }
 }
 
+function writtenCalls(all: readonly Assertion[]): unknown {
+  if (all.some(({ kind }) => kind === 'noToolCall')) return false;
+  const written = (call: ExpectedCall) => omitUndefined({ name: call.name, arguments: call.arguments });
+  const required = requiredCalls(all).map(written);
+  const forbidden = all.filter((one) => one.kind === 'forbiddenToolCall').map(written);
+  const bans = forbidden.length === 0 ? [] : [{ not: forbidden }];
+  return all.some(({ kind }) => kind === 'noOtherToolCall') ? { exactly: required, ...bans[0] } : [...required, ...bans];
+}
+
 /** Returns the key under `expect` and its value. Assertions that share a key are collected from `all`. */
 function writtenAssertion(assertion: Assertion, all: readonly Assertion[]): readonly [string, unknown] {
   switch (assertion.kind) {
@@ -37,11 +46,16 @@ function writtenAssertion(assertion: Assertion, all: readonly Assertion[]): read
       return ['json', Object.fromEntries(all.filter((one) => one.kind === 'json').map(({ expression, matcher }) => [expression, matcher]))];
     case 'sameOnAllNodes':
       return ['sameOnAllNodes', all.filter((one) => one.kind === 'sameOnAllNodes').map(({ expression }) => expression)];
-    case 'toolCall':
+    case 'contentJson':
       return [
-        'toolCall',
-        all.filter((one) => one.kind === 'toolCall').map((call) => omitUndefined({ name: call.name, arguments: call.arguments })),
+        'contentJson',
+        Object.fromEntries(all.filter((one) => one.kind === 'contentJson').map(({ expression, matcher }) => [expression, matcher])),
       ];
+    case 'toolCall':
+    case 'forbiddenToolCall':
+    case 'noOtherToolCall':
+    case 'noToolCall':
+      return ['toolCall', writtenCalls(all)];
     case 'shippedSchema':
       return ['schema', assertion.name];
     case 'schema':
@@ -50,8 +64,6 @@ function writtenAssertion(assertion: Assertion, all: readonly Assertion[]): read
     case 'servedBy':
     case 'answeredBy':
       return [assertion.kind, assertion.providers];
-    case 'noToolCall':
-      return ['toolCall', false];
     case 'refused':
       return ['refused', true];
     default:

@@ -74,6 +74,9 @@ function responseFor(assertion: Assertion, tools: readonly unknown[]): ScriptRul
     case 'rows':
     case 'keys':
     case 'ttl':
+    case 'contentJson':
+    case 'forbiddenToolCall':
+    case 'noOtherToolCall':
     case 'noToolCall':
     case 'finishReason':
     case 'servedBy':

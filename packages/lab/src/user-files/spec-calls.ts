@@ -1,10 +1,19 @@
 import type { Cluster } from 'aisbf-check';
+import { groupBy, toMerged } from 'es-toolkit';
 import { z } from 'zod';
 
 /** A test scenario that the user wrote: a list of steps, each with an action and assertions. */
 export type Spec = NonNullable<Cluster['specs']>[number];
 export type Step = Spec['steps'][number];
 export type Assertion = Step['expect'][number];
+export type ExpectedCall = Pick<Extract<Assertion, { kind: 'toolCall' }>, 'name' | 'arguments'>;
+
+/** Returns one item for each call that an answer needs. A default adds its conditions to the step's call of that tool. */
+export function requiredCalls(assertions: readonly Assertion[]): readonly ExpectedCall[] {
+  const calls = assertions.filter((assertion) => assertion.kind === 'toolCall');
+  const sameCalls = groupBy(calls, ({ name, besides = [] }) => `${name} ${besides.length}`);
+  return Object.values(sameCalls).map((parts) => parts.reduce((merged, part) => toMerged(part, merged)));
+}
 
 /** A request for a model that a spec makes. */
 export interface ModelCall {

@@ -15,15 +15,15 @@ export function droppedPartOf(view: RunView, failures: readonly JudgedCase[]): '
     if (!exchange) return undefined;
     const dropped = droppedForOllama(view.ctx.contract, exchange.request.body, exchange.reading.meaning);
     const kind = failedAssertionOf(view, failure)?.kind;
-    const isAboutText = kind === 'content' || kind === 'contentSchema';
+    const isAboutText = kind === 'content' || kind === 'contentSchema' || kind === 'contentJson';
     return dropped.find((part) => (part === 'images' ? isAboutText : kind === 'toolCall' || kind === 'finishReason' || kind === 'json'));
   });
   return unique(parts).length === 1 ? parts[0] : undefined;
 }
 
-const TEXT: readonly Expected['kind'][] = ['content', 'contentSchema', 'json', 'body', 'schema'];
+const TEXT: readonly Expected['kind'][] = ['content', 'contentSchema', 'contentJson', 'json', 'body', 'schema'];
 const LENGTH: readonly Expected['kind'][] = [...TEXT, 'finishReason', 'maxTokens'];
-const CALLS: readonly Expected['kind'][] = ['toolCall', 'noToolCall', 'finishReason', 'json'];
+const CALLS: readonly Expected['kind'][] = ['toolCall', 'noToolCall', 'noOtherToolCall', 'finishReason', 'json'];
 
 /** The expectations that a field of a chat decides. Other fields, such as `user` and `top_p`, explain no failure. */
 const DECIDED_BY_FIELD: Readonly<Record<string, readonly Expected['kind'][]>> = {

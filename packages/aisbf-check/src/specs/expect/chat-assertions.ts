@@ -4,10 +4,12 @@ import type { ChatMeaning } from '../../contracts/contract.js';
 import type { HttpResponse } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { ExpectedOf, Matcher } from '../../model/spec.js';
-import { fillMatcher, fillText, type Variables } from '../variables.js';
+import { fillExpression, fillMatcher, fillText, type Variables } from '../variables.js';
+import { evaluateBan, evaluateOtherCalls, evaluateRequiredCall } from './expected-calls.js';
 import { allOf, type Evaluation, evaluateMatcher, evaluateTime, MET, metWithWarning, mismatch, undecided } from './mismatch.js';
 import { evaluateSchema } from './schema-assertion.js';
-import { evaluateAgainstTool, evaluateArguments } from './tool-calls.js';
+import { evaluateSelected } from './selected-value.js';
+import { evaluateAgainstTool } from './tool-calls.js';
 import { parsedOrUndefined, quote } from './values.js';
 
 export interface Completion {
@@ -40,10 +42,17 @@ function evaluateToolCall(completion: Completion, expected: ExpectedOf<'toolCall
   const { request, http, variables } = completion;
   const name = fillText(expected.name, variables);
   const { toolCalls } = completionDetails(http);
-  const evaluations = toolCalls.filter((call) => call.name === name).map((call) => evaluateArguments(call, expected, variables));
-  const best = evaluations.find(({ kind }) => kind === 'met') ?? evaluations[0];
-  if (best === undefined) return mismatch(`a call of ${name}`, describeAnswer(completion));
-  return allOf([...toolCalls.map((call) => evaluateAgainstTool(call, request)), best]);
+  if (!toolCalls.some((call) => call.name === name)) return mismatch(`a call of ${name}`, describeAnswer(completion));
+  return allOf([...toolCalls.map((call) => evaluateAgainstTool(call, request)), evaluateRequiredCall(toolCalls, expected, variables)]);
+}
+
+function evaluateJsonContent(completion: Completion, expected: ExpectedOf<'contentSchema' | 'contentJson'>): Evaluation {
+  const { meaning, variables } = completion;
+  const answer = parsedOrUndefined(meaning.text ?? '');
+  if (answer === undefined) return mismatch('JSON content', describeAnswer(completion));
+  if (expected.kind === 'contentSchema') return evaluateSchema('content', answer, expected.schema);
+  const expression = fillExpression(expected.expression, variables);
+  return evaluateSelected(`${expression} in the answer`, expression, answer, fillMatcher(expected.matcher, variables));
 }
 
 /** The members of a route do not tell, because a node may use a member that it does not list. */
@@ -64,22 +73,42 @@ function evaluateServedBy({ meaning: { servedBy }, members }: Completion, allowe
 }
 
 type ExpectedOfChat = ExpectedOf<
-  'content' | 'contentSchema' | 'toolCall' | 'finishReason' | 'servedBy' | 'answeredBy' | 'noToolCall' | 'maxFirstTokenMs' | 'maxTokens'
+  | 'content'
+  | 'contentSchema'
+  | 'contentJson'
+  | 'toolCall'
+  | 'forbiddenToolCall'
+  | 'noOtherToolCall'
+  | 'finishReason'
+  | 'servedBy'
+  | 'answeredBy'
+  | 'noToolCall'
+  | 'maxFirstTokenMs'
+  | 'maxTokens'
 >;
 
 export function evaluateCompletion(completion: Completion, expected: ExpectedOfChat): Evaluation {
   const { http, meaning, durationMs, variables } = completion;
-  if (meaning.code !== 'completed' && (expected.kind === 'answeredBy' || expected.kind === 'noToolCall'))
+  if (
+    meaning.code !== 'completed' &&
+    (expected.kind === 'answeredBy' || expected.kind === 'noToolCall' || expected.kind === 'forbiddenToolCall')
+  )
     return undecided('the response is not a completion');
   switch (expected.kind) {
     case 'content':
       return evaluateContent(completion, fillMatcher(expected.matcher, variables));
-    case 'contentSchema': {
-      const answer = parsedOrUndefined(meaning.text ?? '');
-      return answer === undefined
-        ? mismatch('JSON content', describeAnswer(completion))
-        : evaluateSchema('content', answer, expected.schema);
+    case 'contentSchema':
+    case 'contentJson':
+      return evaluateJsonContent(completion, expected);
+    case 'forbiddenToolCall': {
+      const { toolCalls } = completionDetails(http);
+      return allOf([
+        ...toolCalls.map((call) => evaluateBan(call, expected, variables)),
+        ...toolCalls.map((call) => evaluateAgainstTool(call, completion.request)),
+      ]);
     }
+    case 'noOtherToolCall':
+      return evaluateOtherCalls(completionDetails(http).toolCalls, expected, variables);
     case 'toolCall':
       return evaluateToolCall(completion, expected);
     case 'finishReason': {

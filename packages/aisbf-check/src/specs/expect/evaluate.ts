@@ -56,7 +56,10 @@ function evaluateByKind(expected: ExpectedOfResponse, observed: Observed): Evalu
       return evaluateBody(observed, expected);
     case 'content':
     case 'contentSchema':
+    case 'contentJson':
     case 'toolCall':
+    case 'forbiddenToolCall':
+    case 'noOtherToolCall':
     case 'finishReason':
     case 'noToolCall':
     case 'answeredBy':

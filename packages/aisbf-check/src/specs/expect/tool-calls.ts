@@ -4,23 +4,22 @@ import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { orSlowPattern, SlowPatternError } from '../../contracts/user-pattern.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { REDACTED } from '../../model/redacted.js';
-import type { ExpectedOf } from '../../model/spec.js';
 import { messageOf } from '../../record/record-error.js';
 import { compileJsonSchema } from '../json-schema.js';
-import { fillExpression, fillMatcher, type Variables } from '../variables.js';
 import { allOf, type Evaluation, MET, metWithWarning, mismatch } from './mismatch.js';
-import { evaluateSelected } from './selected-value.js';
 import { parsedOrUndefined, quote } from './values.js';
 
 const toolSchema = z.object({ function: z.object({ name: z.string(), parameters: z.record(z.string(), z.json()).catch({}) }) });
 const offerSchema = z.object({ tools: z.array(toolSchema) });
 
-const argumentsOf = (call: ToolCall) => parsedOrUndefined(call.arguments === '' ? '{}' : call.arguments);
+export const offeredTools = (body: unknown) => offerSchema.safeParse(body).data?.tools.map((tool) => tool.function) ?? [];
+
+export const argumentsOf = (call: ToolCall) => parsedOrUndefined(call.arguments === '' ? '{}' : call.arguments);
 
 export function evaluateAgainstTool(call: ToolCall, { body }: HttpRequest): Evaluation {
   const values = argumentsOf(call);
   if (values === undefined) return mismatch(`a call of ${call.name} with JSON arguments`, quote(call.arguments));
-  const tools = offerSchema.safeParse(body).data?.tools.map((tool) => tool.function) ?? [];
+  const tools = offeredTools(body);
   if (tools.length === 0) return MET;
   const tool = tools.find(({ name }) => name === call.name);
   if (tool === undefined)
@@ -40,15 +39,15 @@ export function evaluateAgainstTool(call: ToolCall, { body }: HttpRequest): Eval
   }
 }
 
-export function evaluateArguments(call: ToolCall, expected: ExpectedOf<'toolCall'>, variables: Variables): Evaluation {
-  const values = argumentsOf(call) ?? null;
-  return allOf(
-    Object.entries(expected.arguments ?? {}).map(([template, matcher]) => {
-      const expression = fillExpression(template, variables);
-      const evaluation = evaluateSelected(`argument ${expression} of ${call.name}`, expression, values, fillMatcher(matcher, variables));
-      return evaluation.kind === 'mismatch' ? { ...evaluation, received: `${evaluation.received} in ${quote(values)}` } : evaluation;
-    }),
-  );
+/** An application returns each result under the id of its call. */
+export function evaluateCallIds({ request, http }: ExchangeWithResponse): Evaluation {
+  const calls = request.chat === undefined ? [] : completionDetails(http).toolCalls;
+  const withoutId = calls.find(({ id = '' }) => id.trim() === '');
+  if (withoutId !== undefined) return metWithWarning(`the call of ${withoutId.name} has no id, so an application cannot return its result`);
+  const ids = calls.map(({ id = '' }) => id).filter((id) => !new RegExp(REDACTED).test(id));
+  return new Set(ids).size === ids.length
+    ? MET
+    : metWithWarning('two tool calls have the same id, so the model cannot tell their results apart');
 }
 
 /** A spec without `toolCall` may not care about the calls, so a call that breaks its tool is only a warning there. */

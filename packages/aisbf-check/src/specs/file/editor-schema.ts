@@ -41,7 +41,7 @@ function toJsonSchema(schema: z.ZodType): Schema {
 export const specDefinitions = (): Schema => ({
   spec: { ...allowingVariables(toJsonSchema(specSchema)), ...ANCHOR_KEYS, required: ['name'] },
   step: allowingVariables(toJsonSchema(stepSchema)),
-  chat: { ...allowingVariables(toJsonSchema(chatSchema)), required: ['model'] },
+  chat: { ...allowingVariables(toJsonSchema(chatSchema)), anyOf: [{ required: ['model'] }, { required: ['file'] }] },
   expect: allowingVariables(toJsonSchema(expectSchema)),
   each: toJsonSchema(eachSchema),
   // An expected value is either a map of conditions, such as `{ min: 1 }`, or any value that has no condition as a key.

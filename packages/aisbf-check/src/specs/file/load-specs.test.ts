@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { SPEC_CLUSTER_ENV, SPEC_CLUSTER_TEXT } from '../../../testing/specs/spec-cluster.js';
 import { loadCluster } from '../../cluster-file/load.js';
+import { fillJson } from '../variables.js';
 import { unnamedSpecFiles } from './unnamed-files.js';
 
 const CLUSTER_FILE = fileURLToPath(new URL('../../../testing/specs/aisbf-check.yaml', import.meta.url));
@@ -134,4 +135,54 @@ it('the files that a spec names are read into it, relative to the spec file', as
   expect(steps).toMatchObject([
     { action: { body: { fields: [{ name: 'model', value: 'alpha/whisper' }, upload] } }, expect: [{ schema: { required: ['text'] } }] },
   ]);
+});
+
+describe('a chat from a file', () => {
+  const messages = [{ role: 'user', content: `Dear {{name}}, {{{ node }}} {{lbraces}} \${HOME}:\u00a0a\u200bb \ufffd` }];
+  const tools = [{ type: 'function', function: { name: 'refund', parameters: { properties: { '{{unique}}': {} } } } }];
+  const request = { model: 'rotation:agent', messages, tools, stream: true, top_p: 1 };
+  const logged = JSON.stringify({ ...request, max_tokens: null }, null, 2);
+
+  async function sent(chat: string, content: string | Buffer = logged, expectations = '{}') {
+    const text = `- { name: a, as: shop, each: { name: [Ada] }, chat: ${chat}, expect: ${expectations} }`;
+    const [loaded] = (await load(project('specs: a.yaml', { 'a.yaml': text, 'r.json': content }))) ?? [];
+    const action = loaded?.steps[0]?.action;
+    expect(loaded?.warnings).toBeUndefined();
+    return action?.kind === 'chat' && fillJson({ model: action.model, ...action.fields }, { lbraces: '{{', node: 'n1', unique: 'u' });
+  }
+
+  it.each(['utf8', 'utf16le'] as const)('is sent as it was logged, from %s with BOM and CRLF', async (encoding) => {
+    const saved = Buffer.from(`\ufeff${logged.replaceAll('\n', '\r\n')}`, encoding);
+    expect(await sent('{ file: r.json }', saved, '{ maxFirstTokenMs: 9, toolCall: { not: refund } }')).toEqual(request);
+  });
+
+  it('is overridden by the keys beside file', async () => {
+    expect(await sent('{ file: r.json, model: a/b, stream: false, prompt: "Hi {{name}}" }')).toEqual({
+      ...request,
+      model: 'a/b',
+      stream: false,
+      messages: [{ role: 'user', content: 'Hi Ada' }],
+    });
+  });
+
+  it('can take only the messages or the tools, from a list or a request', async () => {
+    expect(await sent('{ model: a/b, messages: { file: r.json }, tools: { file: r.json } }')).toEqual({ model: 'a/b', messages, tools });
+    expect(await sent('{ model: a/b, prompt: Hi, tools: { file: r.json } }', JSON.stringify(tools))).toMatchObject({ tools });
+  });
+
+  it.each([
+    ['', '1:1 the file is empty'],
+    [`INFO ${logged}`, '1:1 this is not JSON'],
+    ["{'model': 'a/b'}", '1:2 JSON needs straight double quotes'],
+    ['{}\n{}', '2:1 more text follows'],
+    ['['.repeat(20_000), '1:1 lists and maps are nested deeper'],
+    [`{"body": ${logged}}`, '1:1 not a chat request: keep only the request that is under body'],
+    ['{"choices": []}', '1:1 not a chat request: it is a response'],
+    [logged.replace('rotation:agent', 'gpt-4o'), '2:12 model: names no route'],
+    [logged.replace('"role"', '"rol"'), '4:5 messages[0].role: is missing'],
+    [logged.replace('{', '{"api_key": "sk-1",'), '1:13 api_key: may hold a credential'],
+    ['{"model": "a/b", "messages": [{"role": "user", "content": {"file": "a.yaml"}}]}', '1:59 messages[0].content: cannot be a map'],
+  ])('names the position of mistake %#', async (content, message) => {
+    await expect(sent('{ file: r.json }', content)).rejects.toThrow(`chat.file: r.json:${message}`);
+  });
 });

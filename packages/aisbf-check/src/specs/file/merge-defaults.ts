@@ -19,10 +19,16 @@ function subjectOf(assertion: Assertion): string {
   return 'name' in assertion ? `${assertion.kind} ${assertion.name}` : assertion.kind;
 }
 
+/** Returns true if no answer can have the call and keep to the ban. */
+function rulesOut(ban: Assertion, call: Assertion): boolean {
+  if (call.kind !== 'toolCall') return false;
+  if (ban.kind === 'noOtherToolCall') return !ban.names.includes(call.name);
+  return ban.kind === 'noToolCall' || (ban.kind === 'forbiddenToolCall' && ban.name === call.name && ban.arguments === undefined);
+}
+
 function remainingOf(inherited: Assertion, own: Assertion): Assertion | undefined {
-  const kinds = [inherited.kind, own.kind];
-  if (kinds.includes('toolCall') && kinds.includes('noToolCall')) return undefined;
-  if (subjectOf(inherited) !== subjectOf(own)) return inherited;
+  if (rulesOut(inherited, own) || rulesOut(own, inherited)) return undefined;
+  if (inherited.kind === 'forbiddenToolCall' || subjectOf(inherited) !== subjectOf(own)) return inherited;
   if (inherited.kind === 'toolCall' && own.kind === 'toolCall') {
     const entries = Object.entries(inherited.arguments ?? {}).flatMap(([expression, matcher]) => {
       const remaining = remainingConditions(matcher, own.arguments?.[expression] ?? {});

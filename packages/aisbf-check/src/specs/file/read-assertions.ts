@@ -4,6 +4,7 @@ import { judgedSchemaNames } from '../../contracts/schemas.js';
 import type { Assertion, Expected, StatusPattern } from '../../model/spec.js';
 import type { Field } from './field.js';
 import { checkExpression, deniedWord, readExpressionMatchers, readListMatcher, readMatcher, readTextMatcher } from './read-matcher.js';
+import { readToolCalls } from './read-tool-calls.js';
 import { readJsonSchema } from './referenced-files.js';
 import { expectSchema } from './spec-schema.js';
 
@@ -24,6 +25,10 @@ function readHeader(field: Field, name: string): readonly Assertion[] {
 }
 
 function readFreeText(field: Field, kind: 'body' | 'content'): readonly Assertion[] {
+  if (field.get('json').exists) {
+    field.get('json').failKey(`unknown condition; for the fields of JSON, write ${kind === 'body' ? 'json' : 'contentJson'} under expect`);
+    return [];
+  }
   const matcher = readTextMatcher(field);
   if (matcher.not?.equals === null)
     field.get('not').warnAsUnclear("a text is never null: write exists: true, or not: 'null' for that word");
@@ -47,20 +52,13 @@ function readComparedValue(field: Field): readonly Assertion[] {
   return at(field, { kind: 'sameOnAllNodes', expression });
 }
 
-function readToolCall(field: Field): readonly Assertion[] {
-  if (field.value === false) return at(field, { kind: 'noToolCall' });
-  const entries = readExpressionMatchers(field.get('arguments')).map(({ expression, matcher }) => [expression, matcher] as const);
-  // A tool call is written as `{ name, arguments }`, or as just the name.
-  const name = String(field.get('name').or(field).value);
-  return at(field, { kind: 'toolCall', name, ...(entries.length === 0 ? {} : { arguments: Object.fromEntries(entries) }) });
-}
-
 /** A key of the schema without an entry here does not compile. */
 const READERS: { readonly [Key in ExpectKey]: (field: Field, written: Written[Key]) => readonly Assertion[] } = {
   status: (field, written) => at(field, { kind: 'status', accepted: [written].flat().map(statusPattern) }),
   refused: (field) => at(field, { kind: 'refused' }),
   headers: (field) => field.keys.flatMap((name) => readHeader(field.get(name), name)),
   json: (map) => readExpressionMatchers(map).flatMap(({ field, ...entry }) => at(field, { kind: 'json', ...entry })),
+  contentJson: (map) => readExpressionMatchers(map).flatMap(({ field, ...entry }) => at(field, { kind: 'contentJson', ...entry })),
   body: (field) => readFreeText(field, 'body'),
   content: (field) => readFreeText(field, 'content'),
   finishReason: (field) => at(field, { kind: 'finishReason', matcher: readTextMatcher(field) }),
@@ -70,7 +68,7 @@ const READERS: { readonly [Key in ExpectKey]: (field: Field, written: Written[Ke
   schema: (field, written) => readSchema(field, written, 'schema'),
   contentSchema: (field, written) => readSchema(field, written, 'contentSchema'),
   sameOnAllNodes: (field) => field.items.flatMap(readComparedValue),
-  toolCall: (field) => field.items.flatMap(readToolCall),
+  toolCall: readToolCalls,
   servedBy: (field, written) => at(field, { kind: 'servedBy', providers: [written].flat() }),
   answeredBy: (field, written) => at(field, { kind: 'answeredBy', providers: [written].flat() }),
   maxLatencyMs: (field, limit) => at(field, { kind: 'maxLatencyMs', limit }),
@@ -94,7 +92,7 @@ function adviceForOpposite(key: string): string | undefined {
   const known = (word = ''): string | undefined => Object.keys(READERS).find((name) => name.toLowerCase() === word.toLowerCase());
   if (known(key.replace(/^min/, 'max')) !== undefined && key.startsWith('min')) return 'there are only upper limits';
   const denied = known(deniedWord(key)?.replace(/(?<=call)s$/i, ''));
-  if (denied === 'toolCall') return 'write toolCall: false';
+  if (denied === 'toolCall') return 'write toolCall: false, or toolCall: { not: NAME }';
   if (denied === 'refused') return 'remove it: without refused, the chat must succeed';
   if (denied === 'status' || denied === 'servedBy' || denied === 'answeredBy') return `list what is allowed under ${denied}`;
   return denied && `write not among the conditions of ${denied}`;
@@ -104,7 +102,10 @@ export function readAssertions(expect: Field): readonly { readonly key: ExpectKe
   if (!expect.exists) return [];
   const opposites = expect.keys.filter((key) => adviceForOpposite(key) !== undefined);
   for (const key of opposites) expect.get(key).failKey(`unknown key; ${adviceForOpposite(key)}`);
-  const written = expect.without((key) => opposites.includes(key)).readValidKeys(expectSchema) ?? {};
+  const calls = expect.get('toolCall');
+  const isNoCall = calls.value === true || calls.value === null || typeof calls.value === 'number';
+  if (isNoCall) calls.fail('must be a call, a list of calls, or false');
+  const written = expect.without((key) => opposites.includes(key) || (isNoCall && key === 'toolCall')).readValidKeys(expectSchema) ?? {};
   return Object.keys(READERS)
     .filter(isExpectKey)
     .flatMap((key) => readKey(key, expect, written).map((assertion) => ({ key, assertion })))

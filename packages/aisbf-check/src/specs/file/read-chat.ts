@@ -1,29 +1,33 @@
 import { zip } from 'es-toolkit';
+import type { z } from 'zod';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { modelNameSchema } from '../../cluster-file/value-schemas.js';
 import { parseModel } from '../../contracts/model-grammar.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ChatAction } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 import { checkVariables, type VariableScope } from './check-variables.js';
 import type { Field } from './field.js';
+import { readLoggedList, readLoggedRequest } from './logged-request.js';
 import { readTextFile } from './referenced-files.js';
 import { chatSchema, stepSchema, textFileSchema } from './spec-schema.js';
-import { variablesIn } from './variables.js';
+import { soleVariableIn, variablesIn } from './variables.js';
 
 const KNOWN_FIELDS = Object.keys(chatSchema.shape);
+const PASSED_ON = KNOWN_FIELDS.filter((name) => name !== 'prompt' && name !== 'file');
+
+type WrittenChat = z.output<typeof chatSchema>;
 
 /**
  * Reports a key of `chat` that is not a known field. A misspelt or misplaced key is an error. Any other key only gets a warning, and is
  * still sent, because real applications send such fields too.
  */
 function reportUnknownField(field: Field, key: string): void {
-  const suggestion = didYouMean(key, KNOWN_FIELDS);
+  // Some clients send a list of `files`.
+  const suggestion = didYouMean(key, typeof field.value === 'string' ? KNOWN_FIELDS : [...PASSED_ON, 'prompt']);
   if (suggestion !== '') field.failKey(`unknown key${suggestion}`);
   else if (Object.hasOwn(stepSchema.shape, key)) field.failKey('belongs beside chat, not inside it');
-  else
-    field.warnAsUnclear(
-      `released nodes drop this field, so no provider sees it; they pass on ${KNOWN_FIELDS.filter((name) => name !== 'prompt').join(', ')}`,
-    );
+  else field.warnAsUnclear(`released nodes drop this field, so no provider sees it; they pass on ${PASSED_ON.join(', ')}`);
 }
 
 /** Some providers answer to any model name, so no response shows a typo. Names that differ in a version, such as 4 and 4o, are no typos. */
@@ -54,36 +58,56 @@ function readContent(field: Field, content: Json, scope: VariableScope): Json {
   return String(text.value);
 }
 
+function readMessages(chat: Field, { prompt, messages }: WrittenChat, scope: VariableScope): Json | undefined {
+  if (prompt !== undefined) return [{ role: 'user', content: readContent(chat.get('prompt'), prompt, scope) }];
+  const list = chat.get('messages');
+  if (!Array.isArray(messages)) return messages && readLoggedList(list.get('file'), messages.file, 'messages');
+  return messages.map((message, index) => {
+    if (typeof message === 'string') {
+      if (!scope.allCaptures.has(soleVariableIn(message) ?? ''))
+        list.get(index).fail('must be a message such as { role: user, content: Hi }, or "{{NAME}}" for a captured message');
+      return message;
+    }
+    const { content } = message;
+    return content === undefined ? message : { ...message, content: readContent(list.get(index).get('content'), content, scope) };
+  });
+}
+
+function readRequestFile(chat: Field, path: string): ChatAction['fields'] {
+  const overridden = chat.keys.map((key) => (key === 'prompt' ? 'messages' : key));
+  const fields = readLoggedRequest(chat.get('file'), path, overridden) ?? {};
+  const dropped = Object.keys(fields).filter((key) => !PASSED_ON.includes(key));
+  // The application loses these fields too, so the spec still tests what it should.
+  if (dropped.length > 0) chat.get('file').warn(`released nodes do not pass ${dropped.join(', ')} on to providers`);
+  return fields;
+}
+
 export function readChat(chat: Field, scope: VariableScope): ChatAction | undefined {
-  const written = chat.readValidKeys(chatSchema);
+  const listsAsText = ['messages', 'tools'].filter((key) => typeof chat.get(key).value === 'string');
+  for (const key of listsAsText) chat.get(key).fail('must be a list, or { file: PATH }');
+  const written = chat.without((key) => listsAsText.includes(key)).readValidKeys(chatSchema);
   if (written === undefined) return undefined;
   for (const key of chat.keys) if (!KNOWN_FIELDS.includes(key)) reportUnknownField(chat.get(key), key);
   // A misspelt key was reported above, and must not be reported as missing too. So a key is lacking only if no written key resembles it.
-  const lacks = (...wantedKeys: readonly string[]): boolean => chat.keys.every((key) => didYouMean(key, wantedKeys) === '');
+  const lacks = (...wantedKeys: readonly string[]): boolean =>
+    !chat.get('file').exists && chat.keys.every((key) => didYouMean(key, wantedKeys) === '');
   if (lacks('model')) chat.get('model').failAsMissing('which route does the chat call?');
   if (lacks('prompt', 'messages')) chat.get('prompt').failAsMissing('add prompt or messages');
   if (chat.get('prompt').exists && chat.get('messages').exists) chat.get('prompt').failKey('write prompt or messages, not both');
 
-  const { model, prompt, ...fields } = written;
-  if (model === undefined) return undefined;
+  const { file, prompt: _prompt, messages: _messages, ...others } = written;
+  const { tools } = written;
+  const toolList = tools === undefined || Array.isArray(tools) ? tools : readLoggedList(chat.get('tools').get('file'), tools.file, 'tools');
+  const { model, ...fields }: ChatAction['fields'] = {
+    ...(file !== undefined && readRequestFile(chat, file)),
+    ...omitUndefined({ messages: readMessages(chat, written, scope) }),
+    ...others,
+    ...omitUndefined({ tools: toolList }),
+  };
+  if (typeof model !== 'string') return undefined;
   // `read` reports a malformed model name. A name with a `{{variable}}` is not known before the run, so it cannot be checked here.
-  if (variablesIn(model).length === 0) chat.get('model').read(modelNameSchema);
-  warnOfMisspeltModel(
-    chat.get('model'),
-    model,
-    scope.cluster.routes.map((route) => route.model),
-  );
-  if (prompt !== undefined)
-    return {
-      kind: 'chat',
-      model,
-      fields: { messages: [{ role: 'user', content: readContent(chat.get('prompt'), prompt, scope) }], ...fields },
-    };
-  const messages = fields.messages?.map((message, index) => {
-    const { content } = message;
-    return content === undefined
-      ? message
-      : { ...message, content: readContent(chat.get('messages').get(index).get('content'), content, scope) };
-  });
-  return { kind: 'chat', model, fields: { ...fields, ...(messages && { messages }) } };
+  if (chat.get('model').exists && variablesIn(model).length === 0) chat.get('model').read(modelNameSchema);
+  const declaredModels = scope.cluster.routes.map((route) => route.model);
+  warnOfMisspeltModel(chat.get('model').or(chat.get('file')), model, declaredModels);
+  return { kind: 'chat', model, fields };
 }

@@ -1,7 +1,8 @@
-import type { Assertion } from '../../model/spec.js';
+import type { Assertion, ChatAction } from '../../model/spec.js';
 import type { Field } from './field.js';
 import { withDefaults } from './merge-defaults.js';
 import { type ExpectKey, isExpectKey, readAssertions } from './read-assertions.js';
+import { warnOfIdleBans } from './read-tool-calls.js';
 
 export type StepKind = 'chat' | 'request' | 'sql' | 'redis scan' | 'redis ttl';
 
@@ -22,6 +23,7 @@ const STEPS_BY_KEY: Readonly<Record<ExpectKey, readonly StepKind[] | 'completion
   sameOnAllNodes: HTTP,
   content: 'completion',
   contentSchema: 'completion',
+  contentJson: 'completion',
   toolCall: 'completion',
   finishReason: 'completion',
   servedBy: 'completion',
@@ -38,11 +40,17 @@ function stepsTaking(key: ExpectKey): readonly StepKind[] {
   return steps === 'completion' ? ['chat'] : steps;
 }
 
-export function readExpect(step: Field, kind: StepKind | undefined, defaults: Field | undefined): readonly Assertion[] {
+export function readExpect(
+  step: Field,
+  kind: StepKind | undefined,
+  defaults: Field | undefined,
+  chat: ChatAction | undefined,
+): readonly Assertion[] {
   const expect = step.get('expect');
   const stepAssertions = readAssertions(expect);
   if (kind === undefined) return [];
-  const isStream = step.get('chat').get('stream').value === true;
+  // A chat that could not be read has an error already.
+  const isStream = chat === undefined || chat.fields['stream'] === true;
   const expectsRefusal = expect.get('refused').value === true;
   const whyNotApplicable = (key: ExpectKey): string | undefined => {
     if (!stepsTaking(key).includes(kind)) {
@@ -56,8 +64,7 @@ export function readExpect(step: Field, kind: StepKind | undefined, defaults: Fi
     const reason = whyNotApplicable(key);
     if (reason !== undefined) expect.get(key).failKey(reason);
   }
-  if (expect.get('toolCall').value === false && kind === 'chat' && step.get('chat').get('tools').items.length === 0)
-    expect.get('toolCall').warnAsUnclear('the chat offers no tool, so none can be called: add tools');
+  if (chat !== undefined) warnOfIdleBans(expect.get('toolCall'), defaults?.get('toolCall'), chat);
   const own = stepAssertions.map(({ assertion }) => assertion);
   const expectsError =
     expectsRefusal ||

@@ -127,7 +127,7 @@ export function readStep(step: Field, written: WrittenStep, scope: StepScope): O
   const kind = readActionKind(step);
   const action = kind === undefined ? undefined : readAction(step, kind, written, scope);
   const defaultExpect = scope.isCleanup ? undefined : scope.defaults.field.get('expect');
-  const expect = readExpect(step, stepKindOf(step, kind), defaultExpect);
+  const expect = readExpect(step, stepKindOf(step, kind), defaultExpect, action?.kind === 'chat' ? action : undefined);
   const captures = readCaptures(step.get('capture'), written.capture, kind, scope.eachNames);
   const withinMs = written.within === undefined ? undefined : readDurationMs(step.get('within'));
   for (const key of [...ACTIONS, ...ACTION_OPTIONS, 'expect', 'capture']) checkVariables(step.get(key), scope);

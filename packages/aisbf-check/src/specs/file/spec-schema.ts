@@ -47,6 +47,18 @@ const toolCall = z.strictObject({
   arguments: optional(matchers).describe('JMESPath expressions over the parsed arguments, each with a value or conditions.'),
 });
 
+const calls = z.union([nonEmptyString, toolCall, z.array(z.union([nonEmptyString, toolCall])).min(1, 'must not be empty')]);
+const callOrBan = toolCall.extend({
+  name: optional(nonEmptyString).describe('The name of the function.'),
+  not: optional(calls).describe('The answer has no such call: a name, a call, or a list of them.'),
+});
+const expectedCalls = z.union([
+  nonEmptyString,
+  callOrBan.extend({ exactly: optional(calls).describe('The answer has these calls, in any order, and no others.') }),
+  z.array(z.union([nonEmptyString, callOrBan])).min(1, 'must not be empty'),
+  z.literal(false),
+]);
+
 export const expectSchema = z.strictObject({
   status: optional(z.union([...status.options, z.array(status).min(1, 'must not be empty')])).describe(
     'The HTTP status: a number, a class such as 4xx, or a list of them. Default: 2xx.',
@@ -64,8 +76,9 @@ export const expectSchema = z.strictObject({
   ttl: optional(matcher).describe('The seconds that the key of a redis ttl step still lives; -1 is forever, and -2 is no such key.'),
   content: optional(matcher).describe('The text of the answer to a chat.'),
   contentSchema: optional(jsonSchema).describe('The answer to a chat is JSON that fits this JSON Schema, in place or in a file.'),
-  toolCall: optional(z.union([nonEmptyString, z.literal(false), toolCall, z.array(toolCall).min(1, 'must not be empty')])).describe(
-    'The answer to a chat calls this tool, or each tool of a list, with arguments that fit its parameters. false: it calls none.',
+  contentJson: optional(matchers).describe('JMESPath expressions over the JSON answer to a chat, each with a value or conditions.'),
+  toolCall: optional(expectedCalls).describe(
+    'The answer to a chat has this call, or one for each item of a list, with arguments that fit the tool. false: it calls none.',
   ),
   finishReason: optional(matcher).describe('The finish_reason of a chat, such as stop or tool_calls.'),
   servedBy: optional(oneOrMore(idSchema)).describe('The only providers that may serve this chat, or be members of its route.'),
@@ -79,20 +92,28 @@ export const expectSchema = z.strictObject({
 
 export const textFileSchema = z.strictObject({ file: nonEmptyString.describe('The path of a text file, relative to the spec file.') });
 
+const dataFilePath = nonEmptyString.describe('The path of a JSON or YAML file, relative to the spec file. Its text is sent as it is.');
+const listFile = z.strictObject({ file: dataFilePath });
+
 const message = z.object({ role: nonEmptyString.describe('Who speaks: system, user, assistant or tool.') }).catchall(z.json());
 
-/** The fields that released AISBF nodes pass on to a provider (see docs/internals/aisbf 1.6), and our shorthand `prompt`. */
+/** The fields that released AISBF nodes pass on to a provider (see docs/internals/aisbf 1.6), and our keys `file` and `prompt`. */
 export const chatSchema = z
   .object({
+    file: optional(dataFilePath).describe('A file with an OpenAI chat request, as an application logs it. The other keys override it.'),
     model: optional(z.string()).describe('The route: autoselect:ID, rotation:ID, user-provider:ID or PROVIDER/MODEL.'),
     prompt: optional(z.union([nonEmptyString, textFileSchema])).describe(
       'A short form of messages: one message of the user, or { file: PATH }.',
     ),
-    messages: optional(z.array(message).min(1, 'must not be empty')).describe('The messages, as in the OpenAI API.'),
+    messages: optional(z.union([z.array(z.union([message, z.string()])).min(1, 'must not be empty'), listFile])).describe(
+      'The messages, as in the OpenAI API, or { file: PATH }. An item may be a captured message: "{{NAME}}".',
+    ),
     max_tokens: optional(positiveInteger).describe('The longest answer, in tokens.'),
     temperature: optional(z.number()).describe('The sampling temperature.'),
     stream: optional(z.boolean()).describe('true: the answer is streamed, and expectations apply to the assembled answer.'),
-    tools: optional(z.array(z.json())).describe('The tools that the model may call, as in the OpenAI API.'),
+    tools: optional(z.union([z.array(z.json()), listFile])).describe(
+      'The tools that the model may call, as in the OpenAI API, or { file: PATH }.',
+    ),
     tool_choice: optional(z.json()).describe('Which tool the model must call, as in the OpenAI API.'),
   })
   .catchall(z.json());
@@ -113,7 +134,9 @@ const capture = z.strictObject({
 });
 
 export const stepSchema = z.strictObject({
-  chat: optional(definedElsewhere('chat')).describe('Sends a chat completion: the fields of the OpenAI request, or model and prompt.'),
+  chat: optional(definedElsewhere('chat')).describe(
+    'Sends a chat completion: the fields of the OpenAI request, a file with them, or model and prompt.',
+  ),
   request: optional(z.string()).describe('Sends an HTTP request: METHOD /path.'),
   sql: optional(sqlSelectSchema).describe('Runs one SELECT statement on the MySQL of the cluster file.'),
   redis: optional(

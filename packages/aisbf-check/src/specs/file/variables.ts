@@ -19,6 +19,12 @@ export const isMap = (value: unknown): value is Readonly<Record<string, unknown>
 
 export const variablesIn = (text: string): readonly string[] => [...text.matchAll(VARIABLE)].map(([, name = '']) => name);
 
+/** Returns the name of the variable that is the whole text. */
+export const soleVariableIn = (text: string): string | undefined => ONLY_VARIABLE.exec(text)?.[1];
+
+/** Returns a template that stands for exactly this text. */
+export const escapeVariables = (text: string): string => text.replace(VARIABLE, (written) => `{{lbraces}}${written.slice(2)}`);
+
 /** Replaces every variable with a placeholder, so that the syntax around the variables can be checked before the run. */
 export const withVariablePlaceholders = (text: string, standIn = 'x'): string => text.replace(VARIABLE, standIn);
 
@@ -33,7 +39,7 @@ export const fillText = (text: string, bindings: Bindings): string =>
 /** Fills in keys and values at any depth. A string that is only a variable takes the type of that variable's value. */
 export function fillValue(value: unknown, bindings: Bindings, form: keyof Binding = 'value'): unknown {
   if (typeof value === 'string') {
-    const binding = bindings.get(ONLY_VARIABLE.exec(value)?.[1] ?? '');
+    const binding = bindings.get(soleVariableIn(value) ?? '');
     return binding === undefined ? fillText(value, bindings) : binding[form];
   }
   if (Array.isArray(value)) return value.map((item) => fillValue(item, bindings, form));

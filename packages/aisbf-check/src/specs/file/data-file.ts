@@ -1,0 +1,93 @@
+import { isUtf8 } from 'node:buffer';
+import { lowerCase } from 'es-toolkit';
+import { findNodeAtLocation, type ParseError, parseTree, printParseErrorCode, visit } from 'jsonc-parser';
+import { z } from 'zod';
+import { decodeText, encodingOf } from '../../cluster-file/decode-text.js';
+import { type Path, readYaml, type SourcePosition } from '../../cluster-file/yaml-source.js';
+import { toValidationErrors } from '../../cluster-file/zod-problems.js';
+import type { Field } from './field.js';
+import { readReferencedFile } from './referenced-files.js';
+
+const MAX_DEPTH = 100;
+const MAX_ERRORS_SHOWN = 3;
+
+type Parsed =
+  | { readonly value: unknown; valueAt(path: Path): SourcePosition }
+  | { readonly problem: SourcePosition & { readonly message: string } };
+
+function positionAt(text: string, offset: number): SourcePosition {
+  const lines = text.slice(0, offset).split(/\r\n?|\n/);
+  return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
+}
+
+/** No message quotes the file, because a log may hold a token. */
+function describeSyntaxError(text: string, { error, offset }: ParseError): string {
+  const code = printParseErrorCode(error);
+  if (text.trim() === '') return 'the file is empty';
+  if (code === 'EndOfFileExpected') return 'more text follows the JSON: keep only one value in the file';
+  if (/^['“”‘’]/.test(text.slice(offset))) return 'JSON needs straight double quotes; in Python, write the file with json.dump';
+  if (text.slice(0, offset).trim() === '') return 'this is not JSON: keep only the JSON, without the text around it';
+  return `invalid JSON: ${lowerCase(code)}`;
+}
+
+function isTooDeep(text: string): boolean {
+  let depth = 0;
+  const open = (): void => {
+    if (++depth > MAX_DEPTH) throw new RangeError('too deep');
+  };
+  const close = (): void => void depth--;
+  try {
+    visit(text, { onObjectBegin: open, onArrayBegin: open, onObjectEnd: close, onArrayEnd: close });
+    return false;
+  } catch {
+    return true;
+  }
+}
+
+/** The YAML reader removes invisible characters, and such a character may be the cause of a reported bug. */
+function parseJson(text: string): Parsed {
+  if (isTooDeep(text))
+    return { problem: { line: 1, column: 1, message: `lists and maps are nested deeper than the limit of ${MAX_DEPTH} levels` } };
+  const errors: ParseError[] = [];
+  const tree = parseTree(text, errors, { disallowComments: true });
+  const [error] = errors;
+  if (error !== undefined) return { problem: { ...positionAt(text, error.offset), message: describeSyntaxError(text, error) } };
+  const offsetOf = (path: Path): number =>
+    tree === undefined ? 0 : (findNodeAtLocation(tree, [...path])?.offset ?? offsetOf(path.slice(0, -1)));
+  return { value: JSON.parse(text), valueAt: (path) => positionAt(text, offsetOf(path)) };
+}
+
+function parseYaml(text: string): Parsed {
+  const source = readYaml(text);
+  const [problem] = source.problems;
+  return problem === undefined ? source : { problem };
+}
+
+/** A JSON or YAML file that a spec names. A mistake is reported at the spec's key, with its position in the file. */
+export interface DataFile {
+  readonly value: unknown;
+  fail(path: Path, message: string): undefined;
+  /** @param value the file's value, or a part of it with the same paths */
+  read<T>(schema: z.ZodType<T>, value: unknown): T | undefined;
+}
+
+export function readDataFile(field: Field, file: string): DataFile | undefined {
+  const bytes = readReferencedFile(field, file);
+  if (bytes === undefined) return undefined;
+  if (encodingOf(bytes) === 'utf-8' && !isUtf8(bytes)) return field.fail(`${file} is not a text in UTF-8 or UTF-16: save it as UTF-8`);
+  const parsed = (/\.ya?ml$/i.test(file) ? parseYaml : parseJson)(decodeText(bytes));
+  const failAt = ({ line, column }: SourcePosition, message: string): undefined => field.fail(`${file}:${line}:${column} ${message}`);
+  if ('problem' in parsed) return failAt(parsed.problem, parsed.problem.message);
+  const fail = (path: Path, message: string): undefined =>
+    failAt(parsed.valueAt(path), path.length === 0 ? message : `${z.core.toDotPath(path)}: ${message}`);
+  return {
+    value: parsed.value,
+    fail,
+    read(schema, value) {
+      const { data, error } = schema.safeParse(value);
+      const errors = toValidationErrors(error?.issues ?? [], schema, value);
+      for (const { path, message } of errors.slice(0, MAX_ERRORS_SHOWN)) fail(path, message);
+      return data;
+    },
+  };
+}

@@ -1,0 +1,69 @@
+import { omitBy } from 'es-toolkit';
+import { z } from 'zod';
+import { modelNameSchema, nonEmptyString } from '../../cluster-file/value-schemas.js';
+import { isJsonList, isJsonObject } from '../../model/json-value.js';
+import type { ChatAction } from '../../model/spec.js';
+import type { Json } from '../../model/test-result.js';
+import { readDataFile } from './data-file.js';
+import type { Field } from './field.js';
+import { chatSchema } from './spec-schema.js';
+import { escapeVariables, isMap } from './variables.js';
+
+type Fields = ChatAction['fields'];
+
+const message = z.object({ role: nonEmptyString, content: z.exactOptional(z.union([z.string(), z.array(z.json()), z.null()])) });
+const LISTS = {
+  messages: z.array(message.catchall(z.json())).min(1, 'must not be empty'),
+  tools: z.array(z.object({ type: nonEmptyString }).catchall(z.json())),
+};
+
+const requestSchema = chatSchema
+  .omit({ file: true, prompt: true })
+  .extend({ messages: z.exactOptional(LISTS.messages), tools: z.exactOptional(LISTS.tools) });
+
+/** Some libraries log their own options beside the fields of the request. */
+const CREDENTIAL_KEY = /^(api[-_]?key|authorization|(extra_|default_)?headers)$/i;
+
+const literalFields = (fields: Fields): Fields =>
+  Object.fromEntries(Object.entries(fields).map(([key, value]) => [escapeVariables(key), literal(value)]));
+
+function literal(value: Json): Json {
+  if (typeof value === 'string') return escapeVariables(value);
+  if (isJsonList(value)) return value.map(literal);
+  return isJsonObject(value) ? literalFields(value) : value;
+}
+
+function whyNoRequest(value: unknown): string {
+  if (Array.isArray(value)) return 'it is a list. Keep one request, or write messages: { file: PATH } for a list of messages';
+  if (!isMap(value)) return 'it must be a map with model and messages';
+  if ('choices' in value) return 'it is a response';
+  const wrapper = Object.keys(value).find((key) => /"messages\\?":/.test(JSON.stringify(value[key])));
+  return wrapper === undefined ? 'it has no messages' : `keep only the request that is under ${wrapper}`;
+}
+
+/** Reads the body of a chat request as an application logs it, without the `overridden` fields. */
+export function readLoggedRequest(field: Field, path: string, overridden: readonly string[]): Fields | undefined {
+  const file = readDataFile(field, path);
+  if (file === undefined) return undefined;
+  const { value } = file;
+  const isTemplate = overridden.includes('messages') && isMap(value) && 'model' in value && !('choices' in value);
+  if (!isMap(value) || (value['messages'] == null && !isTemplate)) return file.fail([], `not a chat request: ${whyNoRequest(value)}`);
+  // Clients log a field that is not set as null.
+  const sent = omitBy(value, (item, key) => item === null || overridden.includes(key));
+  const credential = Object.keys(sent).find((key) => CREDENTIAL_KEY.test(key));
+  if (credential !== undefined) return file.fail([credential], 'may hold a credential: remove it, and name an identity with as');
+  if (!overridden.includes('model') && !modelNameSchema.safeParse(sent['model']).success)
+    return file.fail(['model'], 'names no route: add model beside file, such as rotation:ID or PROVIDER/MODEL');
+  const fields = file.read(requestSchema, sent);
+  return fields && literalFields(fields);
+}
+
+/** Reads a file that holds the list itself, or a request that has it. */
+export function readLoggedList(field: Field, path: string, key: keyof typeof LISTS): Json | undefined {
+  const file = readDataFile(field, path);
+  if (file === undefined) return undefined;
+  const schema: z.ZodType<Json> = LISTS[key];
+  const { value } = file;
+  const list = isMap(value) && key in value ? file.read(z.object({ [key]: schema }), value)?.[key] : file.read(schema, value);
+  return list && literal(list);
+}
