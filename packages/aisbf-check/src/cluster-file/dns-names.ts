@@ -60,6 +60,17 @@ export function shortageOf(name: DnsName): string | undefined {
   return `${hostOf(url)} has ${addresses.length} of ${minimumOf(name)} addresses`;
 }
 
+/** https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/dns */
+const CONSUL_ANSWER_LIMIT = 3;
+/** Consul's domain can be changed, but the label for the kind of lookup stays. */
+const CONSUL_NAME = /\.(consul|service|query)(\.|$)/;
+
+/** Returns a hint if the name server may have left out addresses without saying so. */
+export function answerLimitOf({ url, count = Number.POSITIVE_INFINITY, addresses = [] }: DnsName): string | undefined {
+  if (addresses.length !== CONSUL_ANSWER_LIMIT || count <= CONSUL_ANSWER_LIMIT || !CONSUL_NAME.test(hostOf(url))) return undefined;
+  return `Consul returns only ${CONSUL_ANSWER_LIMIT} addresses unless its agents set dns_config.enable_truncate = true`;
+}
+
 /** Returns `node-2 (10.0.0.7)` for a node of a DNS name, because its id is only its position among the addresses. */
 export const nodeLabel = ({ id, url, dns }: ClusterNode): string => (dns === undefined ? id : `${id} (${hostOf(url)})`);
 

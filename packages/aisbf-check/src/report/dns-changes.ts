@@ -1,4 +1,4 @@
-import { hostOf, minimumOf } from '../cluster-file/dns-names.js';
+import { answerLimitOf, hostOf, minimumOf } from '../cluster-file/dns-names.js';
 import type { RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import { type Inconclusive, RERUN_AFTER_ROLLOUT } from './inconclusive.js';
@@ -16,7 +16,17 @@ function changedNames({ record, ctx }: RunView) {
   });
 }
 
-export const remarksOnDnsChanges = (view: RunView): readonly string[] => changedNames(view).map(({ text }) => text);
+/** With `count`, a finding names the limit instead. */
+const remarksOnLimits = ({ ctx }: RunView): readonly string[] =>
+  (ctx.cluster.dns ?? []).flatMap((name) => {
+    const limit = name.count === undefined ? answerLimitOf(name) : undefined;
+    return limit === undefined ? [] : `${hostOf(name.url)} may have more nodes, so declare its count: ${limit}`;
+  });
+
+export const remarksOnDnsChanges = (view: RunView): readonly string[] => [
+  ...changedNames(view).map(({ text }) => text),
+  ...remarksOnLimits(view),
+];
 
 /**
  * A run in which nodes changed passes only if enough nodes remain, and all of them were tested. A failure has no finding if its only

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import type { Cluster, ClusterNode, DnsName } from '../../cluster-file/cluster.js';
-import { hostOf, machinesAmong, shortageOf } from '../../cluster-file/dns-names.js';
+import { answerLimitOf, hostOf, machinesAmong, shortageOf } from '../../cluster-file/dns-names.js';
 import { proxyFor } from '../../cluster-file/proxy-for.js';
 import { type Resolution, resolveName } from '../../probe/transports/http/resolve.js';
 import type { Complaint } from './complaint.js';
@@ -79,9 +79,11 @@ function dnsComplaint(name: DnsName): Complaint {
   const { id, url, count, addresses = [] } = name;
   const title = `nodes of ${id}`;
   const shortage = shortageOf(name);
-  if (shortage !== undefined) return { title, state: 'problem', detail: shortage };
+  const limit = answerLimitOf(name);
+  if (shortage !== undefined) return { title, state: 'problem', detail: limit === undefined ? shortage : `${shortage}; ${limit}` };
   const detail = `${hostOf(url)} resolves to ${addresses.join(', ')}`;
   if (count !== undefined) return { title, state: 'ok', detail };
+  if (limit !== undefined) return { title, state: 'note', detail: `${detail}; add count, because ${limit}` };
   return { title, state: 'note', detail: `${detail}; add count: ${addresses.length}, or a missing node goes unnoticed` };
 }
 

@@ -1,6 +1,6 @@
 import { escapeRegExp } from 'es-toolkit';
 import type { Cluster } from '../../cluster-file/cluster.js';
-import { hostOf, nodeLabel, shortageOf } from '../../cluster-file/dns-names.js';
+import { answerLimitOf, hostOf, nodeLabel, shortageOf } from '../../cluster-file/dns-names.js';
 import { departedNodes } from '../../judge/departed-nodes.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
@@ -17,9 +17,11 @@ export function findingsOfMissingNodes({ dns = [] }: Cluster): readonly Finding[
     const { id, url, addresses = [] } = name;
     const culprits: readonly Suspect[] = [{ factor: 'setting', level: id }];
     const facts = [addresses.length === 0 ? 'no node of this name was tested' : `only these were tested: ${addresses.join(', ')}`];
+    const limit = answerLimitOf(name);
     return [
       {
         ...describeFinding({ id: 'nodes-missing', values: { shortage } }, culprits),
+        ...(limit !== undefined && { firstCheck: `${limit}. Check that setting before you look for nodes that are not running.` }),
         culprits,
         evidence: { inside: { failed: 0, of: 0 }, outside: { failed: 0, of: 0 }, facts },
         next: `getent ahosts ${shellQuote(hostOf(url))}`,
