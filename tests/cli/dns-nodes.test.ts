@@ -156,7 +156,18 @@ describe.runIf(HAS_MANY_ADDRESSES)('nodes from a DNS name', () => {
     service.remove('127.0.8.2');
     await service.add('127.0.8.3', node);
     expect(await gate.ended).toMatchObject({ exitCode: 0 });
+    expect((await gate.ended).stdout).not.toContain('during the wait');
     expect(new Set(old.requests)).toEqual(new Set(['GET /version']));
+  });
+
+  test('gate --wait lets a fixed list settle, and its verdict says that no node changed', async () => {
+    await using service = await aHeadlessService();
+    await using node = await startTinyNode();
+    await service.write('aisbf-check.yaml', clusterFile([node.url]));
+    const { stdout, stderr, exitCode } = await service.run('gate', '--wait', '5m', ...CHECKS);
+    expect(stderr).toContain('must stay so for 5 s');
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(/PASS .* No rollout was seen: no node changed during the wait/);
+    expect(exitCode).toBe(0);
   });
 
   test('the plugin waits too, and fails for a node that is still missing', async () => {

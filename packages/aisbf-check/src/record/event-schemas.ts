@@ -150,6 +150,7 @@ export const startedShape = z.looseObject({
   quick: z.boolean().exactOptional(),
   replayOf: z.string().exactOptional(),
   unknownChecks: z.array(z.string()).exactOptional(),
+  rollout: z.object({ changed: z.array(z.string()), unchanged: z.array(z.string()) }).exactOptional(),
   compared: comparedShape.exactOptional(),
 });
 

@@ -4,6 +4,7 @@ import type { CaseId } from '../model/case-id.js';
 import type { ComparedClusters } from '../model/configuration-snapshot.js';
 import type { Observation } from '../model/observation.js';
 import type { ObserverHealth } from '../model/observer-health.js';
+import type { Rollout } from '../model/rollout.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
 
@@ -42,6 +43,8 @@ export interface RunStarted {
   readonly unknownChecks?: readonly string[];
   /** The configuration of both clusters, if the run is a `gate --against`. */
   readonly compared?: ComparedClusters;
+  /** What `gate --wait` saw before the run. */
+  readonly rollout?: Rollout;
 }
 
 /** One of the parts that a run was divided into. */

@@ -85,7 +85,7 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
     spent: spentWithoutDuplicates(view.record),
     // The document omits `timing.path`, which lists individual probes.
     ...(ended?.observer === undefined ? {} : { observer: ended.observer, timing: omit(timingOf(view.record), ['path']) }),
-    ...omitUndefined({ proxy }),
+    ...omitUndefined({ proxy, rollout: started.rollout }),
     ...(started.shard === undefined ? {} : { shard: pick(started.shard, ['index', 'of']) }),
     ...(missingShards.length === 0 ? {} : { missingShards }),
     ...(ended === undefined ? { truncated: true } : {}),

@@ -196,6 +196,10 @@ export const documentSchema = z
     inconclusive: z
       .array(z.looseObject({ check: z.string(), testCases: count, reason: z.string(), hint: z.string() }))
       .describe('Required checks that have no result. They are the reason for exit code 2.'),
+    rollout: z
+      .object({ changed: z.array(z.string()), unchanged: z.array(z.string()) })
+      .exactOptional()
+      .describe('With gate --wait: the ids of the nodes that did and did not change during the wait.'),
     remarks: z
       .array(z.string())
       .exactOptional()

@@ -1,6 +1,7 @@
 import type { Comparison } from '../changes/against/comparison.js';
 import type { Finding } from '../model/finding.js';
 import type { ObserverHealth } from '../model/observer-health.js';
+import type { Rollout } from '../model/rollout.js';
 import type { Gap } from '../record/gaps.js';
 import type { CheckSummary } from './check-summary.js';
 import type { Convergence } from './convergence.js';
@@ -38,6 +39,8 @@ export interface Document {
   readonly inconclusive: readonly Inconclusive[];
   /** Observations that are not findings, such as a failed probe that changed no result. It is absent if there are none. */
   readonly remarks?: readonly string[];
+  /** What `gate --wait` saw before the run. */
+  readonly rollout?: Rollout;
   /** What the run consumed. In a merged run, a request that several shards sent counts once. */
   readonly spent: { readonly requests: number; readonly completions: number; readonly tokens?: number; readonly cost?: number };
   /** The path of the run record, or null if none was written. */

@@ -1,8 +1,10 @@
+import { compact } from 'es-toolkit';
 import { readLegacyReason } from '../compat/legacy-reasons.js';
 import type { Gap } from '../record/gaps.js';
 import type { NotCovered } from './coverage-summary.js';
 import type { CheckSummary, Document } from './document.js';
 import { declarationLabel } from './remedies.js';
+import { rolloutText } from './rollout-text.js';
 import { lackingPermissionText } from './specs/spec-rows.js';
 import { plural } from './words.js';
 
@@ -36,7 +38,7 @@ function coveredText(document: Document, brief = false): string {
   const skippedSpecsText = lackingPermissionText(document.specs);
   const madeUp = document.madeUpRoutes ? ', on routes that the lab made up (add --config DIR to test yours)' : '';
   const counts = `${plural(passed, 'test')} passed in ${coverage.evaluated} of ${plural(coverage.of, 'check')}${madeUp}.`;
-  return `${counts}${skippedSpecsText === '' ? '' : ` ${skippedSpecsText}`}${notTestedText(document, brief)}`;
+  return `${compact([counts, rolloutText(document.rollout)]).join(' ')}${skippedSpecsText === '' ? '' : ` ${skippedSpecsText}`}${notTestedText(document, brief)}`;
 }
 
 function incompleteChecksText({ checks }: Document): string {

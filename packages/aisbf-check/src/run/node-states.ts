@@ -16,6 +16,8 @@ export interface NodeState {
   readonly node: ClusterNode;
   /** Why the node counts as not ready. */
   readonly problem?: string;
+  /** Set if the problem is more than a late response. */
+  readonly isDown?: true;
   readonly version?: string;
 }
 
@@ -52,10 +54,11 @@ function stateOf(node: ClusterNode, observations: readonly Observation[]): NodeS
   const [version] = responses.flatMap((response) => versionSchema.safeParse(responseView(response).json).data?.version ?? []);
   if (version !== undefined) return { node, version };
   if (responses.some(({ status }) => status < 500)) return { node };
-  if (responses[0] !== undefined) return { node, problem: `HTTP ${responses[0].status}` };
+  if (responses[0] !== undefined) return { node, problem: `HTTP ${responses[0].status}`, isDown: true };
   const outcome = observations[0]?.outcome;
   const hasFailed = outcome?.kind === 'unanswered' && outcome.class !== 'observer';
-  return { node, problem: hasFailed ? failureText(outcome.class) : 'no response' };
+  if (!hasFailed) return { node, problem: 'no response' };
+  return { node, problem: failureText(outcome.class), ...(outcome.class !== 'headers-timeout' && { isDown: true }) };
 }
 
 /** Requests the version of each node. It has no side effect, and does not count against the budget of the gate. */

@@ -5,6 +5,7 @@ import type { Check } from '../engine/check.js';
 import type { ComparedClusters } from '../model/configuration-snapshot.js';
 import type { Allowance } from '../model/effect.js';
 import type { Finding } from '../model/finding.js';
+import type { Rollout } from '../model/rollout.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestDataEvent } from '../model/test-data.js';
 import type { TestResult } from '../model/test-result.js';
@@ -65,6 +66,8 @@ export interface RunChecksOptions {
   readonly baseline?: Baseline | undefined;
   /** The configurations that `gate --against` read from this cluster and its reference. Their differences are part of the result. */
   readonly compared?: ComparedClusters | undefined;
+  /** What `gate --wait` saw before the run. The verdict says so if nodes did not change. */
+  readonly rollout?: Rollout | undefined;
   /** Aborts the run after this many milliseconds, as `signal` does. The remaining test cases are skipped. By default there is no limit. */
   readonly timeoutMs?: number | undefined;
   /** Aborts the run. Test data is still cleaned up, and the responses received so far are evaluated. */

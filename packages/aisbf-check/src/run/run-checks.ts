@@ -112,8 +112,8 @@ function withUnknownChecks(event: RunEvent, { skipped }: RunChecksOptions): RunE
   return unknownChecks.length === 0 ? event : { ...event, unknownChecks };
 }
 
-const withCompared = (event: RunEvent, { compared }: RunChecksOptions): RunEvent =>
-  event.type === 'run-started' && compared !== undefined ? { ...event, compared } : event;
+const withEarlierReads = (event: RunEvent, { compared, rollout }: RunChecksOptions): RunEvent =>
+  event.type === 'run-started' ? { ...event, ...omitUndefined({ compared, rollout }) } : event;
 
 const withCertainFindings = (event: RunEvent, certain: readonly string[] | undefined): RunEvent =>
   event.type === 'run-ended' && certain !== undefined ? { ...event, certain } : event;
@@ -156,7 +156,7 @@ async function recordRun(
   };
   for await (const rawEvent of run(cluster, checks, runOptions)) {
     const completed = rawEvent.type === 'run-ended' ? await withDnsChanges(rawEvent, cluster) : rawEvent;
-    const annotated = withUnknownChecks(withCompared(completed, options), options);
+    const annotated = withUnknownChecks(withEarlierReads(completed, options), options);
     const event = withCertainFindings(annotated, earlyFindings?.endedWith);
     recordFile.write(event);
     events.push(event);

@@ -9,6 +9,7 @@ import type { ReportFormat } from '../../report/registry.js';
 import { specProgress } from '../../report/specs/spec-progress.js';
 import { plural } from '../../report/words.js';
 import { type RunChecksResult, runChecks, type Subject, subjectOf } from '../../run/run-checks.js';
+import type { Waited } from '../../run/wait-for-nodes.js';
 import { type RunCommandOptions, recordPath } from '../options/run-options.js';
 import { assertValidShard } from '../options/shard-option.js';
 import { defaultTimeoutMs } from '../options/timeout.js';
@@ -35,7 +36,7 @@ export async function plannedTimeout(cluster: Cluster, selected: Selected, shard
   return defaultTimeoutMs(planDocument(cluster, selected, { shard }).worstCase, cluster.nodes.length);
 }
 
-interface TestSetup extends Subject {
+interface TestSetup extends Subject, Waited {
   readonly against?: SeparateClusters;
 }
 
@@ -45,7 +46,7 @@ async function referenceOf(options: RunCommandOptions, io: Io): Promise<Referenc
   return loadReference(options.against, options, io);
 }
 
-async function withReference(setup: Subject, reference: Reference | undefined): Promise<TestSetup> {
+async function withReference(setup: TestSetup, reference: Reference | undefined): Promise<TestSetup> {
   if (reference === undefined) return setup;
   const { separateClusters } = await import('./against/separate-clusters.js');
   // The nodes of the reference may have changed during `--wait`.
@@ -54,7 +55,7 @@ async function withReference(setup: Subject, reference: Reference | undefined): 
   return { ...setup, cluster: against.candidate, against };
 }
 
-async function afterRollout(setup: Subject, outputs: Outputs, options: RunCommandOptions, io: Io): Promise<Subject> {
+async function afterRollout(setup: Subject, outputs: Outputs, options: RunCommandOptions, io: Io): Promise<TestSetup> {
   if (options.wait === undefined || options.plan) return setup;
   // A mistake in the options is reported before the wait. A DNS name may still get the node that `--node` names.
   const expected = withPlaceholderNodes(setup.cluster);
@@ -63,7 +64,7 @@ async function afterRollout(setup: Subject, outputs: Outputs, options: RunComman
   await checkOutputs(outputs);
   const { waitForNodes } = await import('../../run/wait-for-nodes.js');
   const say = (line: string): void => void io.stderr.write(`${line}\n`);
-  return { ...setup, cluster: await waitForNodes(setup.cluster, { waitMs: options.wait, nodes: options.node, say }) };
+  return { ...setup, ...(await waitForNodes(setup.cluster, { waitMs: options.wait, nodes: options.node, say })) };
 }
 
 async function readBothClusters(clusters: SeparateClusters, options: { signal: AbortSignal; timeoutMs: number; now: Date }) {
@@ -80,7 +81,7 @@ async function withRecentChanges(run: RunChecksResult, checks: Subject['checks']
 
 /** A run that Ctrl-C ends early is evaluated too. */
 async function probeCluster(
-  { cluster, checks, against }: TestSetup,
+  { cluster, checks, against, rollout }: TestSetup,
   selected: Selected,
   options: RunCommandOptions,
   io: Io,
@@ -98,6 +99,7 @@ async function probeCluster(
     const comparisonOptions = against && (await readBothClusters(against, { signal: interrupt.signal, timeoutMs, now: io.now() }));
     const result = await runChecks({
       cluster,
+      rollout,
       ...comparisonOptions,
       ...selected,
       seed: options.seed,

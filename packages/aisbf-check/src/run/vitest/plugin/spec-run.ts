@@ -8,11 +8,12 @@ import { SPECS_CHECK } from '../../../model/spec.js';
 import { stageCoverage } from '../../../report/coverage.js';
 import type { Document } from '../../../report/document.js';
 import { findingHeadline } from '../../../report/finding-text.js';
+import { rolloutText } from '../../../report/rollout-text.js';
 import { styleOf } from '../../../report/style.js';
 import { terminalText } from '../../../report/terminal-text.js';
 import { onlyCases } from '../../only-cases.js';
 import { type Subject, subjectOf } from '../../run-checks.js';
-import { waitForNodes } from '../../wait-for-nodes.js';
+import { type Waited, waitForNodes } from '../../wait-for-nodes.js';
 import { CaseOutcomes, NOT_IN_RUN } from '../case-outcomes.js';
 import { findingTests } from '../finding-tests.js';
 import { createRetry } from '../retries.js';
@@ -67,11 +68,11 @@ function suitesOf(specs: readonly ListedSpec[], file: string, outcomes?: CaseOut
     }));
 }
 
-async function afterRollout(subject: Subject, wait: string | undefined, signal: AbortSignal): Promise<Subject> {
+async function afterRollout(subject: Subject, wait: string | undefined, signal: AbortSignal): Promise<Subject & Waited> {
   if (wait === undefined) return subject;
   // Vitest shows notices only after the run, so these lines go to its stderr.
   const say = (line: string): void => void process.stderr.write(`${line}\n`);
-  return { ...subject, cluster: await waitForNodes(subject.cluster, { waitMs: durationMs(wait), signal, say }) };
+  return { ...subject, ...(await waitForNodes(subject.cluster, { waitMs: durationMs(wait), signal, say })) };
 }
 
 /**
@@ -85,7 +86,9 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const onWarning = (text: string): void => void warnings.push(terminalText(`Warning: ${text}`));
   const declared = await subjectOf({ cluster: options.cluster, allow, proxy, onWarning });
   const clusterAndChecks = await afterRollout(declared, options.wait, signal);
-  const { cluster, checks } = clusterAndChecks;
+  const { cluster, checks, rollout } = clusterAndChecks;
+  const rolloutNote = rolloutText(rollout);
+  if (rolloutNote !== undefined) warnings.push(rolloutNote);
   const allSpecs = listSpecs(clusterAndChecks, job.options.cluster);
   const [shortage] = cluster.dns?.flatMap((name) => shortageOf(name) ?? []) ?? [];
   if (cluster.nodes.length === 0)
@@ -104,7 +107,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const allChecks = checks;
   const currentRun = { cluster, checks, allChecks, narrowedTo: narrowedBy(narrowed, noProbeLocation) };
   const baseline = await readBaseline(options.baseline, currentRun, { cwd: process.cwd() });
-  const runOptions = { cluster, ...narrowed, record, failOn, timeoutMs, baseline, signal };
+  const runOptions = { cluster, rollout, ...narrowed, record, failOn, timeoutMs, baseline, signal };
   const result = await runInSession(sessionFolder, runOptions);
   const outcomes = new CaseOutcomes(result, { failOn, withAllure, excusesChecks: true, hasSpecFilesAsTests: true });
   const selectedIds = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
