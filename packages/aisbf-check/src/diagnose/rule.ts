@@ -1,7 +1,7 @@
 import type { RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { QuotedErrorClass } from '../model/error-classes.js';
-import type { Finding } from '../model/finding.js';
+import type { FactorName, Finding } from '../model/finding.js';
 
 /** The definition, variants and values from which a finding is worded. */
 export interface ChosenWording {
@@ -14,7 +14,7 @@ export interface ChosenWording {
 export interface Claim {
   /** The id of the proposing rule. */
   readonly rule: string;
-  /** The finding, without the fields that the diagnosis adds later. */
+  /** The finding as proposed, without the fields that the diagnosis adds later. Its texts are made again from the final `wording`. */
   readonly finding: Omit<Finding, 'evidence' | 'checks' | 'waived' | 'next'> & {
     /** The lines of evidence. */
     readonly facts: readonly string[];
@@ -27,6 +27,10 @@ export interface Claim {
   readonly explains: readonly CaseId[];
   /** The part of `explains` that shows the cause itself. The other test cases are only effects. Default: all of `explains`. */
   readonly restsOn?: readonly CaseId[];
+  /** The claims in whose place this one stands. Waivers, baselines and alerts may still name them. */
+  readonly replaced?: readonly Claim[];
+  /** Set if the claim joins several that differ only in their suspects of one kind. */
+  readonly merged?: { readonly kind: FactorName; readonly parts: readonly Claim[] };
   readonly adviceFits?: readonly QuotedErrorClass[] | 'any' | undefined;
   /** The fact that quotes the failing component. */
   readonly quote?: string;

@@ -105,6 +105,8 @@ export interface Finding {
   readonly culprits: readonly Suspect[];
   /** What identifies the finding across runs, if it has no suspects, or if they are nodes of a DNS name. */
   readonly about?: string;
+  /** The fingerprints of the findings that were merged into this one, or that it corrects. Another run may report them by themselves. */
+  readonly replaces?: readonly string[];
   /** The pattern of the failed or slow requests, such as `every-nth`. It is absent for a wrong setting or content, or with too few requests. */
   readonly pattern?: PatternName;
   readonly evidence: Evidence;

@@ -37,8 +37,8 @@ function areEqualButForSuspects(
 }
 
 /** Counts the failures that the claim explains, and the test cases that differ from such a failure only in the suspected component. */
-export function evidenceOf(view: RunView, { explains, comparedWith, finding }: Claim): Evidence {
-  const { culprits, facts } = finding;
+export function evidenceOf(view: RunView, { explains, comparedWith, finding }: Claim, facts: readonly string[] = []): Evidence {
+  const { culprits } = finding;
   const fields = comparedWith === 'same-checks' ? (['check'] as const) : fieldsIndependentOf(culprits);
   const failures = casesWithIds(view, explains).filter(isFailedCase);
   const failuresOfSuspects = failures.filter((testCase) => involvesSuspects(testCase, culprits));

@@ -1,5 +1,6 @@
 import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { fingerprintOf } from '../../model/fingerprint.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { Claim } from '../rule.js';
 import type { Selection } from './follow-up.js';
@@ -18,12 +19,6 @@ export function narrowedTo<V extends RunView>(view: V, selection: Selection): V 
   if (view.vantages === undefined) return { ...view, cells };
   return { ...view, cells, vantages: view.vantages.map((vantage) => narrowedTo(vantage, selection)) };
 }
-
-const suspectsKey = ({ finding }: Claim): string =>
-  finding.culprits
-    .map(({ factor, level }) => `${factor} ${level}`)
-    .toSorted()
-    .join();
 
 /** Returns the checks of the failed test cases, or of all test cases if none failed. The check with the most such test cases comes first. */
 function checksOf(cases: readonly JudgedCase[]): readonly string[] {
@@ -44,6 +39,6 @@ export function selectionFor(view: RunView, claim: Claim, claimsIn: (selection: 
   const allChecksAndControls = { checks: unique([...checks, ...CONTROL_CHECKS]) };
   const candidates = [...oneCheckAndIdentity, ...oneCheck, { checks }, ...mainCheckAndOneControl, allChecksAndControls];
   const reproducesFinding = (selection: Selection): boolean =>
-    claimsIn(selection).some((one) => one.finding.id === claim.finding.id && suspectsKey(one) === suspectsKey(claim));
+    claimsIn(selection).some((one) => fingerprintOf(one.finding) === fingerprintOf(claim.finding));
   return candidates.find(reproducesFinding) ?? {};
 }

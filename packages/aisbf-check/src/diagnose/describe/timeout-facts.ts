@@ -28,17 +28,16 @@ function callsOfSuspects({ seen }: RunView, { finding }: Claim): readonly Observ
   return [...seen.all()].filter(({ question }) => providers.includes(question.factors.provider ?? ''));
 }
 
-export function withTimeouts(view: RunView, claim: Claim): Claim {
+export function timeoutFacts(view: RunView, claim: Claim): readonly string[] {
   const evidence = casesWithIds(view, claim.explains).flatMap((testCase) => observationsOf(testCase, view.seen));
   const exceeded = [...evidence, ...callsOfSuspects(view, claim)].flatMap((observation) => {
     const timeout = exceededTimeout(view, observation);
     return timeout === undefined ? [] : { ...timeout, waitedFully: observation.durationMs >= MIN_SHARE_OF_LIMIT * timeout.ms };
   });
-  if (exceeded.length === 0) return claim;
+  if (exceeded.length === 0) return [];
   const fullWaits = exceeded.filter(({ waitedFully }) => waitedFully);
   const reported = fullWaits.length > 0 ? fullWaits : exceeded;
   const limits = unique(reported.map(({ ms, key }) => `${ms / 1000} s (${key})`)).toSorted();
   const remark = fullWaits.length > 0 ? '' : '; the run waited less after an earlier time-out';
-  const fact = `time limit: ${limits.join(', ')}${remark}`;
-  return { ...claim, finding: { ...claim.finding, facts: [...claim.finding.facts, fact] } };
+  return [`time limit: ${limits.join(', ')}${remark}`];
 }

@@ -58,12 +58,12 @@ export function differingResponses(view: RunView, claim: Claim): Readonly<Record
   return minBy(pairs, ({ direct }) => direct.http.status);
 }
 
-/** Adds to a claim against the balancer what one failed request got there and on a node, and who wrote each response. */
-export function withBothResponses(view: RunView, claim: Claim): Claim {
-  const { culprits, facts } = claim.finding;
-  const pair = culprits.some(({ factor }) => factor === 'entry') ? differingResponses(view, claim) : undefined;
-  if (pair === undefined) return claim;
+/** For a claim against the balancer, says what one failed request got there and on a node, and who wrote each response. */
+export function bothResponsesFacts(view: RunView, claim: Claim): readonly string[] {
+  const pair = claim.finding.culprits.some(({ factor }) => factor === 'entry') ? differingResponses(view, claim) : undefined;
+  if (pair === undefined) return [];
   const { failed, direct } = pair;
-  const fact = `${requestLine(failed.request)} through the balancer: ${describeResponse(failed)}; on ${destinationName(direct.request.to)}: ${describeResponse(direct)}`;
-  return { ...claim, finding: { ...claim.finding, facts: facts.toSpliced(1, 0, fact) } };
+  return [
+    `${requestLine(failed.request)} through the balancer: ${describeResponse(failed)}; on ${destinationName(direct.request.to)}: ${describeResponse(direct)}`,
+  ];
 }

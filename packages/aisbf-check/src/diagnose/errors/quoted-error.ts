@@ -1,4 +1,4 @@
-import { maxBy, omit } from 'es-toolkit';
+import { maxBy } from 'es-toolkit';
 import type { Author } from '../../contracts/author.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { casesWithIds, didNotPass, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
@@ -144,17 +144,14 @@ function adviceFor(
   return { ...advice, fix: isAboutRequest ? fixByPlace : fix };
 }
 
-/** Puts the failing component's own words first, and replaces advice that was not written for their class. */
-export function withQuotedError(view: RunView, claim: Claim): Claim {
+/** Returns the fact with the failing component's own words, and other advice if the claim's was not written for their class. */
+export function quotedErrorOf(view: RunView, claim: Claim, facts: readonly string[]) {
   const error = errorOfStore(view, claim) ?? errorOfResponses(view, claim);
-  if (error === undefined) return claim;
+  if (error === undefined) return undefined;
   const { finding, adviceFits = 'any' } = claim;
-  const quote = finding.facts.find((fact) => fact.includes(error.words)) ?? error.fact;
-  const facts = [quote, ...finding.facts.filter((fact) => fact !== quote)];
   const isFitting = adviceFits === 'any' || adviceFits.some((errorClass) => errorClass === error.errorClass);
   return {
-    ...claim,
-    quote,
-    finding: isFitting ? { ...finding, facts } : { ...omit(finding, ['likely']), ...adviceFor(error, finding.fix), facts },
+    quote: facts.find((fact) => fact.includes(error.words)) ?? error.fact,
+    advice: isFitting ? undefined : adviceFor(error, finding.fix),
   };
 }

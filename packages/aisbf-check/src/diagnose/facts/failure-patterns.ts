@@ -65,13 +65,12 @@ const TIME_INDEPENDENT_PATTERNS: readonly PatternName[] = ['always', 'some', 'by
 const failsOnlyForProbes = ({ site: [{ kind }], samples }: RequestSeries): boolean =>
   kind === 'store' && samples.every(({ failed, exchange }) => failed === (exchange === undefined));
 
-export function withFailurePattern(view: RunView, claim: Claim): Claim {
+export function patternOfClaim(view: RunView, claim: Claim): { readonly pattern?: PatternName; readonly fact?: string } {
   const { finding } = claim;
   const cases = casesWithIds(view, claim.explains);
   const failedCases = casesWithIds(view, claim.restsOn ?? claim.explains).filter(isFailedCase);
   const reportedPatterns = failedCases.flatMap((testCase) => patternReportedBy(testCase) ?? []);
-  if (reportedPatterns[0] !== undefined && reportedPatterns.length >= failedCases.length / 2)
-    return { ...claim, finding: { ...finding, pattern: reportedPatterns[0] } };
+  if (reportedPatterns[0] !== undefined && reportedPatterns.length >= failedCases.length / 2) return { pattern: reportedPatterns[0] };
   const blamesWholeCluster = finding.culprits.every(({ factor }) => factor === 'everything');
   const isAtSuspects = (candidate: RequestSeries): boolean =>
     blamesWholeCluster ? candidate.site.at(-1)?.kind === 'node' : blamesSuspectsOf(claim, candidate);
@@ -82,13 +81,13 @@ export function withFailurePattern(view: RunView, claim: Claim): Claim {
   const link = blamesWholeCluster ? undefined : relevantSeries.find((candidate) => suspectsOfSeries(candidate).length > 1);
   const series = link ?? maxBy(relevantSeries, (candidate) => failedKeys(candidate).size);
   const detected = series && patternOfSeries(series);
-  if (series === undefined || detected === undefined) return claim;
-  if (failsOnlyForProbes(series)) return { ...claim, finding: { ...finding, pattern: 'always' } };
+  if (series === undefined || detected === undefined) return {};
+  if (failsOnlyForProbes(series)) return { pattern: 'always' };
   // A merged run combines several runs with separate clocks. Patterns over time are not reliable then, so they become the plain `some`.
   const isReliable = view.record.merged === undefined || TIME_INDEPENDENT_PATTERNS.includes(detected.pattern);
   const pattern = isReliable ? detected.pattern : 'some';
   const failureCount = failuresIn(series.samples).length;
   const fact = describeFailures(series, detected);
   const isWorthStating = pattern === detected.pattern && pattern !== 'always' && failureCount >= MIN_FAILURES_TO_DESCRIBE;
-  return { ...claim, finding: { ...finding, facts: isWorthStating ? [...finding.facts, fact] : finding.facts, pattern } };
+  return isWorthStating ? { pattern, fact } : { pattern };
 }

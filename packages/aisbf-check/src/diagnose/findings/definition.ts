@@ -33,7 +33,7 @@ export interface Wording {
   readonly fix: Fix | null;
   /** The first thing that the user should look at. */
   readonly firstCheck: Text;
-  /** Marks a `firstCheck` that is only a last resort. The law `useWhatIsKnown` replaces it if the responses say more. */
+  /** Marks a `firstCheck` that is only a last resort. `knownAdvice` replaces it if the responses say more. */
   readonly isStockAdvice?: true;
   /** Two or three possible causes, the most likely first. A variant with its own title does not inherit the causes of its finding. */
   readonly likely?: readonly [PossibleCause, PossibleCause, PossibleCause?];

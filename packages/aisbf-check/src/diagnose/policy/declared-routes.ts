@@ -61,14 +61,13 @@ export function asWarningIfSpareServes(view: RunView, claim: Claim): Claim {
   return { ...claim, standsAlone: true, finding: { ...claim.finding, severity: 'warning', facts } };
 }
 
-export function withSparedTargets(view: RunView, claim: Claim): Claim {
-  if (!claim.finding.culprits.some(({ factor }) => factor === 'provider')) return claim;
+export function sparedTargetFacts(view: RunView, claim: Claim): readonly string[] {
+  if (!claim.finding.culprits.some(({ factor }) => factor === 'provider')) return [];
   const spared = casesWithIds(view, claim.explains).filter((testCase) => wasSpared(view, testCase));
-  const facts = [...groupedBy(spared, ({ cell }) => specOf(view.ctx.cluster, cell)?.name ?? cell.route)].map(([name, cases]) => {
+  return [...groupedBy(spared, ({ cell }) => specOf(view.ctx.cluster, cell)?.name ?? cell.route)].map(([name, cases]) => {
     const targets = unique(cases.map(({ cell }) => cell.node ?? 'the balancer'));
     return `${name} passed where it was sent; to avoid a cooldown, it was not sent to ${joinAllNames(targets)}`;
   });
-  return facts.length === 0 ? claim : { ...claim, finding: { ...claim.finding, facts: [...claim.finding.facts, ...facts] } };
 }
 
 export function routesReachingProviders(view: RunView, providers: readonly string[]): readonly string[] {

@@ -28,6 +28,7 @@ export function specFailuresIn(view: RunView, ids: readonly CaseId[]): Pick<Find
 
 /** Says which failures keep a known finding from being tolerated. The other facts may show only the known failure. */
 export function withUncovered(finding: Finding, by: 'baseline' | 'waiver', failures: readonly SpecFailure[]): Finding {
+  if (failures.length === 0) return finding;
   const names = uniq(failures.map(({ spec, expectation }) => `"${expectation}" of "${spec}"`));
   const more = names.length > MAX_LISTED ? ` and ${names.length - MAX_LISTED} more` : '';
   const fact = `the ${by} does not cover ${names.slice(0, MAX_LISTED).join(', ')}${more}`;

@@ -59,10 +59,9 @@ describe('a waiver', () => {
   it('for each of two nodes tolerates the finding that names both, until the first expires', () => {
     const [ofOneNode] = findingsWith([]);
     const culprits = ['n1', 'n2'].map((level) => ({ factor: 'node' as const, level }));
-    const ofBoth = ofOneNode === undefined ? [] : [{ ...ofOneNode, culprits }];
-    const { cluster } = healthy().started;
+    const ofBoth = ofOneNode === undefined ? [] : [{ finding: { ...ofOneNode, culprits } }];
     const apply = (...waivers: Waiver[]) =>
-      applyWaivers({ ...cluster, waivers }, ofBoth, now, () => false).map(({ waived }) => waived?.expires);
+      applyWaivers(withCluster(diagnosed(healthy()).view, { waivers }), ofBoth, now).map(({ waived }) => waived?.expires);
     const [first, second] = [waiver({ culprits: ['n1'], expires: '2026-06-01' }), waiver({ culprits: ['n2'] })];
     expect(apply(first, second)).toEqual(['2026-05-05']);
     expect(apply(first)[0]).toBeUndefined();

@@ -1,13 +1,19 @@
+import { intersection, isSubset, zip } from 'es-toolkit';
 import type { Cluster, Waiver } from '../../cluster-file/cluster.js';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { hostOf } from '../../cluster-file/dns-names.js';
+import { casesWithIds, isFailedCase } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import type { CaseId } from '../../model/case-id.js';
 import type { Finding, SpecFailure, Suspect } from '../../model/finding.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { describeFinding } from '../describe/describe-finding.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { catalogue, findDefinition } from '../findings/catalogue.js';
+import type { Claim } from '../rule.js';
 import { currentFindingId } from './finding-aliases.js';
-import { withUncovered } from './spec-failures.js';
+import { specFailuresIn, withUncovered } from './spec-failures.js';
+import { isUntested } from './untested-waivers.js';
 
 const utcDateOf = (time: Date): string => time.toISOString().slice(0, 'YYYY-MM-DD'.length);
 
@@ -24,20 +30,22 @@ const byExpiry = (a: Waiver, b: Waiver): number => a.expires.localeCompare(b.exp
 const matchesSuspect = (nameInWaiver: string, suspect: Suspect): boolean =>
   nameInWaiver === suspect.level || nameInWaiver === `${suspect.factor}:${suspect.level}`;
 
+type Named = Pick<Finding, 'id' | 'culprits'>;
+
 /** True if the waiver has the finding's id, and names only components that the finding blames (at least 1). */
-export const isAbout = (waiver: Waiver, { id, culprits }: Pick<Finding, 'id' | 'culprits'>): boolean =>
+const isAbout = (waiver: Waiver, { id, culprits }: Named): boolean =>
   currentFindingId(waiver.finding) === id &&
   waiver.culprits.length > 0 &&
   waiver.culprits.every((written) => culprits.some((suspect) => matchesSuspect(written, suspect)));
 
-const namesAllCulprits = (waivers: readonly Waiver[], { culprits }: Finding): boolean =>
+const namesAllCulprits = (waivers: readonly Waiver[], { culprits }: Named): boolean =>
   culprits.every((suspect) => waivers.some((waiver) => waiver.culprits.some((written) => matchesSuspect(written, suspect))));
 
 /**
  * Returns the waivers that tolerate a finding, sorted by expiry. Normally one waiver must name all blamed components. If those components are
  * of one kind, such as 3 nodes, a separate waiver for each of them is accepted too.
  */
-function waiversFor(finding: Finding, waivers: readonly Waiver[]): readonly Waiver[] {
+function waiversFor(finding: Named, waivers: readonly Waiver[]): readonly Waiver[] {
   const related = waivers.filter((waiver) => isAbout(waiver, finding));
   const completeWaiver = related.find((waiver) => namesAllCulprits([waiver], finding));
   if (completeWaiver !== undefined) return [completeWaiver];
@@ -48,22 +56,71 @@ function waiversFor(finding: Finding, waivers: readonly Waiver[]): readonly Waiv
 const covers = ({ specs, expectations }: Waiver, { spec, expectation }: SpecFailure): boolean =>
   (specs?.includes(spec) ?? true) && (expectations?.includes(expectation) ?? true);
 
-const waiversOfFailure = (finding: Finding, failure: SpecFailure, waivers: readonly Waiver[]): readonly Waiver[] =>
-  waiversFor(
-    finding,
-    waivers.filter((waiver) => covers(waiver, failure)),
+/** A waiver may name a node of a DNS name by its address, or by the id of the name. This returns the waiver with the ids that a finding blames. */
+function withNodeIds(waiver: Waiver, { culprits }: Named, { nodes }: Cluster): Waiver {
+  const blamed = nodes.filter(
+    ({ id, dns }) => dns !== undefined && culprits.some(({ factor, level }) => factor === 'node' && level === id),
   );
-
-/** Marks a finding as waived if each failure of a spec in it has a waiver. */
-function withWaiver(finding: Finding, waivers: readonly Waiver[], now: Date): Finding {
-  const [matching] = waiversFor(finding, waivers);
-  if (matching === undefined) return finding;
-  const { unmet = [] } = finding;
-  const uncovered = unmet.filter((failure) => waiversOfFailure(finding, failure, waivers).length === 0);
-  if (uncovered.length > 0) return withUncovered(finding, 'waiver', uncovered);
-  const [{ reason, link, expires } = matching] = unmet.flatMap((failure) => waiversOfFailure(finding, failure, waivers)).sort(byExpiry);
-  return { ...finding, waived: { reason, ...omitUndefined({ link }), expires, daysLeft: daysLeft(expires, now) } };
+  if (blamed.length === 0) return waiver;
+  const idsOf = (written: string): readonly string[] => {
+    const meant = blamed.filter(({ url, dns = '' }) =>
+      [dns, hostOf(url)].some((level) => matchesSuspect(written, { factor: 'node', level })),
+    );
+    return meant.length === 0 ? [written] : meant.map(({ id }) => id);
+  };
+  return { ...waiver, culprits: waiver.culprits.flatMap(idsOf) };
 }
+
+/** A finding as waivers see it, with the findings that it replaced. */
+interface Subject extends Named, Pick<Finding, 'severity' | 'unmet'> {
+  readonly failures?: readonly CaseId[];
+  readonly parts?: readonly Subject[];
+}
+
+function subjectOf(view: RunView, { finding, explains, replaced = [] }: Claim, within?: readonly CaseId[]): Subject {
+  const failures = casesWithIds(view, within === undefined ? explains : intersection(explains, within))
+    .filter(isFailedCase)
+    .map(({ id }) => id);
+  return { ...finding, ...specFailuresIn(view, failures), failures, parts: replaced.map((part) => subjectOf(view, part, failures)) };
+}
+
+/** Returns the waivers that name the subject itself, and the failures of specs that they leave out. */
+function matchOf(cluster: Cluster, subject: Subject, written: readonly Waiver[]) {
+  const waivers = written.map((waiver) => withNodeIds(waiver, subject, cluster));
+  const waiversOf = (failure: SpecFailure) =>
+    waiversFor(
+      subject,
+      waivers.filter((waiver) => covers(waiver, failure)),
+    );
+  const { unmet = [] } = subject;
+  const naming = waiversFor(subject, waivers);
+  const uncovered = naming.length === 0 ? [] : unmet.filter((failure) => waiversOf(failure).length === 0);
+  const needed = unmet.length === 0 ? naming : unmet.flatMap(waiversOf);
+  const isLeftOver = (waiver: Waiver): boolean =>
+    unmet.length > 0 && uncovered.length === 0 && !unmet.some((failure) => covers(waiver, failure));
+  const areUsed = waivers.map((waiver) => (naming.includes(waiver) || waiversFor(subject, [waiver]).length > 0) && !isLeftOver(waiver));
+  return { tolerating: uncovered.length === 0 ? needed : [], uncovered, used: written.filter((_, index) => areUsed[index]) };
+}
+
+/** A finding is tolerated by its own waivers, or by those of all that it replaced, unless it has further failures. */
+function toleratingWaivers(cluster: Cluster, subject: Subject, waivers: readonly Waiver[]): readonly Waiver[] {
+  const { tolerating } = matchOf(cluster, subject, waivers);
+  const { parts = [], failures = [], severity } = subject;
+  if (
+    tolerating.length > 0 ||
+    !isSubset(
+      parts.flatMap((part) => part.failures ?? []),
+      failures,
+    )
+  )
+    return tolerating;
+  const ofParts = parts.map((part) => toleratingWaivers(cluster, part, waivers));
+  // A warning that went under an error would have failed no run by itself.
+  const needsWaiver = (part: Subject): boolean => part.severity !== 'warning' || severity === 'warning';
+  return parts.some((part, index) => needsWaiver(part) && ofParts[index]?.length === 0) ? [] : ofParts.flat();
+}
+
+const withParts = (subject: Subject): readonly Subject[] => [subject, ...(subject.parts ?? []).flatMap(withParts)];
 
 function unknownIdHint(id: string): readonly string[] {
   if (findDefinition(currentFindingId(id)) !== undefined) return [];
@@ -92,48 +149,39 @@ function waiverFinding(finding: NamedFinding, waiver: Waiver): Finding {
   };
 }
 
-/** A waiver may name a node of a DNS name by its address, or by the id of the name. This returns the waiver with the ids that a finding blames. */
-function withNodeIds(waiver: Waiver, { culprits }: Finding, { nodes }: Cluster): Waiver {
-  const blamed = nodes.filter(
-    ({ id, dns }) => dns !== undefined && culprits.some(({ factor, level }) => factor === 'node' && level === id),
-  );
-  if (blamed.length === 0) return waiver;
-  const idsOf = (written: string): readonly string[] => {
-    const meant = blamed.filter(({ url, dns = '' }) =>
-      [dns, hostOf(url)].some((level) => matchesSuspect(written, { factor: 'node', level })),
-    );
-    return meant.length === 0 ? [written] : meant.map(({ id }) => id);
-  };
-  return { ...waiver, culprits: waiver.culprits.flatMap(idsOf) };
-}
-
 /**
  * Marks the findings that a waiver in the cluster file tolerates; they stay listed. Adds a finding for each waiver that has expired or
  * matches nothing. A waiver whose subject was not tested is not reported as unused.
+ * @param implied findings that are not reported because another says as much. Their waivers count as used
  */
 export function applyWaivers(
-  cluster: Cluster,
-  findings: readonly Finding[],
+  view: RunView,
+  worded: readonly { readonly finding: Finding; readonly claim?: Claim }[],
   now: Date,
-  isUntested: (waiver: Waiver) => boolean,
+  implied: readonly Finding[] = [],
 ): readonly Finding[] {
+  const { cluster } = view.ctx;
+  if (cluster.waivers.length === 0) return worded.map(({ finding }) => finding);
   const active = cluster.waivers.filter((waiver) => !isExpired(waiver, now));
-  const activeFor = (finding: Finding): readonly Waiver[] => active.map((waiver) => withNodeIds(waiver, finding, cluster));
-  const marked = findings.map((finding) => withWaiver(finding, activeFor(finding), now));
+  const subjects = worded.map(({ finding, claim }) => (claim === undefined ? finding : subjectOf(view, claim)));
+  const marked = zip(worded, subjects).map(([{ finding }, subject]): Finding => {
+    const [waiver] = toleratingWaivers(cluster, subject, active).toSorted(byExpiry);
+    if (waiver === undefined)
+      return withUncovered(
+        finding,
+        'waiver',
+        withParts(subject).flatMap((one) => matchOf(cluster, one, active).uncovered),
+      );
+    const { reason, link, expires } = waiver;
+    return { ...finding, waived: { reason, ...omitUndefined({ link }), expires, daysLeft: daysLeft(expires, now) } };
+  });
   const expiredFindings = cluster.waivers
     .filter((waiver) => isExpired(waiver, now))
     .map((waiver) =>
       waiverFinding({ id: 'waiver-expired', values: { finding: waiver.finding, date: waiver.expires, reason: waiver.reason } }, waiver),
     );
-  const isUsed = (waiver: Waiver): boolean =>
-    marked.some((finding) => {
-      const isLeftOver = finding.waived !== null && finding.unmet?.every((failure) => !covers(waiver, failure));
-      if (isLeftOver) return false;
-      const all = activeFor(finding);
-      const own = all[active.indexOf(waiver)] ?? waiver;
-      return waiversFor(finding, [own]).length > 0 || waiversFor(finding, all).includes(own);
-    });
-  const unusedWaivers = active.filter((waiver) => !isUsed(waiver) && !isUntested(waiver));
+  const used = [...subjects, ...implied].flatMap(withParts).flatMap((subject) => matchOf(cluster, subject, active).used);
+  const unusedWaivers = active.filter((waiver) => !used.includes(waiver) && !isUntested(view, waiver));
   const unusedFindings = unusedWaivers.map((waiver) => waiverFinding({ id: 'waiver-unused', values: { finding: waiver.finding } }, waiver));
   return [...marked, ...expiredFindings, ...unusedFindings];
 }

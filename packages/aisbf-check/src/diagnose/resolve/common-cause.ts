@@ -1,20 +1,15 @@
 import { probedNodesOf } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
+import { suspectsName } from '../../model/fingerprint.js';
 import type { Attribution } from '../locate/cases/attribution.js';
 import { isFailure } from '../locate/cases/observations.js';
 import { attributionsOf } from '../locate/cases/remainder.js';
 import type { Claim } from '../rule.js';
 import { locatedClaims } from './located-claims.js';
 
-const suspectsKey = (suspects: readonly Suspect[]): string =>
-  suspects
-    .map(({ factor, level }) => `${factor} ${level}`)
-    .toSorted()
-    .join();
-
 const includesSuspect = (suspects: readonly Suspect[], wanted: Suspect): boolean =>
-  suspects.some((suspect) => suspectsKey([suspect]) === suspectsKey([wanted]));
+  suspects.some((suspect) => suspectsName([suspect]) === suspectsName([wanted]));
 
 /** True if the attribution is reliable enough to replace the claim: it is certain, or the claim blames the same suspects too. */
 function canReplace({ kind, culprits }: Attribution, { finding }: Claim): boolean {
@@ -51,21 +46,15 @@ const mayBeSymptom = ({ finding }: Claim): boolean =>
  * Each rule looks at one kind of failure, so a cause that no rule knows can look like many causes. For example, a node that fails every request
  * looks like a node that cannot reach each of 5 providers. An attribution replaces 2 or more such claims about its symptoms.
  * It replaces a single claim only if it also explains failures that no rule explains.
- *
- * @returns the claims that remain, and the causes that replace the others
  */
-function replaceSymptoms(
-  claims: readonly Claim[],
-  attributions: readonly Attribution[],
-  nodes: readonly string[],
-): { readonly remaining: readonly Claim[]; readonly causes: readonly Attribution[] } {
+function replaceSymptoms(view: RunView, claims: readonly Claim[], attributions: readonly Attribution[]): readonly Claim[] {
   let remaining = claims;
-  const causes: Attribution[] = [];
+  const causes: Claim[] = [];
   for (const attribution of attributions) {
     const attributedIds = new Set(attribution.cells.map(({ id }) => id));
-    const causeKey = suspectsKey(attribution.culprits);
+    const causeKey = suspectsName(attribution.culprits);
     const overlapping = remaining.filter((claim) => canReplace(attribution, claim) && claim.explains.some((id) => attributedIds.has(id)));
-    const nodeClaims = claimsAgainstAllNodes(overlapping, attribution, nodes);
+    const nodeClaims = claimsAgainstAllNodes(overlapping, attribution, probedNodesOf(view));
     const symptoms = overlapping.filter((claim) => nodeClaims.includes(claim) || blamesBackendInstead(claim, attribution));
     const explained = new Set(remaining.flatMap(({ explains }) => explains));
     const explainsMore = attribution.cells.some(({ id }) => !explained.has(id));
@@ -73,9 +62,11 @@ function replaceSymptoms(
     if (symptoms.length < minSymptoms) continue;
     remaining = remaining.filter((claim) => !symptoms.includes(claim));
     // A rule's finding about the same component is more specific, so it is kept instead.
-    if (!remaining.some(({ finding }) => suspectsKey(finding.culprits) === causeKey)) causes.push(attribution);
+    const known = remaining.find(({ finding }) => suspectsName(finding.culprits) === causeKey);
+    if (known === undefined) causes.push(...locatedClaims(view, [attribution]).map((cause) => ({ ...cause, replaced: symptoms })));
+    else remaining = remaining.with(remaining.indexOf(known), { ...known, replaced: [known, ...symptoms] });
   }
-  return { remaining, causes };
+  return [...remaining, ...causes];
 }
 
 /** A cheap test that avoids the slow search. A common cause needs 2 possible symptoms, or 1 possible symptom and an unexplained failure. */
@@ -90,7 +81,5 @@ function mayHaveCommonCause(view: RunView, claims: readonly Claim[]): boolean {
 export function replaceWithCommonCause(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   if (!mayHaveCommonCause(view, claims)) return claims;
   // No test case is excluded as explained, so the statistics see all failures.
-  const attributions = attributionsOf(view, new Set());
-  const { remaining, causes } = replaceSymptoms(claims, attributions, probedNodesOf(view));
-  return [...remaining, ...locatedClaims(view, causes)];
+  return replaceSymptoms(view, claims, attributionsOf(view, new Set()));
 }

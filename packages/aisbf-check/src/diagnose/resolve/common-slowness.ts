@@ -36,5 +36,5 @@ export function withCommonSlowness(view: RunView, claims: readonly Claim[]): rea
     explains: aboutLateChats.flatMap(({ explains }) => casesWithIds(view, explains)),
     comparedWith: 'same-checks',
   });
-  return [...others, claim];
+  return [...others, { ...claim, replaced: aboutLateChats }];
 }

@@ -109,9 +109,9 @@ function mergeClaimsOfSource(view: RunView, claims: readonly Claim[], source: Re
   const symptomIds = symptoms.flatMap((symptom) => symptom.explains);
   const unexplainedIds = [...effectIds].filter((id) => !explained.has(id));
   const explains = [...new Set([...symptomIds, ...unexplainedIds])];
-  if (sourceClaim === undefined) return [...unrelatedClaims, { ...generalClaim(source), explains }];
+  if (sourceClaim === undefined) return [...unrelatedClaims, { ...generalClaim(source), explains, replaced: symptoms }];
   const keptClaims = claims.filter((claim) => claim === sourceClaim || !symptoms.includes(claim));
-  return keptClaims.map((claim) => (claim === sourceClaim ? { ...sourceClaim, explains } : claim));
+  return keptClaims.map((claim) => (claim === sourceClaim ? { ...sourceClaim, explains, replaced: symptoms } : claim));
 }
 
 export function mergeBySource(view: RunView, claims: readonly Claim[]): readonly Claim[] {

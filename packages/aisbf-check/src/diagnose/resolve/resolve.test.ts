@@ -4,17 +4,17 @@ import { failing } from '../../../testing/stored/given-results.js';
 import { healthy, stored } from '../../../testing/stored/records.js';
 import { withResults } from '../../../testing/stored/with-results.js';
 import type { RunView } from '../../judge/run-view.js';
-import type { Rule } from '../rule.js';
+import type { Claim, Rule } from '../rule.js';
 import { allRules } from '../rules/registry.js';
 import { chooseCauses } from './choose.js';
 import { replaceWithCommonCause } from './common-cause.js';
+import type { Law } from './laws/law.js';
 import { mergeBySource } from './merge-by-source.js';
-import { RESOLVE_STEPS, type ResolveStep, resolveClaims } from './resolve.js';
 import { dropGuesses } from './unknown-conclusions.js';
 import { detachUnrelatedCooldowns } from './unrelated-cooldowns.js';
 
 interface Proof {
-  readonly step: ResolveStep;
+  readonly step: Law;
   readonly run: () => RunView;
   readonly rules?: readonly Rule[];
   /** The ids of the findings that the resolver keeps, with all its steps. */
@@ -55,15 +55,14 @@ const proofs: readonly Proof[] = [
   },
 ];
 
-it('every step of the resolver has a proof', () => {
-  expect(proofs.map(({ step }) => step)).toEqual(RESOLVE_STEPS);
-});
+const RESOLVE_STEPS = proofs.map(({ step }) => step);
 
 describe('the resolver gives other findings without the step', () => {
   it.each(proofs.map((proof) => [proof.step.name, proof] as const))('%s', (_, { step, run, rules = allRules, expected }) => {
     const view = run();
     const proposed = rules.flatMap((rule) => rule.propose(view));
-    const findingsWith = (steps: readonly ResolveStep[]) => resolveClaims(view, proposed, steps).map(({ finding }) => finding.id);
+    const findingsWith = (steps: readonly Law[]) =>
+      steps.reduce<readonly Claim[]>((claims, run) => run(view, claims), proposed).map(({ finding }) => finding.id);
     expect(findingsWith(RESOLVE_STEPS)).toEqual(expected);
     expect(findingsWith(RESOLVE_STEPS.filter((other) => other !== step))).not.toEqual(expected);
   });

@@ -4,7 +4,6 @@ import { answerLimitOf, hostOf, nodeLabel, shortageOf } from '../../cluster-file
 import { departedNodes } from '../../judge/departed-nodes.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
-import { suspectsName } from '../../model/fingerprint.js';
 import { shellQuote } from '../../model/shell-quote.js';
 import { describeFinding } from '../describe/describe-finding.js';
 import type { Claim } from '../rule.js';
@@ -43,32 +42,16 @@ export function withoutClaimsOnDeparted({ record }: RunView, claims: readonly Cl
   });
 }
 
-/**
- * The id of a node of a DNS name is only its position, which changes with each rollout. So a finding shows the node's address, and is
- * identified across runs by the name: `node pods-*`. A second equal finding in one run is about `node pods-*2`.
- */
-export function withDnsNodes({ nodes, dns }: Cluster, findings: readonly Finding[]): readonly Finding[] {
-  if (dns === undefined) return findings;
-  const nodeOf = ({ factor, level }: Suspect) => nodes.find((node) => factor === 'node' && node.id === level && node.dns !== undefined);
-  const counts = new Map<string, number>();
-  return findings.map((finding) => {
-    const blamed = finding.culprits.flatMap((suspect) => nodeOf(suspect) ?? []);
-    const [first] = blamed;
-    if (first === undefined) return finding;
-    const subject = (suffix = ''): string =>
-      suspectsName(
-        finding.culprits.map((suspect) => {
-          const node = nodeOf(suspect);
-          return node === undefined ? suspect : { ...suspect, level: `${node.dns}-*${suffix}` };
-        }),
-      );
-    const key = `${finding.id} ${subject()}`;
-    const nth = (counts.get(key) ?? 0) + 1;
-    counts.set(key, nth);
-    const mention = new RegExp(`(?<![\\w-])${escapeRegExp(first.id)}(?![\\w'-])`);
-    const title = blamed.length === 1 ? finding.title.replace(mention, () => nodeLabel(first)) : finding.title;
-    const addresses = title === finding.title ? [blamed.map(({ id, url }) => `${id} is ${hostOf(url)}`).join(', ')] : [];
-    const evidence = { ...finding.evidence, facts: [...finding.evidence.facts, ...addresses] };
-    return { ...finding, title, about: subject(nth === 1 ? '' : String(nth)), evidence };
-  });
+export const dnsNodeOf = ({ nodes }: Cluster, { factor, level }: Suspect) =>
+  nodes.find((node) => factor === 'node' && node.id === level && node.dns !== undefined);
+
+/** The id of a node of a DNS name is only its position, so a finding shows the node's address too. */
+export function withNodeAddresses(cluster: Cluster, finding: Finding): Finding {
+  const blamed = finding.culprits.flatMap((suspect) => dnsNodeOf(cluster, suspect) ?? []);
+  const [first] = blamed;
+  if (first === undefined) return finding;
+  const mention = new RegExp(`(?<![\\w-])${escapeRegExp(first.id)}(?![\\w'-])`);
+  const title = blamed.length === 1 ? finding.title.replace(mention, () => nodeLabel(first)) : finding.title;
+  const addresses = title === finding.title ? [blamed.map(({ id, url }) => `${id} is ${hostOf(url)}`).join(', ')] : [];
+  return { ...finding, title, evidence: { ...finding.evidence, facts: [...finding.evidence.facts, ...addresses] } };
 }

@@ -6,7 +6,6 @@ import type { Finding, Suspect } from '../../model/finding.js';
 import type { Spec, SpecWarning } from '../../model/spec.js';
 import { describeFinding } from '../describe/describe-finding.js';
 import { rerunDiagnoseCommand } from '../describe/follow-up.js';
-import { isAbout } from '../policy/waivers.js';
 import type { Claim } from '../rule.js';
 import { casesBySpec } from './spec-cases.js';
 
@@ -58,13 +57,11 @@ function findingOf(view: RunView, lines: readonly UnclearLine[]): Finding {
 }
 
 /** Specs that share a line, through `defaults` or `each`, share one finding. */
-export function findingsOfUnclearSpecs(view: RunView, claims: readonly Claim[]): readonly Finding[] {
-  // The warning about a dropped field has come true in these specs. Any other is shown again once they are mended.
+export const findingsOfUnclearSpecs = (view: RunView): readonly Finding[] =>
+  [...groupedBy(unclearLines(view), ({ specs }) => JSON.stringify(specs)).values()].map((lines) => findingOf(view, lines));
+
+/** True if these specs fail for the dropped field that they were warned of. Any other warning is shown again once they are mended. */
+export function hasComeTrue({ culprits }: Finding, claims: readonly Claim[]): boolean {
   const failing = claims.filter(({ wording }) => wording?.variants.includes('dropped-field')).flatMap(({ finding }) => finding.culprits);
-  const isSaid = (finding: Finding): boolean =>
-    finding.culprits.every(({ level }) => failing.some((spec) => spec.level === level)) &&
-    !view.ctx.cluster.waivers.some((waiver) => isAbout(waiver, finding));
-  return [...groupedBy(unclearLines(view), ({ specs }) => JSON.stringify(specs)).values()]
-    .map((lines) => findingOf(view, lines))
-    .filter((finding) => !isSaid(finding));
+  return culprits.every(({ level }) => failing.some((spec) => spec.level === level));
 }

@@ -20,7 +20,7 @@ import type { Claim } from '../../rule.js';
 import { claimsWithoutScope, isSpecClaim } from '../../specs/spec-claims.js';
 import { isBeyondChance } from './chance.js';
 import { type ComparedCalls, compareCalls } from './compared-calls.js';
-import { absorbing, failuresOf, hasWaiver, highestSeverity, type Law, replacing, suspectsOf, withFacts } from './law.js';
+import { absorbing, failuresOf, highestSeverity, type Law, replacing, suspectsOf, withFacts } from './law.js';
 
 // A provider that fails some calls, and a model that answers differently each time, can seem to fail at any component that a call passes.
 
@@ -105,7 +105,6 @@ function withSilentNodeAsRival(view: RunView, claim: Claim, { inside, outside }:
 }
 
 function withControlsFor(view: RunView, claims: readonly Claim[], provider: string, confined: readonly Claim[]): readonly Claim[] {
-  if (confined.some((claim) => hasWaiver(view, claim))) return claims;
   const failures = confined.flatMap((claim) => failuresOf(view, claim));
   const calls = compareCalls(view, provider, failures, (chat) => confined.some((claim) => involves(chat, claim)));
   const { inside, outside } = calls;
@@ -118,9 +117,7 @@ function withControlsFor(view: RunView, claims: readonly Claim[], provider: stri
   const isOverLimit = (claim: Claim): boolean => claim.finding.id === 'provider-too-expensive' || claim.finding.id === 'provider-slow';
   const known = claims.find(
     (claim) =>
-      suspectsName(claim.finding.culprits) === `provider ${provider}` &&
-      !hasWaiver(view, claim) &&
-      !(isOverLimit(claim) && inside.failed.some(isProviderError)),
+      suspectsName(claim.finding.culprits) === `provider ${provider}` && !(isOverLimit(claim) && inside.failed.some(isProviderError)),
   );
   return known === undefined
     ? replacing(claims, confined, withSilentNodeAsRival(view, claimAgainstProvider(view, provider, confined, calls), calls))
@@ -140,13 +137,16 @@ const mayVary = (view: RunView, claim: Claim): boolean =>
 
 /** A wrong answer, a late response or a provider's error on one node names that node only if it is more than chance. */
 function withControlsForSpecs(view: RunView, claim: Claim): readonly Claim[] {
-  if (!mayVary(view, claim) || hasWaiver(view, claim)) return [claim];
+  if (!mayVary(view, claim)) return [claim];
   const { inside, outside } = evidenceOf(view, claim);
   if (outside.failed === 0 && isBeyondChance(inside, outside.of, choicesOf(view, [claim]))) return [claim];
   const nodes = joinAllNames(suspectsOf(claim, 'node'));
   const fact = `nodes could not be compared: it failed on ${nodes} and passed elsewhere, but too few tests ran to rule out chance`;
   return claimsWithoutScope(view, failuresOf(view, claim), { variant: 'not-compared', values: { nodes } }).map((unscoped) =>
-    withFacts({ ...unscoped, finding: { ...unscoped.finding, attribution: 'ambiguous', rivals: [claim.finding.culprits] } }, fact),
+    withFacts(
+      { ...unscoped, replaced: [claim], finding: { ...unscoped.finding, attribution: 'ambiguous', rivals: [claim.finding.culprits] } },
+      fact,
+    ),
   );
 }
 

@@ -24,7 +24,7 @@ import { isAttributed } from '../../locate/cases/attributed-claim.js';
 import type { Claim } from '../../rule.js';
 import { failedAssertionOf } from '../../specs/equal-requests.js';
 import { isSpecClaim } from '../../specs/spec-claims.js';
-import { absorbing, hasWaiver, type Law, replacing, suspectsOf, withFacts } from './law.js';
+import { absorbing, type Law, replacing, suspectsOf, withFacts } from './law.js';
 
 /** Returns the rotations that a chat may use, as its node lists them. */
 function rotationsOf(view: RunView, chat: Exchange): readonly (readonly Member[])[] {
@@ -101,22 +101,17 @@ function factsOf(view: RunView, cause: Claim, failuresBy: (link: Link) => readon
 
 function withCauseOf(view: RunView, claims: readonly Claim[], effect: Claim): readonly Claim[] {
   const failures = casesWithIds(view, effect.explains).filter(isFailedCase);
-  if (failures.length === 0 || hasWaiver(view, effect)) return claims;
+  if (failures.length === 0) return claims;
   const cause = claims.find(
     (claim) =>
       claim !== effect &&
       !isSpecClaim(claim) &&
       suspectsOf(claim, 'provider').length > 0 &&
-      !hasWaiver(view, claim) &&
       failures.every((failure) => linkTo(view, claim, effect, failure) !== undefined),
   );
   if (cause === undefined) return claims;
   const facts = factsOf(view, cause, (link) => failures.filter((failure) => linkTo(view, cause, effect, failure) === link));
-  return replacing(
-    claims.filter((claim) => claim !== effect),
-    [cause],
-    withFacts(absorbing(cause, [effect]), ...facts),
-  );
+  return replacing(claims, [cause, effect], withFacts(absorbing(cause, [effect]), ...facts));
 }
 
 /** A claim that only says what fails goes under the claim against the provider that makes it fail. */

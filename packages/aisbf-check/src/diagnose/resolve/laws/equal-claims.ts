@@ -3,21 +3,15 @@ import { groupedBy, unique } from '../../../judge/result-queries.js';
 import type { RunView } from '../../../judge/run-view.js';
 import type { FactorName } from '../../../model/finding.js';
 import { suspectsName } from '../../../model/fingerprint.js';
-import { describeFinding, hasPlural } from '../../describe/describe-finding.js';
-import { errorResponseFacts } from '../../describe/quote-responses.js';
-import { joinAllNames, joinNamesShort } from '../../describe/suspect-names.js';
 import { majorityErrorClass } from '../../errors/stated-error.js';
 import { decisiveChat, errorKeyOf, modelOfChat } from '../../facts/answerers.js';
 import { errorResponsesOf } from '../../facts/error-responses.js';
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
 import type { ChosenWording, Claim } from '../../rule.js';
-import { failuresOf, hasWaiver, highestSeverity, type Law, replacing, suspectsOf } from './law.js';
-
-/** The evidence of further suspects would only repeat that of these. */
-const MAX_SUSPECTS_WITH_FACTS = 3;
+import { failuresOf, highestSeverity, type Law, replacing, suspectsOf } from './law.js';
 
 /** These values of a wording name the suspect itself. */
-const OWN_VALUES = ['node', 'username', 'name', 'answerers'] as const;
+export const OWN_VALUES = ['node', 'username', 'name', 'answerers'] as const;
 
 /** Returns what the chats of all failures asked for and got, if each got a server error. */
 function serverErrorsOf(view: RunView, claim: Claim): readonly string[] | undefined {
@@ -31,11 +25,11 @@ const isMergeable = (view: RunView, claim: Claim, kind: FactorName): boolean =>
   claim.wording !== undefined &&
   (kind !== 'spec' || claim.wording.variants.includes('dropped-field') || serverErrorsOf(view, claim) !== undefined);
 
-const wordingIn = ({ wording, finding }: Claim): ChosenWording => wording ?? { id: finding.id, variants: [], values: {} };
+export const wordingIn = ({ wording, finding }: Claim): ChosenWording => wording ?? { id: finding.id, variants: [], values: {} };
 
 /** Returns a key that is the same for claims which differ only in their suspects of one kind, and in measured numbers. */
 function keyOf(view: RunView, claim: Claim, kind: FactorName): string | undefined {
-  if (suspectsOf(claim, kind).length === 0 || !isMergeable(view, claim, kind) || hasWaiver(view, claim)) return undefined;
+  if (suspectsOf(claim, kind).length === 0 || !isMergeable(view, claim, kind)) return undefined;
   const { finding } = claim;
   const wording = wordingIn(claim);
   const words = Object.values(omit(wording.values, OWN_VALUES)).flatMap((value) => String(value).split(' '));
@@ -54,53 +48,18 @@ function keyOf(view: RunView, claim: Claim, kind: FactorName): string | undefine
   return JSON.stringify([finding.id, wording.variants.filter(Boolean), values, otherSuspects, errorClass, results, differences, errors]);
 }
 
-function factsOf(view: RunView, equal: readonly Claim[]): readonly string[] {
-  const quoteOf = (claims: readonly Claim[]) =>
-    errorResponseFacts(
-      view,
-      claims.flatMap((claim) => failuresOf(view, claim)),
-    );
-  // Each claim counts only its own responses.
-  return unique(
-    equal
-      .slice(0, MAX_SUSPECTS_WITH_FACTS)
-      .flatMap((claim) => claim.finding.facts.flatMap((fact) => (quoteOf([claim]).includes(fact) ? quoteOf(equal) : fact))),
-  );
-}
-
-function merged(view: RunView, first: Claim, equal: readonly Claim[], kind: FactorName): Claim {
+function merged(first: Claim, equal: readonly Claim[], kind: FactorName): Claim {
   const culprits = uniqWith(
     equal.flatMap(({ finding }) => finding.culprits),
     isEqual,
   ).toSorted((a, b) => Number(b.factor === kind) - Number(a.factor === kind));
-  const names = unique(equal.flatMap((claim) => suspectsOf(claim, kind)));
-  const namesItself = kind === 'node' && 'node' in wordingIn(first).values;
-  const wordedWith = (list: string) => ({
-    ...wordingIn(first),
-    values: { ...wordingIn(first).values, ...(namesItself && { node: list }) },
-  });
-  const wording = wordedWith(joinAllNames(names));
-  const others = names.filter((name) => !suspectsOf(first, kind).includes(name));
-  // A number in the title, such as a date, may hold for the first suspect only.
-  const haveSameValues = equal.every((claim) =>
-    isEqual(omit(wordingIn(claim).values, OWN_VALUES), omit(wordingIn(first).values, OWN_VALUES)),
-  );
-  const title =
-    haveSameValues && (namesItself || hasPlural(wording, 'title'))
-      ? describeFinding(wordedWith(joinNamesShort(names)), culprits).title
-      : `${first.finding.title} (also ${joinNamesShort(others)})`;
-  const firstCheck = hasPlural(wording, 'firstCheck')
-    ? describeFinding(wording, culprits).firstCheck
-    : `${first.finding.firstCheck} The same goes for ${joinAllNames(others)}.`;
   return {
     ...first,
-    wording,
+    merged: { kind, parts: equal },
     finding: {
       ...first.finding,
-      ...(others.length > 0 && { title, firstCheck }),
       culprits,
       severity: highestSeverity(equal),
-      facts: factsOf(view, equal),
       rivals: uniqWith(
         equal.flatMap(({ finding }) => finding.rivals),
         isEqual,
@@ -114,7 +73,7 @@ function merged(view: RunView, first: Claim, equal: readonly Claim[], kind: Fact
 function mergeAlong(view: RunView, claims: readonly Claim[], kind: FactorName): readonly Claim[] {
   return [...groupedBy(claims, (claim) => keyOf(view, claim, kind)).values()].reduce((all, equal) => {
     const [first, second] = equal;
-    return first === undefined || second === undefined ? all : replacing(all, equal, merged(view, first, equal, kind));
+    return first === undefined || second === undefined ? all : replacing(all, equal, merged(first, equal, kind));
   }, claims);
 }
 

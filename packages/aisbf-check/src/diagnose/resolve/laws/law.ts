@@ -1,18 +1,14 @@
 import { maxBy } from 'es-toolkit';
 import { casesWithIds, isFailedCase, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import type { CaseId } from '../../../model/case-id.js';
 import type { FactorName } from '../../../model/finding.js';
 import { severityRank } from '../../../model/severity.js';
 import type { Severity } from '../../../model/test-case.js';
-import { isAbout } from '../../policy/waivers.js';
 import type { Claim } from '../../rule.js';
 
 /** A law holds for every finding, whichever rule proposed it. It returns the claims, corrected where they break it. */
 export type Law = (view: RunView, claims: readonly Claim[]) => readonly Claim[];
-
-/** No law changes the id or the suspects of a claim that a waiver names, because the waiver would stop working. */
-export const hasWaiver = (view: RunView, { finding }: Claim): boolean =>
-  view.ctx.cluster.waivers.some((waiver) => isAbout(waiver, finding));
 
 export const suspectsOf = ({ finding }: Claim, kind: FactorName): readonly string[] =>
   finding.culprits.filter(({ factor }) => factor === kind).map(({ level }) => level);
@@ -40,11 +36,13 @@ export const absorbing = (cause: Claim, effects: readonly Claim[]): Claim => ({
   restsOn: cause.restsOn ?? cause.explains,
 });
 
-/** Puts one claim in the place of the first of several. */
-export function replacing(claims: readonly Claim[], replaced: readonly Claim[], by: Claim): readonly Claim[] {
-  const first = claims.find((claim) => replaced.includes(claim));
+/** Puts one claim in the place of the first of several, and lets it remember them. */
+export function replacing(claims: readonly Claim[], former: readonly Claim[], by: Claim): readonly Claim[] {
+  const replaced = claims.filter((claim) => former.includes(claim));
   return claims.flatMap((claim) => {
-    if (claim === first) return by;
+    if (claim === replaced[0]) return { ...by, replaced };
     return replaced.includes(claim) ? [] : claim;
   });
 }
+
+export const explainedBy = (claims: readonly Claim[]): ReadonlySet<CaseId> => new Set(claims.flatMap(({ explains }) => explains));

@@ -114,11 +114,9 @@ describe('one cause is one finding', () => {
     expect(users(['alice', 'bob'])).toMatchObject([{ title: 'The tokens of alice and bob lack the API scope' }]);
   });
 
-  it('and the waiver of one of them keeps working', () => {
-    expect(users(['alice', 'bob'], ['alice']).map(({ culprits, waived }) => [culprits[0]?.level, waived !== null])).toEqual([
-      ['bob', false],
-      ['alice', true],
-    ]);
+  it('which needs the waivers of all of them', () => {
+    expect(users(['alice', 'bob'], ['alice'])).toEqual(users(['alice', 'bob']));
+    expect(users(['alice', 'bob'], ['alice', 'bob'])).toMatchObject([{ waived: { reason: 'known' } }]);
   });
 
   it('which a baseline knows in parts or as a whole, but not for a further user', () => {

@@ -13,7 +13,7 @@ import { nodeSuspect, providerSuspect, wholeClusterSuspect } from '../../facts/s
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
 import { makeClaim } from '../../make-claim.js';
 import type { Claim } from '../../rule.js';
-import { absorbing, failuresOf, hasWaiver, type Law, replacing, suspectsOf, withFacts } from './law.js';
+import { absorbing, failuresOf, type Law, replacing, suspectsOf, withFacts } from './law.js';
 
 // A request that times out does not say where it waited, so any component on its way may seem to fail.
 
@@ -49,7 +49,7 @@ const stallingStoreIn = (view: RunView, claims: readonly Claim[]): Claim | undef
 
 /** While a store hangs or is slow, and requests time out on every node, time-outs are no evidence against anything else behind the balancer. */
 function withStoreAsCause(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const candidates = claims.filter((claim) => !hasWaiver(view, claim) && suspectsOf(claim, 'entry').length === 0);
+  const candidates = claims.filter((claim) => suspectsOf(claim, 'entry').length === 0);
   const store = stallingStoreIn(view, candidates);
   if (store === undefined || !doAllNodesTimeOut(view)) return claims;
   const lostKeys = new Set(sentExchanges(view).flatMap((exchange) => (wasGivenUp(exchange) ? exchange.request.key : [])));
@@ -73,7 +73,7 @@ function withCauseOfTimeouts(view: RunView, claims: readonly Claim[], claim: Cla
   const failures = failuresOf(view, claim);
   const isConfined = suspectsOnly(claim, 'node') && nodes.length < probedNodesOf(view).length;
   if (!(isConfined || suspectsOnly(claim, 'spec')) || failures.length === 0 || !failures.every(timedOut)) return claims;
-  const others = claims.filter((other) => other !== claim && !hasWaiver(view, other));
+  const others = claims.filter((other) => other !== claim);
   if (!isConfined) {
     const node = others.find((other) => stoodStillFor(view, other, failures));
     return node === undefined ? claims : under(claims, node, [claim]);
@@ -109,7 +109,7 @@ function claimAgainstNodes(view: RunView, nodes: readonly string[], effects: rea
 
 /** Time-outs name the balancer only if the nodes responded meanwhile. Else the nodes that were silent take its place. */
 function withControlsForBalancer(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const againstBalancer = claims.filter((claim) => suspectsOf(claim, 'entry').includes('balancer') && !hasWaiver(view, claim));
+  const againstBalancer = claims.filter((claim) => suspectsOf(claim, 'entry').includes('balancer'));
   if (againstBalancer.length === 0) return claims;
   const throughBalancer = sentExchanges(view).filter(({ request }) => request.to.kind === 'balancer');
   const lost = throughBalancer.filter(wasGivenUp);
@@ -122,7 +122,7 @@ function withControlsForBalancer(view: RunView, claims: readonly Claim[]): reado
   );
   if (silent.length === 0 || silent.length === probedNodesOf(view).length || effects.length === 0) return claims;
   const isAgainstSilent = (claim: Claim): boolean =>
-    suspectsOnly(claim, 'node') && suspectsOf(claim, 'node').every((node) => silent.includes(node)) && !hasWaiver(view, claim);
+    suspectsOnly(claim, 'node') && suspectsOf(claim, 'node').every((node) => silent.includes(node));
   const fact = `${plural(lost.length, 'request')} through the balancer timed out; meanwhile ${joinAllNames(silent)} did not respond to GET /, and the other nodes did`;
   return under(claims, claims.find(isAgainstSilent) ?? claimAgainstNodes(view, silent, effects, lost), effects, fact);
 }
@@ -131,8 +131,5 @@ function withControlsForBalancer(view: RunView, claims: readonly Claim[]): reado
 export const requireControlsForTimeouts: Law = (view, proposed) => {
   const claims = withStoreAsCause(view, withControlsForBalancer(view, proposed));
   // A claim that has absorbed another is a cause, and is no longer in the list as it was.
-  return claims.reduce(
-    (all, claim) => (all.includes(claim) && !hasWaiver(view, claim) ? withCauseOfTimeouts(view, all, claim) : all),
-    claims,
-  );
+  return claims.reduce((all, claim) => (all.includes(claim) ? withCauseOfTimeouts(view, all, claim) : all), claims);
 };

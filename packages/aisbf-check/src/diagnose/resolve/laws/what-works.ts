@@ -21,9 +21,7 @@ import { isCompleted } from '../../facts/provider-calls.js';
 import { nodeSuspect } from '../../facts/suspects.js';
 import { makeClaim } from '../../make-claim.js';
 import type { Claim } from '../../rule.js';
-import { absorbing, failuresOf, hasWaiver, type Law, replacing, suspectsOf, withFacts } from './law.js';
-
-const MAX_DIFFERENCES = 4;
+import { absorbing, failuresOf, type Law, replacing, suspectsOf } from './law.js';
 
 const FILE_OF_ITEM: Readonly<Record<string, string>> = {
   providers: 'providers.json',
@@ -34,25 +32,11 @@ const FILE_OF_ITEM: Readonly<Record<string, string>> = {
 const isDifference = (testCase: JudgedCase): boolean =>
   isOfCheck(testCase, 'same-inventory', 'same-version', 'consistency') && failedWith(testCase, 'differs', 'differs-no-majority');
 
-const differencesOf = (view: RunView, claim: Claim): readonly JudgedCase[] =>
+export const differencesOf = (view: RunView, claim: Claim): readonly JudgedCase[] =>
   claim.rule === 'inventory' ? casesWithIds(view, claim.explains).filter(isDifference) : [];
 
-/** Turns a line of a structural diff, such as `~ a.b: 1 -> 2`, into one that says which nodes have which value. */
-function valuesIn(line: string, nodes: string, otherNodes: string): string {
-  const text = line.slice('~ '.length);
-  if (line.startsWith('- ')) return `${text} on ${otherNodes}, not on ${nodes}`;
-  if (line.startsWith('+ ')) return `${text} on ${nodes}, not on ${otherNodes}`;
-  return line.startsWith('~ ') ? text.replace(/ -> (.*)$/s, (_, value) => ` on ${otherNodes}, ${value} on ${nodes}`) : line;
-}
-
-function valueFacts(differences: readonly JudgedCase[]): readonly string[] {
-  const sidesOf = (testCase: JudgedCase) => [dataStrings(testCase, 'nodes'), dataStrings(testCase, 'comparedWith')].map(joinNamesShort);
-  const lines = uniqBy(differences, (testCase) => `${testCase.cell.part} ${sidesOf(testCase).toSorted()}`).flatMap((testCase) => {
-    const [nodes = '', otherNodes = ''] = sidesOf(testCase);
-    return dataStrings(testCase, 'diff').map((line) => `${testCase.cell.part}: ${valuesIn(line, nodes, otherNodes)}`);
-  });
-  return lines.length <= MAX_DIFFERENCES ? lines : [...lines.slice(0, MAX_DIFFERENCES), 'further values differ'];
-}
+/** The listings `root` and `models` only repeat the ids in the others. */
+export const isOfSetting = ({ cell }: JudgedCase): boolean => cell.part !== 'root' && cell.part !== 'models';
 
 /** One compared item on which the nodes differ. */
 interface Setting {
@@ -122,7 +106,7 @@ function outcomesOf(view: RunView, setting: Setting, failures: readonly JudgedCa
 }
 
 function isSymptomOf(view: RunView, setting: Setting, claim: Claim): boolean {
-  if (claim.rule === 'inventory' || hasWaiver(view, claim)) return false;
+  if (claim.rule === 'inventory') return false;
   const failures = failuresOf(view, claim);
   if (failures.length > 0) return failures.every((failure) => mayFollowFrom(view, setting, failure));
   return setting.item === 'providers' && suspectsOf(claim, 'provider').some((provider) => setting.names.has(provider));
@@ -134,7 +118,7 @@ function blameWhereItFails(view: RunView, claims: readonly Claim[], setting: Set
   const isByMajority = (claim: Claim): boolean =>
     claim.wording?.variants.every((variant) => variant === undefined || variant === 'no-majority') === true &&
     !failuresOf(view, claim).some((failure) => failedWith(failure, 'not-as-declared'));
-  if (drifts.length === 0 || !drifts.every(isByMajority) || drifts.some((claim) => hasWaiver(view, claim))) return claims;
+  if (drifts.length === 0 || !drifts.every(isByMajority)) return claims;
   const candidates = claims.filter((claim) => isSymptomOf(view, setting, claim));
   const attached = drifts
     .flatMap((claim) => casesWithIds(view, claim.explains))
@@ -186,12 +170,6 @@ export const preferWhatWorks: Law = (view, claims) => {
     claims.flatMap((claim) => differencesOf(view, claim)),
     ({ cell }) => cell.part,
   );
-  // The listings `root` and `models` only repeat the ids in the others.
-  const settings = differences.filter(({ cell }) => cell.part !== 'root' && cell.part !== 'models').map((one) => settingOf(view, one));
-  const decided = view.vantages === undefined ? settings.reduce((all, setting) => blameWhereItFails(view, all, setting), claims) : claims;
-  return decided.map((claim) => {
-    const own = differencesOf(view, claim);
-    const specific = own.filter(({ cell }) => cell.part !== 'root' && cell.part !== 'models');
-    return own.length === 0 ? claim : withFacts(claim, ...valueFacts(specific.length > 0 ? specific : own));
-  });
+  if (view.vantages !== undefined) return claims;
+  return differences.filter(isOfSetting).reduce((all, difference) => blameWhereItFails(view, all, settingOf(view, difference)), claims);
 };

@@ -1,18 +1,18 @@
-import type { ExchangeWithResponse } from '../../../contracts/exchange.js';
-import { refusalText } from '../../../contracts/refusals.js';
-import { dataString, servingNodeOf, unique } from '../../../judge/result-queries.js';
-import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { destinationName } from '../../../model/key.js';
-import { hasStockAdvice } from '../../describe/describe-finding.js';
-import { joinAllNames } from '../../describe/suspect-names.js';
-import { differingResponses, requestLine } from '../../errors/both-responses.js';
-import { isBareServerError } from '../../errors/stated-error.js';
-import { decisiveChat, modelOfChat } from '../../facts/answerers.js';
-import { decisiveExchange } from '../../facts/gateway-responses.js';
-import { isCompleted } from '../../facts/provider-calls.js';
-import type { Claim } from '../../rule.js';
-import { possibleAnswerers } from '../../specs/equal-requests.js';
-import { failuresOf, type Law, suspectsOf } from './law.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
+import { refusalText } from '../../contracts/refusals.js';
+import { dataString, servingNodeOf, unique } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { destinationName } from '../../model/key.js';
+import { differingResponses, requestLine } from '../errors/both-responses.js';
+import { isBareServerError } from '../errors/stated-error.js';
+import { decisiveChat, modelOfChat } from '../facts/answerers.js';
+import { decisiveExchange } from '../facts/gateway-responses.js';
+import { isCompleted } from '../facts/provider-calls.js';
+import { failuresOf, suspectsOf } from '../resolve/laws/law.js';
+import type { Claim } from '../rule.js';
+import { possibleAnswerers } from '../specs/equal-requests.js';
+import { hasStockAdvice } from './describe-finding.js';
+import { joinAllNames } from './suspect-names.js';
 
 const HANGS_UP =
   'accepts connections and closes them. Look for a port forward with nothing behind it, a firewall, or a listener that expects TLS or PROXY protocol.';
@@ -109,15 +109,10 @@ function adviceForResponse(view: RunView, failures: readonly JudgedCase[]): stri
   );
 }
 
-function adviceFor(view: RunView, claim: Claim): string | undefined {
+/** A stock first check gives way to one that follows from the responses: their status, their author, or how they were lost. */
+export function knownAdvice(view: RunView, claim: Claim): string | undefined {
+  if (claim.wording === undefined || !hasStockAdvice(claim.wording)) return undefined;
   const failures = failuresOf(view, claim);
   if (suspectsOf(claim, 'entry').length > 0) return adviceForBalancer(view, claim) ?? adviceForLoss(claim, failures);
   return suspectsOf(claim, 'node').length > 0 ? adviceForLoss(claim, failures) : adviceForResponse(view, failures);
 }
-
-/** A stock first check gives way to one that follows from the responses: their status, their author, or how they were lost. */
-export const useWhatIsKnown: Law = (view, claims) =>
-  claims.map((claim) => {
-    const firstCheck = claim.wording !== undefined && hasStockAdvice(claim.wording) ? adviceFor(view, claim) : undefined;
-    return firstCheck === undefined ? claim : { ...claim, finding: { ...claim.finding, firstCheck } };
-  });

@@ -1,0 +1,53 @@
+import { isEqual, omit, pick } from 'es-toolkit';
+import type { RunView } from '../../judge/run-view.js';
+import type { Finding } from '../../model/finding.js';
+import { OWN_VALUES, wordingIn } from '../resolve/laws/equal-claims.js';
+import { failuresOf, suspectsOf } from '../resolve/laws/law.js';
+import type { Claim } from '../rule.js';
+import { describeFinding, hasPlural } from './describe-finding.js';
+import { errorResponseFacts } from './quote-responses.js';
+import { joinAllNames, joinNamesShort } from './suspect-names.js';
+
+/** The evidence of further suspects would only repeat that of these. */
+const MAX_SUSPECTS_WITH_FACTS = 3;
+
+/** Returns the lines of evidence that the rules gave. */
+export function factsOf(view: RunView, { finding, merged }: Claim): readonly string[] {
+  if (merged === undefined) return finding.facts;
+  const quoteOf = (claims: readonly Claim[]) =>
+    errorResponseFacts(
+      view,
+      claims.flatMap((claim) => failuresOf(view, claim)),
+    );
+  // Each part counts only its own responses.
+  return merged.parts
+    .slice(0, MAX_SUSPECTS_WITH_FACTS)
+    .flatMap((part) => factsOf(view, part).flatMap((fact) => (quoteOf([part]).includes(fact) ? quoteOf(merged.parts) : fact)));
+}
+
+/** Words a claim from its definition. A claim of a user's rule has none, and keeps its texts. */
+export function textsOf(claim: Claim): Pick<Finding, 'title' | 'likely' | 'firstCheck'> {
+  const { finding, wording, merged } = claim;
+  const first = merged?.parts[0];
+  if (wording === undefined || merged === undefined || first === undefined)
+    return pick(wording === undefined ? finding : describeFinding(wording, finding.culprits), ['title', 'likely', 'firstCheck']);
+  const names = suspectsOf(claim, merged.kind);
+  const others = names.filter((name) => !suspectsOf(first, merged.kind).includes(name));
+  const ofFirst = textsOf(first);
+  if (others.length === 0) return ofFirst;
+  const namesItself = merged.kind === 'node' && 'node' in wording.values;
+  const wordedWith = (node: string) =>
+    describeFinding({ ...wording, values: { ...wording.values, ...(namesItself && { node }) } }, finding.culprits);
+  // A number in the title, such as a date, may hold for the first suspect only.
+  const haveSameValues = merged.parts.every((part) => isEqual(omit(wordingIn(part).values, OWN_VALUES), omit(wording.values, OWN_VALUES)));
+  return {
+    ...ofFirst,
+    title:
+      haveSameValues && (namesItself || hasPlural(wording, 'title'))
+        ? wordedWith(joinNamesShort(names)).title
+        : `${ofFirst.title} (also ${joinNamesShort(others)})`,
+    firstCheck: hasPlural(wording, 'firstCheck')
+      ? wordedWith(joinAllNames(names)).firstCheck
+      : `${ofFirst.firstCheck} The same goes for ${joinAllNames(others)}.`,
+  };
+}

@@ -1,0 +1,58 @@
+import { compact, omit, once } from 'es-toolkit';
+import { casesWithIds, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import type { Finding } from '../../model/finding.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
+import { bothResponsesFacts } from '../errors/both-responses.js';
+import { quotedErrorOf } from '../errors/quoted-error.js';
+import { patternOfClaim } from '../facts/failure-patterns.js';
+import { sparedTargetFacts } from '../policy/declared-routes.js';
+import { specFailuresIn } from '../policy/spec-failures.js';
+import type { Claim } from '../rule.js';
+import { isSpecClaim } from '../specs/spec-claims.js';
+import { factsOf, textsOf } from './claim-texts.js';
+import { decisiveRequestCommand } from './decisive-request.js';
+import { evidenceOf } from './evidence.js';
+import { failedRequestCommand } from './failed-request.js';
+import { knownAdvice } from './known-advice.js';
+import { observedSymptom } from './observed-symptom.js';
+import { storeFacts } from './store-facts.js';
+import { timeoutFacts } from './timeout-facts.js';
+import { valueFacts } from './value-facts.js';
+
+/**
+ * Puts a final claim into words.
+ * @param ruleView the run as the rules saw it
+ */
+export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Finding {
+  const ownView = isSpecClaim(claim) ? view : ruleView;
+  const { title, ...ownAdvice } = textsOf(claim);
+  const ownFacts = [...factsOf(view, claim), ...valueFacts(view, claim), ...storeFacts(view, claim)];
+  const { quote = claim.quote, advice } = quotedErrorOf(ownView, claim, ownFacts) ?? {};
+  const { pattern, fact: patternFact } = isSpecClaim(claim) ? {} : patternOfClaim(ruleView, claim);
+  const [firstFact, ...otherFacts] = compact([quote, ...ownFacts]);
+  const facts = [
+    firstFact,
+    ...bothResponsesFacts(ownView, claim),
+    ...otherFacts,
+    patternFact,
+    ...timeoutFacts(view, claim),
+    ...sparedTargetFacts(view, claim),
+  ];
+  const next = once(() => claim.finding.next ?? failedRequestCommand(view, claim) ?? decisiveRequestCommand(view, claim));
+  return {
+    ...omit(claim.finding, ['facts', 'likely']),
+    title,
+    ...(advice ?? { ...ownAdvice, firstCheck: knownAdvice(view, claim) ?? ownAdvice.firstCheck }),
+    ...omitUndefined({ pattern }),
+    symptom: observedSymptom(view, claim),
+    // Many callers only compare findings, so the command is built when it is first read.
+    get next() {
+      return next();
+    },
+    evidence: { ...evidenceOf(view, claim, unique(compact(facts))), ...omitUndefined({ quote }) },
+    checks: unique(casesWithIds(view, claim.explains).map((testCase) => testCase.cell.check)),
+    ...specFailuresIn(view, claim.explains),
+    waived: null,
+  };
+}
