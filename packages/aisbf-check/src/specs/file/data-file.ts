@@ -79,7 +79,7 @@ export function readDataFile(field: Field, file: string): DataFile | undefined {
   const failAt = ({ line, column }: SourcePosition, message: string): undefined => field.fail(`${file}:${line}:${column} ${message}`);
   if ('problem' in parsed) return failAt(parsed.problem, parsed.problem.message);
   const fail = (path: Path, message: string): undefined =>
-    failAt(parsed.valueAt(path), path.length === 0 ? message : `${z.core.toDotPath(path)}: ${message}`);
+    failAt(parsed.valueAt(path), path.length === 0 ? message : `${z.core.toDotPath(path)} ${message}`);
   return {
     value: parsed.value,
     fail,

@@ -1,3 +1,4 @@
+import { partition } from 'es-toolkit';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import type { Assertion, ChatAction, ExpectedCall } from '../../model/spec.js';
 import { offeredTools } from '../expect/tool-calls.js';
@@ -28,10 +29,9 @@ const forbiddenIn = (toolCall: Field): readonly Field[] => toolCall.items.flatMa
 export function readToolCalls(field: Field): readonly Assertion[] {
   if (field.value === false) return [{ kind: 'noToolCall', at: field.location }];
   const exactly = field.get('exactly');
-  const named = field.items.filter((item) => typeof item.value === 'string' || item.get('name').exists);
-  for (const item of field.items) {
-    if (!named.includes(item) && (item.keys.length === 0 || item.get('arguments').exists))
-      item.get('name').failAsMissing('which tool is called?');
+  const [named, unnamed] = partition(field.items, (item) => typeof item.value === 'string' || item.get('name').exists);
+  for (const item of unnamed) {
+    if (item.keys.length === 0 || item.get('arguments').exists) item.get('name').failAsMissing('which tool is called?');
   }
   if (exactly.exists && named.length > 0) exactly.failKey('list every call under exactly, and none beside it');
   return [
