@@ -22,7 +22,7 @@ const BOTH = ['eu-1', 'eu-2'];
 const WITH_WRONG_DATA: readonly Failure[] = [
   ['embeddings', BOTH, 'to be 768, got 512'],
   ['JSON Schema', ['eu-2'], "required property 'sales'"],
-  ['JSON Schema of an answer', BOTH, '/topic must be equal to one of the allowed values'],
+  ['JSON Schema of an answer', BOTH, 'topic must be one of'],
   ['tool call', BOTH, 'expected a call of get_order, got text: "I cannot help with that."'],
   ['servedBy', ['eu-2'], 'may also reach alpha'],
   ['capture', ['eu-1'], 'on eu-2: expected length(@) to be 2, got 1'],

@@ -54,7 +54,7 @@ test.each([
   ],
   ['{ json: { a: 1 } }', { text: '<html>', headers: { 'content-type': 'text/html' } }, 'got a body that is not JSON (text/html, 6 bytes)'],
   ['{ body: { matches: "^ok$" } }', { text: 'no' }, 'expected the body to match /^ok$/, got "no"'],
-  ['{ schema: { type: object, required: [id] } }', { json: {} }, "must have required property 'id'"],
+  ['{ schema: { type: object, required: [id] } }', { json: {} }, "lacks the required property 'id'"],
   ['{ schema: models }', { json: {} }, 'expected a body that fits the schema models'],
   ['{ sameOnAllNodes: typo }', { json: { version: 1 } }, 'expected a value of typo to compare, got no field typo'],
 ])('expect: %s fails with both sides and its line', async (expectation, reply, reason) => {

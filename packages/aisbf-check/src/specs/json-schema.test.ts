@@ -19,7 +19,7 @@ it.each<[string, JsonSchema, unknown, unknown]>([
 it('says where a value violates its schema', () => {
   const validate = compileJsonSchema({ properties: { id: { type: 'number' } }, additionalProperties: false });
   expect(validate({ id: 'a', note: 1 })).toEqual([
-    { path: '', message: 'must NOT have additional properties (note)' },
-    { path: '/id', message: 'must be number' },
+    { path: '', message: "must not have the property 'note'" },
+    { path: '/id', message: 'must be of type number' },
   ]);
 });

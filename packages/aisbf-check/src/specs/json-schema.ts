@@ -1,12 +1,15 @@
 import { createRequire } from 'node:module';
-import type { Options, ValidateFunction } from 'ajv';
+import type { ErrorObject, Options, ValidateFunction } from 'ajv';
+import { z } from 'zod';
 import { patternSource, withinPatternLimit } from '../contracts/user-pattern.js';
 import type { JsonSchema } from '../model/spec.js';
+import type { Json } from '../model/test-result.js';
+import { quote } from './expect/values.js';
 
 export interface SchemaViolation {
   /** A JSON pointer into the value, such as `/items/0/id`. It is empty for the value as a whole. */
   readonly path: string;
-  /** Ajv's message, such as `must be string`. */
+  /** A message such as `must be of type string`. */
   readonly message: string;
 }
 
@@ -67,6 +70,27 @@ function compile(schema: JsonSchema, text: string, isStrict: boolean): ValidateF
   }
 }
 
+const MAX_NAMED_VALUES = 10;
+
+/** Ajv's own messages leave out the values. */
+function messageOf({ keyword, params, message = 'is invalid' }: ErrorObject): string {
+  if (keyword === 'const') return `must be ${quote(params['allowedValue'])}`;
+  if (keyword === 'enum' && params['allowedValues'].length <= MAX_NAMED_VALUES)
+    return `must be one of ${params['allowedValues'].map((value: Json) => quote(value)).join(', ')}`;
+  if (keyword === 'required') return `lacks the required property '${params['missingProperty']}'`;
+  if (keyword === 'additionalProperties') return `must not have the property '${params['additionalProperty']}'`;
+  if (keyword === 'format') return `must be a valid ${params['format']}`;
+  if (keyword === 'type') return `must be of type ${[params['type']].flat().join(' or ')}`;
+  return message.replace('NOT', 'not');
+}
+
+/** Returns a sentence such as `items[0].id must be of type integer`. */
+export function describeViolation({ path, message }: SchemaViolation): string {
+  const keys = path.split('/').slice(1);
+  const steps = keys.map((key) => (/^\d+$/.test(key) ? Number(key) : key.replaceAll('~1', '/').replaceAll('~0', '~')));
+  return `${z.core.toDotPath(steps) || 'it'} ${message}`;
+}
+
 const MAX_NAMED_PATTERNS = 5;
 const validators = new Map<string, SchemaValidator>();
 
@@ -87,12 +111,7 @@ export function compileJsonSchema(schema: JsonSchema, { ignoresUnknownKeywords =
   const usesPatterns = patterns.length > 0 || text.includes('"format":');
   const fits = (value: unknown): boolean => (usesPatterns ? withinPatternLimit(subject, () => validate(value)) : validate(value));
   const validator: SchemaValidator = (value) =>
-    fits(value)
-      ? []
-      : (validate.errors ?? []).map(({ instancePath, message = 'is invalid', params }) => ({
-          path: instancePath,
-          message: 'additionalProperty' in params ? `${message} (${params['additionalProperty']})` : message,
-        }));
+    fits(value) ? [] : (validate.errors ?? []).map((error) => ({ path: error.instancePath, message: messageOf(error) }));
   validators.set(key, validator);
   return validator;
 }

@@ -140,6 +140,27 @@ it.each([
   expect(outcomeOf(stepOf(`${CHAT}, expect: { ${written} }`), HELLO)).toMatch(outcome);
 });
 
+it.each([
+  ['contentJson: { topic: billing, "items[0].n": { max: 2 } }', PASS],
+  ['contentJson: { topic: shipping }', /^fail: topic in the answer to be "shipping", got "billing"/],
+  ['contentJson: { topci: { not: billing } }', /^fail.*did you mean topic/],
+  ['contentSchema: { properties: { topic: { const: shipping } } }', /\(topic must be "shipping"\)/],
+])('%s', (written, outcome) => {
+  const response = chat({ content: '{"topic":"billing","items":[{"n":2}]}' });
+  expect(outcomeOf(stepOf(`${CHAT}, expect: { ${written} }`), response)).toMatch(outcome);
+});
+
+it.each([
+  ['{ name: get, arguments: { id: 1 } }', 'get', PASS],
+  ['{ not: get }', 'get', PASS],
+  ['{ not: { name: get, arguments: { id: 1 } } }', 'get', /^fail/],
+  ['{ not: get }', '{ not: put }', /^fail/],
+  ['{ exactly: put }', '{ exactly: get }', PASS],
+])('the default toolCall %s with %s', (inherited, own, outcome) => {
+  const step = stepOf(`${CHAT}, expect: { toolCall: ${own} }`, `toolCall: ${inherited}`);
+  expect(outcomeOf(step, calling(['get', { id: 1 }]))).toMatch(outcome);
+});
+
 it('a failure says what its shortened value hides', () => {
   const response = chat({ content: `${'a '.repeat(200)}sorry` });
   expect(outcomeOf(stepOf(`${CHAT}, expect: { content: { not: { matches: sorry } } }`), response)).toContain('at character 401');
@@ -168,9 +189,25 @@ it.each([
 it.each([
   ['get', calling(['get', { id: 1 }]), PASS],
   ['get', calling(['get', {}]), /^fail.*required property 'id'/],
-  ['get', calling(['get', { id: 1 }], ['get', { id: 'x' }]), /^fail.*must be integer/],
+  ['get', calling(['get', { id: 1 }], ['get', { id: 'x' }]), /^fail.*id must be of type integer/],
   ['put', calling(['put', {}]), /^fail.*offered/],
   ['{ name: get, arguments: { ID: { not: 1 } } }', calling(['get', { id: 1 }]), /^fail.*did you mean id/],
+  ['[get, get]', calling(['get', { id: 1 }]), /^fail: another call of get, got only/],
+  ['[get, { name: get, arguments: { id: 1 } }]', calling(['get', { id: 1 }], ['get', { id: 2 }]), PASS],
+  [
+    '[{ name: get, arguments: { id: 1 } }, { name: get, arguments: { id: { max: 1 } } }]',
+    calling(['get', { id: 1 }], ['get', { id: 2 }]),
+    /^fail.*got 2/,
+  ],
+  ['{ exactly: get }', calling(['get', { id: 1 }]), PASS],
+  ['{ exactly: get }', calling(['get', { id: 1 }], ['get', { id: 1 }]), /^fail.*2 calls of get/],
+  ['{ exactly: [get] }', HELLO, /^fail: a call of get/],
+  ['{ not: get }', HELLO, PASS],
+  ['{ not: [put, get] }', calling(['get', { id: 1 }]), /^fail: no call of get/],
+  ['[get, { not: { name: get, arguments: { id: { min: 2 } } } }]', calling(['get', { id: 1 }]), PASS],
+  ['{ name: get, not: { name: get, arguments: { id: 2 } } }', calling(['get', { id: 1 }], ['get', { id: 2 }]), /^fail: no call/],
+  ['{ not: { name: get, arguments: { ID: 1 } } }', calling(['get', { id: 1 }]), /^warn.*did you mean id/],
+  ['{ not: { name: get, arguments: { id: "1" } } }', calling(['get', { id: 1 }]), /^warn.*without quotes/],
   ['false', calling(['get', { id: 1 }]), /^fail: no tool call/],
 ])('toolCall: %s (%#)', (expected, response, outcome) => {
   const tool =
@@ -248,7 +285,7 @@ describe('files beside a spec', () => {
     const step = stepBeside(schemas, `request: GET /, expect: { schema: ${schema} }`);
     const outcomeFor = (id: unknown) => outcomeOf(step, http({ default: { order: { default: { id } } } }));
     expect(outcomeFor(1)).toBe('pass');
-    expect(outcomeFor('1')).toContain('must be integer');
+    expect(outcomeFor('1')).toContain('must be of type integer');
   });
 
   it.each([

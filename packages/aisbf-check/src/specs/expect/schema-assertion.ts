@@ -2,7 +2,7 @@ import { missingField } from '../../engine/missing-fields.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { JsonSchema } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
-import { compileJsonSchema } from '../json-schema.js';
+import { compileJsonSchema, describeViolation } from '../json-schema.js';
 import { type Evaluation, metWithWarning, mismatch } from './mismatch.js';
 import { lengthOf, mapTexts, quote, typeNameOf } from './values.js';
 
@@ -32,5 +32,5 @@ export function evaluateSchema(label: string, value: Json, schema: JsonSchema): 
   if (schema === true || lengthOf(schema) === 0)
     return metWithWarning('the schema is empty, so it accepts everything: add type or required');
   if (violation === undefined) return metWithWarning(ignoredPartOf(schema, [value]));
-  return mismatch(`${label} that fits the schema`, `${quote(value)} (${violation.path || 'it'} ${violation.message})`);
+  return mismatch(`${label} that fits the schema`, `${quote(value)} (${describeViolation(violation)})`);
 }

@@ -5,7 +5,7 @@ import { orSlowPattern, SlowPatternError } from '../../contracts/user-pattern.js
 import type { HttpRequest } from '../../model/probe-request.js';
 import { REDACTED } from '../../model/redacted.js';
 import { messageOf } from '../../record/record-error.js';
-import { compileJsonSchema } from '../json-schema.js';
+import { compileJsonSchema, describeViolation } from '../json-schema.js';
 import { allOf, type Evaluation, MET, metWithWarning, mismatch } from './mismatch.js';
 import { parsedOrUndefined, quote } from './values.js';
 
@@ -27,10 +27,7 @@ export function evaluateAgainstTool(call: ToolCall, { body }: HttpRequest): Eval
   try {
     const [violation] = compileJsonSchema(tool.parameters, { ignoresUnknownKeywords: true })(values);
     if (violation === undefined) return MET;
-    return mismatch(
-      `arguments that fit the parameters of ${call.name}`,
-      `${quote(values)} (${violation.path || 'it'} ${violation.message})`,
-    );
+    return mismatch(`arguments that fit the parameters of ${call.name}`, `${quote(values)} (${describeViolation(violation)})`);
   } catch (error) {
     if (error instanceof SlowPatternError) throw error;
     return metWithWarning(
