@@ -15,13 +15,29 @@ const ROUTE_IDS = ['main', 'Customer Support', 'résumé', 'v1.2', 'a-b_c', '202
 const MODEL_NAMES = ['chat', 'org/model:free', 'Big Model', 'gpt-4.1'];
 const WORKING_TYPES = ['kilo', 'kilo', 'kilo', 'kilocode', 'ollama', 'ollama', 'google', 'codex', 'coderai'];
 const FAILING_TYPES = ['openai', 'groq', 'anthropic', 'Kilo', 'unknown'];
+const PATHS = [
+  '',
+  '/',
+  '/v1',
+  '/v1/',
+  '/gateway',
+  '/gateway/v1',
+  '/v1/v1',
+  '/v1/chat',
+  '/v1/models',
+  '/chat/completions',
+  '/v1/chat/completions',
+  '/gateway/v1/chat/completions/',
+];
+const OLLAMA_PATHS = ['/api', '/api/generate', '/api/chat'];
 const ODD_KEYS = ['', ' ', 'YOUR_API_KEY', 'YOUR_GOOGLE_API_KEY', 'placeholder', null, 'drawn-key\n', '“drawn-key”'];
 const ODD_WEIGHTS = ['10', '5', null, 0, 2.5, true, 'high'];
 const MEMBER_FIELDS = ['rate_limit', 'max_request_tokens', 'max_tokens', 'context_size', 'condense_context', 'rate_limit_TPM', 'nsfw'];
 
 function drawProvider(draw: Draw, id: string, url: string) {
   const type = draw.oneOf(draw.chance(0.07) ? FAILING_TYPES : WORKING_TYPES);
-  const path = (type === 'ollama') === draw.chance(0.93) ? '' : '/v1';
+  const usualPath = type === 'ollama' || type === 'coderai' ? '' : '/v1';
+  const path = draw.chance(0.3) ? draw.oneOf([...PATHS, ...(type === 'ollama' ? OLLAMA_PATHS : [])]) : usualPath;
   return {
     ...draw.fields('ProviderConfig'),
     id,

@@ -4,14 +4,13 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { z } from 'zod';
 import { DEFAULT_RELEASE } from '../../packages/fake-aisbf/src/releases.js';
-import { startProvider } from '../../packages/fake-aisbf/src/upstreams/provider-server.js';
-import { ProviderState } from '../../packages/fake-aisbf/src/upstreams/provider-state.js';
 import { addressesIn } from '../../packages/lab/src/config/lab-copy.js';
 import { fieldsOf } from '../../packages/lab/src/config/loader-rules.js';
 import { modelsOf } from '../../packages/lab/src/config/release-models.js';
 import { drawFiles, PROVIDER_IDS } from './draw-files.js';
 import { Draw } from './draw-values.js';
 import { outcomesOfLab, routesWithoutStandIn } from './lab-outcomes.js';
+import { startStrictProvider } from './strict-provider.js';
 import { outcomesOfRelease } from './unchanged-release.js';
 
 const HELP = `Usage: npm run bench -- config-differential [options]
@@ -74,8 +73,8 @@ async function compare(seed: number, { kinds, release, keep }: Options, urlOf: (
 }
 
 async function run(options: Options): Promise<number> {
-  const servers = new Map(await Promise.all(PROVIDER_IDS.map(async (id) => [id, await startProvider(new ProviderState(id))] as const)));
-  const urlOf = (provider: string): string => `http://127.0.0.1:${servers.get(provider)?.port}`;
+  const urls = new Map(await Promise.all(PROVIDER_IDS.map(async (id) => [id, await startStrictProvider(id)] as const)));
+  const urlOf = (provider: string): string => urls.get(provider) ?? '';
   const totals = { agreed: 0, started: 0, compared: 0 };
   for (let seed = options.seed; seed < options.seed + options.count; seed += 1) {
     const { hasStarted, compared, differences } = await compare(seed, options, urlOf);

@@ -43,8 +43,8 @@ async function listen(listener: RequestListener, port: number): Promise<Server> 
   return server;
 }
 
-/** A node calls these paths if the endpoint of an `ollama` or `coderai` provider ends in /v1. No real server has them. */
-const MISPLACED_VERSION = /^\/v1\/(api\/|v1\/chat\/)/;
+/** A node calls these paths if a provider's endpoint already ends in a part of what it appends. No real server has them. */
+const DOUBLED_PATH = /^\/(v1\/api|api\/api|v1\/v1\/chat)\/|\/chat\/completions\/./;
 
 export function providerListener(state: ProviderState): RequestListener {
   const respond = createProviderFetchHandler(state);
@@ -56,7 +56,7 @@ export function providerListener(state: ProviderState): RequestListener {
       .catch(() => undefined);
     const { model } = readCompletionAt(pathname, body);
     state.note({ path: pathname, model: model === '' ? null : model, fields: Object.keys(body ?? {}), at: Date.now() });
-    return MISPLACED_VERSION.test(pathname)
+    return DOUBLED_PATH.test(pathname)
       ? Response.json({ error: { message: `no such path: ${pathname}` } }, { status: 404 })
       : respond(request);
   };

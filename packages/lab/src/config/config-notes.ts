@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { TeamFiles } from '../files/node-files.js';
+import { pathNote } from './endpoint-paths.js';
 import { addressesIn, isUsableAddress } from './lab-copy.js';
 import { fieldsOf, itemsOf, type WrittenFiles } from './loader-rules.js';
 import type { FieldPath } from './pydantic.js';
@@ -47,7 +48,7 @@ export function configNotes(files: WrittenFiles, copy: TeamFiles): readonly stri
   const { settings } = copy;
   return [
     ...noteOn(
-      'These providers require a key and have none, so they have none in the lab. If you add it on deployment, write any text in its place',
+      'These providers require a key and have none (if you add it on deployment, write any text as api_key)',
       keyless.map(([id]) => id),
     ),
     ...noteOn(
@@ -55,15 +56,16 @@ export function configNotes(files: WrittenFiles, copy: TeamFiles): readonly stri
       malformed.map(([id]) => id),
     ),
     ...noteOn(
-      'The endpoint of these providers is no URL, so it is none in the lab',
+      'The endpoint of these providers is not a URL, so they fail in the lab too',
       unusable.map(({ id }) => id),
     ),
-    ...noteOn('In rotations.json, these have no number as their weight, which can fail every chat of the rotation', oddWeights(files)),
-    ...noteOn('Missing, so without routes', missing),
+    ...addressesIn(files).flatMap((address) => pathNote(address.id, address) ?? []),
+    ...noteOn('In rotations.json, these members lack a numeric weight, which can fail every chat of the rotation', oddWeights(files)),
+    ...noteOn('Not found, and treated as empty', missing),
     ...noteOn("The lab's MySQL and Redis replace other kinds of store in aisbf.json", replacedStores(files, copy)),
     ...(settings?.requiresToken === false ? ['aisbf.json does not enable authentication.'] : []),
     ...(settings?.requiresToken && settings.lacksTokens
-      ? ['In aisbf.json, auth.tokens is no list of tokens, so the nodes accept no global token.']
+      ? ['In aisbf.json, auth.tokens is not a list of tokens, so the nodes accept no global token.']
       : []),
   ];
 }

@@ -1,6 +1,7 @@
 /** Turns a team's files into those of the lab's nodes, and into the typed summary that faults and the drill work with. */
 import { mapValues, pick } from 'es-toolkit';
 import type { AutoselectJson, ProviderJson, RotationJson, TeamFiles } from '../files/node-files.js';
+import { labPath } from './endpoint-paths.js';
 import { harmlessCopy } from './harmless-copy.js';
 import { FILE_SCHEMAS, type Fields, type FileName, fieldsOf, isBlankChoice, itemsOf, type WrittenFiles } from './loader-rules.js';
 import { asBoolean, asNumber } from './pydantic.js';
@@ -32,11 +33,8 @@ export const addressesIn = (files: WrittenFiles): readonly ProviderAddress[] =>
 export const isUsableAddress = ({ type, endpoint }: ProviderAddress): boolean =>
   endpoint === '' ? type !== 'ollama' : /^(http|ws)s?:\/\/[^/]/i.test(endpoint) && URL.canParse(endpoint);
 
-function labEndpoint({ type, endpoint }: ProviderAddress, host: string): string {
-  const scheme = /^wss?:/i.test(endpoint) ? 'ws' : 'http';
-  // A node appends the whole path for these types, so a /v1 in their endpoint is a mistake that must stay.
-  return `${scheme}://${host}${['ollama', 'coderai'].includes(type) && !/\/v1\/?$/.test(endpoint) ? '' : '/v1'}`;
-}
+const labEndpoint = (address: ProviderAddress, host: string): string =>
+  `${/^wss?:/i.test(address.endpoint) ? 'ws' : 'http'}://${host}${labPath(address)}`;
 
 function summarizeProvider(provider: Fields, endpoint: string): ProviderJson {
   const { id, name, type, api_key, api_key_required, rate_limit, default_error_cooldown, models, ...rest } = provider;

@@ -116,6 +116,9 @@ test.each([
   ['ollama', 'localhost:11434', 'a.p1.internal'],
   ['ollama', '', ''],
   ['ollama', 'http://h.invalid/v1', 'http://a.p1.internal/v1'],
+  ['ollama', 'http://h.invalid/api/chat', 'http://a.p1.internal/api'],
+  ['codex', 'https://h.invalid/openai/chat/completions?api-version=1', 'http://a.p1.internal/v1/chat/completions'],
+  ['kilo', 'https://h.invalid/api/v1/', 'http://a.p1.internal/v1'],
   ['kilo', '', 'http://a.p1.internal/v1'],
 ])('the endpoint of a provider of the type %s keeps its state: %j', async (type, endpoint, expected) => {
   const files = await filesOfNode(load(folderWith({ providers: { providers: { a: provider(endpoint, { type }) } } })));
@@ -181,4 +184,18 @@ test.each([
   const read = () => load(folderWith({ [name]: content }));
   expect(read).toThrow(`${name}.json${message}`);
   expect(read).not.toThrow('PRIVATE');
+});
+
+test.each([
+  ['kilo', '', undefined],
+  ['kilo', '/v1/', undefined],
+  ['google', '/v1beta', undefined],
+  ['codex', '', '/chat/completions, and the lab assumes'],
+  ['kilo', '/api/paas/v4', '/api/paas/v4/v1/chat/completions, and the lab assumes'],
+  ['codex', '/PRIVATE/v1?key=PRIVATE', '/…/v1?…/chat/completions, and the lab assumes'],
+  ['kilo', '/v1/chat/completions', '/v1/chat/completions/v1/chat/completions, and get 404'],
+])('the note on a provider of the type %s with the path %j is %j', (type, path, note) => {
+  const { config } = load(folderWith({ providers: { providers: { a: provider(`https://h.invalid${path}`, { type }) } } }));
+  const notes = config?.notes.filter((sentence) => sentence.includes('provider a at'));
+  expect(notes).toEqual(note === undefined ? [] : [expect.stringContaining(`at ${note}`)]);
 });

@@ -7,6 +7,7 @@ import type { ProviderJson, TeamFiles } from '../files/node-files.js';
 import type { LabConfig, NodeKindName } from '../lab-options.js';
 import type { LabSpec, SpecProvider, SpecRoute } from '../spec/spec.js';
 import { configNotes } from './config-notes.js';
+import { hasDoubledPath } from './endpoint-paths.js';
 import { labCopy, type ProviderAddress } from './lab-copy.js';
 import type { WrittenFiles } from './loader-rules.js';
 import { GEMINI_HOST } from './provider-types.js';
@@ -71,8 +72,8 @@ function specProvider(id: string, { type, endpoint, models }: ProviderJson): Spe
 
 function specProviders(shared: TeamFiles, byNode: Readonly<Record<string, TeamFiles>>): readonly SpecProvider[] {
   // Faults prove themselves with a chat to the first provider, so it should be one that works.
-  const mayFail = ({ type, api_key, models }: ProviderJson): boolean =>
-    !/^(ollama|kilo|kilocode)$/.test(type) || api_key === undefined || models.length === 0;
+  const mayFail = ({ type, endpoint, api_key, models }: ProviderJson): boolean =>
+    !/^(ollama|kilo|kilocode)$/.test(type) || api_key === undefined || models.length === 0 || hasDoubledPath({ type, endpoint });
   const sorted = sortBy(Object.entries(shared.providers), [([, provider]) => Number(mayFail(provider))]);
   const providers = sorted.map(([id, provider]) => specProvider(id, provider));
   for (const [node, files] of Object.entries(byNode)) {
