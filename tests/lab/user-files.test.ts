@@ -68,7 +68,7 @@ const lab = (args: string) =>
 describe('aisbf-check lab --cluster FILE', () => {
   test("runs the user's specs and custom checks without using the file's secrets and addresses", async () => {
     const { stdout, stderr, exitCode } = await lab('--script script.yaml -- diagnose --check specs,route-matrix,no-server-banner --json');
-    expect(stderr).toContain('The fake providers give 2 responses taken from your expectations');
+    expect(stderr).toContain('Providers return what your specs expect');
     expect(exitCode, stderr).toBe(1);
     expect(JSON.parse(stdout)).toMatchObject({
       checks: expect.arrayContaining([expect.objectContaining({ id: 'no-server-banner' })]),

@@ -22,7 +22,7 @@ export interface LabInternals {
   /** The content of the cluster file. Some faults edit its addresses or credentials. */
   readonly cluster: EditableValue<ClusterDocument>;
   /** Saves and restores the settings of the fake providers. */
-  readonly providerSettings: Pick<ProviderSettings, 'save' | 'restore'>;
+  readonly providerSettings: Pick<ProviderSettings, 'save' | 'restore' | 'script'>;
   /** The faults that the lab was started with, in the given order. */
   readonly startFaults: readonly TargetedFault[];
   /** The diagnosis that each of `startFaults` should produce. Nodes and other components have their names from the cluster file. */

@@ -174,6 +174,15 @@ export function clusterSchema(sources: ValueSources) {
     madeUpRoutes: optional(z.boolean()).describe(
       'Set by a lab that runs without --config. The verdict then says that it made up the routes.',
     ),
+    unscripted: optional(
+      z.array(
+        z.strictObject({
+          spec: z.string().describe('The name of the spec.'),
+          line: z.int().describe('The line of the expectation.'),
+          column: z.int().describe('Its column.'),
+        }),
+      ),
+    ).describe('Set by a lab: the expectations for which it could not make up a response. One that is not met has no result.'),
     copyOf: optional(z.string()).describe(
       'Set by a lab in its copy of your cluster file: the path of that file. Its specs are read from there, so that failures name its lines.',
     ),

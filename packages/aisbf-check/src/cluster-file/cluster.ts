@@ -289,6 +289,8 @@ export interface Cluster {
   readonly authentication?: boolean;
   /** True in a lab that made up the members of the routes. */
   readonly madeUpRoutes?: boolean;
+  /** The expectations for which a lab could not make up a response. One that is not met has no result. */
+  readonly unscripted?: readonly { readonly spec: string; readonly line: number; readonly column: number }[];
   readonly entry?: Entry;
   readonly nodes: readonly ClusterNode[];
   /** The `dns` entries under `nodes` in the file. `nodes` holds a node for each of their addresses. */

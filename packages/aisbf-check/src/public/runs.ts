@@ -24,6 +24,7 @@ export { titleForAll, titleValues } from '../compat/title-for-all.js';
 export { parseModel } from '../contracts/model-grammar.js';
 export { checksThatShow } from '../diagnose/diagnose.js';
 export { locate } from '../diagnose/locate/locate.js';
+export { droppedPartOf } from '../diagnose/specs/answer-facts.js';
 export type { Finding, Suspect } from '../model/finding.js';
 export { notifySecrets, secretsOf } from '../probe/transports/tokens.js';
 export { readStart } from '../record/reader.js';
@@ -52,3 +53,4 @@ export {
 export { plainTable } from '../report/plain-table.js';
 export { wrap } from '../report/wrap.js';
 export { type RunChecksOptions, type RunChecksResult, runChecks } from '../run/run-checks.js';
+export { dryRunSpec } from '../specs/dry-run.js';

@@ -11,11 +11,12 @@ import { isTimeout } from '../model/lost-connection.js';
 import type { Observation, Response } from '../model/observation.js';
 import { omitUndefined } from '../model/omit-undefined.js';
 import type { HttpRequest, ProbeRequest } from '../model/probe-request.js';
+import type { SourceLocation } from '../model/spec.js';
 import { isStatementTimeout } from '../model/statement-timeout.js';
 import { capturesOf, evaluateOrRecall } from './before-redaction.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
 import { evaluateCapture } from './expect/captures.js';
-import { type Evaluation, MET, metWithWarning, mismatch } from './expect/mismatch.js';
+import { type Evaluation, MET, type Mismatch, metWithWarning, mismatch, type Undecided, undecided } from './expect/mismatch.js';
 import { evaluateStatus } from './expect/status.js';
 import { unassembledStream } from './expect/stream.js';
 import { evaluateCallIds, evaluateUnexpectedCalls } from './expect/tool-calls.js';
@@ -110,6 +111,16 @@ function evaluateDroppedParts({ ctx }: StepCall, { request, reading }: ExchangeW
   );
 }
 
+/** A response that a lab could not make up says nothing about the spec or the nodes. */
+function unlessUnscripted({ ctx, spec }: StepCall, evaluation: Mismatch | Undecided, at: SourceLocation): Mismatch | Undecided {
+  const isUnscripted = ctx.cluster.unscripted?.some((one) => one.spec === spec.name && one.line === at.line && one.column === at.column);
+  if (evaluation.kind !== 'mismatch' || !isUnscripted) return evaluation;
+  return undecided(
+    `script this response: the lab cannot make one up for ${spec.file}:${at.line}, which expects ${evaluation.expected}`,
+    'unscripted',
+  );
+}
+
 function* judgeResponse(call: StepCall, { request, members }: SentStep, observation: Observation, response: Response): Judging<SpecResult> {
   const { ctx, spec, step, variables } = call;
   const { durationMs, beforeRedaction } = observation;
@@ -144,7 +155,7 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
     evaluations.push({ at: step.at, evaluation: evaluateDroppedParts(call, exchange) });
   const warnings = evaluations.flatMap(({ evaluation, at }) => warningsAt(evaluation, at));
   const problems = evaluations.flatMap(({ evaluation, at }) =>
-    evaluation.kind === 'met' ? [] : [locatedAt(withEvaluation(base, evaluation), spec, at)],
+    evaluation.kind === 'met' ? [] : [locatedAt(withEvaluation(base, unlessUnscripted(call, evaluation, at)), spec, at)],
   );
   // A wrong response is reported before a late response. Both come before an expectation that could not be evaluated.
   const failure = problems.find(({ code }) => code === 'unmet-expectation') ?? problems.find(({ status }) => status === 'fail');

@@ -11,17 +11,17 @@ export interface ChatAnswer {
 
 /**
  * Returns whether a prepared tool call may be the reply. The request must offer the tool, so that a test notices if `tools` gets lost.
- * A request that ends with a tool's result gets no tool call, because an agent would otherwise loop forever.
+ * A request that ends with a tool's result gets a call only from a rule for that turn, because an agent would otherwise loop forever.
  */
-function mayCall(tool: string, { tools, toolChoice, endsWithToolResult }: Completion): boolean {
-  return tools.includes(tool) && toolChoice !== 'none' && !endsWithToolResult;
+function mayCall(tool: string, { tools, toolChoice, endsWithToolResult }: Completion, when: ScriptRule['when']): boolean {
+  return tools.includes(tool) && toolChoice !== 'none' && (!endsWithToolResult || when?.after !== undefined);
 }
 
-function scriptedAnswer({ text, json, toolCall }: ScriptRule, request: Completion): ChatAnswer | undefined {
+function scriptedAnswer({ when, text, json, toolCall }: ScriptRule, request: Completion): ChatAnswer | undefined {
   if (text !== undefined) return { text };
   if (json !== undefined) return { text: JSON.stringify(json) };
   const calls = [toolCall ?? []].flat().map((call) => ({ name: call.name, arguments: JSON.stringify(call.arguments ?? {}) }));
-  return calls.length > 0 && calls.every(({ name }) => mayCall(name, request)) ? { text: '', calls } : undefined;
+  return calls.length > 0 && calls.every(({ name }) => mayCall(name, request, when)) ? { text: '', calls } : undefined;
 }
 
 function forcedCall({ tools, toolChoice }: Completion): ChatAnswer | undefined {

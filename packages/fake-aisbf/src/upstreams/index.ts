@@ -7,6 +7,7 @@ export {
   providerReportSchema,
   type UpstreamRequest,
 } from './behaviour.js';
+export { previewResponse } from './preview.js';
 export { readCompletion } from './prompt.js';
 export { ProviderState } from './provider-state.js';
 export { parseScript, type ScriptRule, scriptSchema } from './script.js';

@@ -17,6 +17,8 @@ export interface Completion {
   readonly stream: boolean;
   /** The prompt and the text of all messages, joined by line breaks. */
   readonly text: string;
+  /** The text of the last message, or the prompt. */
+  readonly lastText?: string;
   readonly tools: readonly string[];
   readonly toolChoice: z.infer<typeof toolChoiceSchema>;
   readonly endsWithToolResult: boolean;
@@ -37,6 +39,7 @@ export function readCompletion(body: unknown): Completion {
     model,
     stream,
     text: [prompt, ...messages.map(({ content }) => textOfContent(content))].join('\n'),
+    lastText: messages.length === 0 ? prompt : textOfContent(messages.at(-1)?.content),
     tools: tools.map((tool) => tool.function.name),
     toolChoice: tool_choice,
     endsWithToolResult: messages.at(-1)?.role === 'tool',

@@ -9,6 +9,8 @@ const conditionSchema = z.strictObject({
   model: z.string().optional(),
   /** A substring of any message of a chat, or of the input of an embedding. */
   contains: z.string().optional(),
+  /** Parts of earlier messages. With it, `contains` must be in the last message. */
+  after: z.array(z.string()).optional(),
 });
 
 export const embeddingSizeSchema = z.int().min(1).max(MAX_EMBEDDING_SIZE);
@@ -37,14 +39,19 @@ interface ReceivedRequest {
   readonly provider: string;
   readonly model: string;
   readonly text: string;
+  readonly lastText?: string;
 }
 
-export function matchingRules(script: readonly ScriptRule[], { provider, model, text }: ReceivedRequest): readonly ScriptRule[] {
+export function matchingRules(
+  script: readonly ScriptRule[],
+  { provider, model, text, lastText = text }: ReceivedRequest,
+): readonly ScriptRule[] {
   return script.filter(({ when = {} }) => {
     const providerMatches = when.provider === undefined || when.provider === provider;
     const modelMatches = when.model === undefined || when.model === model;
-    const textMatches = when.contains === undefined || text.includes(when.contains);
-    return providerMatches && modelMatches && textMatches;
+    const textMatches = when.contains === undefined || (when.after ? lastText : text).includes(when.contains);
+    const historyMatches = (when.after ?? []).every((part) => text.includes(part));
+    return providerMatches && modelMatches && textMatches && historyMatches;
   });
 }
 

@@ -45,15 +45,10 @@ export async function planLabFromClusterFile(
     throw new LabUsageError(`Failed to write the lab's cluster file: it would replace ${path}. Please give --write-cluster another path.`);
   }
   const file = { ...(await loadClusterWithoutSecrets(path)), path };
-  const { options, madeUp } = planLabFor(release === undefined ? file.cluster : { ...file.cluster, release }, config, nodeKind);
+  const { options, notes } = planLabFor(release === undefined ? file.cluster : { ...file.cluster, release }, config, nodeKind);
   log(`The command gets a copy of ${path} with the lab's addresses and tokens, and ${plural(file.cluster.specs?.length ?? 0, 'spec')}.`);
-  if (config === undefined) log(`Made up: ${['the providers', ...madeUp].join('; ')}. To run your own routes, add --config DIR.`);
-  else if (madeUp.length > 0) log(`Unlike your cluster: ${madeUp.join('; ')}.`);
-  const scriptedResponseCount = options.script?.length ?? 0;
-  if (scriptedResponseCount > 0) {
-    log(
-      `The fake providers give ${plural(scriptedResponseCount, 'response')} taken from your expectations: a pass says nothing about your models.`,
-    );
-  }
+  if (config === undefined) log('Providers and routes are simulated. To test your own routes, add --config DIR.');
+  for (const note of notes) log(note);
+  if (options.script?.length) log('Providers return what your specs expect, so a pass says nothing about your models.');
   return { file, options };
 }

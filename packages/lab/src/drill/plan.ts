@@ -199,7 +199,7 @@ export async function planDrill(options: DrillOptions): Promise<DrillPlan> {
     hasSymptoms: only.includes('symptoms'),
     notes: [
       ...(lab.config?.notes ?? []),
-      ...(planned?.madeUp ?? []).map((note) => `Unlike your cluster: ${note}.`),
+      ...(planned?.notes ?? []),
       ...(untested.length === 0 ? [] : [`Required, but excluded by --only: ${untested.join(', ')}.`]),
     ],
   };

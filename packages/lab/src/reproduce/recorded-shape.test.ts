@@ -110,9 +110,9 @@ test('derives a lab from the recorded cluster and lists what it had to invent', 
   expect({ undeclared, upstreamHeader }).toEqual({ undeclared: ['redis', 'neighbours'], upstreamHeader: false });
   expect(madeUp).toEqual([
     'the members of the rotations unlisted',
-    expect.stringMatching(/^release \S+ in place of an unknown one$/),
+    expect.stringMatching(/^release \S+$/),
     'without the draining nodes old',
-    'without the routes mine (rows of users that a lab does not write)',
+    "without the users' own routes mine",
   ]);
 });
 

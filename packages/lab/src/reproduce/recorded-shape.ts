@@ -17,7 +17,7 @@ export interface RecordedShape {
   readonly upstreamHeader: boolean;
   /** Notes for the user on what the lab had to invent or omit. */
   readonly madeUp: readonly string[];
-  /** Those of the notes that still apply if the lab runs the team's own files. */
+  /** Sentences on where a lab of a cluster file differs from that file. */
   readonly departures?: readonly string[];
 }
 
@@ -191,10 +191,13 @@ export function labShapeFromListings(cluster: Cluster, listings: RecordedListing
     const { id } = nodes[index] ?? defaultNode;
     return { ...defaultNode, id, name: id };
   });
+  const releaseNote =
+    declaredRelease === undefined
+      ? `Assuming AISBF ${release}; set release in the cluster file to change it.`
+      : `The lab does not have AISBF ${declaredRelease}, so it uses ${release}.`;
   const departures = [
-    ...(declaredRelease === release ? [] : [`release ${release} in place of ${declaredRelease ?? 'an unknown one'}`]),
-    ...noteOn('without the draining nodes', drainingNodes),
-    ...noteOn('without the routes', unsupportedRoutes, ' (rows of users that a lab does not write)'),
+    ...(declaredRelease === release ? [] : [releaseNote]),
+    ...noteOn('The lab leaves out routes that belong to users:', unsupportedRoutes, '.'),
   ];
   return {
     spec: {
@@ -217,7 +220,9 @@ export function labShapeFromListings(cluster: Cluster, listings: RecordedListing
       ...(listings.providers.size === 0 ? ['the types of the providers'] : []),
       ...noteOn('the members of the rotations', rotations.inventedIds),
       ...noteOn('the choices of the autoselects', autoselects.inventedIds),
-      ...departures,
+      ...(declaredRelease === release ? [] : [`release ${release}`]),
+      ...noteOn('without the draining nodes', drainingNodes),
+      ...noteOn("without the users' own routes", unsupportedRoutes),
     ],
   };
 }

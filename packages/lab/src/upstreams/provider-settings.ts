@@ -1,3 +1,5 @@
+import { type ScriptRule, scriptSchema } from 'fake-aisbf/upstreams';
+
 type Control = (method: 'PUT' | 'POST', path: string, body?: object) => Promise<string>;
 
 const DEFAULTS: ReadonlyMap<string, object> = new Map([
@@ -16,6 +18,10 @@ export class ProviderSettings {
 
   constructor(control: Control) {
     this.#control = control;
+  }
+
+  get script(): readonly ScriptRule[] {
+    return scriptSchema.parse(this.#current.get('/script'));
   }
 
   async put(path: string, body: object): Promise<void> {

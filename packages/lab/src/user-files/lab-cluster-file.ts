@@ -8,6 +8,7 @@ import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import { labAccountFor } from '../files/cluster-document.js';
 import type { Lab } from '../lab.js';
+import { unscriptedExpectations } from './unscripted.js';
 
 // Rewrites a user's cluster file so that it points at the lab. The user's specs (test scenarios) and custom checks can then run there.
 
@@ -29,10 +30,12 @@ const userFileSchema = z.looseObject({ specs: z.unknown().optional() });
 function labClusterText(lab: Lab, { cluster, written, path }: UserClusterFile): string {
   const { specs, ...userSettings } = userFileSchema.parse(written);
   const { identities, convergence, redis } = lab.internals.cluster.current();
+  const unscripted = unscriptedExpectations(cluster, lab.internals.providerSettings.script);
   return stringify({
     ...pick(userSettings, KEPT_KEYS),
     ...parse(lab.clusterFile),
     ...(lab.spec.config === undefined && { madeUpRoutes: true }),
+    ...(unscripted.length > 0 && { unscripted }),
     ...(cluster.redis && { redis: { ...redis, responseCache: cluster.redis.responseCache } }),
     identities: [
       ...identities.filter(({ kind }) => kind !== 'dashboard'),

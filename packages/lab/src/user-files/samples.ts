@@ -1,3 +1,4 @@
+import { intersectionWith, isEqual, isPlainObject, mergeWith, union } from 'es-toolkit';
 import get from 'es-toolkit/compat/get';
 import { z } from 'zod';
 import type { Assertion } from './spec-calls.js';
@@ -34,26 +35,47 @@ const SAMPLE_OF_TYPE: Readonly<Record<string, JsonValue>> = { string: 'text', nu
 
 const sampleOfPattern = (pattern: string | undefined) => (pattern === undefined ? undefined : textMatching(pattern));
 
+const SAMPLE_OF_FORMAT: Readonly<Record<string, string>> = {
+  date: '2000-01-01',
+  time: '00:00:00Z',
+  'date-time': '2000-01-01T00:00:00Z',
+  duration: 'P1D',
+  email: 'name@example.com',
+  uri: 'https://example.com/',
+  url: 'https://example.com/',
+  ipv4: '192.0.2.1',
+  ipv6: '2001:db8::1',
+  uuid: '00000000-0000-4000-8000-000000000000',
+};
+
+function withLength(sample: JsonValue | undefined, length: JsonValue | undefined): JsonValue | undefined {
+  if (typeof length !== 'number' || length > MAX_SAMPLE_ITEMS) return undefined;
+  if (typeof sample === 'string') return sample.padEnd(length, 'x').slice(0, length);
+  const items = Array.isArray(sample) ? sample : [];
+  return Array.from({ length }, (_item, index) => structuredClone(items[index] ?? items[0] ?? 'text'));
+}
+
 const noSample = (): undefined => undefined;
 
 /** The sample that each condition implies, the most exact first. A condition without an entry here does not compile. */
-const SAMPLE_OF_CONDITION: Readonly<Record<keyof Matcher, (matcher: Matcher) => unknown>> = {
+const SAMPLE_OF_CONDITION: Readonly<Record<keyof Matcher, (matcher: Matcher, current?: JsonValue) => unknown>> = {
   equals: ({ equals }) => equals,
   oneOf: ({ oneOf }) => oneOf?.[0],
-  contains: ({ contains }) => contains,
+  contains: ({ contains }, current) => (contains !== undefined && Array.isArray(current) ? [contains].flat() : contains),
   matches: ({ matches }) => sampleOfPattern(matches),
-  min: ({ min }) => min,
-  max: ({ max }) => max,
-  type: ({ type }) => SAMPLE_OF_TYPE[type ?? ''],
-  length: noSample,
+  min: ({ min, max = Infinity }, current) =>
+    min !== undefined && typeof current === 'number' ? Math.min(max, Math.max(min, current)) : min,
+  max: ({ max }, current) => (max !== undefined && typeof current === 'number' ? Math.min(max, current) : max),
+  length: ({ length, type }, current) => length && withLength(current ?? SAMPLE_OF_TYPE[type ?? ''], valueMatching(length)),
+  type: ({ type }, current) => current ?? SAMPLE_OF_TYPE[type ?? ''],
   not: noSample,
   exists: noSample,
   ignoreCase: noSample,
 };
 
-/** Returns a sample value for a spec's matcher, if the matcher implies one. */
-export function valueMatching(matcher: Matcher): JsonValue | undefined {
-  const samples = Object.values(SAMPLE_OF_CONDITION).map((sampleOf) => sampleOf(matcher));
+/** Returns a sample value for a spec's matcher, if the matcher implies one. It stays close to `current`, the sample of a schema. */
+export function valueMatching(matcher: Matcher, current?: JsonValue): JsonValue | undefined {
+  const samples = Object.values(SAMPLE_OF_CONDITION).map((sampleOf) => sampleOf(matcher, current));
   return z
     .json()
     .optional()
@@ -75,19 +97,54 @@ const keywordsSchema = z.object({
   minItems: z.number().default(1),
   minimum: z.number().optional(),
   maximum: z.number().default(1),
+  exclusiveMinimum: z.number().optional(),
+  minLength: z.number().default(0),
+  maxLength: z.number().default(Number.MAX_SAFE_INTEGER),
+  format: z.string().default(''),
   pattern: z.string().optional(),
+  allOf: z.array(z.unknown()).optional(),
 });
 
-/** Builds a sample value from the common keywords of a JSON Schema. It ignores `format`. */
+/** Combines schemas that one value must fit. Where they disagree, the first wins. */
+export function mergeSchemas(schemas: readonly unknown[]): object {
+  const mergeKeyword = (first: unknown, second: unknown, keyword: string): unknown => {
+    if (!Array.isArray(first) || !Array.isArray(second)) return isPlainObject(first) ? undefined : first;
+    if (keyword === 'required') return union(first, second);
+    const common = intersectionWith(first, second, isEqual);
+    return common.length > 0 ? common : first;
+  };
+  return schemas.filter(isPlainObject).reduce((merged, schema) => mergeWith(merged, structuredClone(schema), mergeKeyword), {});
+}
+
+const referenced = ($ref: string, root: unknown): unknown => get(root, $ref.split('/').slice(1));
+
+/** Builds a sample value from the common keywords of a JSON Schema. */
 export function valueOfSchema(schema: unknown, root = schema, followed: readonly string[] = []): JsonValue {
   const keywords = keywordsSchema.safeParse(schema).data;
   if (keywords === undefined) return null;
   const { $ref } = keywords;
-  if ($ref !== undefined)
-    return followed.includes($ref) ? null : valueOfSchema(get(root, $ref.split('/').slice(1)), root, [...followed, $ref]);
+  if ($ref !== undefined) return followed.includes($ref) ? null : valueOfSchema(referenced($ref, root), root, [...followed, $ref]);
+  if (keywords.allOf !== undefined && isPlainObject(schema)) {
+    const references = keywords.allOf.flatMap((part) => keywordsSchema.safeParse(part).data?.$ref ?? []);
+    if (references.some((reference) => followed.includes(reference))) return null;
+    const parts = [{ ...schema, allOf: undefined }, ...keywords.allOf, ...references.map((reference) => referenced(reference, root))];
+    return valueOfSchema({ ...mergeSchemas(parts), $ref: undefined }, root, [...followed, ...references]);
+  }
   const listedValue = keywords.const ?? keywords.enum?.[0] ?? keywords.examples?.[0];
   if (listedValue !== undefined) return listedValue;
-  const { properties = {}, required, items, minItems, minimum, maximum, pattern } = keywords;
+  const {
+    properties = {},
+    required,
+    items,
+    minItems,
+    minimum,
+    maximum,
+    exclusiveMinimum,
+    minLength,
+    maxLength,
+    format,
+    pattern,
+  } = keywords;
   const keys = [...Object.keys(properties), ...required];
   if (keys.length > 0) return Object.fromEntries(keys.map((key) => [key, valueOfSchema(properties[key], root, followed)]));
   const alternative = (keywords.anyOf ?? keywords.oneOf)?.[0];
@@ -95,6 +152,8 @@ export function valueOfSchema(schema: unknown, root = schema, followed: readonly
   // `type` may be a list, of which the first item is used.
   const [type = ''] = [keywords.type ?? []].flat();
   if (type === 'array') return Array.from({ length: Math.min(minItems, MAX_SAMPLE_ITEMS) }, () => valueOfSchema(items, root, followed));
-  if (type === 'number' || type === 'integer') return minimum ?? Math.min(1, maximum);
-  return sampleOfPattern(pattern) ?? SAMPLE_OF_TYPE[type] ?? null;
+  if (type === 'number' || type === 'integer')
+    return minimum ?? (exclusiveMinimum === undefined ? Math.min(1, maximum) : exclusiveMinimum + 1);
+  const ofType = type === 'string' ? withLength('text', Math.min(maxLength, Math.max(minLength, 'text'.length))) : SAMPLE_OF_TYPE[type];
+  return sampleOfPattern(pattern) ?? SAMPLE_OF_FORMAT[format] ?? ofType ?? null;
 }

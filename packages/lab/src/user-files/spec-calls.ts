@@ -25,6 +25,7 @@ export interface ModelCall {
   readonly messages: readonly unknown[];
   readonly tools: readonly unknown[];
   readonly expect: readonly Assertion[];
+  readonly captures: Step['captures'];
   /** False if the spec expects a refusal or an error status. */
   readonly shouldSucceed: boolean;
 }
@@ -57,7 +58,7 @@ export function modelCallsInSpecs(specs: readonly Spec[]): readonly ModelCall[] 
       if (request === undefined || request.model.includes('{{')) return [];
       // A step's `as` names one identity, which replaces those of the spec.
       const identities = step.as === undefined ? spec.identities : [step.as];
-      return [{ ...request, identities, expect: step.expect, shouldSucceed: !step.expect.some(expectsFailure) }];
+      return [{ ...request, identities, expect: step.expect, captures: step.captures, shouldSucceed: !step.expect.some(expectsFailure) }];
     }),
   );
 }

@@ -2,7 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
+import type { ScriptRule } from 'fake-aisbf/upstreams';
 import { expect, test } from 'vitest';
+import { unscriptedExpectations } from './unscripted.js';
 import { planLabFor } from './user-lab.js';
 
 const CLUSTER = `
@@ -82,4 +84,43 @@ test('specs with one prompt get a response with the parts of all of them', async
     `  - { name: "${part}", as: shop, chat: { model: a/b, prompt: Hi }, expect: { content: { contains: ${part} } } }\n`;
   const { script } = planLabFor((await load(CLUSTER + spec('one') + spec('[two, three]'))).cluster).options;
   expect(script?.find(({ when }) => when?.contains === 'Hi')?.text).toBe('one two three');
+});
+
+const TOOLS =
+  'tools: [{ type: function, function: { name: get, parameters: { required: [day], properties: { day: { type: string, format: date } } } } }]';
+const asking = (prompt: string) => `chat: { model: a/b, prompt: ${prompt}, ${TOOLS} }`;
+const after = (prompt: string, last: string) =>
+  `chat: { model: a/b, messages: [{ role: user, content: ${prompt} }, "{{turn}}", ${last}], ${TOOLS} }`;
+
+async function unscripted(steps: readonly string[], script: readonly ScriptRule[] = []) {
+  const { cluster } = await load(`${CLUSTER}  - { name: new, as: shop, steps: [${steps.map((step) => `{ ${step} }`)}] }`);
+  return unscriptedExpectations(cluster, [...script, ...(planLabFor(cluster).options.script ?? [])]).map(({ spec }) => spec);
+}
+
+test.each([
+  [`${asking('go')}, expect: { toolCall: { exactly: [get, { name: get, arguments: { ids: { length: 2 } } }] } }`],
+  [`${asking('go')}, expect: { contentJson: { "[0].n": { min: 3 }, "length(@)": 2 } }`],
+  [`${asking('go')}, expect: { content: { contains: "{{lbraces}}name}}", matches: '^Dear' } }`],
+  [
+    `${asking('go')}, expect: { contentSchema: { properties: { a: { enum: [x, y] }, b: { type: string, minLength: 9 } }, required: [b] } }`,
+    `${asking('go')}, expect: { contentSchema: { allOf: [{ properties: { a: { const: y } } }] }, contentJson: { c.d: null } }`,
+  ],
+  [
+    `${asking('a long first prompt')}, capture: { turn: "choices[0].message", id: { matches: 'T-([0-9]+)' } }`,
+    `${after('a long first prompt', '{ role: user, content: so }')}, expect: { content: "It is {{id}}" }`,
+  ],
+  [
+    `${asking('go')}, expect: { toolCall: get }, capture: { turn: "choices[0].message" }`,
+    `${after('go', '{ role: tool, content: retry }')}, expect: { toolCall: { name: get, arguments: { page: 2 } } }`,
+    `${after('go', '{ role: tool, content: done }')}, expect: { toolCall: false }`,
+  ],
+])('the lab makes up the responses of conversation %#', async (...steps) => {
+  expect(await unscripted(steps)).toEqual([]);
+});
+
+test('an expectation that the lab cannot meet needs a script, unless it has one or none would help', async () => {
+  const hard = `${asking('go')}, expect: { content: { matches: '^[^a-z]{8}$' } }`;
+  expect(await unscripted([hard], [{ when: { contains: 'other' }, text: 'wrong' }])).toEqual(['new']);
+  expect(await unscripted([hard], [{ when: { contains: 'go' }, text: 'wrong' }])).toEqual([]);
+  expect(await unscripted([`${asking('go')}, expect: { toolCall: put, status: 200, json: { nothing: 1 } }`])).toEqual([]);
 });

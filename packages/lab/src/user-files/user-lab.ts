@@ -7,18 +7,18 @@ import { expectedResponses } from './expected-responses.js';
 
 export interface PlannedLab {
   readonly options: LabOptions;
-  /** Notes for the user on what the lab had to invent or omit. */
-  readonly madeUp: readonly string[];
+  /** Sentences on where the lab differs from the cluster file. */
+  readonly notes: readonly string[];
 }
 
 /** Plans a lab with the nodes and identities of a user's cluster. Without `config`, its routes are made up so that the specs can pass. */
 export function planLabFor(cluster: Cluster, config?: LabConfig, nodeKind?: NodeKindName): PlannedLab {
-  const { undeclared, upstreamHeader, madeUp, departures = [], ...shape } = labShapeFromClusterFile(cluster);
+  const { undeclared, upstreamHeader, departures = [], ...shape } = labShapeFromClusterFile(cluster);
   const stores = (['mysql', 'redis'] as const).filter((store) => !undeclared.includes(store));
   const spec = config === undefined ? shape.spec : withConfig(shape.spec, config, { nodeKind, stores });
   // A spec may name a provider that the files lack. That fails the spec, not the start of the lab.
   const script = expectedResponses(cluster).filter(
     ({ when }) => when?.provider === undefined || upstreamNames(spec).includes(when.provider),
   );
-  return { options: { shape: { spec, undeclared }, upstreamHeader, script }, madeUp: config === undefined ? madeUp : departures };
+  return { options: { shape: { spec, undeclared }, upstreamHeader, script }, notes: departures };
 }

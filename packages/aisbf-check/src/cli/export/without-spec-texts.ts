@@ -106,7 +106,7 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
   const specNames = new Set(specs.map(({ name }) => name));
   const aliasIfSpecName = (id: string): string => (specNames.has(id) ? alias.spec(id) : id);
   const cluster = {
-    ...omit(started.cluster, ['shortForms']),
+    ...omit(started.cluster, ['shortForms', 'unscripted']),
     specs: specs.map((spec) => anonymousSpec(spec, alias)),
     waivers: started.cluster.waivers.map((waiver) => ({
       ...waiver,

@@ -19,6 +19,7 @@ const TOOL_SKIP_REASONS: readonly unknown[] = [
   'endpoint-may-harm',
   'not-in-response',
   'slow-pattern',
+  'unscripted',
 ];
 
 const probesOf = ({ verdict }: JudgedCase, { seen }: RunView): readonly Observation[] =>

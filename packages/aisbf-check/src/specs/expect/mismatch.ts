@@ -26,7 +26,14 @@ export interface Undecided {
   /**
    * The reason as a code. `sweep-truncated` means that a scan of Redis keys was cut short. `busy` means that our run sent the request too late.
    */
-  readonly because: 'not-in-response' | 'body-truncated' | 'sweep-truncated' | 'nobody-to-compare-with' | 'busy' | 'slow-pattern';
+  readonly because:
+    | 'not-in-response'
+    | 'body-truncated'
+    | 'sweep-truncated'
+    | 'nobody-to-compare-with'
+    | 'busy'
+    | 'slow-pattern'
+    | 'unscripted';
   /** The reason as a sentence for the user. */
   readonly why: string;
 }
