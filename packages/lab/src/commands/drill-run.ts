@@ -42,7 +42,9 @@ export async function drill({ script, tag, hang, out, json, ...options }: DrillC
     const report = await runDrill(plan);
     for (const { path, render } of files) await writeFile(path, render(report));
     log(`Wrote ${files.map(({ path }) => path).join(', ')}.`);
-    io.stdout.write(json === true ? renderJson(report) : renderText(report));
+    io.stdout.write(
+      json === true ? renderJson(report) : renderText(report, { showsSymptoms: options.only?.includes('symptoms') === true }),
+    );
     return report.exitCode;
   } catch (error) {
     if (signal.aborted) return EXIT_INTERRUPTED;

@@ -2,6 +2,7 @@
 import { parseModel } from 'aisbf-check/runs';
 import { uniq } from 'es-toolkit';
 import { didYouMean } from '../choose-by-id.js';
+import { hasDoubledPath } from '../config/endpoint-paths.js';
 import { type LabSpec, routesOfNode } from '../spec/spec.js';
 import { hasChat, modelsOf, type Spec } from './drill-specs.js';
 import { memberName, membersBehind, reachOf, type UnknownName } from './reach.js';
@@ -12,8 +13,10 @@ const LACKS: Readonly<Record<UnknownName['kind'], (name: string) => string>> = {
   model: (name) => `the model ${name}, which providers.json does not list`,
   rotation: (name) => `the rotation ${name}, which rotations.json does not have`,
   autoselect: (name) => `the autoselect ${name}, which autoselect.json does not have`,
-  route: (name) => `${name}, which is no rotation, autoselect or provider of these files`,
+  route: (name) => `${name}, which is not a rotation, autoselect or provider in these files`,
 };
+
+const AS_KILO = "Give it the type kilo, any key, and Ollama's /v1 endpoint.";
 
 const unknownNameSentence = ({ owner, kind, name, known }: UnknownName): string =>
   `${owner === 'chat' ? 'A chat' : `The ${owner}`} names ${LACKS[kind](`"${name}"`)}.${didYouMean(name, known)}`;
@@ -58,6 +61,21 @@ function missingSpareAdvice(lab: LabSpec, node: string, spec: Spec, lost: string
   return `${ids.length === 1 ? 'The rotation has no other provider' : `${ids.join(' and ')} share one endpoint`}. Add a member on another endpoint.`;
 }
 
+/** Explains a failure by the type or endpoint of the members that are left without the provider `lost`. */
+export function memberAdvice(lab: LabSpec, spec: Spec, { dropped, failure, httpStatus, node }: Outcome, lost?: string): string | undefined {
+  const left = (node === undefined ? lab.nodes.map(({ id }) => id) : [node]).flatMap((id) => {
+    const { providers = {} } = lab.config?.byNode[id] ?? lab.config?.shared ?? {};
+    const members = reachOf(lab, id, spec).members.filter(({ upstream, selects }) => upstream !== lost && !selects);
+    return members.map((member) => ({ ...member, written: providers[member.provider] }));
+  });
+  const names = (members: typeof left): string => uniq(members.map(({ provider }) => provider)).join(', ');
+  if (dropped !== undefined)
+    return `Nodes drop ${dropped} for providers of the type ollama (${names(left.filter(({ isOllama }) => isOllama))}). ${AS_KILO}`;
+  const mayHaveCalled = failure === 'error' && httpStatus !== 401 && httpStatus !== 403;
+  if (!mayHaveCalled || left.length === 0 || !left.every(({ written }) => written && hasDoubledPath(written))) return undefined;
+  return `The endpoint of ${names(left)} ends in a path that nodes add themselves, so calls get 404. Set it to the base URL.`;
+}
+
 function providerAdvice(lab: LabSpec, node: string, spec: Spec, { kind, target }: Outage, outcome: Outcome): string | undefined {
   const { failure, streamed, unlisted } = outcome;
   const { members, unknownNames } = reachOf(lab, node, spec);
@@ -65,7 +83,8 @@ function providerAdvice(lab: LabSpec, node: string, spec: Spec, { kind, target }
     const rejected = unknownNames.filter(({ name }) => unlisted.map(memberName).includes(name)).map(unknownNameSentence);
     return `${uniq(rejected).join(' ')} The fake provider returned 404 for it. Correct the name, or add it to the provider's "models".`;
   }
-  if (failure === 'expectation') return undefined;
+  const ofMembers = memberAdvice(lab, spec, outcome, target);
+  if (ofMembers !== undefined || failure === 'expectation') return ofMembers;
   const missingSpare = missingSpareAdvice(lab, node, spec, target, outcome);
   if (missingSpare !== undefined) return missingSpare;
   if (kind === 'provider-hang' && failure === 'no-answer')
@@ -73,7 +92,7 @@ function providerAdvice(lab: LabSpec, node: string, spec: Spec, { kind, target }
   const spares = members.filter(({ upstream, selects }) => upstream !== target && !selects);
   if (streamed !== true || spares.length === 0) return undefined;
   if (spares.every(({ isOllama }) => isOllama)) {
-    return "AISBF cannot stream from a spare of the type ollama. Give it the type kilo, any key, and Ollama's /v1 endpoint.";
+    return `AISBF cannot stream from a spare of the type ollama. ${AS_KILO}`;
   }
   return kind === 'provider-429' ? 'AISBF tries no spare when a stream gets 429. Let your clients retry it.' : undefined;
 }

@@ -17,7 +17,7 @@ import {
 import { providerTable, sharedOutageLines } from './table.js';
 
 const REQUIRED_TITLE = 'Required, but not met:';
-const UNREQUIRED_TITLE = 'Not required by any survives:';
+const UNREQUIRED_TITLE = 'Other failures (not blocking):';
 /** Commands are long, so the terminal shows only the first ones. */
 const MAX_COMMANDS = 3;
 
@@ -37,7 +37,7 @@ function problemLines(problems: readonly Problem[], maxCommands: number): readon
   ]);
 }
 
-export function renderText(report: DrillReport): string {
+export function renderText(report: DrillReport, { showsSymptoms = false } = {}): string {
   const { columns, lines } = providerTable(report);
   const hint = commandLines(report).length === 0 ? [] : ['drill.md has a command that shows each failure.'];
   return terminalText(
@@ -48,7 +48,7 @@ export function renderText(report: DrillReport): string {
       lines.length === 0 ? [] : [plainTable(columns, lines)],
       sharedOutageLines(report),
       titled(UNREQUIRED_TITLE, problemLines(problemsOf(report, { required: false }), 0)),
-      symptomSentences(report),
+      showsSymptoms ? symptomSentences(report) : [],
       [...limitSentences(report), ...otherNotes(report), ...hint],
       [verdictSentence(report), labSentence(report)],
     ]),

@@ -29,6 +29,8 @@ export interface Outcome {
   readonly status: 'pass' | 'fail' | 'unknown';
   readonly failure?: 'no-answer' | 'error' | 'expectation';
   readonly reason: string;
+  /** What the node left out of the chat because of the provider's type, if that explains the failure. */
+  readonly dropped?: 'tools' | 'images';
   readonly httpStatus?: number;
   readonly streamed?: boolean;
   /** The members that answered, as `provider/model`. Only a provider's outage has them. */
@@ -65,7 +67,7 @@ export interface DrillRow {
   readonly providers: readonly string[];
   /** The name of the first row that calls the same models. */
   readonly sameRouteAs?: string;
-  readonly healthy: Outcome & Pick<DrillCell, 'command'>;
+  readonly healthy: Outcome & Pick<DrillCell, 'command' | 'advice'>;
   /** Set if a plain spec fails as a stream without any outage, or the reverse. A spec's cells then cover only its own mode. */
   readonly otherMode?: Outcome;
   /** It is empty for a spec that fails without an outage, is not in the lab, or has neither a chat nor `survives`. */

@@ -3,7 +3,7 @@ import { groupBy, range } from 'es-toolkit';
 import { omitUndefined } from '../omit-undefined.js';
 import { writeClusterFile } from '../scenarios/scenario-lab.js';
 import { startLab } from '../start-lab.js';
-import { adviceFor, unknownNameSentences } from './advice.js';
+import { adviceFor, memberAdvice, unknownNameSentences } from './advice.js';
 import { DrillLab } from './drill-lab.js';
 import { asWritten, hasChat, inBothModes, isStreamed } from './drill-specs.js';
 import type { DrillPlan, PlannedRow } from './plan.js';
@@ -19,7 +19,10 @@ import { SYMPTOM_COUNT, trySymptoms } from './symptoms.js';
 const FAKE_NODE_LIMITS = { perNode: 8 };
 const BROKEN_STREAM_ADVICE =
   'Its stream fails without any outage too. If no application streams this route, give it expect: { streaming: false }.';
-const NOT_IN_LAB: Outcome = { status: 'unknown', reason: "the route is in a user's rows of the database, which the lab does not have" };
+const NOT_IN_LAB: Outcome = {
+  status: 'unknown',
+  reason: 'this route belongs to a user and is stored in your database, so the lab does not have it',
+};
 
 function stepsOf(plan: DrillPlan): readonly Step[] {
   const { rows, outages, nodes, hasSymptoms } = plan;
@@ -62,9 +65,12 @@ function rowOf(plan: DrillPlan, planned: PlannedRow, asWrittenOutcome: Outcome, 
   const own = failedControls.find(({ streamed }) => streamed === isStreamed(spec));
   // The run as written reaches only the first of several members of equal weight, and the control reaches them all.
   const healthy = own?.failure === 'error' && hasChat(spec) ? own : asWrittenOutcome;
-  if (healthy.status !== 'pass') return { ...row, healthy: { ...healthy, command: showCommand(plan, spec, healthy) }, cells: [] };
+  if (healthy.status !== 'pass') {
+    const advice = memberAdvice(plan.lab, spec, healthy);
+    return { ...row, healthy: { ...healthy, ...omitUndefined({ advice }), command: showCommand(plan, spec, healthy) }, cells: [] };
+  }
   if (own !== undefined) {
-    const reason = `sent as in an outage, it does not pass even without one: ${own.reason}`;
+    const reason = `it does not pass through the balancer, even without an outage: ${own.reason}`;
     return { ...row, healthy, cells: cellsFrom(() => ({ status: 'unknown', reason })) };
   }
   const [otherMode] = failedControls;

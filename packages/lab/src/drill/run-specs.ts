@@ -1,4 +1,5 @@
-import { allChecks, type Cluster, type JudgedCase, type RunRecord, runChecks } from 'aisbf-check';
+import { allChecks, type Cluster, type JudgedCase, type RunRecord, type RunView, runChecks } from 'aisbf-check';
+import { droppedPartOf } from 'aisbf-check/runs';
 import { omit } from 'es-toolkit';
 import { z } from 'zod';
 import { omitUndefined } from '../omit-undefined.js';
@@ -23,15 +24,16 @@ function chatOf({ cell, verdict }: JudgedCase, { started, observations }: RunRec
   return body && { path: request.path, model: body.model, identity: identity.id, tokenVariable: identity.token.name };
 }
 
-function outcomeOf(judged: JudgedCase, record: RunRecord): Outcome {
+function outcomeOf(judged: JudgedCase, view: RunView): Outcome {
   const { status, code, reason, data } = judged.verdict;
   const measured = {
     reason,
-    ...omitUndefined({ httpStatus: numberIn(data.status), latencyMs: numberIn(data['latencyMs']), chat: chatOf(judged, record) }),
+    ...omitUndefined({ httpStatus: numberIn(data.status), latencyMs: numberIn(data['latencyMs']), chat: chatOf(judged, view.record) }),
   };
   if (status !== 'fail') return { ...measured, status: status === 'pass' ? 'pass' : 'unknown' };
   if (code === 'no-answer') return { ...measured, status, failure: 'no-answer' };
-  return { ...measured, status, failure: code === 'unmet-expectation' ? 'expectation' : 'error' };
+  if (code !== 'unmet-expectation') return { ...measured, status, failure: 'error' };
+  return { ...measured, status, failure: 'expectation', ...omitUndefined({ dropped: droppedPartOf(view, [judged]) }) };
 }
 
 /** Runs specs against the lab's cluster, and returns the worst outcome of each. */
@@ -43,7 +45,7 @@ export async function runSpecs(labCluster: Cluster, specs: readonly Spec[], sign
   signal?.throwIfAborted();
   return new Map(
     specs.map((spec) => {
-      const outcomes = view.cells.filter(({ cell }) => cell.part === spec.name).map((judged) => outcomeOf(judged, view.record));
+      const outcomes = view.cells.filter(({ cell }) => cell.part === spec.name).map((judged) => outcomeOf(judged, view));
       return [spec.name, { ...worstOf(outcomes), streamed: isStreamed(spec) }];
     }),
   );

@@ -44,7 +44,7 @@ export function problemsOf(report: DrillReport, { required }: { readonly require
 export function standInSentences({ standIns, rows }: DrillReport): readonly string[] {
   return standIns.flatMap((standIn) => {
     const { provider, isAccepted } = standIn;
-    if (isAccepted) return [`Results rest on --assume ${quote(provider)}. ${standInNote(standIn)}`];
+    if (isAccepted) return [`These results depend on --assume ${quote(provider)}. ${standInNote(standIn)}`];
     const labels = rows.filter(({ healthy }) => healthy.standIns?.includes(provider)).map(({ label }) => label);
     if (labels.length === 0) return [];
     return [`? No result for ${shortList(labels)}. ${standInNote(standIn)} To accept that, add --assume ${quote(provider)}.`];
@@ -74,7 +74,7 @@ export function limitSentences(report: DrillReport): readonly string[] {
   const hidden = rows.filter((row) => !row.cells.some((cell) => isOwnResult(report, row, cell))).length;
   const notSent = rows.filter((row) => row.cells.some(({ measuredWith }) => measuredWith !== undefined)).map(({ label }) => label);
   const sentences: readonly (readonly [boolean, string])[] = [
-    [cells.some(({ required, status }) => required && status === 'fail'), '✗! marks a failure that survives does not allow.'],
+    [cells.some(({ required, status }) => required && status === 'fail'), '✗! blocks the change.'],
     [hidden > 0, `Not shown: ${plural(hidden, 'spec')} with the same results as ${hidden === 1 ? 'its route' : 'their routes'}.`],
     [
       cells.some(({ servedBy }) => servedBy !== undefined),
@@ -82,11 +82,11 @@ export function limitSentences(report: DrillReport): readonly string[] {
     ],
     [
       notSent.length > 0,
-      `Not sent without Redis, because another spec of the route passed: ${shortList(notSent)}. Add redis to a spec's survives to send it.`,
+      `Not sent without Redis, because another spec of the route passed: ${shortList(notSent)}. To send it, give it survives: [redis].`,
     ],
     [
       report.lab.nodeKind === 'fake' && cells.length > 0,
-      'Not measured: times. Released nodes need seconds to fail over, and up to a minute for a chat without Redis (--node-kind real).',
+      'Not measured: response times. Released nodes need seconds to fail over, and up to a minute for a chat without Redis (--node-kind real).',
     ],
   ];
   return sentences.filter(([applies]) => applies).map(([, sentence]) => sentence);
@@ -96,7 +96,7 @@ export function symptomSentences({ symptoms }: DrillReport): readonly string[] {
   if (symptoms.length === 0) return [];
   const lines = symptoms.map(({ symptom, noticedBy, notTried }) => {
     if (notTried !== undefined) return `? Not tried: ${symptom} (${notTried}).`;
-    if (noticedBy.length === 0) return `✗ None fails when ${symptom}: see examples/pull-request/specs/shop.yaml.`;
+    if (noticedBy.length === 0) return `✗ No spec fails when ${symptom}: see examples/pull-request/specs/shop.yaml.`;
     return `✓ When ${symptom}: ${shortList(noticedBy.map((name) => `"${name}"`))}.`;
   });
   const noticed = symptoms.filter(({ noticedBy }) => noticedBy.length > 0).length;
@@ -130,13 +130,14 @@ export function verdictSentence({ rows, exitCode, standIns }: DrillReport): stri
     ];
   };
   const parts = exitCode === 0 ? counted('pass', 'passed') : [...counted('fail', 'failed'), ...counted('unknown', 'had no result')];
-  const unrequired = exitCode === 0 && inOutages.length === 0 ? ['no outage is required (add survives:)'] : [];
+  const unrequired =
+    exitCode === 0 && inOutages.length === 0 ? ['nothing has to survive an outage (add survives: [provider] to a route)'] : [];
   const accepted = uniq(standIns.filter(({ isAccepted }) => isAccepted).map(({ provider }) => provider));
   const assuming = accepted.length === 0 ? '' : ` Stand-ins were assumed for ${accepted.join(', ')}.`;
   return `${['PASS', 'FAIL', 'INCONCLUSIVE'][exitCode]}  ${[...parts, ...unrequired].join('; ')}.${assuming}`;
 }
 
 export function labSentence({ lab, durationMs }: DrillReport): string {
-  const nodes = lab.nodeKind === 'real' ? `${plural(lab.nodes, 'released node')} of` : `${plural(lab.nodes, 'fake node')} like`;
+  const nodes = lab.nodeKind === 'real' ? `${plural(lab.nodes, 'released node')} of` : `${plural(lab.nodes, 'fake node')} simulating`;
   return `${nodes} AISBF ${lab.release} · fake providers · the lab's balancer, not yours · time limits not applied · ${durationText(durationMs)}`;
 }

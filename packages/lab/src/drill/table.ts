@@ -23,8 +23,9 @@ export function shortList(items: readonly string[]): string {
 }
 
 /** The result alone, by which cells are compared. */
-function resultText({ status, failure = 'error', httpStatus = 0, streamed }: DrillCell): string {
+function resultText({ status, failure = 'error', httpStatus = 0, streamed, dropped }: DrillCell): string {
   if (status !== 'fail') return status === 'pass' ? '✓' : '?';
+  if (dropped !== undefined) return `✗ ${dropped} dropped`;
   return `✗ ${streamed ? 'streams ' : ''}${httpStatus >= 400 ? httpStatus : FAILURE_WORDS[failure]}`;
 }
 
