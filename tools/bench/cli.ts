@@ -12,6 +12,10 @@ const BENCHMARKS: Tasks = {
     description: 'findings for node faults at 2 of 3 nodes, and for provider faults at half of the calls',
     steps: [BUILD_STEP, ['tools/majority/run.mjs']],
   },
+  'small-files': {
+    description: 'findings for the faults that a chat meets, with the small cluster files that people write',
+    steps: [BUILD_STEP, ['tools/small-files/run.mjs']],
+  },
   reproduce: {
     description: 'how many records of `aisbf-check score --records DIR` are enough to reproduce their fault',
     steps: [BUILD_STEP, ['scripts/closed-loop.mjs']],
