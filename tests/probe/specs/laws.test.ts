@@ -6,8 +6,11 @@ const chat = (name: string, model: string, more = '') =>
   `- { name: ${name}, as: ops, chat: { model: ${model}, prompt: ${name}${more} }, expect: { content: { contains: yes please } } }\n`;
 const says = (content: string): Reply => completion({ content });
 
-test('one wrong answer names no node, and says that nodes could not be compared', async () => {
-  const { document } = await runSpecs(chat('a', 'alpha/m'), ({ node }) => says(node === 'n2' ? 'no' : 'yes please'), SPENDS);
+test('without repeats, one wrong answer names no node, and says that nodes could not be compared', async () => {
+  const { document } = await runSpecs(chat('a', 'alpha/m'), ({ node }) => says(node === 'n2' ? 'no' : 'yes please'), {
+    ...SPENDS,
+    disambiguate: false,
+  });
   expect(document.findings).toMatchObject([{ id: 'spec-fails', attribution: 'ambiguous', rivals: [[{ level: 'n2' }]] }]);
   expect(document.findings[0]?.evidence.facts.join()).toContain('nodes could not be compared');
 });

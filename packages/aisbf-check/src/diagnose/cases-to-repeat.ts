@@ -3,16 +3,17 @@ import { isFailedCase, providersOf } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Allowance } from '../model/effect.js';
-import { SPECS_CHECK } from '../model/spec.js';
-import { claimsByRules } from './diagnose.js';
+import type { Repetition } from '../record/events.js';
+import { claimsByRules, diagnoseFully } from './diagnose.js';
 import { isProviderCode } from './facts/controls.js';
 import { neededStores } from './facts/needed-stores.js';
 import { CASE_COMPARISON_OPTIONS } from './locate/cases/attribution.js';
 import { observationsOf } from './locate/cases/observations.js';
 import { attributionsOf, unexplainedCasesOf } from './locate/cases/remainder.js';
 import { informativeRequests } from './locate/next-requests.js';
-import { withoutSpecs } from './specs/spec-cases.js';
-import { testsToCompareOnMembers } from './specs/tests-to-compare.js';
+import { withSpecsAsRouteCalls } from './specs/route-calls.js';
+import { specCases } from './specs/spec-cases.js';
+import { specTestsToRepeat } from './specs/tests-to-repeat.js';
 
 /** At most this many requests are sent before the results are evaluated again. */
 const MAX_BATCH_REQUESTS = 8;
@@ -25,7 +26,7 @@ const MAX_REPEATED_REQUEST_MS = 1000;
 export interface RepeatLimits {
   /** The maximum number of requests for all repeats together. */
   readonly maxRequests: number;
-  /** The side effects that the repeats may have. */
+  /** The side effects that repeats of built-in checks may have. A spec is repeated with the permissions that it ran with. */
   readonly allow: readonly Allowance[];
 }
 
@@ -41,19 +42,13 @@ function hadRepeatWithoutResult({ record: { repeated = [] } }: RunView, { id, at
   return startedRepeats > repeatsWithResult;
 }
 
-/**
- * Chooses the test cases to run again when the failures have several possible causes. It prefers test cases that would pass under one
- * cause and fail under another. The list is empty if every cause is known, or if no repeat would add information.
- */
-export function casesToRepeat(run: RunView, checks: readonly Check[], { maxRequests, allow }: RepeatLimits): readonly CaseId[] {
-  const specsCheck = allow.includes('spends') ? checks.find(({ id }) => id === SPECS_CHECK) : undefined;
-  const specTests = specsCheck === undefined ? [] : testsToCompareOnMembers(run, specsCheck, maxRequests);
-  if (specTests.length > 0) return specTests;
-  const view = withoutSpecs(run);
-  const noneExplained = new Set<CaseId>();
-  const hasFailuresToExplain = unexplainedCasesOf(view, noneExplained).length > 0;
+/** Prefers test cases that would pass under one cause and fail under another. */
+function builtInCasesToRepeat(run: RunView, checks: readonly Check[], { maxRequests, allow }: RepeatLimits): readonly CaseId[] {
+  const view = withSpecsAsRouteCalls(run);
+  const ofSpecs = new Set(specCases(run).map(({ id }) => id));
+  const hasFailuresToExplain = unexplainedCasesOf(view, ofSpecs).length > 0;
   if (!hasFailuresToExplain) return [];
-  const explained = new Set(claimsByRules(view).flatMap((claim) => claim.explains));
+  const explained = new Set([...ofSpecs, ...claimsByRules(view).flatMap((claim) => claim.explains)]);
   const attributions = attributionsOf(view, explained);
   const isEveryCauseKnown = attributions.every(({ kind }) => kind === 'attributed' || kind === 'everything');
   if (isEveryCauseKnown) return [];
@@ -92,4 +87,11 @@ export function casesToRepeat(run: RunView, checks: readonly Check[], { maxReque
     remainingRequests -= requestCount;
   }
   return [...chosen];
+}
+
+/** Chooses the test cases to run again. There are none if every cause is known, or if no repeat would add information. */
+export function casesToRepeat(run: RunView, checks: readonly Check[], limits: RepeatLimits): Repetition {
+  const causes = specCases(run).some(isFailedCase) ? diagnoseFully(run, new Date(run.record.started.at)).causes : [];
+  const ofSpecs = specTestsToRepeat(run, causes, limits.maxRequests, limits.allow.includes('spends'));
+  return ofSpecs ?? { cells: builtInCasesToRepeat(run, checks, limits) };
 }

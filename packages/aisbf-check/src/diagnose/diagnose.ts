@@ -23,7 +23,7 @@ import { coverageFindingsOf } from './rules/coverage.js';
 import { findingsOfMissingNodes, withNodeAddresses } from './rules/dns-nodes.js';
 import { allRules } from './rules/registry.js';
 import { diagnoseShard } from './rules/shard-finding.js';
-import { withoutSpecs } from './specs/spec-cases.js';
+import { withSpecsAsRouteCalls } from './specs/route-calls.js';
 import { isSpecClaim } from './specs/spec-claims.js';
 import { findingsOfUnclearSpecs, hasComeTrue } from './specs/unclear-specs.js';
 
@@ -52,7 +52,7 @@ export function claimsByRules(view: RunView, rules: readonly Rule[] = allRules, 
   return [...exclusive, ...runStage(passes, 'choose', remaining, proposedBy(remaining, otherRules))];
 }
 
-function claimsIn(view: RunView, rules: readonly Rule[], passes = PASSES, ruleView = withoutSpecs(view)): readonly Claim[] {
+function claimsIn(view: RunView, rules: readonly Rule[], passes = PASSES, ruleView = withSpecsAsRouteCalls(view)): readonly Claim[] {
   const located = runStage(passes, 'locate', ruleView, claimsByRules(ruleView, rules, passes));
   return runStage(passes, 'settle', view, located);
 }
@@ -93,7 +93,7 @@ export function diagnoseFully(
   // The results of a shard are incomplete, so it is diagnosed differently.
   if (view.record.started.shard !== undefined) return diagnoseShard(view, view.record.started.shard);
   const { cluster } = view.ctx;
-  const ruleView = withoutSpecs(view);
+  const ruleView = withSpecsAsRouteCalls(view);
   const claims = claimsIn(view, rules, passes, ruleView);
   const identities = identitiesOf(cluster, claims);
   const described = claims.map((claim, index) => ({

@@ -34,6 +34,8 @@ export interface CheckContext {
   readonly sharedChats?: { readonly specs: ReadonlySet<string> };
   /** Set while a test case runs again, to tell the possible causes of a failure apart. */
   readonly isRepetition?: true;
+  /** Set instead while a spec is sent again as it is: 2 for the first repeat. Only its own requests are new. */
+  readonly specRound?: number;
 }
 
 /** How many requests a test case sends, and how many of them are chat completions. */

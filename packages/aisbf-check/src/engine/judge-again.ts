@@ -12,11 +12,8 @@ const REPEAT_SUFFIX = / again-\d+$/;
 export const isRepeat = (key: string): boolean => REPEAT_SUFFIX.test(key);
 
 /** A new seed changes prompts and names, so no node has a cached response for them. */
-export const contextForRepetition = (ctx: CheckContext, nth: number): CheckContext => ({
-  ...ctx,
-  seed: `${ctx.seed}-${nth}`,
-  isRepetition: true,
-});
+export const contextForRepetition = (ctx: CheckContext, nth: number, unchanged = false): CheckContext =>
+  unchanged ? { ...ctx, specRound: nth } : { ...ctx, seed: `${ctx.seed}-${nth}`, isRepetition: true };
 
 /** Reads and chats may be repeated. A login form counts as a read but must not be repeated, because a node locks an account after 10 failures. */
 function isRepeatable(request: ProbeRequest): boolean {
@@ -60,6 +57,7 @@ function responsesWithSuffix(responses: Responses, suffix: string): Responses {
 export function* judgeAgain(check: Check, testCase: TestCase, ctx: CheckContext, nth: number): Judging<TestResult | undefined> {
   const suffix = repeatSuffix(nth);
   const generator = judgeCase(check, testCase, ctx);
+  if (ctx.specRound !== undefined) return yield* generator;
   let step = generator.next();
   while (step.done !== true) {
     const repeatedRequests = step.value.flatMap((request) => withKeySuffix(request, suffix) ?? []);

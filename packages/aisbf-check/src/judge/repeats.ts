@@ -1,3 +1,4 @@
+import { partition } from 'es-toolkit';
 import type { Check, CheckContext } from '../engine/check.js';
 import { replay } from '../engine/check-driver.js';
 import { contextForRepetition, isRepeat, judgeAgain } from '../engine/judge-again.js';
@@ -7,6 +8,7 @@ import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
+import { dataStrings, unique } from './result-queries.js';
 import type { JudgedCase } from './run-view.js';
 
 const isConclusive = ({ status }: TestResult): boolean => status === 'pass' || status === 'fail';
@@ -28,23 +30,38 @@ export function repeatsOf(
   ctx: CheckContext,
   responses: Responses,
 ): (check: Check, testCase: TestCase) => readonly TestResult[] {
-  const repetitions = repeated.map(({ nth, cells }) => ({ nth, caseIds: new Set(cells), ctx: contextForRepetition(ctx, nth) }));
+  const repetitions = repeated.map(({ nth, cells, unchanged }) => ({
+    nth,
+    caseIds: new Set(cells),
+    ctx: contextForRepetition(ctx, nth, unchanged),
+  }));
   return (check, testCase) =>
     repetitions
       .filter((repetition) => repetition.caseIds.has(caseId(testCase)))
       .flatMap((repetition) => judgeRepetition(check, testCase, repetition.ctx, repetition.nth, responses));
 }
 
+/** A member that both passed and failed shows that answers vary, and then no member stands out. */
+function comparisonOfMembers(testCase: JudgedCase, rounds: readonly TestResult[]): TestResult['data'] {
+  if (rounds.length === 0) return {};
+  const membersIn = (list: 'passingMembers' | 'failingMembers') =>
+    unique(rounds.flatMap((verdict) => dataStrings({ ...testCase, verdict }, list)));
+  const [passingMembers, failingMembers] = [membersIn('passingMembers'), membersIn('failingMembers')];
+  return { passingMembers, failingMembers: failingMembers.some((member) => passingMembers.includes(member)) ? [] : failingMembers };
+}
+
 /** The test case passes only if every attempt passed. */
-export function withRepeats(testCase: JudgedCase, repeats: readonly TestResult[]): JudgedCase {
-  if (repeats.length === 0 || !isConclusive(testCase.verdict)) return testCase;
-  // The repetition of a spec goes to the members of its route, so it is no further attempt.
-  const onMembers = repeats.find(({ data }) => 'passingMembers' in data);
-  if (onMembers !== undefined)
-    return { ...testCase, verdict: { ...testCase.verdict, data: { ...testCase.verdict.data, ...onMembers.data } } };
-  const attemptResults = [testCase.verdict, ...repeats];
-  const failures = attemptResults.filter(({ status }) => status === 'fail');
-  return { ...testCase, verdict: failures[0] ?? testCase.verdict, attempts: { failed: failures.length, of: attemptResults.length } };
+export function withRepeats(testCase: JudgedCase, results: readonly TestResult[]): JudgedCase {
+  if (results.length === 0 || !isConclusive(testCase.verdict)) return testCase;
+  // A chat that went to the members of its route is no further attempt.
+  const [onMembers, repeats] = partition(results, ({ data }) => 'passingMembers' in data);
+  const failures = [testCase.verdict, ...repeats].filter(({ status }) => status === 'fail');
+  const verdict = failures[0] ?? testCase.verdict;
+  return {
+    ...testCase,
+    verdict: { ...verdict, data: { ...verdict.data, ...comparisonOfMembers(testCase, onMembers) } },
+    ...(repeats.length > 0 && { repeats, attempts: { failed: failures.length, of: repeats.length + 1 } }),
+  };
 }
 
 /** Hides the repeated requests from `all()`. They can still be fetched by key. */

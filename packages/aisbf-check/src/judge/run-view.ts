@@ -20,6 +20,8 @@ export interface JudgedCase {
   readonly basis?: Basis;
   /** Set if the test case was repeated. `{ failed: 1, of: 3 }` means that 1 of 3 attempts failed. */
   readonly attempts?: { readonly failed: number; readonly of: number };
+  /** The results of the attempts after the first. */
+  readonly repeats?: readonly TestResult[];
 }
 
 /** A run record together with the results that were computed from it. It is the input of the diagnosis and the reports. */

@@ -95,11 +95,16 @@ export interface Planned {
 }
 
 /** Test cases that were repeated with new requests, because the failures had several possible explanations. */
-export interface Repeated {
+export interface Repeated extends Repetition {
   readonly type: 'repeated';
   /** The number of the attempt, 2 for the first repeat. The keys of the new requests contain this number. */
   readonly nth: number;
+}
+
+export interface Repetition {
   readonly cells: readonly CaseId[];
+  /** Set if tests of specs are sent again as they are. Without it, the chat of a spec goes to each member of its route. */
+  readonly unchanged?: true;
 }
 
 /** The stored result (`verdict`) of a test case. An export shortens the responses, so some results can no longer be computed from them. */

@@ -17,7 +17,7 @@ export const createRepeatChooser =
   (checks: readonly Check[], allow: readonly Allowance[]): ChooseRepeats =>
   (recordSoFar, results, limit) => {
     const hasFailures = [...results.values()].some(({ status }) => status === 'fail' || status === 'unknown');
-    if (!hasFailures) return [];
+    if (!hasFailures) return undefined;
     const evaluatedRun = judgeRecord(recordSoFar, checks, contractOf, results);
     return casesToRepeat(evaluatedRun, checks, { maxRequests: limit, allow });
   };

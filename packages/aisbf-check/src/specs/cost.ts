@@ -1,10 +1,13 @@
+import { sumBy } from 'es-toolkit';
 import { MAX_MEMBERS, readCountBeforeChat, usualControlChatsCost } from '../engine/chat/chat-cases.js';
-import type { Cost, CostPart } from '../engine/check.js';
+import { destinationOf } from '../engine/chat/route-chat.js';
+import type { CheckContext, Cost, CostPart } from '../engine/check.js';
 import { chatsFor, costOfReads } from '../engine/cost-parts.js';
 import { nodesReachedThrough, probedNodes } from '../engine/nodes.js';
 import { providerRoutingKind } from '../engine/probes/chat.js';
 import type { Destination } from '../model/probe-request.js';
-import type { SpecStep } from '../model/spec.js';
+import type { Spec, SpecStep } from '../model/spec.js';
+import type { TestCase } from '../model/test-case.js';
 import { expectedRejectionOf } from './judge-rejection.js';
 import { allStepsOf } from './permissions.js';
 import { maxPolls } from './poll.js';
@@ -86,6 +89,15 @@ export function maxCostParts(test: SpecTest): readonly CostPart[] {
   const attempts = test.spec.passes?.attempts ?? 1;
   const reloadsAndLogins = reloadedNodes * (attempts + 1);
   return [...allStepsOf(test.spec).flatMap((step, index) => maxCostOfStep(test, step, index)), costOfReads(reloadsAndLogins)];
+}
+
+/** Returns the most requests that a repeat of this test sends. Its routes are prepared by then, and its accounts logged in. */
+export function maxOwnRequests(ctx: CheckContext, spec: Spec, testCase: TestCase): number {
+  const ofStep = (step: SpecStep): number => {
+    const targetCount = comparesNodes(step) ? probedNodes(ctx.cluster).length : stepTargets(ctx, step, destinationOf(testCase)).length;
+    return targetCount * maxPolls(step) * (step.effect === 'spends' ? MAX_ROUTE_NAMES : 1);
+  };
+  return sumBy(allStepsOf(spec), ofStep) * (spec.passes?.attempts ?? 1);
 }
 
 function usualCostOfStep(test: SpecTest, step: SpecStep): readonly CostPart[] {

@@ -25,7 +25,7 @@ export function onlyChatOf(spec: Spec): ChatStep | undefined {
   return step?.action.kind === 'chat' && others.length === 0 ? { ...step, action: step.action } : undefined;
 }
 
-export function maxCostOnMembers({ ctx, spec }: SpecTest): Cost {
+export function maxCostOnMembers({ ctx, spec }: Pick<SpecTest, 'ctx' | 'spec'>): Cost {
   // A plain chat precedes each stream.
   const completions = MAX_COMPARED_MEMBERS * (onlyChatOf(spec)?.action.fields['stream'] === true ? 2 : 1);
   return { requests: completions + readCountBeforeChat(ctx), completions };

@@ -46,8 +46,9 @@ export class TestRun {
   readonly #initialVariables: Variables;
   #lastEndMs: number | undefined;
 
-  constructor(test: SpecTest, attempt: number) {
+  constructor(test: SpecTest, nth: number) {
     const { ctx, spec, identity, origin } = test;
+    const attempt = ctx.specRound === undefined ? nth : `${nth} of round ${ctx.specRound}`;
     const testId = `${spec.name} as ${identity} on ${destinationName(origin)}, attempt ${attempt}`;
     const { redis } = ctx.cluster;
     const usesUnique = allStepsOf(spec).some((step) => variablesOf(step).includes('unique'));

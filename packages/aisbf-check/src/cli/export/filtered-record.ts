@@ -60,7 +60,7 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
         ...pick(timing, ['attempt', 'round', 'traceparent', 'at', 'atMs', 'durationMs']),
       },
     })),
-    ...repeated.map((event) => pick(event, ['type', 'nth', 'cells'])),
+    ...repeated.map((event) => pick(event, ['type', 'nth', 'cells', 'unchanged'])),
     ...(ended === undefined ? [] : [filteredEndEvent(ended, started, filter)]),
   ];
 }

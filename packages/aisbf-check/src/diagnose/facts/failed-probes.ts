@@ -1,10 +1,10 @@
 import { interpretResponse } from '../../contracts/reading.js';
+import { generalEvidenceIn } from '../../engine/judging.js';
 import { isFailedCase, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
 import type { Diagnosis } from '../diagnosis.js';
-import { withoutSpecs } from '../specs/spec-cases.js';
 
 function isFailedProbe({ question, outcome }: Observation): boolean {
   if (outcome.kind !== 'answered') return outcome.kind === 'unanswered';
@@ -44,7 +44,7 @@ const expectsErrorStatus = ({ ctx }: RunView, route: string | undefined): boolea
 
 export function unreportedFailures(view: RunView, { findings, explained }: Diagnosis): readonly Observation[] {
   if (findings.some(mayExplainAnyFailure)) return [];
-  const failures = [...withoutSpecs(view).seen.all()].filter(
+  const failures = [...generalEvidenceIn(view.seen).all()].filter(
     (observation) => isFailedProbe(observation) && !isMeantToFail(view, observation),
   );
   if (failures.length === 0) return [];

@@ -1,3 +1,4 @@
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import {
   casesOfCheck,
   dataString,
@@ -15,6 +16,7 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import { memoizePerObject } from '../../model/once.js';
+import { exchangesWith } from './gateway-responses.js';
 
 /** True if the test case shows whether a node responds. A TLS test case counts only if it found a bad certificate, which prevents responses. */
 export const showsWhetherNodeResponds = (testCase: JudgedCase): boolean =>
@@ -89,6 +91,31 @@ const BROKEN_CHAT_CODES = [
   'all-providers-failed',
 ] as const;
 
+const chatsSentTo = (view: RunView, node: string): readonly ExchangeWithResponse[] =>
+  exchangesWith(view, node).filter(({ request }) => request.chat !== undefined);
+
+const completingProviders = memoizePerObject((view: RunView) => {
+  const chats = probedNodesOf(view).flatMap((node) => chatsSentTo(view, node));
+  return new Set(chats.flatMap(({ request, reading }) => (reading.meaning.code === 'completed' ? (request.factors.provider ?? []) : [])));
+});
+
+/** Returns the chats with one provider that failed on this node, and completed on another. */
+export const failedControlChats = (view: RunView, node: string): readonly ExchangeWithResponse[] =>
+  chatsSentTo(view, node).filter(
+    ({ request, reading }) =>
+      !reading.isFromGateway &&
+      BROKEN_CHAT_CODES.some((code) => code === reading.meaning.code) &&
+      completingProviders(view).has(request.factors.provider ?? ''),
+  );
+
+/** A failed control chat has no test case, and keeps the declared chats from being sent to its node. */
+function failsEveryControlChat(view: RunView, node: string): boolean {
+  if (chatsSentTo(view, node).some(({ reading }) => reading.meaning.code === 'completed')) return false;
+  const failed = failedControlChats(view, node);
+  const providers = new Set(failed.map(({ request }) => request.factors.provider));
+  return providers.size > 1 || (providers.size === 1 && failed.every(({ reading }) => reading.author === 'node' && reading.status === 500));
+}
+
 /**
  * Returns the nodes that pass the health check but complete no chat. To rule out a broken provider, a node must fail with at least 2
  * providers that work on other nodes. If every failure is an unhandled exception of the node, 1 such provider is enough.
@@ -97,8 +124,9 @@ export const nodesFailingEveryChat = memoizePerObject((view: RunView): ReadonlyS
   const failing = probedNodesOf(view).filter((node) => {
     const chats = directChatsOn(view, node);
     const failedChats = chats.filter((testCase) => failedWith(testCase, ...BROKEN_CHAT_CODES));
-    if (failedChats.length === 0 || chats.some(isPassedCase)) return false;
+    if (chats.length === 0 || chats.some(isPassedCase)) return false;
     if (!healthCases(view).some((testCase) => testCase.cell.node === node && isPassedCase(testCase))) return false;
+    if (failsEveryControlChat(view, node)) return true;
     const passingElsewhere = failedChats.filter((testCase) => sameChatOnEachNode(view, testCase).some(isPassedCase));
     const providers = new Set(
       passingElsewhere.map((testCase) => testCase.factors.provider ?? dataString(testCase, 'provider') ?? `route ${testCase.cell.route}`),

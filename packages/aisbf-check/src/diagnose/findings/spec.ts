@@ -25,6 +25,11 @@ export const specFails = {
       firstCheck:
         'No node of this release passes {fields} on, so no provider or route can obey it. Request the same in the prompt or with a tool, or let the application call the provider itself.',
     },
+    varies: {
+      title: { one: 'Spec "{name}" fails intermittently', several: 'Several specs fail intermittently' },
+      firstCheck:
+        'Compare a failed response with a passed one. If the application can accept both, loosen the expectation or set `passes: 2 of 3`.',
+    },
     'not-compared': {
       firstCheck:
         'Run the spec again, with `passes: 5 of 5`: completions and response times vary. If it fails only on {nodes} again, compare the route there with the other nodes.',

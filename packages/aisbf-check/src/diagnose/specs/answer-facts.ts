@@ -6,6 +6,7 @@ import { joinNamesShort } from '../describe/suspect-names.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import { cachedResponseOf } from './cached-responses.js';
 import { answersTo, areOfOneEach, failedAssertionOf, hasWrongAnswer, possibleAnswerers } from './equal-requests.js';
+import { rateOfRepeats } from './repeat-counts.js';
 import { casesBySpec, specOfCase } from './spec-cases.js';
 
 /** Returns what the nodes dropped from all these chats, if that fits what the tests missed. */
@@ -85,4 +86,15 @@ export function cacheFacts(view: RunView, failures: readonly JudgedCase[]): read
   const nodes = unique(failures.flatMap((failure) => dataStrings(failure, 'failedOn'))).filter((target) => target !== 'balancer');
   const where = nodes.length === 0 ? 'seen only through the balancer' : `also without the balancer, on ${joinNamesShort(nodes)}`;
   return [`the response repeats the id (${id}) and the answer of another request's response, ${where}`];
+}
+
+export function repeatFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
+  const name = failures.find(({ repeats }) => repeats !== undefined)?.cell.part ?? '';
+  const repeated = (casesBySpec(view).get(name) ?? []).filter(({ repeats }) => repeats !== undefined);
+  const hasOneIdentity = unique(repeated.map(({ cell }) => cell.identity)).length === 1;
+  const counts = repeated.map((test) => {
+    const { failed, of } = rateOfRepeats([test]);
+    return `${failed} of ${of} on ${test.cell.node ?? 'the balancer'}${hasOneIdentity ? '' : ` as ${test.cell.identity}`}`;
+  });
+  return counts.length === 0 ? [] : [`failed repeats: ${counts.join(', ')}`];
 }

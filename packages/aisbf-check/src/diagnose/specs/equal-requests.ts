@@ -6,6 +6,7 @@ import { memoizePerObject } from '../../model/once.js';
 import type { Action, Assertion, Spec } from '../../model/spec.js';
 import { ROUTE_EXPECTATIONS } from '../../specs/run-on-members.js';
 import { answerersOf, decisiveChat } from '../facts/answerers.js';
+import { attemptsOf } from './repeat-counts.js';
 import { specCases, specOfCase } from './spec-cases.js';
 
 // Tests that send the same request to different routes are each other's controls.
@@ -77,7 +78,7 @@ interface Answers {
 const answersCache = memoizePerObject((_: RunView) => new Map<string, Answers>());
 
 function collectAnswers(view: RunView, failure: JudgedCase): Answers {
-  const tests = equalTests(view, failure);
+  const tests = attemptsOf(equalTests(view, failure));
   const wrongAnswerers = tests.filter((test) => hasWrongAnswer(view, test)).map((test) => possibleAnswerers(view, test));
   const passingMembers = tests.flatMap((test) => dataStrings(test, 'passingMembers')).map((member) => [member]);
   return {

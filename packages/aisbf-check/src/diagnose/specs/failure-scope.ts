@@ -14,6 +14,7 @@ import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import { balancerSuspect, nodeSuspect, providerSuspect } from '../facts/suspects.js';
+import { attemptsOf, failsSometimes, isConfirmed, mayVary } from './repeat-counts.js';
 import { isOnUnknownNode, nodesOfFailedStep } from './spec-cases.js';
 
 /** A scope names the components that the failed tests of a spec share and its passed tests lack. */
@@ -73,26 +74,28 @@ function separatingNodes(failures: readonly JudgedCase[], passes: readonly Judge
 }
 
 /** Returns the providers that served the failed tests, if only other providers served the passed tests. */
-function separatingProviders(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly string[] {
+function separatingProviders(tests: readonly JudgedCase[]): readonly string[] {
+  const [passes, failures] = partition(attemptsOf(tests), isPassedCase);
   const providerOf = (testCase: JudgedCase): string | undefined => dataString(testCase, 'servedProvider');
   if (passes.length === 0 || [...failures, ...passes].some((testCase) => providerOf(testCase) === undefined)) return [];
   const providers = unique(failures.flatMap((testCase) => providerOf(testCase) ?? []));
   return passes.some((testCase) => providers.includes(providerOf(testCase) ?? '')) ? [] : providers;
 }
 
-/** A model may answer differently each time, and one request may be late by chance. Neither shows a fault of the infrastructure. */
-const mayVary = (testCase: JudgedCase): boolean => dataString(testCase, 'meaning') === 'completed' || failedWith(testCase, 'too-slow');
+const isShownToBeChance = (failures: readonly JudgedCase[], tests: readonly JudgedCase[]): boolean =>
+  failures.some(failsSometimes) && !isConfirmed(failures, tests);
 
 /** Compares the failed and the passed tests of one identity. */
 function scopeAmongTargets(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): FailureScope | undefined {
   const failuresOnKnownNodes = failures.filter((testCase) => !isOnUnknownNode(testCase));
-  const nodes = separatingNodes(failuresOnKnownNodes, passes).map(nodeSuspect);
-  const providers = separatingProviders(failures, passes).map(providerSuspect);
+  const isChance = isShownToBeChance(failures, passes);
+  const nodes = isChance ? [] : separatingNodes(failuresOnKnownNodes, passes).map(nodeSuspect);
+  const providers = separatingProviders([...failures, ...passes]).map(providerSuspect);
   if (providers.length > 0) return { kind: 'provider', suspects: providers, rivals: nodes.length > 0 ? [nodes] : [] };
-  if (nodes.length > 0) return { kind: failures.every(mayVary) ? 'may-vary' : 'node', suspects: nodes };
+  if (nodes.length > 0) return { kind: failures.every(mayVary) && !isConfirmed(failures, passes) ? 'may-vary' : 'node', suspects: nodes };
   const isOnlyThroughBalancer =
     failures.every(({ cell }) => cell.entry === 'balancer') && passes.some(({ cell }) => cell.entry === 'direct');
-  return isOnlyThroughBalancer ? { kind: 'balancer', suspects: [balancerSuspect] } : undefined;
+  return isOnlyThroughBalancer && !isChance ? { kind: 'balancer', suspects: [balancerSuspect] } : undefined;
 }
 
 const PROVIDER_ERRORS = ['upstream-failed', 'all-providers-failed', 'in-cooldown'] as const;
@@ -138,7 +141,8 @@ export function scopesOf(failures: readonly JudgedCase[], tests: readonly Judged
   return [...groupedBy(failures, identityOf)].flatMap(([identity, identityFailures]) => {
     const split = splitOffRejectingNodes(identityFailures, passes.get(identity) ?? []);
     if (split !== undefined) return split;
-    const onlyOtherIdentitiesPass = identity !== NO_IDENTITY && !passes.has(identity) && passes.size > 0;
+    const onlyOtherIdentitiesPass =
+      identity !== NO_IDENTITY && !passes.has(identity) && passes.size > 0 && !isShownToBeChance(identityFailures, tests);
     const byIdentity: FailureScope | undefined = onlyOtherIdentitiesPass
       ? { kind: 'identity', suspects: [{ factor: 'identity', level: identity }] }
       : undefined;

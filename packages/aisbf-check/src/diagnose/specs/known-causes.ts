@@ -11,6 +11,7 @@ import {
   isOfCheck,
   isPassedCase,
   providersOf,
+  unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -120,7 +121,7 @@ function withSkippedSpecs(view: RunView, claim: Claim): Claim {
   return {
     ...claim,
     finding: isError ? { ...claim.finding, severity: 'error' } : claim.finding,
-    explains: [...claim.explains, ...skipped.map(({ id }) => id)],
+    explains: unique([...claim.explains, ...skipped.map(({ id }) => id)]),
   };
 }
 
@@ -128,7 +129,7 @@ function withSkippedSpecs(view: RunView, claim: Claim): Claim {
 export function attachSpecsToClaims(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   if (casesBySpec(view).size === 0) return claims;
   const failingSpecs = [...casesBySpec(view).values()].filter((tests) => tests.some(isFailedCase));
-  const alreadyExplained = new Set<JudgedCase>();
+  const alreadyExplained = new Set(claims.flatMap(({ explains }) => casesWithIds(view, explains)));
   return claims.map((claim) => {
     const cause = { claim, failures: casesWithIds(view, claim.explains).filter(isFailedCase) };
     const tests = claim.finding.severity === 'warning' ? [] : failingSpecs.flatMap((testsOfSpec) => explainedBy(view, cause, testsOfSpec));

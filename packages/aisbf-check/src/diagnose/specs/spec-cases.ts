@@ -1,4 +1,3 @@
-import { generalEvidenceIn } from '../../engine/judging.js';
 import { casesOfCheck, dataString, dataStrings, groupedBy, hasCode, servingNodeOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
@@ -12,14 +11,6 @@ export const specCases = (view: RunView): readonly JudgedCase[] =>
   view.ctx.cluster.specs === undefined ? [] : casesOfCheck(view, SPECS_CHECK);
 
 export const casesBySpec = memoizePerObject((view: RunView) => groupedBy(specCases(view), ({ cell }) => cell.part));
-
-/** The built-in rules cannot know which responses a spec expects. */
-export function withoutSpecs<V extends RunView>(view: V): V {
-  if (specCases(view).length === 0) return view;
-  const otherCases = view.cells.filter(({ cell }) => cell.check !== SPECS_CHECK);
-  const otherResponses = generalEvidenceIn(view.seen);
-  return { ...view, cells: otherCases, seen: otherResponses, ...(view.vantages && { vantages: view.vantages.map(withoutSpecs) }) };
-}
 
 /** Whether a failed test got an error or a late response, as opposed to a well-formed response with the wrong content. */
 export const hasError = (testCase: JudgedCase): boolean => !hasCode(testCase, 'unmet-expectation', 'differs');

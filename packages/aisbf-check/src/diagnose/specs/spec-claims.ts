@@ -8,10 +8,11 @@ import { rerunDiagnoseCommand } from '../describe/follow-up.js';
 import { joinAllNames } from '../describe/suspect-names.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
-import { answerFacts, cacheFacts, droppedFieldsOf, droppedPartOf } from './answer-facts.js';
+import { answerFacts, cacheFacts, droppedFieldsOf, droppedPartOf, repeatFacts } from './answer-facts.js';
 import { cachedResponseOf } from './cached-responses.js';
 import { possibleAnswerers } from './equal-requests.js';
 import type { FailureScope, ScopedFailures } from './failure-scope.js';
+import { failsSometimes } from './repeat-counts.js';
 import { scopesAcrossSpecs } from './scope-across-specs.js';
 import { casesBySpec, specOfCase } from './spec-cases.js';
 
@@ -20,7 +21,7 @@ const MAX_FACTS = 4;
 /** A longer curl command, as for a long prompt, would fill the screen. */
 export const MAX_COMMAND_LENGTH = 800;
 /** The longest spec name that keeps a title within 70 characters, for titles without and with the name of a component. */
-const MAX_NAME_LENGTH = { alone: 57, withComponent: 26, withField: 26 } as const;
+const MAX_NAME_LENGTH = { alone: 57, varying: 42, withComponent: 26, withField: 26 } as const;
 
 function shortened(name: string, max: number): string {
   const characters = [...name];
@@ -85,7 +86,7 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
   const limit = knownLimitOf(view, failures, scope);
   const answerers = joinAllNames(unique(failures.flatMap((failure) => possibleAnswerers(view, failure))));
   const commonFields = {
-    facts: [...factsOfScope(view, failures, scope), ...factsOf(failures)],
+    facts: [...repeatFacts(view, failures), ...factsOfScope(view, failures, scope), ...factsOf(failures)],
     next: nextCommand(view, failures),
     explains: failures,
     isHarmless: failures.every((testCase) => specOfCase(view, testCase)?.severity === 'warning'),
@@ -94,8 +95,12 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
     const { variant, values } = droppedFieldWording(view, failures, name) ?? wording ?? {};
     const finding = {
       id: 'spec-fails',
-      variants: [limit ?? variant],
-      values: { name: shortened(name, MAX_NAME_LENGTH.alone), answerers, ...values },
+      variants: [limit ?? variant ?? (failures.some(failsSometimes) ? 'varies' : undefined)],
+      values: {
+        name: shortened(name, failures.some(failsSometimes) ? MAX_NAME_LENGTH.varying : MAX_NAME_LENGTH.alone),
+        answerers,
+        ...values,
+      },
     } as const;
     return makeClaim(RULE, { ...commonFields, finding, suspects: [{ factor: 'spec', level: name }] });
   }

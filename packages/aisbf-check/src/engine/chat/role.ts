@@ -20,7 +20,7 @@ export interface RootListing {
   has(model: ModelRef): boolean;
 }
 
-function rootListing(json: unknown): RootListing {
+export function rootListing(json: unknown): RootListing {
   const root = rootSchema.safeParse(json);
   if (!root.success) return { has: () => false };
   const { providers, rotations, autoselect } = root.data;
@@ -31,7 +31,7 @@ function rootListing(json: unknown): RootListing {
 const UNKNOWN_ROUTE_CODES: readonly string[] = ['route-unknown', 'provider-unknown'];
 
 /** Whether the role may explain a failure: AISBF responds "unknown route" when a user who is no administrator calls a global route. */
-function mayLackRole({ identity, model }: Chat, result: TestResult): boolean {
+export function mayLackRole({ identity, model }: Chat, result: TestResult): boolean {
   const isOrdinaryUser = identity.kind === 'user' && identity.role !== 'admin';
   const isGlobalRoute = !model.kind.startsWith('user-');
   return isOrdinaryUser && isGlobalRoute && UNKNOWN_ROUTE_CODES.includes(result.code);

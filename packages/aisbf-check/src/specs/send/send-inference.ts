@@ -81,7 +81,8 @@ function* harmOf(call: StepCall, inference: Inference): Judging<{ readonly harm:
   }
   const { reachable, listed } = yield* routeMembers(call, model, isStream);
   let isHarmless = false;
-  if (call.to.kind === 'balancer' && kind === 'direct') isHarmless = yield* isRejectedByAllNodes(call, inference);
+  if (call.to.kind === 'balancer' && kind === 'direct' && call.ctx.specRound === undefined)
+    isHarmless = yield* isRejectedByAllNodes(call, inference);
   const groupIfUnknown = reachable === undefined ? { sentinel: providerGroupNameOf({ identity: callerOf(call), model }) } : {};
   const providersAtRisk = isHarmless ? [] : reachable;
   return { harm: { kind, providers: providersAtRisk, ...groupIfUnknown, ...stream }, members: listed };

@@ -5,11 +5,12 @@ import { type Judging, observeAll } from '../../../engine/judging.js';
 import { messagesOf } from '../../../engine/probes/chat.js';
 import { saltedSeed } from '../../../model/cache-marker.js';
 import { requestKey } from '../../../model/key.js';
+import { isTimeout } from '../../../model/lost-connection.js';
 import type { Observation } from '../../../model/observation.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import { mayRepeatReads } from '../repeated-reads.js';
 
-// If a provider fails a call through a node, this run does not call that provider through that node again. The failure may lie with the
+// If a call to a provider fails or times out through a node, this run does not call that provider through that node again. The failure may lie with the
 // provider, or with the node's connection to the provider. Further calls through the other nodes show which is the case.
 
 /** 16 calls are enough: if a provider fails 1 call in 5, at least one of them fails in 97% of runs. */
@@ -19,8 +20,16 @@ const CALL_INTERVAL_MS = 200;
 export const maxRepeatedCalls = (ctx: CheckContext): number => (mayRepeatReads(ctx) ? MAX_CALLS : 0);
 
 const nodeOf = ({ path }: Exchange): string | undefined => path.find(({ kind }) => kind === 'node')?.id;
+const providerOf = ({ request }: Exchange): string => String(request.chat?.providers);
 const isCompleted = ({ reading }: Exchange): boolean => reading.meaning.code === 'completed';
 const isProvidersFailure = (call: Exchange): boolean => call.reading.author === 'provider' && !isCompleted(call);
+
+/** True if a call timed out for good on a node that completes other chats. A node that completes none needs no further control. */
+function timedOutAlone(call: Exchange, all: readonly Exchange[]): boolean {
+  if (!isTimeout(call.lost ?? '') || nodeOf(call) === undefined) return false;
+  const completed = all.filter((other) => isCompleted(other) && nodeOf(other) === nodeOf(call));
+  return completed.length > 0 && !completed.some((other) => other.fromMs > call.fromMs && providerOf(other) === providerOf(call));
+}
 
 /** Copies a chat with a new prompt, so that no cache responds in place of the provider. */
 function repeatedChat(ctx: CheckContext, { to, bearer, method, path, body, factors, chat }: HttpRequest, nth: number): HttpRequest {
@@ -41,8 +50,8 @@ function repeatedChat(ctx: CheckContext, { to, bearer, method, path, body, facto
 }
 
 /** If some of a provider's calls failed, returns one completed call of each node without a failure, to be repeated there. */
-function templatesIn(calls: readonly Exchange[]): readonly Exchange[] {
-  const failingNodes = new Set(calls.filter(isProvidersFailure).map(nodeOf));
+function templatesIn(calls: readonly Exchange[], all: readonly Exchange[]): readonly Exchange[] {
+  const failingNodes = new Set(calls.filter((call) => isProvidersFailure(call) || timedOutAlone(call, all)).map(nodeOf));
   if (failingNodes.size === 0) return [];
   const completed = calls.filter((call) => isCompleted(call) && call.request.to.kind === 'node' && call.request.chat?.stream === undefined);
   return uniqBy(completed, nodeOf).filter((call) => !failingNodes.has(nodeOf(call)));
@@ -57,8 +66,8 @@ export function* repeatCalls(ctx: CheckContext, observations: readonly Observati
   const directCalls = httpExchanges(observations).filter(
     ({ request }) => request.chat?.kind === 'direct' && request.chat.providers?.length === 1,
   );
-  const callsByProvider = Object.values(groupBy(directCalls, ({ request }) => String(request.chat?.providers)));
-  let templates = callsByProvider.map(templatesIn).find(({ length }) => length > 0) ?? [];
+  const callsByProvider = Object.values(groupBy(directCalls, providerOf));
+  let templates = callsByProvider.map((calls) => templatesIn(calls, directCalls)).find(({ length }) => length > 0) ?? [];
   let hasRepetitionFailed = false;
   for (let nth = 0; nth < MAX_CALLS; nth += 1) {
     const template = templates[nth % templates.length];

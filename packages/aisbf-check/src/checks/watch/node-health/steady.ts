@@ -239,7 +239,10 @@ export function* judgeConsistentResponses(ctx: CheckContext, node: string): Judg
 }
 
 export const maxSteadyCompletions = (ctx: CheckContext, node: string): number =>
-  isFirstNode(ctx, node) && ctx.cluster.routes.length > 0 ? maxRepeatedCalls(ctx) : 0;
+  isFirstNode(ctx, node) &&
+  (ctx.cluster.routes.length > 0 || ctx.cluster.specs?.some(({ steps }) => steps.some(({ effect }) => effect === 'spends')))
+    ? maxRepeatedCalls(ctx)
+    : 0;
 
 export const maxSteadyRequests = (ctx: CheckContext, node: string): number =>
   maxSteadyCompletions(ctx, node) +

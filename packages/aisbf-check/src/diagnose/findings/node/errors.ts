@@ -1,15 +1,15 @@
-import { dataString, directChatsOn, isChat, isFailedCase, isOfCheck, isPassedCase } from '../../../judge/result-queries.js';
+import { dataString, directChatsOn, isChat, isFailedCase, isOfCheck, isPassedCase, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { distinctValues, factIf, factIfDefined, failureKinds, joinDistinct, nodeNames } from '../../describe/fact-text.js';
-import { healthLoopCommand } from '../../describe/follow-up.js';
-import { errorResponseFacts } from '../../describe/quote-responses.js';
+import { healthLoopCommand, uncachedChatCommand } from '../../describe/follow-up.js';
+import { errorResponseFacts, quoteResponses } from '../../describe/quote-responses.js';
 import { joinAllNames } from '../../describe/suspect-names.js';
 import { isCacheRead, providerOf } from '../../facts/case-kinds.js';
 import { casesWithoutPeerNodes } from '../../facts/consequences.js';
 import { areMadeByGateway, decisiveExchange, exchangesWith } from '../../facts/gateway-responses.js';
 import { failsRepeatedly, passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { hasOneNode, isOnNodeWithoutAuth } from '../../facts/node-of-case.js';
-import { nodesFailingEveryChat, showsWhetherNodeResponds } from '../../facts/node-states.js';
+import { failedControlChats, nodesFailingEveryChat, showsWhetherNodeResponds } from '../../facts/node-states.js';
 import { providerSuspect } from '../../facts/suspects.js';
 import { UPSTREAM_ERRORS } from '../balancer/likely-causes.js';
 import type { FindingDefinition, Match } from '../definition.js';
@@ -95,6 +95,14 @@ export const nodeUnhealthy = {
   },
 } as const satisfies FindingDefinition;
 
+const effectsOfFailingChats = (match: Match): readonly JudgedCase[] => [
+  ...failuresOfNodes(match).filter((testCase) => !isOfCheck(testCase, 'node-health', 'same-inventory')),
+  ...chatsBlockedByCooldown(match),
+  ...chatsFailingWithNodes(match),
+  ...affectedBalancerReads(match),
+  ...affectedCacheReads(match),
+];
+
 export const nodeCompletionsFail = {
   id: 'node-completions-fail',
   title: '{suspect} passes /health but every completion fails',
@@ -106,13 +114,7 @@ export const nodeCompletionsFail = {
   detect: {
     component: 'node',
     where: (testCase, view) => isFailedCase(testCase) && isChat(testCase) && failsEveryChat(view, testCase.cell.node),
-    explains: (match) => [
-      ...failuresOfNodes(match).filter((testCase) => !isOfCheck(testCase, 'node-health', 'same-inventory')),
-      ...chatsBlockedByCooldown(match),
-      ...chatsFailingWithNodes(match),
-      ...affectedBalancerReads(match),
-      ...affectedCacheReads(match),
-    ],
+    explains: effectsOfFailingChats,
     facts({ view, failures, cases }) {
       const failing = cases.filter(isFailedCase);
       return [
@@ -123,6 +125,24 @@ export const nodeCompletionsFail = {
     },
   },
   variants: {
+    'by-controls': {
+      detect: {
+        component: 'node',
+        where: (testCase, view) => isChat(testCase) && nodesFailingEveryChat(view).has(testCase.cell.node ?? ''),
+        when: ({ failures }) => !failures.some(isFailedCase),
+        explains: effectsOfFailingChats,
+        facts({ view, nodes: [node = ''] }) {
+          const chats = failedControlChats(view, node);
+          const providers = joinAllNames(unique(chats.flatMap(({ request }) => request.factors.provider ?? [])));
+          return [
+            `chats with ${providers} fail on ${node} and complete on other nodes`,
+            `responses: ${quoteResponses(chats)}`,
+            `to avoid a cooldown, the declared chats were not sent to ${node}`,
+          ];
+        },
+        next: ({ view, nodes: [node = ''] }) => failedControlChats(view, node).map(({ request }) => uncachedChatCommand(view, request))[0],
+      },
+    },
     'one-provider': {
       when: ({ failures }) => distinctValues(failures, providerOf).length === 1,
       // With only one provider, the run cannot tell a broken node from a broken link to that provider.
