@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join, resolve } from 'node:path';
 import { allChecks, assessOnItsDay, type Finding, runChecks } from 'aisbf-check';
 import { Command } from 'commander';
-import { countBy, range } from 'es-toolkit';
+import { countBy, isSubset, range } from 'es-toolkit';
 import { recordOf } from '../../packages/aisbf-check/src/record/reader.js';
 import { findFault } from '../../packages/lab/src/faults/find-fault.js';
 import { withFaults } from '../../packages/lab/src/faults/with-faults.js';
@@ -50,29 +50,47 @@ async function recordMissing(queue: string[], folder: string): Promise<void> {
 }
 
 interface Judged {
-  readonly grade: 'right' | 'unnamed' | 'innocent' | 'quiet' | 'not run';
+  /** With `alternative`, the faulty component is only offered as one. With `quiet`, the gate passed without a finding. */
+  readonly grade: 'right' | 'alternative' | 'unnamed' | 'innocent' | 'quiet' | 'not run';
   readonly cause: string;
   readonly text: string;
 }
 
-/** A spec, a route or the whole cluster as a suspect says what fails, and accuses no component. */
-const accusedBy = ({ culprits, layer }: Finding): readonly string[] =>
-  componentsOf(culprits, layer).filter((name) => !/^(spec|route|everything) /.test(name));
+/** These findings say what fails, and name no cause. */
+const WITHOUT_CAUSE = ['spec-fails', 'everything-fails', 'unattributed', 'coverage-too-small'];
+
+/** A route has another id in each file. */
+const withoutRouteId = (component: string): string => component.replace(/^route .*/, 'route');
+
+const named = (suspects: Finding['culprits'], { layer }: Finding): readonly string[] => componentsOf(suspects, layer).map(withoutRouteId);
 
 function judge(folder: string, name: string): Judged {
   if (!existsSync(join(folder, `${name}.expected.json`))) return { grade: 'not run', cause: '', text: '' };
   const { document } = assessOnItsDay(recordOf(eventsIn(readFileSync(join(folder, `${name}.ndjson`), 'utf8'))), allChecks);
-  const findings = document.findings.filter(({ id }) => id !== 'coverage-too-small');
-  const faulty = faultsOf(folder, name, readdirSync(folder)).flatMap(({ components }) => components);
-  const accused = findings.flatMap(accusedBy);
+  const findings = document.findings.filter(({ id }) => !WITHOUT_CAUSE.includes(id));
+  const faulty = faultsOf(folder, name, readdirSync(folder)).flatMap(({ components }) => components.map(withoutRouteId));
+  const wrong = findings.filter((finding) => !isSubset(faulty, named(finding.culprits, finding)));
+  const offersFault = (finding: Finding): boolean => finding.rivals.some((rival) => isSubset(faulty, named(rival, finding)));
   const gradeOf = (): Judged['grade'] => {
-    if (accused.some((component) => !faulty.includes(component))) return 'innocent';
-    if (accused.length > 0) return 'right';
+    if (wrong.length > 0) return wrong.every(offersFault) ? 'alternative' : 'innocent';
+    if (findings.length > 0) return 'right';
     return document.exitCode === 0 ? 'quiet' : 'unnamed';
   };
-  const causes = findings.map((finding) => `${finding.id} [${accusedBy(finding)}]`);
-  const text = `exit ${document.exitCode}: ${findings.map(({ title }, index) => `${title} (${causes[index]})`).join(' | ')}`;
-  return { grade: gradeOf(), cause: causes.toSorted().join(), text };
+  const cause = findings
+    .map((finding) => `${finding.id} [${named(finding.culprits, finding)}]`)
+    .toSorted()
+    .join();
+  return {
+    grade: gradeOf(),
+    cause,
+    text: `exit ${document.exitCode}: ${document.findings.map(({ title }) => title).join(' | ')} (${cause})`,
+  };
+}
+
+function compare(ofSpec: Judged | undefined, ofRoute: Judged): string {
+  if (ofSpec === undefined || ofRoute.grade === 'not run') return ofRoute.grade;
+  if (ofSpec.cause === ofRoute.cause) return 'same cause';
+  return [ofSpec.grade, ofRoute.grade].includes('quiet') ? 'met by one' : 'other cause';
 }
 
 /** Judges the lab's faults with `gate --quick` and small cluster files. A run that has a record already is only judged again. */
@@ -89,13 +107,12 @@ export async function main(args: readonly string[], root: string): Promise<numbe
   const queue = [...faults];
   await Promise.all(range(jobs).map(() => recordMissing(queue, folder)));
   const grades = faults.flatMap((fault) => {
-    const causes = new Map<string, string>();
+    const byFile = new Map<string | undefined, Judged>();
     return FILES.map(({ name, controlFor }) => {
-      const { grade, cause, text } = judge(folder, recordName(fault, name));
-      causes.set(name, cause);
-      const comparison = causes.get(controlFor ?? name) === cause ? 'same cause' : 'other cause';
-      const shown = controlFor === undefined || grade === 'not run' ? grade : comparison;
-      say(`${shown.padEnd(11)} ${fault} ${name} ${text}`);
+      const judged = judge(folder, recordName(fault, name));
+      byFile.set(name, judged);
+      const shown = compare(byFile.get(controlFor), judged);
+      say(`${shown.padEnd(11)} ${fault} ${name} ${judged.text}`);
       return shown;
     });
   });

@@ -45,10 +45,10 @@ function hadRepeatWithoutResult({ record: { repeated = [] } }: RunView, { id, at
 /** Prefers test cases that would pass under one cause and fail under another. */
 function builtInCasesToRepeat(run: RunView, checks: readonly Check[], { maxRequests, allow }: RepeatLimits): readonly CaseId[] {
   const view = withSpecsAsRouteCalls(run);
-  const ofSpecs = new Set(specCases(run).map(({ id }) => id));
-  const hasFailuresToExplain = unexplainedCasesOf(view, ofSpecs).length > 0;
+  const noneExplained = new Set<CaseId>();
+  const hasFailuresToExplain = unexplainedCasesOf(view, noneExplained).length > 0;
   if (!hasFailuresToExplain) return [];
-  const explained = new Set([...ofSpecs, ...claimsByRules(view).flatMap((claim) => claim.explains)]);
+  const explained = new Set(claimsByRules(view).flatMap((claim) => claim.explains));
   const attributions = attributionsOf(view, explained);
   const isEveryCauseKnown = attributions.every(({ kind }) => kind === 'attributed' || kind === 'everything');
   if (isEveryCauseKnown) return [];

@@ -20,6 +20,7 @@ import { involvesSuspects } from '../facts/factors.js';
 import { isSkippedForProvider } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
 import { casesBySpec, hasError, isOnUnknownNode, mayBeCausedByNodes, nodesOfFailedStep, specOfCase } from './spec-cases.js';
+import { inPlaceOfSpecClaims } from './spec-claims.js';
 
 /** A wrong clock or certificate does not change any response. Failures of these checks therefore cannot explain a wrong response. */
 const CHECKS_WITHOUT_EFFECT: readonly CheckId[] = ['clock-skew', 'tls'];
@@ -130,7 +131,8 @@ export function attachSpecsToClaims(view: RunView, claims: readonly Claim[]): re
   if (casesBySpec(view).size === 0) return claims;
   const failingSpecs = [...casesBySpec(view).values()].filter((tests) => tests.some(isFailedCase));
   const alreadyExplained = new Set(claims.flatMap(({ explains }) => casesWithIds(view, explains)));
-  return claims.map((claim) => {
+  return claims.map((proposed) => {
+    const claim = inPlaceOfSpecClaims(view, proposed);
     const cause = { claim, failures: casesWithIds(view, claim.explains).filter(isFailedCase) };
     const tests = claim.finding.severity === 'warning' ? [] : failingSpecs.flatMap((testsOfSpec) => explainedBy(view, cause, testsOfSpec));
     const added = tests.filter((testCase) => !alreadyExplained.has(testCase));

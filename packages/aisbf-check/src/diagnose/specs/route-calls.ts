@@ -1,4 +1,3 @@
-import { cachedResponseOf } from './cached-responses.js';
 import { omit, uniqBy } from 'es-toolkit';
 import type { Route } from '../../cluster-file/cluster.js';
 import type { ModelRef } from '../../contracts/contract.js';
@@ -18,6 +17,7 @@ import { chatsOf, decisiveChat, isProviderError, modelOfChat, reachableBy } from
 import { jsonFrom } from '../facts/node-listings.js';
 import { timedOut } from '../facts/node-states.js';
 import { commonPermanentCause, isCompleted } from '../facts/provider-calls.js';
+import { cachedResponseOf } from './cached-responses.js';
 import { casesBySpec, hasError, specCases } from './spec-cases.js';
 
 /** Returns the model of a chat that should complete, on the target and as the identity of its test. */
@@ -39,7 +39,8 @@ function routeOf({ ctx: { cluster, contract } }: RunView, spec: Spec): { readonl
     const other = contract.parseModel(route.model);
     return other !== undefined && modelName(other) === modelName(model) && route.expect.status === 200;
   });
-  return { model, route: declared ?? { id: modelName(model), model: name, identities: spec.identities, expect: { status: 200 } } };
+  const id = model.kind === 'provider' || cluster.routes.some((route) => route.id === model.id) ? modelName(model) : model.id;
+  return { model, route: declared ?? { id, model: name, identities: spec.identities, expect: { status: 200 } } };
 }
 
 const completedChats = memoizePerObject((view: RunView) =>
@@ -92,13 +93,15 @@ function callsOf(view: RunView, spec: Spec, route: Route, model: ModelRef): read
     return tests.flatMap((test) => {
       const result = resultAsCall(view, spec, model, test, completesSomewhere);
       if (result === undefined) return [];
+      // A spec lists the providers that it must spare, and a call those that its response names.
+      const { failedProviders = [] } = decisiveChat(view, test)?.reading.meaning ?? {};
       return {
         ...test,
         // A claim about calls must not take over a wrong answer.
         id: result.status === test.verdict.status ? test.id : caseId({ ...test.cell, route: route.id }),
         cell: { ...omit(test.cell, ['part']), check: 'route-matrix', route: route.id },
         factors: { ...test.factors, route: route.id },
-        verdict: { ...result, data: { ...result.data, kind: model.kind === 'provider' ? 'direct' : model.kind } },
+        verdict: { ...result, data: { ...result.data, failedProviders, kind: model.kind === 'provider' ? 'direct' : model.kind } },
       };
     });
   });

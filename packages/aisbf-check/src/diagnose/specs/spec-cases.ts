@@ -12,6 +12,9 @@ export const specCases = (view: RunView): readonly JudgedCase[] =>
 
 export const casesBySpec = memoizePerObject((view: RunView) => groupedBy(specCases(view), ({ cell }) => cell.part));
 
+/** True for the test of a spec that the rules see as the call of a route. */
+export const isCallOfSpec = ({ id, cell }: JudgedCase): boolean => cell.check !== SPECS_CHECK && id.startsWith(`${SPECS_CHECK}/`);
+
 /** Whether a failed test got an error or a late response, as opposed to a well-formed response with the wrong content. */
 export const hasError = (testCase: JudgedCase): boolean => !hasCode(testCase, 'unmet-expectation', 'differs');
 

@@ -1,5 +1,5 @@
 import { uniqBy } from 'es-toolkit';
-import { dataNumber, dataString, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
+import { casesWithIds, dataNumber, dataString, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { suspectsName } from '../../model/fingerprint.js';
@@ -112,20 +112,23 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
     variants: [kind, limit],
     values: { specsFail: titleStart, answerers },
   } as const;
-  return makeClaim(RULE, { ...commonFields, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });
+  const claim = makeClaim(RULE, { ...commonFields, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });
+  // Without its repeats, the finding would have named the spec.
+  const restsOnRepeats = kind === 'node' && failures.some(({ repeats }) => repeats !== undefined);
+  return restsOnRepeats ? { ...claim, replaced: claimsWithoutScope(view, failures) } : claim;
 }
 
 /** Returns one claim for each spec, which blames no component. */
-export const claimsWithoutScope = (view: RunView, failures: readonly JudgedCase[], wording: Wording): readonly Claim[] =>
+export const claimsWithoutScope = (view: RunView, failures: readonly JudgedCase[], wording?: Wording): readonly Claim[] =>
   [...groupedBy(failures, ({ cell }) => cell.part).values()].map((ofSpec) => claimFor(view, ofSpec, undefined, wording));
 
 const groupKeyOf = ({ failures, scope }: ScopedFailures): string =>
   scope === undefined ? `spec ${failures[0]?.cell.part}` : `${isCache(scope)} ${suspectsName(scope.suspects)}`;
 
 /** There is one claim for each component with which failures correlate, and one for each spec whose failures correlate with none. */
-export function claimsForSpecs(view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] {
+function claimsFor(view: RunView, isOpen: (testCase: JudgedCase) => boolean): readonly Claim[] {
   const scoped = [...casesBySpec(view).values()].flatMap((tests) => {
-    const failures = tests.filter((testCase) => isFailedCase(testCase) && !explained.has(testCase.id));
+    const failures = tests.filter((testCase) => isFailedCase(testCase) && isOpen(testCase));
     return failures.length === 0 ? [] : scopesAcrossSpecs(view, failures, tests);
   });
   return [...groupedBy(scoped, groupKeyOf).values()].map((group) => {
@@ -138,4 +141,14 @@ export function claimsForSpecs(view: RunView, explained: ReadonlySet<CaseId>): r
       scope,
     );
   });
+}
+
+export const claimsForSpecs = (view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] =>
+  claimsFor(view, ({ id }) => !explained.has(id));
+
+/** A cause that only specs show takes the place of their own claims, which waivers and baselines may name. */
+export function inPlaceOfSpecClaims(view: RunView, claim: Claim): Claim {
+  const failures = new Set(casesWithIds(view, claim.explains).filter(isFailedCase));
+  const restsOnSpecs = failures.size > 0 && [...failures].every((failure) => specOfCase(view, failure) !== undefined);
+  return restsOnSpecs ? { ...claim, replaced: claimsFor(view, (test) => failures.has(test)) } : claim;
 }

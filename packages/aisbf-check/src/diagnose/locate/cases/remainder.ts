@@ -11,12 +11,14 @@ import {
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { CaseId } from '../../../model/case-id.js';
 import { neededStores } from '../../facts/needed-stores.js';
+import { isCallOfSpec } from '../../specs/spec-cases.js';
 import { type Attribution, attributeRemainder, mergeBySuspects } from './attribution.js';
 import { isBlockedByCooldown, isFailure, isInformativeCase } from './observations.js';
 
 /** Returns the unexplained test cases of each check that has an unexplained failure. Passed test cases are included for comparison. */
 export function unexplainedCasesOf({ cells }: RunView, explained: ReadonlySet<CaseId>): readonly JudgedCase[] {
-  const unexplained = cells.filter(({ id }) => !explained.has(id));
+  // If no rule knows why a spec fails, its own tests are the better controls.
+  const unexplained = cells.filter((testCase) => !explained.has(testCase.id) && !isCallOfSpec(testCase));
   const failingChecks = new Set(unexplained.filter(isFailure).map(({ cell }) => cell.check));
   return unexplained.filter((testCase) => isInformativeCase(testCase) && failingChecks.has(testCase.cell.check));
 }
