@@ -35,6 +35,10 @@ function rootRequest(ctx: CheckContext, node: string, nth: string): HttpRequest 
   return { ...getRequest(ctx, { to: toNode(node), bearer: asNobody, path, nth, fresh: true }), isOptional: true, closesRun: true };
 }
 
+/** A proxy in front of a node responds in its place when the node hangs or is down. */
+const isLost = ({ lost, reading }: Exchange): boolean => lost !== undefined || (reading.isFromGateway && (reading.status ?? 0) >= 502);
+const isServed = (exchange: Exchange): boolean => hasResponse(exchange) && !isLost(exchange);
+
 const wholeRun = sharedAcrossCases(
   () => '',
   function* (_ctx, _: undefined) {
@@ -42,7 +46,6 @@ const wholeRun = sharedAcrossCases(
     // Other test cases wait for the end of the load too, and may then send more.
     for (let known = -1; observations.length > known; observations = [...(yield* afterAll()).all()]) known = observations.length;
     const all = httpExchanges(observations).filter((exchange) => !isUninformative(exchange));
-    const isLost = ({ lost, reading }: Exchange): boolean => lost !== undefined || (reading.isFromGateway && (reading.status ?? 0) >= 502);
     const lostThroughBalancer = all.filter((exchange) => exchange.request.to.kind === 'balancer' && isLost(exchange));
     return { byNode: exchangesByNodeOf(observations), expensive: all.filter(({ request }) => isExpensive(request)), lostThroughBalancer };
   },
@@ -50,9 +53,9 @@ const wholeRun = sharedAcrossCases(
 
 /** A request that was lost after a node's last response may have been lost on that node, even if it went through the balancer. */
 function* callRoll(ctx: CheckContext, node: string, own: readonly Exchange[], lostElsewhere: readonly Exchange[]) {
-  const lastServedMs = maxBy(own.filter(hasResponse), ({ fromMs }) => fromMs)?.fromMs;
+  const lastServedMs = maxBy(own.filter(isServed), ({ fromMs }) => fromMs)?.fromMs;
   const isUnresolved = ({ toMs }: Exchange): boolean => lastServedMs !== undefined && toMs >= lastServedMs;
-  const lostBefore = own.filter((exchange) => !hasResponse(exchange) && isUnresolved(exchange));
+  const lostBefore = own.filter((exchange) => !isServed(exchange) && isUnresolved(exchange));
   const count = lostBefore.length === 0 && !lostElsewhere.some(isUnresolved) ? 0 : ROLL_CALLS;
   const requests = Array.from({ length: count }, (_, nth) => rootRequest(ctx, node, `roll-call-${nth + 1}`));
   return { lostBefore, calls: count === 0 ? [] : nodeExchanges(yield* observeAll(requests)) };
@@ -104,7 +107,7 @@ export function* judgeAtEnd(ctx: CheckContext, node: string, controls: readonly 
   if (controls.length === 0 && byNode.size > 1) return undefined;
   const own = byNode.get(node) ?? [];
   const { lostBefore, calls } = yield* callRoll(ctx, node, own, lostThroughBalancer);
-  if (calls.length === ROLL_CALLS && !calls.some(hasResponse)) return stopped(node, [...lostBefore, ...calls], own.length + calls.length);
+  if (calls.length === ROLL_CALLS && !calls.some(isServed)) return stopped(node, [...lostBefore, ...calls], own.length + calls.length);
   // Any other lost request fails a test case of its own.
   const hasLostOnlyPolls = own.every((exchange) => hasResponse(exchange) || exchange.request.pauseMs !== undefined);
   return mayRepeatReads(ctx) && hasLostOnlyPolls ? yield* judgeStandstill(ctx, node, controls, calls) : undefined;
