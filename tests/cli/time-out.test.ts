@@ -19,6 +19,10 @@ test('by default a run may take twice its plan, and at least five minutes', () =
   expect(defaultTimeoutMs({ requests: 0, completions: 900 }, 3)).toBe(1_200_000);
 });
 
+test('the default has a minute for each required chat of a node', () => {
+  expect(defaultTimeoutMs({ requests: 10, completions: 30 }, 3, 30)).toBe(900_000);
+});
+
 test.each(['diagnose', 'gate'])(
   '%s stops at its time-out, judges the responses so far and skips the rest with that reason',
   async (command) => {

@@ -12,6 +12,7 @@ import type { TestCase } from '../model/test-case.js';
 import type { TestResult } from '../model/test-result.js';
 import type { RunRecord } from '../record/events.js';
 import { basisOf } from './basis.js';
+import { withoutCutShort } from './cut-short.js';
 import { withoutDepartedNodes } from './departed-nodes.js';
 import { hasLegacyWrites } from './legacy-writes.js';
 import { mergedView } from './merged-view.js';
@@ -141,7 +142,11 @@ export function judgeRecord(
     const testCase = { id, cell, factors: factorsOf(cell, verdict), verdict };
     return check === undefined ? testCase : withRepeats(testCase, repeatedResultsOf(check, cell));
   });
-  const reliableCases = withoutOwnDelays(withoutDepartedNodes(cases, record, allResponses), firstResponses, record.ended?.observer);
+  const reliableCases = withoutOwnDelays(
+    withoutDepartedNodes(withoutCutShort(cases, record), record, allResponses),
+    firstResponses,
+    record.ended?.observer,
+  );
   return {
     record,
     ctx,

@@ -23,6 +23,7 @@ import type { RunSnapshot, RunSnapshotReader } from './interim.js';
 import { planRun, type Selection } from './plan.js';
 import { doubtAboutStandstill, type FindDoubt, recordedPartsOf, runQuickly } from './quick-run.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
+import { OptionalDepth, type TimeBudget } from './scheduler/optional-depth.js';
 import { Channel } from './scheduler/recording/channel.js';
 import { type ChooseRepeats, repeatCases } from './scheduler/repeat-cases.js';
 import { type Inspector, sendAll } from './scheduler/scheduler.js';
@@ -46,6 +47,8 @@ export interface RunOptions {
   readonly shard?: ShardOf;
   /** Ends the run early. Requests in flight are aborted, and test data is cleaned up. */
   readonly signal?: AbortSignal;
+  /** When `signal` will end the run. Optional test cases end before that. */
+  readonly timeBudget?: TimeBudget;
   /** The description of the nodes' AISBF API. By default it comes from the cluster file, or is detected from the nodes. */
   readonly contract?: Contract;
   /** Narrows the run to test cases with these fields. */
@@ -151,6 +154,7 @@ async function executeRun(
     emit(contractDecided);
     const planningContext: CheckContext = { cluster, contract: decided.contract, seed, salt };
     session.context = planningContext;
+    session.depth = new OptionalDepth(session.ledgers, session.signal, options.timeBudget);
     const plan = planRun(checks, planningContext, selection, (text) => session.problem(text), shard);
     const { cells, notApplicable, worstCase, share } = plan;
     const planned: Planned = {
@@ -220,6 +224,7 @@ async function executeRun(
 
 function endedEvent(session: Session, begin: Date, observer: ObserverHealth, interrupted: string | undefined): RunEnded {
   const { problems } = session;
+  const cutShort = [...(session.depth?.cutShort ?? [])];
   const durationMs = session.now();
   return {
     type: 'run-ended',
@@ -228,6 +233,7 @@ function endedEvent(session: Session, begin: Date, observer: ObserverHealth, int
     spent: session.budget.spent,
     observer,
     ...omitUndefined({ interrupted }),
+    ...(cutShort.length > 0 ? { cutShort } : {}),
     ...(problems.length > 0 ? { problems } : {}),
   };
 }

@@ -17,6 +17,7 @@ import { ObservationRedactor } from './observation-redactor.js';
 import { BudgetLedger } from './scheduler/budget.js';
 import { ConcurrencyLimit } from './scheduler/concurrency-limit.js';
 import { Locks } from './scheduler/locks.js';
+import type { OptionalDepth } from './scheduler/optional-depth.js';
 import { withheldOutcome } from './scheduler/permissions.js';
 import { DeferredWork } from './scheduler/recording/deferred-work.js';
 import { ListingReducer } from './scheduler/recording/listing-reducer.js';
@@ -87,6 +88,8 @@ export class Session {
   readonly redis: RedisProbe;
   /** Set once the run knows which AISBF release it tests. No chat is sent before that. */
   context: CheckContext | undefined;
+  /** Set once the test cases start. */
+  depth: OptionalDepth | undefined;
   /** The current wave of probes, which is recorded with each observation. A new round starts after all probes of the last round have ended. */
   round = 0;
   readonly signal: AbortSignal;

@@ -3,7 +3,7 @@
 export { changesBetween, touchesAny } from '../changes/changes-between.js';
 export { type ClusterState, stateOf as clusterStateOf, updatedState } from '../changes/state.js';
 export { allChecks } from '../checks/registry.js';
-export { plannedTimeout } from '../cli/cluster-run/run-command.js';
+export { plannedTimeout } from '../cli/cluster-run/planned-timeout.js';
 export { narrowedBy, select } from '../cli/cluster-run/select.js';
 export { compareRuns } from '../cli/compare/compare-runs.js';
 export { areTestedAgain, type SpecsOnNodes, specsThatShow, testedSpecs } from '../cli/compare/tested-specs.js';

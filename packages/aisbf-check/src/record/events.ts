@@ -141,6 +141,8 @@ export interface RunEnded {
   readonly interrupted?: string;
   /** If the run stopped at its first finding: the fingerprints of the findings that were certain by then. */
   readonly certain?: readonly string[];
+  /** The optional test cases that the run cut short to end before its time-out. */
+  readonly cutShort?: readonly CaseId[];
   /** The DNS names whose addresses at the end of the run differ from those at its start. */
   readonly dnsChanges?: readonly DnsChange[];
   /** The messages of internal errors in this program or its checks during the run. */

@@ -57,6 +57,7 @@ export function mergedEnd(parts: readonly RunRecord[]): RunEnded | undefined {
     part.ended?.interrupted === undefined ? [] : [`${describeRecord(part)}: ${part.ended.interrupted}`],
   );
   const problems = [...new Set([...ends.flatMap((end) => end.problems ?? []), ...timeProblems(parts), ...contractProblems(parts)])];
+  const cutShort = uniq(ends.flatMap((end) => end.cutShort ?? []));
   const dnsChanges = mergedDnsChanges(ends);
   return {
     type: 'run-ended',
@@ -64,6 +65,7 @@ export function mergedEnd(parts: readonly RunRecord[]): RunEnded | undefined {
     durationMs: endMs - Math.min(...parts.map(({ started }) => Date.parse(started.at))),
     spent: sumSpent(ends.map(({ spent }) => spent)),
     ...(interrupted.length === 0 ? {} : { interrupted: interrupted.join('; ') }),
+    ...(cutShort.length === 0 ? {} : { cutShort }),
     ...(dnsChanges.length === 0 ? {} : { dnsChanges }),
     ...(problems.length === 0 ? {} : { problems }),
   };

@@ -4,9 +4,11 @@ import type { Cluster } from '../cluster-file/cluster.js';
 import type { CheckContext } from '../engine/check.js';
 import { declaresSeveralWorkers, isAuthenticationOff, isResponseCacheInMysql } from '../engine/choices.js';
 import { declarationWithKey, isDeclarationName } from '../engine/declare.js';
+import { wasCutShort } from '../judge/cut-short.js';
 import { dataStrings } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Allowance } from '../model/effect.js';
+import type { TestCase } from '../model/test-case.js';
 import { type Coverage, EVERY_IDENTITY, type NotCovered } from './coverage-summary.js';
 import type { CheckSummary } from './document.js';
 import { needsSetting } from './remedies.js';
@@ -88,11 +90,21 @@ function identityCoverage({ record: { planned, started } }: RunView): readonly N
   ];
 }
 
-export function stageCoverage({ record }: RunView): readonly NotCovered[] {
-  const leftOut = record.planned?.leftOut ?? [];
-  if (leftOut.length === 0) return [];
-  const area = [...new Set(leftOut.map(stageOf))].sort().join(' and ');
-  return [{ area, declare: `--quick skipped ${plural(leftOut.length, 'test case')}`, example: 'aisbf-check gate', remedy: null }];
+function skippedBy(option: string, skipped: readonly TestCase[], example: string): readonly NotCovered[] {
+  if (skipped.length === 0) return [];
+  const area = [...new Set(skipped.map(stageOf))]
+    .filter((stage) => stage !== 'verify')
+    .sort()
+    .join(' and ');
+  return [{ area, declare: `${option} skipped ${plural(skipped.length, 'test case')}`, example, remedy: null }];
+}
+
+export function stageCoverage({ record, cells }: RunView): readonly NotCovered[] {
+  const cutShort = cells.filter(wasCutShort).map(({ cell }) => cell);
+  return [
+    ...skippedBy('--quick', record.planned?.leftOut ?? [], 'aisbf-check gate'),
+    ...skippedBy('--timeout', cutShort, 'aisbf-check gate --timeout 1h'),
+  ];
 }
 
 export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): Coverage {

@@ -102,7 +102,8 @@ function trafficOf(view: RunView, entry: Traffic['entry']): Traffic {
 
 /** Returns none for a shard or a deliberately narrowed run. */
 export function untestedForms(view: RunView): readonly NotCovered[] {
-  if (isFilteredOrShard(view.record.started) || view.record.planned?.leftOut !== undefined) return [];
+  if (isFilteredOrShard(view.record.started) || view.record.planned?.leftOut !== undefined || view.record.ended?.cutShort !== undefined)
+    return [];
   const usedEntries = [trafficOf(view, 'direct'), trafficOf(view, 'balancer')].filter(({ sent }) => sent.length > 0);
   return REQUEST_FORMS.flatMap(({ name, isTested, applies = () => true, missingSetting }) => {
     const untested = usedEntries.filter((traffic) => applies(traffic) && !isTested(traffic));

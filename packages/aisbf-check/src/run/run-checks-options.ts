@@ -70,6 +70,8 @@ export interface RunChecksOptions {
   readonly rollout?: Rollout | undefined;
   /** Aborts the run after this many milliseconds, as `signal` does. The remaining test cases are skipped. By default there is no limit. */
   readonly timeoutMs?: number | undefined;
+  /** Beside `skipped`: the ids of the checks that the user asked for by name. Other audits and watchers end early to keep `timeoutMs`. */
+  readonly namedChecks?: readonly string[] | undefined;
   /** Aborts the run. Test data is still cleaned up, and the responses received so far are evaluated. */
   readonly signal?: AbortSignal | undefined;
   /** Called if writing the record fails, after which the run continues without it. Without this callback, the run throws that error. */

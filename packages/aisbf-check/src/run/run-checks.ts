@@ -150,6 +150,7 @@ async function recordRun(
     onPending: options.onPending,
     onTestData: options.onTestData,
     failedProviders: options.failedProviders,
+    timeBudget: { timeoutMs: options.timeoutMs, namedChecks: options.skipped === undefined ? selection?.['check'] : options.namedChecks },
     interim: earlyFindings,
     ...(shouldRepeat(options) ? { chooseRepeats: createRepeatChooser(checks, permissionsForRepeats) } : {}),
     signal: options.signal === undefined ? limit.signal : AbortSignal.any([options.signal, limit.signal]),

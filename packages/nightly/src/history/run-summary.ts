@@ -22,7 +22,7 @@ export interface RunSummary {
   /** The start of the run, in ISO 8601. */
   readonly at: string;
   readonly exitCode: number;
-  /** False if the run was interrupted or inconclusive. A finding that such a run does not report may still exist. */
+  /** False if the run was interrupted, cut short or inconclusive. A finding that such a run does not report may still exist. */
   readonly isWhole: boolean;
   readonly allowed: readonly string[];
   /** It is undefined for runs that an earlier version stored. */
@@ -41,7 +41,7 @@ export function summariseRun(run: Assessment, checks: readonly Check[]): RunSumm
   const { view, document, causes } = run;
   const isExplained = (id: CaseId): boolean => (causes.get(id) ?? []).some((finding) => finding.id !== 'unattributed');
   const { started, ended } = view.record;
-  const isIncomplete = ended?.interrupted !== undefined || document.missingShards !== undefined;
+  const isIncomplete = ended?.interrupted !== undefined || ended?.cutShort !== undefined || document.missingShards !== undefined;
   const results = view.cells
     .filter(({ id, verdict: { status } }) => status === 'pass' || (status === 'fail' && !isExplained(id)))
     .map(({ id, verdict }) => ({ testCase: id, hasPassed: verdict.status === 'pass' }));

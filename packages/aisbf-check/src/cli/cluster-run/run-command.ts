@@ -1,9 +1,7 @@
 import { channel } from 'node:diagnostics_channel';
 import { omit } from 'es-toolkit';
-import type { Cluster } from '../../cluster-file/cluster.js';
 import { withPlaceholderNodes } from '../../cluster-file/dns-names.js';
 import { withCurrentNodes } from '../../cluster-file/resolve-nodes.js';
-import type { ShardOf } from '../../probe/shard.js';
 import { createProgress } from '../../report/progress.js';
 import type { ReportFormat } from '../../report/registry.js';
 import { specProgress } from '../../report/specs/spec-progress.js';
@@ -12,7 +10,6 @@ import { type RunChecksResult, runChecks, type Subject, subjectOf } from '../../
 import type { Waited } from '../../run/wait-for-nodes.js';
 import { type RunCommandOptions, recordPath } from '../options/run-options.js';
 import { assertValidShard } from '../options/shard-option.js';
-import { defaultTimeoutMs } from '../options/timeout.js';
 import { writeJobSummary } from '../output/job-summary.js';
 import { annotationFormatsFor, type Outputs, outputsOf, printsJson } from '../output/outputs.js';
 import { putReports } from '../output/put-reports.js';
@@ -23,18 +20,13 @@ import type { Io } from '../process/io.js';
 import { addressLines } from './address-lines.js';
 import type { Reference } from './against/reference.js';
 import type { SeparateClusters } from './against/separate-clusters.js';
+import { plannedTimeout } from './planned-timeout.js';
 import { narrowedBy, type Selected, select } from './select.js';
 
 const DEFAULT_REPORTS = {
   diagnose: ['text'],
   gate: ['text', 'junit'],
 } as const satisfies Readonly<Record<string, readonly ReportFormat[]>>;
-
-/** Returns the default time limit of a run in milliseconds, which depends on the size of its plan. */
-export async function plannedTimeout(cluster: Cluster, selected: Selected, shard?: ShardOf): Promise<number> {
-  const { planDocument } = await import('./dry-run.js');
-  return defaultTimeoutMs(planDocument(cluster, selected, { shard }).worstCase, cluster.nodes.length);
-}
 
 interface TestSetup extends Subject, Waited {
   readonly against?: SeparateClusters;

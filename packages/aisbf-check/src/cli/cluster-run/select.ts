@@ -16,7 +16,8 @@ import type { SelectionOptions } from '../options/run-options.js';
 import { UsageError } from '../process/exit-codes.js';
 
 /** The checks, nodes, routes, identities and specs that a run is limited to, in the form that `runChecks` takes. */
-export interface Selected extends Pick<RunChecksOptions, 'skipped' | 'nodes' | 'routes' | 'identities' | 'specs' | 'quick'> {
+export interface Selected
+  extends Pick<RunChecksOptions, 'skipped' | 'namedChecks' | 'nodes' | 'routes' | 'identities' | 'specs' | 'quick'> {
   readonly checks: readonly Check[];
 }
 
@@ -84,6 +85,7 @@ export function select(checks: readonly Check[], cluster: Cluster, options: Sele
   const selected: Selected = {
     checks: checks.filter(isWanted),
     skipped: idsOf(checks.filter((check) => !isWanted(check))),
+    namedChecks: options.check,
     nodes: options.node,
     routes: options.route,
     identities: options.identity,

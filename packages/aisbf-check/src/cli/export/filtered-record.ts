@@ -16,7 +16,7 @@ export function filterFor({ started, observations }: RunRecord, words: ReadonlyS
 }
 
 const filteredEndEvent = (ended: NonNullable<RunRecord['ended']>, { cluster }: RunRecord['started'], filter: WordFilter): unknown => ({
-  ...pick(ended, ['type', 'at', 'durationMs', 'spent', 'observer', 'interrupted']),
+  ...pick(ended, ['type', 'at', 'durationMs', 'spent', 'observer', 'interrupted', 'cutShort']),
   ...(ended.certain === undefined ? {} : { certain: ended.certain.map(filter.text) }),
   ...(ended.dnsChanges && {
     dnsChanges: ended.dnsChanges.map(({ id, left, joined }) => ({
@@ -47,6 +47,7 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
         'shard',
         'vantage',
         'unknownChecks',
+        'rollout',
       ]),
       cluster: filteredCluster(started.cluster, filter),
     },

@@ -13,7 +13,7 @@ export function isUntested(view: RunView, { finding, culprits, specs }: Waiver):
   if (isFilteredOrShard(record.started) || missingShardsIn(record).length > 0) return true;
   const definition = findDefinition(currentFindingId(finding));
   if (definition === undefined) return false;
-  if (record.planned?.leftOut !== undefined && !QUICK_FINDINGS.has(definition.id)) return true;
+  if ((record.planned?.leftOut ?? record.ended?.cutShort) !== undefined && !QUICK_FINDINGS.has(definition.id)) return true;
   const names = (factor: string, name = ''): boolean => culprits.includes(name) || culprits.includes(`${factor}:${name}`);
   const concerns = (spec: string): boolean => specs?.includes(spec) ?? (definition.id === 'spec-fails-on-component' || names('spec', spec));
 

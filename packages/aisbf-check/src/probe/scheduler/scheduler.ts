@@ -37,7 +37,10 @@ export async function sendAll(
 ): Promise<string | undefined> {
   const stages = new StageOrder(session.cluster, session.ledgers.specProbes);
   const specs = new SpecOrder(session.cluster);
-  const collect = startTestCases(session, planned, (one) => stages.track(one.cell, specs.track(one.cell, createGenerator(one))));
+  const collect = startTestCases(session, planned, (one) => {
+    const generator = stages.track(one.cell, specs.track(one.cell, createGenerator(one)));
+    return session.depth?.track(one.cell, generator) ?? generator;
+  });
   const pending = new PendingProbes(session);
   const constraints = new Constraints();
   const isInspectionDue = (): boolean => inspector !== undefined && mayInspect(session) && inspector.isDue(pending.isIdle);

@@ -46,7 +46,8 @@ export function inSendingOrder(requests: readonly SingleRequest[]): readonly Sin
 }
 
 async function sendOne(session: Session, request: SingleRequest): Promise<void> {
-  if ('pauseMs' in request && request.pauseMs !== undefined) await pause(request.pauseMs, session.signal);
+  const isDropped = request.kind === 'http' && request.pauseMs !== undefined && session.depth?.skipIfOutOfTime(request) !== undefined;
+  if ('pauseMs' in request && request.pauseMs !== undefined && !isDropped) await pause(request.pauseMs, session.signal);
   if (request.kind === 'http') {
     // A write must finish even if the run ends.
     if (isSpecWrite(request)) return session.finishBeforeClose(sendSpecWrite(session, request));

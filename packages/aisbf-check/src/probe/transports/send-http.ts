@@ -85,7 +85,8 @@ async function acquireLocks(session: Session, request: HttpRequest, locks: reado
 /** Sends a request when its nodes are free for it. If it fails under the load of this run all the same, it is repeated alone. */
 async function sendInTurn(session: Session, request: HttpRequest, options: SendOptions): Promise<SentRequest> {
   const sinceMs = session.now();
-  const forbidden = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session);
+  const forbidden =
+    skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session) ?? skipIfOutOfTime(session, request, options);
   if (forbidden) return { outcome: forbidden, fromMs: sinceMs, sent: { attempt: 1 } };
   const isAlone = options.isAlone === true || request.chat?.confirms !== undefined || request.step?.isTimed === true;
   const turn = await takeTurn(session.ledgers, request, isAlone);
@@ -113,6 +114,10 @@ export async function sendLockFree(session: Session, request: HttpRequest): Prom
   session.deferredWork.add(() => session.observe(request, outcome, fromMs, { doneMs, ...sent }));
 }
 
+/** A write may be the clean-up of an earlier one. */
+const skipIfOutOfTime = ({ depth }: Session, request: HttpRequest, { maySkip }: SendOptions): Outcome | undefined =>
+  maySkip && request.effect !== 'mutates' ? depth?.skipIfOutOfTime(request) : undefined;
+
 const skipIfUnhealthy = (session: Session, request: HttpRequest): Outcome | undefined =>
   skipIfStuck(session.ledgers, request) ?? skipIfSlow(session.ledgers, request) ?? skipIfBudgetUsedUp(session.ledgers, request);
 
@@ -136,6 +141,7 @@ async function send(session: Session, visit: Visit<HttpRequest>, options: SendOp
   for (let attempt = 1; ; attempt++) {
     const outcomeWithoutSending =
       skipIfInterrupted(session) ??
+      skipIfOutOfTime(session, request, options) ??
       (maySkip ? skipIfUnhealthy(session, request) : undefined) ??
       knownFailure(ledgers, request) ??
       skipIfHarmful(session, request) ??

@@ -70,8 +70,10 @@ function mustSend(session: Session, stimulus: HttpRequest, brackets: readonly Br
 }
 
 async function runSteps(session: Session, states: readonly BracketState[]): Promise<void> {
-  const interruption = skipIfInterrupted(session);
-  for (const state of stillRunning(states)) if (interruption) state.earlyOutcome = interruption;
+  for (const state of stillRunning(states)) {
+    const skipped = skipIfInterrupted(session) ?? session.depth?.skipIfOutOfTime(state.bracket);
+    if (skipped) state.earlyOutcome = skipped;
+  }
   const started = stillRunning(states);
   try {
     await Promise.all(started.map((state) => prepare(session, state)));

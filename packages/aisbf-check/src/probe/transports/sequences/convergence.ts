@@ -16,7 +16,11 @@ import { mayHaveArrived, succeeded, Teardown } from './teardown.js';
 /** The teardown runs even after an interruption. */
 export async function runConvergence(session: Session, request: ConvergenceRequest): Promise<void> {
   const fromMs = session.now();
-  const skipped = skipIfEffectForbidden(request, session.cluster.allow) ?? skipIfInterrupted(session) ?? skipIfOverBudget(session, request);
+  const skipped =
+    skipIfEffectForbidden(request, session.cluster.allow) ??
+    skipIfInterrupted(session) ??
+    session.depth?.skipIfOutOfTime(request) ??
+    skipIfOverBudget(session, request);
   if (skipped) {
     session.observe(request, skipped, fromMs);
     return;

@@ -1,0 +1,12 @@
+import type { Cluster } from '../../cluster-file/cluster.js';
+import type { ShardOf } from '../../probe/shard.js';
+import { defaultTimeoutMs } from '../options/timeout.js';
+import type { Selected } from './select.js';
+
+/** Returns the default time limit of a run in milliseconds, which depends on the size of its plan. */
+export async function plannedTimeout(cluster: Cluster, selected: Selected, shard?: ShardOf): Promise<number> {
+  const { planDocument } = await import('./dry-run.js');
+  // A quick plan has the worst case of a full one, and the usual cost of the first stage.
+  const { worstCase, usual } = planDocument(cluster, { ...selected, quick: true }, { shard });
+  return defaultTimeoutMs(worstCase, cluster.nodes.length, usual.completions);
+}
