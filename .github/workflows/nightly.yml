@@ -57,6 +57,19 @@ jobs:
         with:
           name: score
           path: reports/score-*.json
+  # Simulated gates. Each day has its own seeds, so no fix was made on them.
+  simulation:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      - run: sudo -E env "PATH=$PATH" npm run setup
+      - run: |
+          day=$(( $(date +%s) / 86400 ))
+          sudo -E env "PATH=$PATH" npm run bench -- sim "$(( day * 2000 ))-$(( day * 2000 + 1999 ))"
   # Healthy clusters of many forms, alone and with drawn faults.
   variations:
     runs-on: ubuntu-latest

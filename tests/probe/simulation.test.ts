@@ -7,11 +7,17 @@ const SIMULATOR = fileURLToPath(new URL('../../tools/sim/run.mjs', import.meta.u
 /** Each of these seeds once had a wrong result, and stands for a mistake of another kind. */
 const ONCE_WRONG = [
   3, 5, 21, 47, 65, 73, 116, 122, 124, 170, 183, 271, 283, 363, 383, 698, 857, 879, 2236, 4938, 10003, 10015, 10081, 10217, 10411, 10516,
-  10679, 10729, 11169, 11191, 11211, 11243, 11327, 11363, 11999, 12487, 12845, 13099, 13784, 13821,
+  10679, 10729, 11169, 11191, 11211, 11243, 11327, 11363, 11999, 12487, 12845, 13099, 13784, 13821, 880202, 880235,
 ];
 
 test('simulated gates pass on healthy clusters, and name only the broken component of others', async () => {
   const { all, exitCode } = await execaNode(SIMULATOR, [...ONCE_WRONG.map(String), '800-855'], { all: true, reject: false });
   expect(exitCode, all).toBe(0);
-  expect(all).toMatch(/^\d+ healthy: all right.*\n\d+ with a fault, \d+ of them covered: all right/m);
+  expect(all).toMatch(/^\d+ healthy: all right.*^\d+ with a fault: all right/ms);
+});
+
+test('on a busy cluster, optional tests give way to the time-out', async () => {
+  const { all } = await execaNode(SIMULATOR, ['--timeout', '6m', '--verbose', '880202', '21712'], { all: true, reject: false });
+  expect(all).toMatch(/^2 healthy: all right.*reached the time-out: 0/ms);
+  expect(all).toMatch(/not tested: audit and watch \(--timeout skipped \d+ test cases\)/);
 });

@@ -1,7 +1,9 @@
+import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
+import { plannedTimeout } from '../../packages/aisbf-check/src/cli/cluster-run/planned-timeout.js';
 import type { Observation } from '../../packages/aisbf-check/src/model/observation.js';
 import { quantile } from '../../packages/aisbf-check/src/patterns/quantile.js';
 import type { RunEvent } from '../../packages/aisbf-check/src/record/events.js';
-import { type RunChecksResult, runChecks } from '../../packages/aisbf-check/src/run/run-checks.js';
+import { type RunChecksResult, runChecks, withPermissions } from '../../packages/aisbf-check/src/run/run-checks.js';
 import { drive, now, resetClock } from './clock.js';
 import { startMachine } from './seams/machine.js';
 import { clusterOf } from './world/cluster-file.js';
@@ -20,11 +22,13 @@ export interface Gate {
   /** The recorded `GET /` requests to nodes. */
   readonly reads: readonly Observation[];
   readonly tookMs: number;
+  readonly timeoutMs: number;
   readonly appP95Ms: number;
 }
 
 export async function runGate(seed: number, shape: Shape, fault?: Fault, onEvent?: (event: RunEvent) => void): Promise<Gate> {
-  const cluster = await clusterOf(shape);
+  const cluster = withPermissions(await clusterOf(shape), ['spends']);
+  const timeoutMs = shape.timeoutMs ?? (await plannedTimeout(cluster, { checks: allChecks, quick: shape.quick }));
   resetClock();
   resetStores();
   const { faults, loops, random } = new World(seed, shape, fault);
@@ -38,11 +42,11 @@ export async function runGate(seed: number, shape: Shape, fault?: Fault, onEvent
     const { question } = event.observation;
     if (question.kind === 'http' && question.to.kind === 'node' && question.path === '/') reads.push(event.observation);
   };
-  const options = { cluster, allow: ['spends'], seed: 'sim', quick: shape.quick, onEvent: note } as const;
+  const options = { cluster, timeoutMs, seed: 'sim', quick: shape.quick, onEvent: note } as const;
   const { document, view } = await drive(runChecks(options));
   const appP95Ms = loops.appDurationsMs.length === 0 ? 0 : quantile(loops.appDurationsMs, 0.95);
   const requestsToTarget = (target: string): number => faults.requestsTo.get(target) ?? 0;
-  return { shape, fault, hits: faults.hits, requestsToTarget, document, view, reads, tookMs: now(), appP95Ms };
+  return { shape, fault, hits: faults.hits, requestsToTarget, document, view, reads, tookMs: now(), timeoutMs, appP95Ms };
 }
 
 /** An even seed stands for a healthy cluster, and the next odd seed for the same cluster with one fault. */

@@ -1,6 +1,7 @@
 import './clock.js';
 import { parseArgs } from 'node:util';
 import { range } from 'es-toolkit';
+import { parseDuration } from '../../packages/aisbf-check/src/cli/options/timeout.js';
 import { type Gate, gateOfSeed } from './gate.js';
 import { MECHANISMS, switches } from './mechanisms.js';
 import { OPTIONS } from './options.js';
@@ -10,10 +11,16 @@ import { BUSY_SHAPE, drawShape } from './world/draw.js';
 
 const { values, positionals } = parseArgs({ options: OPTIONS, allowPositionals: true });
 
+const timeout = values.timeout === undefined ? {} : { timeoutMs: parseDuration(values.timeout) };
+
 async function simulate(seed: number, without?: string): Promise<Gate> {
   switches.off = without;
   try {
-    return await gateOfSeed(seed, values.busy ? BUSY_SHAPE : drawShape(seed), values.requests ? printRequest : undefined);
+    return await gateOfSeed(
+      seed,
+      { ...(values.busy ? BUSY_SHAPE : drawShape(seed)), ...timeout },
+      values.requests ? printRequest : undefined,
+    );
   } catch (cause) {
     throw new Error(`Failed to simulate seed ${seed}. Please run it alone with --requests.`, { cause });
   }

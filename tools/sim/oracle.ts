@@ -5,21 +5,34 @@ import type { Fault } from './world/draw.js';
 
 export type Mistake = 'red' | 'inconclusive' | 'green' | 'innocent suspect';
 
-/** Whether the gate had a chance to see the fault. */
-export function isCovered({ fault, shape, hits, reads }: Gate): boolean {
-  if (fault === undefined || hits === 0) return false;
+/** Says why the gate had no chance to see the fault, or returns undefined if it had one. */
+function exemptionOf({ shape, hits, reads, view }: Gate, fault: Fault): string | undefined {
+  if (hits === 0) return 'no request met the fault';
   const isBusy = shape.blocks && shape.appShare > 0;
-  // Among nodes that all pause for their applications, one more short pause does not stand out.
-  if (fault.kind === 'node-pauses') return !shape.quick && !isBusy;
   if (fault.kind === 'node-hangs' && Number.isFinite(fault.lastsMs)) {
     // A hang that ends looks like a long chat of an application, or like a slow model if it meets a chat of the gate.
     const longestChatMs = Math.max(DEFAULT_TIMEOUTS_MS.headersTimeoutMs, 3 * shape.chatMs + shape.freezeMs);
     // A quick gate goes on to watch its nodes only if no queue of chats or listings explains the wait.
     const minMs = longestChatMs + (shape.quick ? 4 * (3 * shape.nodes * shape.chatMs + shape.listingMs + shape.freezeMs) : 0);
-    return !isBusy && reads.some(({ question, durationMs }) => question.factors.node === fault.target && durationMs > minMs);
+    const standsOut = !isBusy && reads.some(({ question, durationMs }) => question.factors.node === fault.target && durationMs > minMs);
+    return standsOut ? undefined : 'a hang ended, and looks like a long chat';
   }
+  if (fault.kind !== 'node-pauses' && !fault.kind.endsWith('-slow')) return undefined;
   // Only the stage `watch` compares response times.
-  return !fault.kind.endsWith('-slow') || !shape.quick;
+  if (shape.quick) return 'a quick gate does not look for delays';
+  if (fault.kind === 'node-pauses' && isBusy) return 'short pauses on nodes that applications block anyway';
+  return view.record.ended?.cutShort === undefined ? undefined : 'the search for delays gave way to the time-out';
+}
+
+const MISSED = 'missed';
+
+/** Says why a gate with a fault exits 0, or returns undefined for any other gate. */
+export function whyPassed(gate: Gate): string | undefined {
+  const { fault, document } = gate;
+  if (fault === undefined || document.exitCode !== 0) return undefined;
+  if (document.findings.some(({ culprits }) => culprits.some((suspect) => isGuilty(suspect, fault)))) return 'a warning reports the fault';
+  const exemption = exemptionOf(gate, fault);
+  return exemption === undefined ? MISSED : `exempt: ${exemption}`;
 }
 
 function isGuilty({ factor, level }: Suspect, fault: Fault | undefined): boolean {
@@ -36,12 +49,11 @@ export const isUndecided = ({ attribution, rivals }: Finding, fault: Fault | und
 /** Compares the result of a gate with the known health of its world. */
 export function mistakesOf(gate: Gate): readonly Mistake[] {
   const { fault, document } = gate;
-  const suspects = document.findings.flatMap(({ culprits }) => culprits);
   const accused = document.findings.filter((finding) => !isUndecided(finding, fault)).flatMap(({ culprits }) => culprits);
   const mistakes: Readonly<Record<Mistake, boolean>> = {
     red: fault === undefined && document.exitCode === 1,
     inconclusive: fault === undefined && document.exitCode === 2,
-    green: isCovered(gate) && document.exitCode === 0 && !suspects.some((suspect) => isGuilty(suspect, fault)),
+    green: whyPassed(gate) === MISSED,
     'innocent suspect': accused.some((suspect) => !isGuilty(suspect, fault)),
   };
   return (['red', 'inconclusive', 'green', 'innocent suspect'] as const).filter((mistake) => mistakes[mistake]);

@@ -1,8 +1,9 @@
 import { countBy, partition } from 'es-toolkit';
 import { quantile } from '../../packages/aisbf-check/src/patterns/quantile.js';
 import type { RunEvent } from '../../packages/aisbf-check/src/record/events.js';
+import { stageCoverage } from '../../packages/aisbf-check/src/report/coverage.js';
 import type { Gate } from './gate.js';
-import { isCovered, isUndecided, type Mistake, mistakesOf, seconds } from './oracle.js';
+import { isUndecided, type Mistake, mistakesOf, seconds, whyPassed } from './oracle.js';
 
 export const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -23,14 +24,15 @@ export function printRequest(event: RunEvent): void {
 }
 
 export function printGate(seed: number, gate: Gate, withTestCases: boolean): void {
-  const { shape, fault, hits, document, view, reads, tookMs, appP95Ms } = gate;
+  const { shape, fault, hits, document, view, reads, tookMs, timeoutMs, appP95Ms } = gate;
   const readP95Ms = quantile(
     reads.map(({ durationMs }) => durationMs),
     0.95,
   );
-  const figures = `${document.spent.requests} requests in ${seconds(tookMs)}; p95 of GET / ${seconds(readP95Ms)}, of applications ${seconds(appP95Ms)}`;
+  const figures = `${document.spent.requests} requests in ${seconds(tookMs)} of ${seconds(timeoutMs)}; p95 of GET / ${seconds(readP95Ms)}, of applications ${seconds(appP95Ms)}`;
   print(`seed ${seed}: ${mistakesOf(gate).join(', ') || 'right'}; exit ${document.exitCode}, ${figures}`);
   print(`  ${fieldsOf(shape)}${fault ? `; ${fieldsOf({ ...fault, hits })}` : ''}`);
+  for (const { area, declare } of stageCoverage(view)) print(`  not tested: ${area} (${declare})`);
   const notPassed = withTestCases ? view.cells.filter(({ verdict }) => !['pass', 'not-applicable'].includes(verdict.status)) : [];
   for (const { id, verdict } of notPassed) print(`  ${verdict.status} ${id}: ${verdict.reason}`);
   for (const { severity, id, title, culprits } of document.findings)
@@ -40,7 +42,10 @@ export function printGate(seed: number, gate: Gate, withTestCases: boolean): voi
 /** What is kept of a gate for the summary. */
 export interface Result {
   readonly isHealthy: boolean;
-  readonly isCovered: boolean;
+  readonly exitCode: number;
+  readonly whyPassed: string | undefined;
+  readonly wasCutShort: boolean;
+  readonly hasTimedOut: boolean;
   readonly isUndecided: boolean;
   readonly mistakes: readonly Mistake[];
   readonly tookMs: number;
@@ -48,7 +53,10 @@ export interface Result {
 
 export const resultOf = (gate: Gate): Result => ({
   isHealthy: gate.fault === undefined,
-  isCovered: isCovered(gate),
+  exitCode: gate.document.exitCode,
+  whyPassed: whyPassed(gate),
+  wasCutShort: gate.view.record.ended?.cutShort !== undefined,
+  hasTimedOut: gate.tookMs >= gate.timeoutMs,
   isUndecided: gate.document.findings.some((finding) => isUndecided(finding, gate.fault)),
   mistakes: mistakesOf(gate),
   tookMs: gate.tookMs,
@@ -61,12 +69,26 @@ function summaryOf(results: readonly Result[]): string {
   return `${counts.join(', ') || 'all right'}; median ${seconds(quantile(durations, 0.5))}, p95 ${seconds(quantile(durations, 0.95))}`;
 }
 
+function printGroup(name: string, results: readonly Result[]): void {
+  if (results.length === 0) return;
+  const count = (matches: (result: Result) => boolean): number => results.filter(matches).length;
+  print(`${results.length} ${name}: ${summaryOf(results)}`);
+  for (const code of [0, 1, 2]) {
+    const gates = results.filter(({ exitCode }) => exitCode === code);
+    print(`  exit ${code}: ${gates.length}`);
+    const reasons = gates.flatMap((gate) => gate.whyPassed ?? []).sort();
+    for (const [reason, times] of Object.entries(countBy(reasons, String))) print(`    ${reason}: ${times}`);
+  }
+  print(`  cut optional tests short: ${count(({ wasCutShort }) => wasCutShort)}`);
+  print(`  reached the time-out: ${count(({ hasTimedOut }) => hasTimedOut)}`);
+  const undecided = count((result) => result.isUndecided);
+  if (undecided > 0) print(`  named the broken component only as one of several possible causes: ${undecided}`);
+}
+
 export function printSummary(results: readonly Result[]): void {
   const [healthy, sick] = partition(results, ({ isHealthy }) => isHealthy);
-  if (healthy.length > 0) print(`${healthy.length} healthy: ${summaryOf(healthy)}`);
-  const [covered, undecided] = [sick.filter((one) => one.isCovered), sick.filter((one) => one.isUndecided)];
-  if (sick.length > 0) print(`${sick.length} with a fault, ${covered.length} of them covered: ${summaryOf(sick)}`);
-  if (undecided.length > 0) print(`${undecided.length} name the broken component only as one of several possible causes`);
+  printGroup('healthy', healthy);
+  printGroup('with a fault', sick);
   const { user, system } = process.cpuUsage();
   print(`${seconds((user + system) / 1000)} of CPU time`);
 }

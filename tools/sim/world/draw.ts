@@ -25,6 +25,8 @@ export interface Shape {
   readonly serialModels: boolean;
   /** `limits.perNode`, if the cluster file raises it. */
   readonly perNode: number | undefined;
+  /** The gate's `--timeout`, if it is not the default. */
+  readonly timeoutMs?: number;
 }
 
 /** The cluster that `bench steadiness --busy` builds from released nodes, to compare simulated and real timings. */
