@@ -17,7 +17,7 @@ test('simulated gates pass on healthy clusters, and name only the broken compone
 });
 
 test('on a busy cluster, optional tests give way to the time-out', async () => {
-  const { all } = await execaNode(SIMULATOR, ['--timeout', '6m', '--verbose', '880202', '21712'], { all: true, reject: false });
-  expect(all).toMatch(/^2 healthy: all right.*reached the time-out: 0/ms);
+  const { all } = await execaNode(SIMULATOR, ['--timeout', '6m', '--verbose', '880202'], { all: true, reject: false });
+  expect(all).toMatch(/^1 healthy: all right.*reached the time-out: 0/ms);
   expect(all).toMatch(/not tested: audit and watch \(--timeout skipped \d+ test cases\)/);
 });

@@ -20,10 +20,10 @@ import { redactResult } from '../record/redact-stored.js';
 import { type ContractChoice, contractRequests, decidedEvent, declaredContract, detectContract, testsTokens } from './detect-contract.js';
 import { HeldOutput } from './held-output.js';
 import type { RunSnapshot, RunSnapshotReader } from './interim.js';
-import { planRun, type Selection } from './plan.js';
+import { isInQuickRun, planRun, type Selection } from './plan.js';
 import { doubtAboutStandstill, type FindDoubt, recordedPartsOf, runQuickly } from './quick-run.js';
 import type { PlannedCase } from './scheduler/collect-probes.js';
-import { OptionalDepth, type TimeBudget } from './scheduler/optional-depth.js';
+import { OptionalDepth } from './scheduler/optional-depth.js';
 import { Channel } from './scheduler/recording/channel.js';
 import { type ChooseRepeats, repeatCases } from './scheduler/repeat-cases.js';
 import { type Inspector, sendAll } from './scheduler/scheduler.js';
@@ -48,7 +48,9 @@ export interface RunOptions {
   /** Ends the run early. Requests in flight are aborted, and test data is cleaned up. */
   readonly signal?: AbortSignal;
   /** When `signal` will end the run. Optional test cases end before that. */
-  readonly timeBudget?: TimeBudget;
+  readonly timeoutMs?: number | undefined;
+  /** The ids of the checks that the user asked for by name, which makes them required. */
+  readonly namedChecks?: readonly string[] | undefined;
   /** The description of the nodes' AISBF API. By default it comes from the cluster file, or is detected from the nodes. */
   readonly contract?: Contract;
   /** Narrows the run to test cases with these fields. */
@@ -154,7 +156,8 @@ async function executeRun(
     emit(contractDecided);
     const planningContext: CheckContext = { cluster, contract: decided.contract, seed, salt };
     session.context = planningContext;
-    session.depth = new OptionalDepth(session.ledgers, session.signal, options.timeBudget);
+    const isRequired = (cell: TestCase): boolean => isInQuickRun(cluster, cell) || options.namedChecks?.includes(cell.check) === true;
+    session.depth = new OptionalDepth(session.ledgers, session.signal, options.timeoutMs, isRequired);
     const plan = planRun(checks, planningContext, selection, (text) => session.problem(text), shard);
     const { cells, notApplicable, worstCase, share } = plan;
     const planned: Planned = {

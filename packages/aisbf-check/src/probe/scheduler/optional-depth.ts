@@ -3,7 +3,6 @@ import { type CaseId, caseId } from '../../model/case-id.js';
 import type { Outcome } from '../../model/observation.js';
 import type { ProbeRequest } from '../../model/probe-request.js';
 import type { TestCase } from '../../model/test-case.js';
-import { isInQuickRun } from '../plan.js';
 import { isTimedOut, type Ledgers } from '../targets/ledger.js';
 import { isAlwaysSlow } from '../targets/target-health.js';
 import { withheldOutcome } from './permissions.js';
@@ -11,12 +10,6 @@ import { withheldOutcome } from './permissions.js';
 /** The requests in flight, and those that declared tests send last, need time for this many of the longest waits so far. */
 const RESERVED_WAITS = 3;
 const MIN_RESERVED_SHARE = 0.1;
-
-export interface TimeBudget {
-  readonly timeoutMs?: number | undefined;
-  /** The ids of the checks that the user asked for by name. */
-  readonly namedChecks?: readonly string[] | undefined;
-}
 
 /** Ends the stages `audit` and `watch` before the time-out, so that a cluster that is only busy still gets a verdict. */
 export class OptionalDepth {
@@ -30,11 +23,12 @@ export class OptionalDepth {
   constructor(
     readonly ledgers: Ledgers,
     readonly signal: AbortSignal,
-    readonly budget: TimeBudget = {},
+    readonly timeoutMs: number | undefined,
+    readonly isRequired: (testCase: TestCase) => boolean,
   ) {}
 
   *track<T>(testCase: TestCase, generator: Judging<T>): Judging<T> {
-    const isRequired = isInQuickRun(this.ledgers.cluster, testCase) || this.budget.namedChecks?.includes(testCase.check);
+    const isRequired = this.isRequired(testCase);
     let step = generator.next();
     while (step.done !== true) {
       if (isRequired) this.#require(step.value);
@@ -58,7 +52,7 @@ export class OptionalDepth {
   }
 
   #isTimeShort(): boolean {
-    const { timeoutMs } = this.budget;
+    const { timeoutMs } = this;
     const { clock } = this.ledgers;
     if (timeoutMs === undefined || clock.now() < timeoutMs / 2) return false;
     const waitsMs = this.ledgers.all.map(({ longestWaitMs }) => RESERVED_WAITS * longestWaitMs);

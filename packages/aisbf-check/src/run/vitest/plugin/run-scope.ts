@@ -40,6 +40,7 @@ export function runScopeOf({ checks }: Subject, allSpecs: readonly ListedSpec[],
   const hasOnlySpecs = !runsChecks && specNames.length === selected.length;
   const narrowed = {
     checks: included,
+    namedChecks: wanted === 'all' ? undefined : wanted,
     quick: options.quick,
     skipped: idsOf(checks).filter((id) => !idsOf(included).includes(id)),
     specs: !hasAllTests && hasOnlySpecs ? specNames : undefined,
