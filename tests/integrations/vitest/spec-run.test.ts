@@ -4,8 +4,8 @@ import { afterAll, expect, test, vi } from 'vitest';
 import { FailedProviders } from '../../../packages/aisbf-check/src/run/vitest/failed-providers.js';
 import { type AisbfCheckOptions, PLUGIN_OPTION_RULES } from '../../../packages/aisbf-check/src/run/vitest/plugin/options.js';
 import { runSpecs } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
-import { testFilesOf } from '../../../packages/aisbf-check/src/run/vitest/plugin/test-files.js';
 import { validateOptions } from '../../../packages/aisbf-check/src/run/vitest/validate-options.js';
+import { testFilesOf } from '../../../packages/aisbf-check/src/specs/file/spec-entries.js';
 import { startTinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { aProject } from './project.js';
 
@@ -123,7 +123,7 @@ consistency: [{ id: root, request: GET /, project: providers, expect: equal, val
 specs: [a.yaml]`,
   });
   const file = join(folder, 'aisbf-check.yaml');
-  expect(await testFilesOf(file)).toEqual([file, join(folder, 'a.yaml')]);
+  expect((await testFilesOf(file)).files).toEqual([file, join(folder, 'a.yaml')]);
   const job = { options: { cluster: file, allow: ['spends' as const] }, sessionFolder: folder, withAllure: false, isWatching: false };
   const { specs } = (await runSpecs({ ...job, files: [{ file }] }, new AbortController().signal)).testsOf(file);
   expect(specs.flatMap(({ name, tests }) => tests.map((listed) => `${name} > ${listed.name}: ${listed.outcome.state}`))).toEqual([

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { findDefinition } from '../../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
-import { requiredChecks } from '../../../packages/aisbf-check/src/diagnose/policy/exit-code.js';
 import { QUICK_FINDINGS } from '../../../packages/aisbf-check/src/diagnose/policy/quick-findings.js';
+import { requiredChecks } from '../../../packages/aisbf-check/src/diagnose/policy/required-checks.js';
 import { junitReporter, renderJUnit } from '../../../packages/aisbf-check/src/report/junit.js';
 import { renderShort } from '../../../packages/aisbf-check/src/report/short.js';
 import { type RunChecksOptions, runChecks, subjectOf } from '../../../packages/aisbf-check/src/run/run-checks.js';

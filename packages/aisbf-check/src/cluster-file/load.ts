@@ -1,4 +1,4 @@
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { z } from 'zod';
 import { Secret } from '../model/secret.js';
 import { normalizedAddress } from './addresses.js';
@@ -6,13 +6,14 @@ import { checkNodeEntries } from './check-node-entries.js';
 import type { Cluster, DashboardAccount, Identity } from './cluster.js';
 import { type ClusterSchema, clusterSchema } from './cluster-schema.js';
 import { crossCheck } from './cross-checks.js';
+import { declaringFileOf, readClusterSource } from './declaring-file.js';
 import { didYouMean } from './did-you-mean.js';
 import { withPlaceholderNodes } from './dns-names.js';
 import { likelyMistakes, unusableParameters } from './likely-mistakes.js';
 import { type NodeEntry, splitNodeEntries, urlOfEntry } from './node-entries.js';
 import { ClusterFileError, type Problem } from './problem.js';
 import { locateProblems } from './problems-in.js';
-import { readConfigurationText, readTokenText, whyUnreadable } from './read-text.js';
+import { readTokenText } from './read-text.js';
 import { withCurrentNodes } from './resolve-nodes.js';
 import { expandShortForms } from './short-forms.js';
 import { isComposed, type ValueSources } from './value-sources.js';
@@ -75,24 +76,14 @@ export async function loadCluster(
   checks?: readonly string[],
   warn?: ParseOptions['warn'],
 ): Promise<Cluster> {
-  const source = await readSource(path);
-  const { cluster, hasSpecs, copyOf } = readCluster(source, { file: path, env, readFile: readTokenText, checks, warn });
+  const source = await readClusterSource(path);
+  const { cluster, hasSpecs } = readCluster(source.yaml, { file: path, env, readFile: readTokenText, checks, warn });
   if (!hasSpecs) return withCurrentNodes(cluster);
   const { loadSpecs } = await import('../specs/file/load-specs.js');
   const { readShortForms } = await import('../specs/file/read-short-forms.js');
-  const [file, written] = copyOf === undefined ? [path, source] : [copyOf, await readSource(copyOf)];
-  const specs = await loadSpecs(file, written, cluster, warn);
-  return withCurrentNodes({ ...cluster, specs, shortForms: readShortForms(file, written, cluster) });
-}
-
-async function readSource(path: string): Promise<YamlSource> {
-  const text = await readConfigurationText(path).catch((cause: unknown) => {
-    throw new ClusterFileError(path, [], {
-      cause,
-      summary: `Failed to read the cluster file ${path}: ${whyUnreadable(cause)}. Please name a readable file (--cluster FILE).`,
-    });
-  });
-  return readYaml(text);
+  const declaring = await declaringFileOf(source);
+  const specs = await loadSpecs(declaring, cluster, warn);
+  return withCurrentNodes({ ...cluster, specs, shortForms: readShortForms(declaring.file, declaring.yaml, cluster) });
 }
 
 /**
@@ -106,7 +97,6 @@ export function parseCluster(text: string, options: ParseOptions): Cluster {
 interface ParsedCluster {
   readonly cluster: Cluster;
   readonly hasSpecs: boolean;
-  readonly copyOf: string | undefined;
 }
 
 function readCluster(source: YamlSource, options: ParseOptions): ParsedCluster {
@@ -130,9 +120,9 @@ function readCluster(source: YamlSource, options: ParseOptions): ParsedCluster {
   if (parsed.success && problems.length === 0) {
     const warnings = [...unknownChecks, ...findDuplicateAddresses(parsed.data.nodes), ...likelyMistakes(parsed.data)];
     for (const warning of locateProblems(source, warnings)) options.warn?.(warning);
-    const { copyOf, ...file } = parsed.data;
+    const { copyOf: _copyOf, ...file } = parsed.data;
     const cluster = withWrittenKeys(toCluster(file, sources), source.value);
-    return { cluster, hasSpecs: file.specs !== undefined, copyOf: copyOf && resolve(sources.folder, copyOf) };
+    return { cluster, hasSpecs: file.specs !== undefined };
   }
   throw new ClusterFileError(options.file, problems);
 }

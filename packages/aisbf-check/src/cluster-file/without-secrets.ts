@@ -1,5 +1,7 @@
 import type { Spec } from '../model/spec.js';
+import type { OnReference } from '../specs/file/load-specs.js';
 import type { Cluster } from './cluster.js';
+import { declaringFileOf } from './declaring-file.js';
 import { withPlaceholderNodes } from './dns-names.js';
 import { ClusterFileError, parseCluster } from './load.js';
 import { readConfigurationText, whyUnreadable } from './read-text.js';
@@ -55,9 +57,9 @@ const readText = (path: string): Promise<string> =>
  * Loads the specs that the key `specs` of a YAML file names, for a cluster that is already loaded. Paths start from that file's folder.
  * @throws {ClusterFileError} with the mistakes of all spec files
  */
-export async function loadSpecsNamedIn(path: string, cluster: Cluster): Promise<readonly Spec[]> {
+export async function loadSpecsNamedIn(path: string, cluster: Cluster, onReference?: OnReference): Promise<readonly Spec[]> {
   const { loadSpecs } = await import('../specs/file/load-specs.js');
-  return loadSpecs(path, readYaml(await readText(path)), cluster, undefined);
+  return loadSpecs(await declaringFileOf({ file: path, yaml: readYaml(await readText(path)) }), cluster, undefined, onReference);
 }
 
 export interface ClusterWithoutSecrets {
@@ -73,10 +75,10 @@ export interface ClusterWithoutSecrets {
  * Reads and checks a cluster file and its specs, without reading a variable or a token file.
  * @throws {ClusterFileError} with the mistakes of the file, or of its specs
  */
-export async function loadClusterWithoutSecrets(path: string): Promise<ClusterWithoutSecrets> {
+export async function loadClusterWithoutSecrets(path: string, onReference?: OnReference): Promise<ClusterWithoutSecrets> {
   const text = await readText(path);
   const written = readYaml(text).value;
   const env = Object.fromEntries(placeholdersIn(written));
   const cluster = withPlaceholderNodes(parseCluster(text, { file: path, env, readFile: () => PLACEHOLDER }), USUAL_NODE_COUNT);
-  return { cluster: { ...cluster, specs: await loadSpecsNamedIn(path, cluster) }, written, variables: Object.keys(env) };
+  return { cluster: { ...cluster, specs: await loadSpecsNamedIn(path, cluster, onReference) }, written, variables: Object.keys(env) };
 }

@@ -5,6 +5,7 @@ import type { Responses } from '../engine/judging.js';
 import { notApplicable, notEvaluated } from '../engine/results.js';
 import type { Observation } from '../model/observation.js';
 import type { RunRecord } from '../record/events.js';
+import { declaredSpecNameOf } from '../specs/short-forms.js';
 import type { JudgedCase } from './run-view.js';
 
 /** Returns the nodes whose address left their DNS name during the run. */
@@ -25,8 +26,8 @@ function isLostAt(node: string, observation: Observation): boolean {
 }
 
 /**
- * A node that left is no longer part of the cluster, so its own results do not count. Any other test case that lost a request with that
- * node has no result.
+ * A node that left is no longer part of the cluster, so the built-in checks of that node do not count. Its declared tests do, because
+ * their request may have killed it: unless they passed, they have no result. Nor has any other test case that lost a request with that node.
  */
 export function withoutDepartedNodes(cases: readonly JudgedCase[], record: RunRecord, responses: Responses): readonly JudgedCase[] {
   const departed = departedNodes(record);
@@ -37,7 +38,12 @@ export function withoutDepartedNodes(cases: readonly JudgedCase[], record: RunRe
     const { factors, verdict } = testCase;
     if (verdict.status === 'not-applicable') return testCase;
     const own = departed.find(({ id }) => id === factors.node);
-    if (own !== undefined) return { ...testCase, verdict: notApplicable('withheld', reasonOf(own), [], data) };
+    if (own !== undefined) {
+      const isDeclared = declaredSpecNameOf(record.started.cluster, testCase.cell) !== undefined;
+      if (!isDeclared) return { ...testCase, verdict: notApplicable('withheld', reasonOf(own), [], data) };
+      const keepsResult = verdict.status === 'pass' || verdict.status === 'not-evaluated';
+      return keepsResult ? testCase : { ...testCase, verdict: notEvaluated('withheld', reasonOf(own), [], data) };
+    }
     const evidence = verdict.status === 'pass' ? [] : verdict.evidence.flatMap((key) => responses.get(key) ?? []);
     const involved = departed.find(({ id }) => evidence.some((observation) => isLostAt(id, observation)));
     return involved === undefined ? testCase : { ...testCase, verdict: notEvaluated('withheld', reasonOf(involved), [], data) };

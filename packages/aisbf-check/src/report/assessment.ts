@@ -1,6 +1,7 @@
 import type { RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
+import type { Standing } from '../model/standing.js';
 import type { Document } from './document.js';
 
 /** An evaluated and diagnosed run. Every report is rendered from it. */
@@ -11,4 +12,6 @@ export interface Assessment {
   readonly document: Document;
   /** The findings that explain each test case. A test case that no finding explains has no entry. */
   readonly causes: ReadonlyMap<CaseId, readonly Finding[]>;
+  /** The standing of each test, from which the exit code follows. */
+  readonly standings?: ReadonlyMap<CaseId, Standing>;
 }

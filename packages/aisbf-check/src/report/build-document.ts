@@ -1,11 +1,13 @@
 import { omit, pick } from 'es-toolkit';
 import type { Comparison } from '../changes/against/comparison.js';
 import type { Diagnosis } from '../diagnose/diagnosis.js';
-import { canPass, exitCodeOf } from '../diagnose/policy/exit-code.js';
+import { canPass } from '../diagnose/policy/required-checks.js';
+import { type Settlement, settle } from '../diagnose/policy/settle.js';
 import type { Check } from '../engine/check.js';
 import { isSkippedForMissingSetting } from '../engine/results.js';
 import type { RunView } from '../judge/run-view.js';
 import { omitUndefined } from '../model/omit-undefined.js';
+import { blocksRun, countStandings } from '../model/standing.js';
 import type { Severity } from '../model/test-case.js';
 import { missingShardsIn } from '../record/gaps.js';
 import { spentWithoutDuplicates } from '../record/spent.js';
@@ -53,10 +55,15 @@ function withPermissionHint(summary: CheckSummary, view: RunView, checks: readon
   return { ...summary, reason: `${sideEffects}: add ${allowOptions(alternatives)}`, hasRemedy: true };
 }
 
-export function buildDocument(view: RunView, diagnosis: Diagnosis, options: DocumentOptions): Document {
+export function buildDocument(
+  view: RunView,
+  diagnosis: Diagnosis,
+  options: DocumentOptions,
+  { tests, exitCode: exitCodeOfChecks }: Settlement = settle({ ...options, ...diagnosis, view }),
+): Document {
   const { findings, explained } = diagnosis;
-  const { checks, failOn = 'error', comparison } = options;
-  const exitCodeOfChecks = exitCodeOf({ view, findings, explained, checks, failOn });
+  const { checks, comparison } = options;
+  const blocking = tests.filter(({ standing }) => blocksRun(standing)).map(({ testCase }) => testCase);
   const untested = [...inconclusiveDnsChanges(view, explained), ...inconclusiveComparison(comparison)];
   // A run that would pass is inconclusive (exit code 2) if its nodes changed, or a required part of the comparison could not be made.
   const exitCode = exitCodeOfChecks === 0 && untested.length > 0 ? 2 : exitCodeOfChecks;
@@ -75,12 +82,13 @@ export function buildDocument(view: RunView, diagnosis: Diagnosis, options: Docu
     verdict: overallVerdict(exitCode, diagnosis),
     exitCode,
     findings,
+    tests: { all: countStandings(tests), declared: countStandings(tests.filter(({ isDeclared }) => isDeclared)) },
     checks: summaries.map((summary) => withPermissionHint(summary, view, checks)),
     ...(specs.length === 0 ? {} : { specs }),
     ...omitUndefined({ comparison }),
     ...(convergence.length === 0 ? {} : { convergence }),
     coverage: coverageOf(view, summaries),
-    inconclusive: exitCode === 2 ? [...untested, ...inconclusiveChecksOf(view, checks, explained)] : [],
+    inconclusive: exitCode === 2 ? [...untested, ...inconclusiveChecksOf(view, checks, blocking)] : [],
     ...(remarks.length === 0 ? {} : { remarks }),
     spent: spentWithoutDuplicates(view.record),
     // The document omits `timing.path`, which lists individual probes.

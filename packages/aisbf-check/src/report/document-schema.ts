@@ -6,6 +6,15 @@ import type { Document } from './document.js';
 // The schema of the JSON document that holds the result of a run. Its field names are public, and its descriptions are published.
 
 const count = z.int().min(0);
+const standingCounts = z.looseObject({
+  passed: count,
+  failed: count,
+  noResult: count,
+  waived: count,
+  warning: count,
+  skipped: count,
+  deselected: count,
+});
 
 const waiver = z.looseObject({
   reason: z.string(),
@@ -234,6 +243,10 @@ export const documentSchema = z
       .array(z.looseObject({ vantage: z.string().exactOptional(), missing: z.array(count), of: count, testCases: count }))
       .exactOptional()
       .describe('Shards that the merged record lacks, and how many test cases they have.'),
+    tests: z
+      .looseObject({ all: standingCounts, declared: standingCounts })
+      .exactOptional()
+      .describe('All tests, and those of specs, routes and consistency. Only failed and noResult keep a run from passing.'),
     madeUpRoutes: z.literal(true).exactOptional().describe('The run was in a lab that made up the routes. Absent otherwise.'),
     truncated: z.literal(true).exactOptional().describe('The record is truncated: the run was killed. Absent otherwise.'),
   })

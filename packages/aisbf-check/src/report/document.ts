@@ -2,6 +2,7 @@ import type { Comparison } from '../changes/against/comparison.js';
 import type { Finding } from '../model/finding.js';
 import type { ObserverHealth } from '../model/observer-health.js';
 import type { Rollout } from '../model/rollout.js';
+import type { StandingCounts } from '../model/standing.js';
 import type { Gap } from '../record/gaps.js';
 import type { CheckSummary } from './check-summary.js';
 import type { Convergence } from './convergence.js';
@@ -55,6 +56,8 @@ export interface Document {
   readonly shard?: { readonly index: number; readonly of: number };
   /** The shards that are missing from a merged record. */
   readonly missingShards?: readonly Gap[];
+  /** The tests by their standing. Documents of earlier versions lack it. */
+  readonly tests?: { readonly all: StandingCounts; readonly declared: StandingCounts };
   /** Present if the record is incomplete because the run was killed. */
   readonly truncated?: true;
   /** Present if the run was in a lab that made up the routes. */

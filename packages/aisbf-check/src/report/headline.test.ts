@@ -67,7 +67,7 @@ const lineOf = (...of: Parameters<typeof documentOf>): string => {
 
 describe('coverage in the headline', () => {
   it('counts passed tests, and reports no gap if everything is declared and allowed', () => {
-    expect(lineOf([green, routeGreen])).toBe('PASS  2 tests passed in 2 of 3 checks.');
+    expect(lineOf([green, routeGreen])).toBe('PASS  2 tests passed in 2 of 3 checks. Declared tests: 1 of 1 passed.');
   });
 
   it.each<[string, string, Case]>([
@@ -86,7 +86,8 @@ describe('coverage in the headline', () => {
     ['a global identity', 'inventory (add a global token)', { cluster: { identities: identities.filter(({ kind }) => kind === 'user') } }],
     ['a test user', 'database writes (add a test user)', { cluster: { identities: shop.identities } }],
   ])('without %s: %s', (_name, missing, one) => {
-    expect(lineOf([green, routeGreen], one)).toBe(`PASS  2 tests passed in 2 of 3 checks. Not tested: ${missing}.`);
+    const declared = one.cluster?.routes === undefined ? ' Declared tests: 1 of 1 passed.' : '';
+    expect(lineOf([green, routeGreen], one)).toBe(`PASS  2 tests passed in 2 of 3 checks.${declared} Not tested: ${missing}.`);
     for (const { example } of documentOf([green], one).coverage.notCovered) expect(example).toMatch(/: |--allow/);
   });
 

@@ -1,4 +1,4 @@
-import { compact } from 'es-toolkit';
+import { compact, sum, sumBy } from 'es-toolkit';
 import { readLegacyReason } from '../compat/legacy-reasons.js';
 import type { Gap } from '../record/gaps.js';
 import type { NotCovered } from './coverage-summary.js';
@@ -32,13 +32,33 @@ function notTestedText({ coverage }: Document, brief: boolean): string {
   return areas.length === 0 ? '' : ` Not tested: ${areas.join(', ')}.`;
 }
 
+const NOT_PASSED_LABELS = [
+  ['failed', 'failed'],
+  ['noResult', 'without a result'],
+  ['waived', 'waived'],
+  ['warning', 'with a warning'],
+  ['skipped', 'skipped'],
+  ['deselected', 'not selected'],
+] as const;
+
+/** Returns a sentence such as `Declared tests: 2 of 3 passed, 1 waived.`, or none if the cluster file declares no test. */
+export function declaredTestsText({ tests }: Document): readonly string[] {
+  const total = sum(Object.values(tests?.declared ?? {}));
+  if (tests === undefined || total === 0) return [];
+  const { declared } = tests;
+  const others = NOT_PASSED_LABELS.flatMap(([standing, label]) => (declared[standing] === 0 ? [] : `${declared[standing]} ${label}`));
+  return [`Declared tests: ${[`${declared.passed} of ${total} passed`, ...others].join(', ')}.`];
+}
+
 function coveredText(document: Document, brief = false): string {
   const { coverage, checks } = document;
-  const passed = checks.reduce((sum, { cells }) => sum + cells.pass, 0);
+  const passed = sumBy(checks, ({ cells }) => cells.pass);
+  const waived = document.tests?.all.waived ? `; ${document.tests.all.waived} waived` : '';
   const skippedSpecsText = lackingPermissionText(document.specs);
   const madeUp = document.madeUpRoutes ? ', on routes that the lab made up (add --config DIR to test yours)' : '';
-  const counts = `${plural(passed, 'test')} passed in ${coverage.evaluated} of ${plural(coverage.of, 'check')}${madeUp}.`;
-  return `${compact([counts, rolloutText(document.rollout)]).join(' ')}${skippedSpecsText === '' ? '' : ` ${skippedSpecsText}`}${notTestedText(document, brief)}`;
+  const counts = `${plural(passed, 'test')} passed in ${coverage.evaluated} of ${plural(coverage.of, 'check')}${madeUp}${waived}.`;
+  const sentences = compact([counts, ...declaredTestsText(document), rolloutText(document.rollout), skippedSpecsText]);
+  return `${sentences.join(' ')}${notTestedText(document, brief)}`;
 }
 
 function incompleteChecksText({ checks }: Document): string {

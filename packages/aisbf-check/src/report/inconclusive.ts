@@ -1,11 +1,10 @@
 import { didYouMean } from '../cluster-file/did-you-mean.js';
 import { readLegacyReason } from '../compat/legacy-reasons.js';
 import { testsDeclaredRoute } from '../diagnose/policy/declared-routes.js';
-import { requiredChecks, type UnmetCheck, unexplainedInconclusiveCases, unmetChecks } from '../diagnose/policy/exit-code.js';
+import { requiredChecks, type UnmetCheck, unmetChecks } from '../diagnose/policy/required-checks.js';
 import type { Check } from '../engine/check.js';
 import { isSkippedForMissingSetting } from '../engine/results.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
-import type { CaseId } from '../model/case-id.js';
 import { decodePermissionSets, type PermissionSets } from '../model/permission-sets.js';
 import { allowOptions, isBuiltIn, permissionSetsOf } from './remedies.js';
 
@@ -40,7 +39,7 @@ const HINTS: Readonly<Record<string, string>> = {
   'not-asked': 'The record lacks its probes: make a new one with aisbf-check diagnose --record FILE.',
   busy: 'Run it again when this machine is less busy, or on another one.',
   interrupted: 'Run it again and let it finish. Raise --timeout if it needs more time.',
-  'node-left': RERUN_AFTER_ROLLOUT,
+  'node-left': `If no rollout removed that node, read its log: the request may have crashed it. ${RERUN_AFTER_ROLLOUT}`,
   'used-before': 'Run it again when the window of rateLimit has passed.',
   'others-used-the-token': RETRY_HINT,
   'not-at-once': RETRY_HINT,
@@ -100,15 +99,14 @@ function describeCheckWithoutCases({ check, why }: UnmetCheck, view: RunView, ch
 /**
  * Lists the required checks that have no result, each with a reason and a hint, in the order in which they are required.
  *
- * @param explained the ids of the test cases that a finding already explains
+ * @param blocking the test cases that keep the run from passing
  */
-export function inconclusiveChecksOf(view: RunView, checks: readonly Check[], explained: ReadonlySet<CaseId>): readonly Inconclusive[] {
-  const casesWithoutResult = unexplainedInconclusiveCases({ view, explained, checks });
+export function inconclusiveChecksOf(view: RunView, checks: readonly Check[], blocking: readonly JudgedCase[]): readonly Inconclusive[] {
   const unmetById = new Map(unmetChecks(view, checks).map((entry) => [entry.check, entry]));
-  return [...new Set(requiredChecks(view, checks))].flatMap((check) => {
+  return [...new Set([...requiredChecks(view, checks), ...blocking.map(({ cell }) => cell.check)])].flatMap((check) => {
     const unmetCheck = unmetById.get(check);
     if (unmetCheck !== undefined) return [describeCheckWithoutCases(unmetCheck, view, checks)];
-    const cases = casesWithoutResult.filter(({ cell }) => cell.check === check);
+    const cases = blocking.filter(({ cell }) => cell.check === check);
     const reasonCount = ({ verdict }: JudgedCase): number => cases.filter((other) => other.verdict.reason === verdict.reason).length;
     const [caseWithCommonestReason] = cases.toSorted((a, b) => reasonCount(b) - reasonCount(a));
     if (caseWithCommonestReason === undefined) return [];

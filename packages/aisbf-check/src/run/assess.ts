@@ -7,6 +7,7 @@ import { contractOf } from '../contracts/registry.js';
 import { diagnoseFully } from '../diagnose/diagnose.js';
 import { findingsByCase } from '../diagnose/diagnosis.js';
 import { applyBaseline, type Baseline } from '../diagnose/policy/baseline.js';
+import { settle } from '../diagnose/policy/settle.js';
 import type { Rule } from '../diagnose/rule.js';
 import type { Check } from '../engine/check.js';
 import { judgeRecord } from '../judge/judge.js';
@@ -77,12 +78,10 @@ export function assessWith(
   const { compared, cluster } = record.started;
   const comparison = compared === undefined ? undefined : compareClusters(compared, cluster);
   const findings = withComparisonFindings(diagnosis.findings, comparison, record.started);
-  const document = buildDocument(
-    view,
-    { ...diagnosis, findings },
-    { checks, record: options.recordPath ?? null, failOn: options.failOn ?? 'error', comparison },
-  );
-  return { view, document, causes: findingsByCase(diagnosis.causes) };
+  const settlement = settle({ ...diagnosis, findings, view, checks, failOn: options.failOn });
+  const document = buildDocument(view, { ...diagnosis, findings }, { checks, record: options.recordPath ?? null, comparison }, settlement);
+  const standings = new Map(settlement.tests.map(({ testCase, standing }) => [testCase.id, standing]));
+  return { view, document, causes: findingsByCase(diagnosis.causes), standings };
 }
 
 /** Assesses a stored run with the waivers that were valid when it started. This is used for an earlier run that serves as a comparison. */

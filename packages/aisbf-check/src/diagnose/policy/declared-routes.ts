@@ -36,13 +36,15 @@ export const isSkippedForProvider = (testCase: JudgedCase): boolean =>
 const isRouteCall = ({ question }: Observation): boolean =>
   question.kind === 'http' && question.chat?.declared !== undefined && question.chat.kind !== 'direct';
 
-/** True if a route was not called on this target to protect a member, and the same test passed on another target. */
-export function wasSpared(view: RunView, testCase: JudgedCase): boolean {
-  if (!isSkippedForProvider(testCase)) return false;
-  const { check, route, identity, part } = testCase.cell;
+export function passedOnOtherTarget(view: RunView, { cell: { check, route, identity, part } }: JudgedCase): boolean {
   const isSameTest = ({ cell }: JudgedCase): boolean =>
     cell.check === check && cell.route === route && cell.identity === identity && cell.part === part;
-  return observationsOf(testCase, view.seen).some(isRouteCall) && view.cells.filter(isSameTest).some(isPassedCase);
+  return view.cells.filter(isSameTest).some(isPassedCase);
+}
+
+/** True if a route was not called on this target to protect a member, and the same test passed on another target. */
+export function wasSpared(view: RunView, testCase: JudgedCase): boolean {
+  return isSkippedForProvider(testCase) && observationsOf(testCase, view.seen).some(isRouteCall) && passedOnOtherTarget(view, testCase);
 }
 
 /** A broken member of a route that works on its spare fails no test. Its claim is reported all the same, as a warning. */

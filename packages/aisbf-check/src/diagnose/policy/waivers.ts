@@ -33,7 +33,7 @@ const matchesSuspect = (nameInWaiver: string, suspect: Suspect): boolean =>
 type Named = Pick<Finding, 'id' | 'culprits'>;
 
 /** True if the waiver has the finding's id, and names only components that the finding blames (at least 1). */
-const isAbout = (waiver: Waiver, { id, culprits }: Named): boolean =>
+export const isAbout = (waiver: Waiver, { id, culprits }: Named): boolean =>
   currentFindingId(waiver.finding) === id &&
   waiver.culprits.length > 0 &&
   waiver.culprits.every((written) => culprits.some((suspect) => matchesSuspect(written, suspect)));

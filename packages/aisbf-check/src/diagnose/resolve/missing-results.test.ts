@@ -9,7 +9,7 @@ import { seenOf } from '../../judge/judge.js';
 import type { Observation, Outcome, WithheldBecause } from '../../model/observation.js';
 import type { Destination } from '../../model/probe-request.js';
 import { diagnoseFully } from '../diagnose.js';
-import { exitCodeOf } from '../policy/exit-code.js';
+import { settle } from '../policy/settle.js';
 
 const now = new Date('2026-05-05T12:00:00Z');
 const [down, other] = ['guwebalo', 'lokiguha'];
@@ -52,7 +52,7 @@ function codeWith(...missing: readonly Missing[]): number {
   const { findings, explained } = diagnoseFully(view, now);
   expect(findings.map(({ id }) => id)).toEqual(['node-unreachable']);
   // Without the checks themselves, each that has test cases is required.
-  return exitCodeOf({ view, findings, explained, checks: [] });
+  return settle({ view, findings, explained, checks: [] }).exitCode;
 }
 
 /** A route whose chat through the balancer got the gateway's error. */

@@ -119,7 +119,7 @@ test.each(['text', 'markdown', 'html'] as const)('%s counts the specs that lack 
   const skipped = chats.flatMap((spec) => ['n1', 'n2'].map((node) => result(spec, node, 'not-evaluated', withheld)));
   for (const others of [passing, failing]) {
     const text = await render(format, assessed([spreads, version, ...chats], [...others, ...skipped]), { width: 120 });
-    expect(text.split('2 specs skipped: they need --allow spends')).toHaveLength(2);
+    expect(text.replace(/\s+/g, ' ').split('2 specs skipped: they need --allow spends')).toHaveLength(2);
   }
 });
 

@@ -1,7 +1,6 @@
 import { resolve } from 'node:path';
 import { once } from 'es-toolkit';
 import { rerunDiagnoseCommand } from '../../diagnose/describe/follow-up.js';
-import { failsRun } from '../../diagnose/policy/exit-code.js';
 import { failureFact } from '../../diagnose/specs/spec-claims.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
@@ -9,7 +8,7 @@ import type { Finding } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { runnable } from '../../model/runnable.js';
 import { shellQuote } from '../../model/shell-quote.js';
-import { SPECS_CHECK, type Spec } from '../../model/spec.js';
+import type { Spec } from '../../model/spec.js';
 import type { SpecKind } from '../../model/spec-result.js';
 import type { Severity } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
@@ -18,6 +17,7 @@ import { waivedText } from '../../report/finding-text.js';
 import { isSpecCase, specOf, specOrShortFormOf } from '../../report/specs/spec-cases.js';
 import { caseFailure, type FailureDetails, failureDetails } from '../../report/specs/spec-failures.js';
 import { terminalText } from '../../report/terminal-text.js';
+import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { caseDetails } from './allure-details.js';
 import type { TestOutcome } from './test-outcome.js';
 
@@ -27,8 +27,8 @@ export interface OutcomeOptions {
   readonly withAllure: boolean;
   /** Adds the failed source lines to each failure. This is needed without our Vitest plugin, because Vitest prints only files that it has loaded. */
   readonly withCodeFrame?: boolean;
-  /** A failed spec is shown as skipped if all its findings are warnings or are waived. True applies that rule to the test cases of checks too. */
-  readonly excusesChecks?: boolean;
+  /** Fails the test of a check that is only a warning, or is not required. Suites with `clusterTests` rely on that. */
+  readonly failsOptionalChecks?: boolean;
   /** True if Vitest itself can run a spec again, by its file and line. */
   readonly hasSpecFilesAsTests?: boolean;
 }
@@ -70,11 +70,10 @@ export class CaseOutcomes {
   }
 
   #checkOutcome(judged: JudgedCase): TestOutcome {
-    const result = judged.verdict;
-    if (result.status === 'not-applicable') return { state: 'skipped', message: terminalText(result.reason) };
-    const mayBeTolerated = this.options.excusesChecks === true && result.status !== 'pass';
-    const toleratedReason = mayBeTolerated ? this.#reasonToTolerate(judged) : undefined;
-    if (toleratedReason !== undefined) return { state: 'skipped', message: terminalText(`${toleratedReason}: ${result.reason}`) };
+    const hasRun = judged.verdict.status === 'fail' || judged.verdict.status === 'unknown';
+    const mustPass = hasRun && this.options.failsOptionalChecks === true && this.assessment.standings?.get(judged.id) !== 'waived';
+    const tolerated = mustPass ? undefined : this.#toleratedOutcome(judged);
+    if (tolerated !== undefined) return tolerated;
     // The test shows the duration of the probe that decided it, whose key comes first in the evidence.
     const [probeKey] = judged.verdict.evidence;
     const failure = caseFailure(judged, this.assessment.view);
@@ -88,7 +87,8 @@ export class CaseOutcomes {
   #plainOutcome(judged: JudgedCase): TestOutcome {
     const { status, code, reason } = judged.verdict;
     if (status === 'pass') return { state: 'passed', message: '' };
-    if (status === 'not-evaluated') return { state: 'skipped', message: terminalText(reason) };
+    const isDeclared = declaredSpecNameOf(this.assessment.view.ctx.cluster, judged.cell) !== undefined;
+    if (status === 'not-evaluated' && !isDeclared) return { state: 'skipped', message: terminalText(reason) };
     return { state: status === 'fail' ? 'failed' : 'broken', message: this.#message(judged, `${status} (${code}): ${reason}`) };
   }
 
@@ -119,9 +119,8 @@ export class CaseOutcomes {
     const { expectedJson, receivedJson, latencyMs } = data;
     const reason = terminalText(result.reason);
     if (status === 'pass') return { state: 'passed', message: '', durationMs: latencyMs, flaky: flaky === true ? reason : undefined };
-    if (this.#isSkipped(result)) return { state: 'skipped', message: reason };
-    const toleratedReason = this.#reasonToTolerate(judged, spec);
-    if (toleratedReason !== undefined) return { state: 'skipped', message: `${terminalText(toleratedReason)}: ${reason}` };
+    const tolerated = this.#toleratedOutcome(judged);
+    if (tolerated !== undefined) return tolerated;
     const failure = failureDetails({ spec, first: judged, cases: [judged] }, this.assessment.view);
     return {
       state: status === 'fail' ? 'failed' : 'broken',
@@ -139,21 +138,13 @@ export class CaseOutcomes {
     };
   }
 
-  /** A missing permission skips it, unless the cluster file requires the specs to run. */
-  #isSkipped({ status, code, data }: TestResult<SpecKind>): boolean {
-    if (status === 'not-applicable' || code === 'skipped-by-spec') return true;
-    const lacksPermission = status === 'not-evaluated' && data.because === 'effect-not-allowed';
-    return lacksPermission && this.assessment.view.ctx.cluster.require?.includes(SPECS_CHECK) !== true;
-  }
-
-  /** Returns why a test that did not pass is tolerated: it is only a warning, or it is waived. Returns undefined if it must fail. */
-  #reasonToTolerate({ id, verdict }: JudgedCase, spec?: Spec): string | undefined {
-    const { failOn } = this.options;
-    const findings = (this.assessment.causes.get(id) ?? []).map((finding) => this.#findings.get(fingerprintOf(finding)) ?? finding);
-    const isFailedWarningSpec = verdict.status === 'fail' && spec?.severity === 'warning';
-    if (isFailedWarningSpec && failOn !== 'warning') return 'warning';
-    const [firstFinding] = findings;
-    if (firstFinding === undefined || findings.some((finding) => failsRun(finding, failOn))) return undefined;
-    return firstFinding.waived === null ? 'warning' : `waived ${waivedText(firstFinding.waived)}`;
+  /** Returns the outcome of a test that did not pass, if its standing does not block the run. */
+  #toleratedOutcome({ id, verdict: { reason } }: JudgedCase): TestOutcome | undefined {
+    const standing = this.assessment.standings?.get(id);
+    if (standing === 'skipped') return { state: 'skipped', message: terminalText(reason) };
+    if (standing !== 'waived' && standing !== 'warning') return undefined;
+    const [waiver] = (this.assessment.causes.get(id) ?? []).flatMap((finding) => this.#findings.get(fingerprintOf(finding))?.waived ?? []);
+    const excuse = waiver === undefined ? standing : `waived ${waivedText(waiver)}`;
+    return { state: 'skipped', message: terminalText(`${excuse}: ${reason}`) };
   }
 }

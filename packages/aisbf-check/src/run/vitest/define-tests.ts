@@ -1,4 +1,5 @@
-import { type TestContext, test } from 'vitest';
+import type { TestContext } from 'vitest';
+import * as vitest from 'vitest';
 import { endTest } from './end-test.js';
 import type { AllureDetails, CaseTest, FindingTest, Retry, TestOutcome } from './test-outcome.js';
 
@@ -27,7 +28,7 @@ async function markFlaky(context: TestContext, reason: string): Promise<void> {
 
 /** Defines a Vitest test that reports an outcome which is already known. If Vitest retries the test, `outcomeOfRetry` supplies a new outcome. */
 function defineTest(name: string, firstOutcome: TestOutcome, outcomeOfRetry: (retryNumber: number) => Promise<TestOutcome>): void {
-  test(name, NO_TIMEOUT, async (context) => {
+  vitest.test(name, NO_TIMEOUT, async (context) => {
     const retryNumber = context.task.result?.retryCount ?? 0;
     const outcome = retryNumber === 0 ? firstOutcome : await outcomeOfRetry(retryNumber);
     if (retryNumber === 0 && outcome.allure !== undefined && usesAllure()) await reportToAllure(outcome.allure);
@@ -43,6 +44,9 @@ export function defineCaseTest(caseTest: CaseTest, retry: Retry): void {
     return outcome ?? caseTest.outcome;
   }
   defineTest(caseTest.name, caseTest.outcome, outcomeOfRetry);
+  // The option `tags` would reject a tag that Vitest's configuration does not define. Tags need Vitest 4.1.
+  const task = vitest.TestRunner?.getCurrentSuite().tasks.at(-1);
+  if (task?.type === 'test') task.tags?.push(...(caseTest.tags ?? []));
 }
 
 export function defineFindingTest({ name, outcome, cases }: FindingTest, retry: Retry): void {

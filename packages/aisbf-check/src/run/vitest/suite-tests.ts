@@ -3,6 +3,7 @@ import { test } from 'vitest';
 import { SPECS_CHECK } from '../../model/spec.js';
 import { isCaseSelected } from '../../probe/plan.js';
 import { terminalText } from '../../report/terminal-text.js';
+import { specOf } from '../../specs/spec-of.js';
 import { onlyCases } from '../only-cases.js';
 import { CaseOutcomes } from './case-outcomes.js';
 import { defineCaseTest, defineFindingTest } from './define-tests.js';
@@ -29,7 +30,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
     const why = ['the filters select no test case', ...reasons].join('; ');
     throw new Error(`Failed to define the tests: ${why}. Please change the filters or the cluster file.`);
   }
-  const outcomes = new CaseOutcomes(run.result, { failOn, withAllure: true, withCodeFrame: true });
+  const outcomes = new CaseOutcomes(run.result, { failOn, withAllure: true, withCodeFrame: true, failsOptionalChecks: true });
   const retry = createRetry(outcomes, (cases) =>
     runFollowUp(plan, run, (options) => ({ ...options, checks: onlyCases(plan.subject.checks, cases) })),
   );
@@ -42,6 +43,6 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   const ordered = sortBy(selected, [({ cell }) => filters['check']?.indexOf(cell.check) ?? 0]);
   for (const { id, cell } of ordered) {
     const name = namingStyle === 'sentence' ? terminalText(readableCaseName(cell, plan.subject.cluster)) : id;
-    defineCaseTest({ id, name, outcome: outcomes.outcomeOf(id) }, retry);
+    defineCaseTest({ id, name, tags: specOf(view.ctx.cluster, cell)?.tags, outcome: outcomes.outcomeOf(id) }, retry);
   }
 }

@@ -38,6 +38,7 @@ export interface TestOutcome {
 export interface CaseTest {
   readonly id: CaseId;
   readonly name: string;
+  readonly tags?: readonly string[] | undefined;
   readonly outcome: TestOutcome;
 }
 

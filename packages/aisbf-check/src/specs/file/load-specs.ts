@@ -1,14 +1,14 @@
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import type { Cluster } from '../../cluster-file/cluster.js';
+import type { ClusterSource } from '../../cluster-file/declaring-file.js';
 import { ClusterFileError, describeProblems, type Problem } from '../../cluster-file/problem.js';
 import { readConfigurationText, whyUnreadable } from '../../cluster-file/read-text.js';
-import type { YamlSource } from '../../cluster-file/yaml-source.js';
 import type { Spec } from '../../model/spec.js';
 import { Field } from './field.js';
-import { displayPath, filesOfEntry } from './find-spec-files.js';
+import { displayPath } from './find-spec-files.js';
 import { readDefaults } from './read-defaults.js';
 import { SpecCollector } from './spec-collector.js';
-import { SpecSource } from './spec-source.js';
+import { specEntriesOf } from './spec-entries.js';
 
 type Warn = ((problem: Problem) => void) | undefined;
 
@@ -23,39 +23,33 @@ function specsOrThrow(collector: SpecCollector, file: string, warn: Warn): reado
   return collector.specs;
 }
 
-const isExclusion = (entry: unknown): entry is string => typeof entry === 'string' && entry.startsWith('!');
+/** Receives the absolute paths of a file that a spec refers to, whether it exists or not, and of that spec's file. */
+export type OnReference = (file: string, specFile: string) => void;
 
 /** @throws {ClusterFileError} with the mistakes of all files */
-export async function loadSpecs(clusterFile: string, yaml: YamlSource, cluster: Cluster, warn: Warn): Promise<readonly Spec[]> {
-  const folder = resolve(dirname(clusterFile));
-  const source = new SpecSource(displayPath(clusterFile), yaml);
-  const root = new Field(source, [], yaml.value);
-  const entries = root.get('specs').items;
+export async function loadSpecs(
+  declaring: ClusterSource,
+  cluster: Cluster,
+  warn: Warn,
+  onReference?: OnReference,
+): Promise<readonly Spec[]> {
+  const { root, entries } = specEntriesOf(declaring);
   const collector = new SpecCollector(cluster);
-  collector.sources.push(source);
+  collector.sources.push(root.source);
 
   // An inline spec has no `defaults` key, so the defaults are read from a field that does not exist.
-  const noDefaults = readDefaults(new Field(source, [], undefined));
-  const exclusions = entries.map(({ value }) => value).filter(isExclusion);
-  const excludedFiles = exclusions.flatMap((exclusion) => filesOfEntry(exclusion.slice('!'.length), folder));
-  const filesToSkip = new Set([resolve(clusterFile), ...excludedFiles]);
-  for (const entry of entries) {
-    if (typeof entry.value !== 'string') {
-      collector.add(entry, noDefaults);
-      continue;
-    }
-    if (isExclusion(entry.value)) continue;
-    const files = filesOfEntry(entry.value, folder).filter((file) => file !== resolve(clusterFile));
-    if (files.length === 0) entry.fail(`${entry.value} matches no spec file; paths start from the folder of the cluster file`);
-    for (const file of files.filter((path) => !filesToSkip.has(path))) {
-      filesToSkip.add(file);
+  const noDefaults = readDefaults(new Field(root.source, [], undefined));
+  for (const { field, files } of entries) {
+    if (files === undefined) collector.add(field, noDefaults);
+    for (const file of files ?? []) {
       const text = await readConfigurationText(file).catch((cause) =>
-        entry.fail(`cannot read ${displayPath(file)}: ${whyUnreadable(cause)}`),
+        field.fail(`cannot read ${displayPath(file)}: ${whyUnreadable(cause)}`),
       );
       if (text !== undefined) collector.addFile(displayPath(file), text);
     }
   }
-  return specsOrThrow(collector, clusterFile, warn);
+  for (const source of collector.sources) for (const file of source.referencedFiles) onReference?.(file, resolve(source.file));
+  return specsOrThrow(collector, declaring.file, warn);
 }
 
 /** @throws {ClusterFileError} with all mistakes */

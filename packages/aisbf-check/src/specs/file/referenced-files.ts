@@ -11,8 +11,10 @@ import { withReferencedSchemas } from './schema-references.js';
 
 /** The path is relative to the folder of the spec file. */
 export function readReferencedFile(field: Field, path: string): Buffer | undefined {
+  const file = resolve(dirname(field.source.file), path.replaceAll('\\', '/'));
+  field.source.referencedFiles.add(file);
   try {
-    return readAttachmentBytes(resolve(dirname(field.source.file), path.replaceAll('\\', '/')));
+    return readAttachmentBytes(file);
   } catch (cause) {
     return field.fail(`cannot read ${path}: ${whyUnreadable(cause)}`);
   }

@@ -14,6 +14,8 @@ export class SpecSource {
   readonly unclear: SpecWarning[] = [];
   /** Caches the JSON Schema files that the specs refer to, by path. Many specs may refer to the same file. */
   readonly schemaFiles = new Map<string, JsonSchema>();
+  /** The absolute paths of all files that the specs refer to. */
+  readonly referencedFiles = new Set<string>();
 
   /** @param file the path relative to the working directory, with forward slashes */
   constructor(

@@ -1,9 +1,12 @@
 import { dirname, relative, resolve, sep } from 'node:path';
+import { noop } from 'es-toolkit';
 import { glob } from 'tinyglobby';
+import { readClusterSource } from '../../cluster-file/declaring-file.js';
 import { readConfigurationText } from '../../cluster-file/read-text.js';
 import { readYaml } from '../../cluster-file/yaml-source.js';
 import { SPEC_FOLDERS } from '../../model/spec.js';
-import { displayPath, filesOfEntry } from './find-spec-files.js';
+import { displayPath } from './find-spec-files.js';
+import { specEntriesOf } from './spec-entries.js';
 import { isMap } from './variables.js';
 
 const IN_SPEC_FOLDERS = `{${SPEC_FOLDERS.join()}}/**/*.{yaml,yml,YAML,YML,json}`;
@@ -41,9 +44,8 @@ export async function looksLikeSpecFile(path: string): Promise<boolean> {
 /** Lists the files near a cluster file that look like spec files, and that its `specs` key neither names nor excludes. */
 export async function unnamedSpecFiles(clusterFile: string, patterns = NEARBY_FILES): Promise<readonly string[]> {
   const folder = resolve(dirname(clusterFile));
-  const entries = specItemsOf(await yamlOf(clusterFile)).filter((entry) => typeof entry === 'string');
-  // An entry that begins with `!` excludes files. Those files were not forgotten, so they count as named.
-  const named = new Set([resolve(clusterFile), ...entries.flatMap((entry) => filesOfEntry(entry.replace(/^!/, ''), folder))]);
+  const source = await readClusterSource(clusterFile).catch(noop);
+  const named = source ? specEntriesOf(source).namedFiles : new Set();
   const found = await Promise.all(patterns.map((pattern) => glob(pattern, { cwd: folder, ignore: ['**/node_modules/**'] })));
   const candidates = new Set(found.flatMap((files) => files.sort()).map((file) => resolve(folder, file)));
 

@@ -5,11 +5,12 @@ import { sessionFolder } from '../session-folder.js';
 import { validateOptions } from '../validate-options.js';
 import { addJUnitPositions } from './junit-positions.js';
 import { type AisbfCheckOptions, PLUGIN_OPTION_RULES } from './options.js';
-import type { Reply, WorkerRequest } from './protocol.js';
+import type { PluginRequest, Reply, TagSet } from './protocol.js';
 import { RunnerProcess } from './runner-process.js';
 import { acceptNamesWithoutSeparator, SelectedFiles } from './selected-files.js';
 import { setupWarnings } from './setup-mistakes.js';
 import { SpecFiles } from './spec-files.js';
+import { defineTags, tagSetsToFilter } from './spec-tags.js';
 import { listenForWorkers } from './worker-socket.js';
 
 /** `vitest list` of Vitest 5 only parses the source of test files, which shows no test of a spec file. */
@@ -30,7 +31,9 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   const currentEnv = () => ({ ...process.env, ...project.serializedConfig.env });
   const cluster = await findClusterFile({ option: options.cluster, env: currentEnv(), cwd: root });
   const specFiles = await SpecFiles.include(project, resolve(cluster));
-  if (vitest.config.watch) specFiles.watch(vitest.vite.watcher);
+  if (vitest.config.watch) await specFiles.watch(vitest.vite.watcher);
+  if (vitest.config.changed || vitest.config.related) vitest.config.forceRerunTriggers.push(...(await specFiles.dependencyGlobs()));
+  defineTags(project, await tagSetsToFilter(project, specFiles));
   const printMessage = (text: string): void => vitest.logger.error(text.trimEnd());
   const settings = JSON.stringify([resolve(cluster), options, project.serializedConfig.env]);
   for (const warning of setupWarnings(project, settings, specFiles.all)) printMessage(`Warning: ${warning}`);
@@ -40,17 +43,20 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
 
   const selectedFiles = new SelectedFiles(context, specFiles.all);
   let runner: RunnerProcess | undefined;
+  let tagSets: Promise<readonly TagSet[]> | undefined;
 
   // The runner starts at the first request of a worker, so the user's `globalSetup` has already run.
   // For `vitest list`, no file is announced and nothing is probed.
-  function startRunner(): RunnerProcess {
+  function startRunner(deselectedTags: readonly TagSet[]): RunnerProcess {
     const withAllure = project.config.setupFiles.some((file) => file.includes('allure-vitest'));
     const job = {
       options: { ...options, cluster },
       sessionFolder: folder,
       withAllure,
       isWatching: vitest.config.watch,
+      knownFiles: specFiles.all,
       ...selectedFiles.current(),
+      deselectedTags,
     };
     const newRunner = new RunnerProcess(job, { cwd: root, env: currentEnv() });
     vitest.onCancel(() => newRunner.cancel());
@@ -61,14 +67,19 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
     return newRunner;
   }
 
-  function handleRequest(request: WorkerRequest): Promise<Reply> {
-    runner ??= startRunner();
+  async function handleRequest(request: PluginRequest): Promise<Reply> {
+    if (request.type === 'tags') {
+      tagSets ??= tagSetsToFilter(project, specFiles);
+      return { type: 'tags', tagSets: await tagSets };
+    }
+    runner ??= startRunner(request.type === 'tests' ? request.deselectedTags : []);
     return runner.request(request);
   }
 
   function endRun(): void {
     runner?.close();
     runner = undefined;
+    tagSets = undefined;
     selectedFiles.announced = [];
   }
 

@@ -23,16 +23,23 @@ export interface SelectedFile {
   readonly lines?: readonly number[] | undefined;
 }
 
+/** The tags of a spec. */
+export type TagSet = readonly string[];
+
 export interface FileSelection {
   /** The selected files, in the order in which Vitest reports them. It is empty for `vitest list`, so nothing is sent. */
   readonly files: readonly SelectedFile[];
   readonly filesOfOtherShards?: readonly SelectedFile[];
+  /** The combinations of tags that `--tags-filter` rejects. */
+  readonly deselectedTags?: readonly TagSet[];
 }
 
 /** The job that the runner process receives for each Vitest run. The runner probes the cluster, and Vitest's workers only show its results. */
 export interface RunJob extends FileSelection {
   /** The path of the cluster file is absolute. */
   readonly options: AisbfCheckOptions<string> & { readonly cluster: string };
+  /** The files that were given to Vitest as test files, selected or not. */
+  readonly knownFiles?: ReadonlySet<string>;
   readonly sessionFolder: string;
   readonly withAllure: boolean;
   readonly isWatching: boolean;
@@ -51,12 +58,16 @@ export interface FileTests {
 }
 
 export type WorkerRequest =
-  | { readonly type: 'tests'; readonly file: string }
+  | { readonly type: 'tests'; readonly file: string; readonly deselectedTags: readonly TagSet[] }
   | { readonly type: 'retry'; readonly cases: readonly CaseId[]; readonly retryNumber: number };
+
+/** The plugin answers `tags` itself, and passes other requests on to the runner. */
+export type PluginRequest = WorkerRequest | { readonly type: 'tags' };
 
 export type RunnerRequest = WorkerRequest | { readonly type: 'run'; readonly job: RunJob };
 
 export type Reply =
+  | { readonly type: 'tags'; readonly tagSets: readonly TagSet[] }
   | { readonly type: 'tests'; readonly tests: FileTests }
   | { readonly type: 'retry'; readonly outcomes: readonly TestOutcome[] }
   | { readonly type: 'run'; readonly notices: readonly string[] }

@@ -16,16 +16,20 @@ export interface RunScope {
 
 const countTests = (specs: readonly ListedSpec[]): number => sumBy(specs, ({ tests }) => tests.length);
 
-const unmatchedNameNotices = (allSpecs: readonly ListedSpec[], { files }: FileSelection): readonly string[] =>
-  files.every(({ namePattern }) => namePattern === undefined) ? [] : [`${plural(allSpecs.length, 'spec')} skipped: -t selects none.`];
+function unmatchedFilterNotices(allSpecs: readonly ListedSpec[], { files, deselectedTags = [] }: FileSelection): readonly string[] {
+  const hasNameFilter = files.some(({ namePattern }) => namePattern !== undefined);
+  if (files.length === 0 || (!hasNameFilter && deselectedTags.length === 0)) return [];
+  return [`${plural(allSpecs.length, 'spec')} skipped: ${hasNameFilter ? '-t' : '--tags-filter'} selects none.`];
+}
 
 /** The option `checks` applies only if no filter drops a test. Of several shards, the one with the first spec runs those checks. */
-export function runScopeOf({ checks }: Subject, allSpecs: readonly ListedSpec[], job: RunJob): RunScope {
-  const { options, files, filesOfOtherShards = [] } = job;
-  const wanted = options.checks ?? (options.quick === true ? 'all' : []);
+export function runScopeOf({ cluster, checks }: Subject, allSpecs: readonly ListedSpec[], job: RunJob): RunScope {
+  const { options, files, filesOfOtherShards = [], deselectedTags } = job;
+  const required = (cluster.require ?? []).filter((id) => id !== SPECS_CHECK);
+  const wanted = options.checks ?? (options.quick === true ? 'all' : required);
   const extraChecks = wanted === 'all' ? checks : wanted.map((id) => findByIdOrThrow('check', id, checks));
-  const selected = selectTests(allSpecs, files);
-  const testsOfAllShards = countTests(selected) + countTests(selectTests(allSpecs, filesOfOtherShards));
+  const selected = selectTests(allSpecs, files, deselectedTags);
+  const testsOfAllShards = countTests(selected) + countTests(selectTests(allSpecs, filesOfOtherShards, deselectedTags));
   const isFiltered = testsOfAllShards < countTests(allSpecs);
   const hasAllTests = countTests(selected) === countTests(allSpecs);
   const runsChecks = extraChecks.length > 0 && !isFiltered && selected.some(({ file }) => file === allSpecs[0]?.file);
@@ -46,7 +50,7 @@ export function runScopeOf({ checks }: Subject, allSpecs: readonly ListedSpec[],
     specs: !hasAllTests && hasOnlySpecs ? specNames : undefined,
   };
 
-  if (testsOfAllShards === 0) return { selected, narrowed, notices: unmatchedNameNotices(allSpecs, job) };
+  if (testsOfAllShards === 0) return { selected, narrowed, notices: unmatchedFilterNotices(allSpecs, job) };
   const whyNoChecks = isFiltered ? 'they run only if every spec is selected' : 'another shard runs them';
   return { selected, narrowed, notices: runsChecks || extraChecks.length === 0 ? [] : [`The checks are skipped: ${whyNoChecks}.`] };
 }

@@ -1,15 +1,16 @@
 import { resolve } from 'node:path';
-import { groupBy, uniq } from 'es-toolkit';
+import { groupBy, isEqual } from 'es-toolkit';
 import { possibleContracts } from '../../../cli/cluster-run/select.js';
 import { groupedBy } from '../../../judge/result-queries.js';
 import { type CaseId, caseId } from '../../../model/case-id.js';
-import { type SourceLocation, SPECS_CHECK, type Spec } from '../../../model/spec.js';
+import type { SourceLocation, Spec } from '../../../model/spec.js';
 import type { TestCase } from '../../../model/test-case.js';
 import { terminalText } from '../../../report/terminal-text.js';
-import { checksByShortForm, consistencySpecName, declaredSpecNameOf, routeSpecName } from '../../../specs/short-forms.js';
+import { declaredTests } from '../../../specs/declared-tests.js';
+import { consistencySpecName, declaredSpecNameOf, routeSpecName } from '../../../specs/short-forms.js';
 import type { Subject } from '../../run-checks.js';
 import { fullTestName, specTestName } from '../test-names.js';
-import type { SelectedFile } from './protocol.js';
+import type { SelectedFile, TagSet } from './protocol.js';
 
 export interface ListedSpec {
   /** The parsed spec. A short form has none, because built-in checks run its tests. */
@@ -21,16 +22,12 @@ export interface ListedSpec {
   readonly tests: readonly { readonly id: CaseId; readonly name: string }[];
 }
 
-function casesOf({ cluster, checks }: Subject, checkIds: readonly string[]): readonly TestCase[] {
+function casesOf({ cluster, checks }: Subject): readonly TestCase[] {
   // The release is not detected yet, so the first possible contract is used.
   const [contract] = possibleContracts(cluster);
   if (contract === undefined) return [];
   // The seed is empty, because no probe is built here.
-  const ctx = { cluster, contract, seed: '' };
-  return checkIds.flatMap((id) => {
-    const applicableCheck = checks.find((check) => check.id === id && check.notApplicable(ctx) === undefined);
-    return applicableCheck?.cells(ctx) ?? [];
-  });
+  return declaredTests({ cluster, contract, seed: '' }, checks);
 }
 
 /** Several checks test the same route. To keep the test names distinct, the names for these checks begin with the check's id. */
@@ -44,11 +41,9 @@ function testName(testCase: TestCase, identities: readonly string[]): string {
 }
 
 /** A spec without tests (its only node is drained) is omitted, because Vitest fails an empty suite. */
-export function listSpecs(clusterAndChecks: Subject, clusterFile: string): readonly ListedSpec[] {
+export function listSpecs(clusterAndChecks: Subject, declaringFile: string): readonly ListedSpec[] {
   const { cluster } = clusterAndChecks;
-  const shortFormChecks = [...checksByShortForm(cluster).values()].flat();
-  const checkIds = uniq([...shortFormChecks, SPECS_CHECK]);
-  const casesByName = groupedBy(casesOf(clusterAndChecks, checkIds), (testCase) => declaredSpecNameOf(cluster, testCase) ?? '');
+  const casesByName = groupedBy(casesOf(clusterAndChecks), (testCase) => declaredSpecNameOf(cluster, testCase) ?? '');
   const positions = new Map(cluster.shortForms?.map(({ name, at }) => [name, at]));
   const nameAndTests = (name: string, identities: readonly string[]) => ({
     name: terminalText(name),
@@ -56,7 +51,7 @@ export function listSpecs(clusterAndChecks: Subject, clusterFile: string): reado
   });
   const listShortForm = (name: string, identities: readonly string[]) => ({
     ...nameAndTests(name, identities),
-    file: clusterFile,
+    file: declaringFile,
     at: positions.get(name),
   });
   return [
@@ -66,9 +61,14 @@ export function listSpecs(clusterAndChecks: Subject, clusterFile: string): reado
   ].filter(({ tests }) => tests.length > 0);
 }
 
-/** Applies Vitest's file, name and line filters in advance, so that only selected tests are probed. Returns the remaining specs in file order. */
-export function selectTests(specs: readonly ListedSpec[], files: readonly SelectedFile[]): readonly ListedSpec[] {
-  const byFile = groupBy(specs, ({ file }) => file);
+/** Applies Vitest's file, name, tag and line filters in advance, so that only selected tests are probed. Returns the remaining specs in file order. */
+export function selectTests(
+  specs: readonly ListedSpec[],
+  files: readonly SelectedFile[],
+  deselectedTags: readonly TagSet[] = [],
+): readonly ListedSpec[] {
+  const passesTagFilter = ({ spec }: ListedSpec): boolean => !deselectedTags.some((tags) => isEqual(tags, spec?.tags ?? []));
+  const byFile = groupBy(specs.filter(passesTagFilter), ({ file }) => file);
   return files.flatMap(({ file, namePattern, lines = [] }) =>
     (byFile[file] ?? []).flatMap((listed) => {
       const passesLineFilter = lines.length === 0 || lines.some((line) => line === listed.at?.line);

@@ -7,9 +7,9 @@ import { defineCaseTest, defineFindingTest } from '../define-tests.js';
 import { errorOf } from '../end-test.js';
 import { fullTestName } from '../test-names.js';
 import type { Retry } from '../test-outcome.js';
-import type { Reply, SpecSuite, WorkerRequest } from './protocol.js';
+import type { PluginRequest, Reply, SpecSuite, TagSet } from './protocol.js';
 
-async function requestFromPlugin(request: WorkerRequest): Promise<Reply> {
+async function requestFromPlugin(request: PluginRequest): Promise<Reply> {
   const socket = connect(vitest.inject('aisbfCheck').socket).end(JSON.stringify(request));
   const reply: Reply = JSON.parse(await text(socket));
   if (reply.type === 'error') throw errorOf(reply.error);
@@ -38,8 +38,14 @@ function defineSpec({ name, location, tests }: SpecSuite, fileSuite: vitest.Suit
   }
 }
 
+/** Before Vitest 4.1.1 no filter can be evaluated in advance, so all specs are sent. */
+async function deselectedTags(): Promise<readonly TagSet[]> {
+  const reply = await requestFromPlugin({ type: 'tags' });
+  return reply.type === 'tags' ? reply.tagSets.filter((tags) => vitest.TestRunner?.matchesTags?.([...tags]) === false) : [];
+}
+
 export async function defineSpecFile(file: string): Promise<void> {
-  const reply = await requestFromPlugin({ type: 'tests', file });
+  const reply = await requestFromPlugin({ type: 'tests', file, deselectedTags: await deselectedTags() });
   if (reply.type !== 'tests') return;
   const { findings, specs } = reply.tests;
   const access: SuiteAccess = vitest.TestRunner ?? (await import(/* @vite-ignore */ EARLIER_ENTRY));
@@ -48,7 +54,7 @@ export async function defineSpecFile(file: string): Promise<void> {
   const findingTasks = fileSuite.tasks.filter((task) => task.type === 'test');
   for (const spec of specs) defineSpec(spec, fileSuite);
   if (specs.length === 0) vitest.test.skip('no spec of this file has a test');
-  // A name filter selects specs, but must not hide findings, so this hook forces them to run.
+  // A filter selects specs, but must not hide findings, so this hook forces them to run.
   vitest.beforeAll(() => {
     for (const task of findingTasks) task.mode = 'run';
   });

@@ -1,23 +1,31 @@
 import type { EventEmitter } from 'node:events';
-import { relative } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
+import { noop } from 'es-toolkit';
 import type { TestProject } from 'vitest/node';
-import { testFilesOf } from './test-files.js';
+import type { Spec } from '../../../model/spec.js';
+import { testFilesOf } from '../../../specs/file/spec-entries.js';
 
 type Watcher = Pick<EventEmitter, 'on' | 'emit'> & { add(paths: string[]): unknown };
 
 const escapeGlob = (path: string): string => path.replace(/[()[\]{}*?!+@|\\]/g, '\\$&');
 
+/** Makes the files that declare tests the test files of a project. It ignores mistakes in them, which the run reports. */
 export class SpecFiles {
   /** Every spec file seen so far. A file stays here after the cluster file stops naming it, because Vitest still treats it as a test file. */
   readonly all = new Set<string>();
   /** True while a mistake in one file keeps all files from running. */
   haveMistakes = false;
   #current: readonly string[] = [];
+  #declaringFile: string;
+  /** The spec files that refer to each schema, prompt or other file. */
+  readonly #dependents = new Map<string, Set<string>>();
 
   private constructor(
     readonly project: TestProject,
     readonly clusterFile: string,
-  ) {}
+  ) {
+    this.#declaringFile = clusterFile;
+  }
 
   static async include(project: TestProject, clusterFile: string): Promise<SpecFiles> {
     const files = new SpecFiles(project, clusterFile);
@@ -25,27 +33,52 @@ export class SpecFiles {
     return files;
   }
 
-  /** Registers new spec files, and re-runs all spec files after a change that affects them all. Vitest re-runs a single saved file by itself. */
-  watch(watcher: Watcher): void {
+  /** Secrets may be missing until the user's `globalSetup` has run, so none is read. */
+  async readSpecs(): Promise<readonly Spec[]> {
+    const { loadClusterWithoutSecrets } = await import('../../../cluster-file/without-secrets.js');
+    const loaded = await loadClusterWithoutSecrets(this.#declaringFile, (file, specFile) => {
+      this.#dependents.set(file, (this.#dependents.get(file) ?? new Set<string>()).add(specFile));
+    }).catch(noop);
+    return loaded?.cluster.specs ?? [];
+  }
+
+  /** Returns globs for the files that specs depend on. No spec file imports them, so Vitest does not know them. */
+  async dependencyGlobs(): Promise<readonly string[]> {
+    await this.readSpecs();
+    return [this.#declaringFile, ...this.#dependents.keys()].map(escapeGlob);
+  }
+
+  /** Registers new spec files, and re-runs those that a change of another file affects. Vitest re-runs a saved spec file by itself. */
+  async watch(watcher: Watcher): Promise<void> {
+    const watchAll = async (): Promise<void> => {
+      await this.readSpecs();
+      watcher.add([this.#declaringFile, ...this.all, ...this.#dependents.keys()]);
+    };
     // `onEvent` emits events on the same watcher, and must ignore its own events.
     let isEmitting = false;
     const onEvent = async (path: string): Promise<void> => {
-      const isRelevant = path === this.clusterFile || /\.(ya?ml|json)$/i.test(path);
-      if (isEmitting || !isRelevant) return;
-      const affectsAll = path === this.clusterFile || (this.haveMistakes && this.all.has(path));
+      const dependents = this.#dependents.get(path);
+      const affectsAll = this.#isShared(path) || (this.haveMistakes && (this.all.has(path) || dependents !== undefined));
+      if (isEmitting || !(affectsAll || dependents !== undefined || /\.(ya?ml|json)$/i.test(path))) return;
       const added = await this.#refresh();
-      watcher.add([...added]);
+      await watchAll();
       isEmitting = true;
       for (const file of added) watcher.emit('add', file);
-      if (affectsAll) for (const file of this.#current) watcher.emit('change', file);
+      for (const file of this.#current) if (affectsAll || dependents?.has(file)) watcher.emit('change', file);
       isEmitting = false;
     };
-    watcher.add([this.clusterFile, ...this.all]);
-    for (const event of ['add', 'change']) watcher.on(event, onEvent);
+    await watchAll();
+    for (const event of ['add', 'change', 'unlink']) watcher.on(event, onEvent);
+  }
+
+  #isShared(path: string): boolean {
+    return path === this.#declaringFile || path.startsWith(join(dirname(this.#declaringFile), 'checks', sep));
   }
 
   async #refresh(): Promise<readonly string[]> {
-    this.#current = await testFilesOf(this.clusterFile);
+    const found = await testFilesOf(this.clusterFile).catch(noop);
+    this.#declaringFile = found?.declaringFile ?? this.#declaringFile;
+    this.#current = found?.files ?? [this.clusterFile];
     const { config } = this.project;
     const added = this.#current.filter((file) => !this.all.has(file));
     for (const file of added) this.all.add(file);

@@ -8,9 +8,11 @@ import { SPECS_CHECK } from '../../../model/spec.js';
 import { stageCoverage } from '../../../report/coverage.js';
 import type { Document } from '../../../report/document.js';
 import { findingHeadline } from '../../../report/finding-text.js';
+import { declaredTestsText } from '../../../report/headline.js';
 import { rolloutText } from '../../../report/rollout-text.js';
 import { styleOf } from '../../../report/style.js';
 import { terminalText } from '../../../report/terminal-text.js';
+import { testFilesOf } from '../../../specs/file/spec-entries.js';
 import { onlyCases } from '../../only-cases.js';
 import { type Subject, subjectOf } from '../../run-checks.js';
 import { type Waited, waitForNodes } from '../../wait-for-nodes.js';
@@ -64,7 +66,11 @@ function suitesOf(specs: readonly ListedSpec[], file: string, outcomes?: CaseOut
     .map(({ spec, name, at, tests }) => ({
       name,
       location: at && { line: at.line, column: at.column },
-      tests: tests.map((listedTest) => ({ ...listedTest, outcome: outcomeOf(listedTest.id, spec === undefined, outcomes) })),
+      tests: tests.map((listedTest) => ({
+        ...listedTest,
+        tags: spec?.tags,
+        outcome: outcomeOf(listedTest.id, spec === undefined, outcomes),
+      })),
     }));
 }
 
@@ -89,7 +95,13 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const { cluster, checks, rollout } = clusterAndChecks;
   const rolloutNote = rolloutText(rollout);
   if (rolloutNote !== undefined) warnings.push(rolloutNote);
-  const allSpecs = listSpecs(clusterAndChecks, job.options.cluster);
+  const allSpecs = listSpecs(clusterAndChecks, (await testFilesOf(options.cluster)).declaringFile);
+  // In watch mode a new file gets a run of its own.
+  const unknown = job.isWatching ? undefined : allSpecs.find(({ file }) => job.knownFiles?.has(file) === false);
+  if (unknown !== undefined)
+    throw new Error(
+      `Failed to run the tests of ${unknown.file}: they were declared after Vitest had listed its files. Please write them before Vitest starts.`,
+    );
   const [shortage] = cluster.dns?.flatMap((name) => shortageOf(name) ?? []) ?? [];
   if (cluster.nodes.length === 0)
     throw new Error(`Failed to find a node: ${shortage}. Please look up the name on this machine, or set wait: '5m' during a rollout.`);
@@ -109,7 +121,7 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const baseline = await readBaseline(options.baseline, currentRun, { cwd: process.cwd() });
   const runOptions = { cluster, rollout, ...narrowed, record, failOn, timeoutMs, baseline, signal };
   const result = await runInSession(sessionFolder, runOptions);
-  const outcomes = new CaseOutcomes(result, { failOn, withAllure, excusesChecks: true, hasSpecFilesAsTests: true });
+  const outcomes = new CaseOutcomes(result, { failOn, withAllure, hasSpecFilesAsTests: true });
   const selectedIds = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
   const selectedCases = result.view.cells.filter(({ id }) => selectedIds.has(id));
   const runTests = [
@@ -136,9 +148,18 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
     spent = addSpent(spent, retryResult.view.record.ended?.spent);
     return retryResult;
   });
+  // Vitest counts a waived test as skipped.
+  const counts = result.document.tests?.declared.waived ? declaredTestsText(result.document) : [];
   const leftOut = stageCoverage(result.view).map(({ area, declare }) => `Not tested: ${area} (${declare}).`);
   return {
-    notices: [...warnings, ...headlines, ...leftOut, ...notices, ...skippedSpecNotices(selectedCases, result.view, 'aisbfCheck')],
+    notices: [
+      ...warnings,
+      ...headlines,
+      ...counts,
+      ...leftOut,
+      ...notices,
+      ...skippedSpecNotices(selectedCases, result.view, 'aisbfCheck'),
+    ],
     testsOf: (file) => ({ findings: findingsByFile[file] ?? [], specs: suitesOf(allSpecs, file, outcomes) }),
     retry,
   };

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Reply, WorkerRequest } from './protocol.js';
+import type { PluginRequest, Reply } from './protocol.js';
 
 export interface WorkerSocket {
   readonly path: string;
@@ -14,14 +14,14 @@ export interface WorkerSocket {
  * Serves the requests of Vitest's workers on a local socket that only this user can open. Vitest has no channel between plugins and workers.
  * Vite's `transform` hook cannot deliver the test results either: Vitest 3 gives up on that hook after 60 s, and probing a cluster may take longer.
  */
-export async function listenForWorkers(handleRequest: (request: WorkerRequest) => Promise<Reply>): Promise<WorkerSocket> {
+export async function listenForWorkers(handleRequest: (request: PluginRequest) => Promise<Reply>): Promise<WorkerSocket> {
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-'));
   const path = process.platform === 'win32' ? join('\\\\?\\pipe', folder) : join(folder, 'socket');
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     const chunks: Buffer[] = [];
     socket.on('data', (chunk: Buffer) => chunks.push(chunk));
     socket.on('end', async () => {
-      const request: WorkerRequest = JSON.parse(Buffer.concat(chunks).toString());
+      const request: PluginRequest = JSON.parse(Buffer.concat(chunks).toString());
       socket.end(JSON.stringify(await handleRequest(request)));
     });
     // A worker that Vitest has ended needs no reply.

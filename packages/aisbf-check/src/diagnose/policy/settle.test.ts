@@ -9,15 +9,13 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { RunRecord } from '../../record/events.js';
 import { diagnoseFully } from '../diagnose.js';
-import { exitCodeOf, unmetChecks } from './exit-code.js';
+import { unmetChecks } from './required-checks.js';
+import { settle } from './settle.js';
 
 const now = new Date('2026-05-05T12:00:00Z');
 const checks = [aCheck('node-health'), aCheck('shared-database', [['mutates'], ['spends']]), aCheck('shared-cache', [['spends']])];
 
-const codeOf = (view: RunView, failOn?: 'warning'): number => {
-  const { findings, explained } = diagnoseFully(view, now);
-  return exitCodeOf({ view, findings, explained, checks, ...(failOn === undefined ? {} : { failOn }) });
-};
+const codeOf = (view: RunView, failOn?: 'warning'): number => settle({ view, ...diagnoseFully(view, now), checks, failOn }).exitCode;
 
 const well = diagnosed(healthy()).view;
 const down = diagnosed(stored('node-down@aisbf-2')).view;
@@ -126,6 +124,6 @@ describe('the exit code', () => {
 
   it('is 2 where nothing was planned', () => {
     const view = { ...well, cells: [] };
-    expect(exitCodeOf({ view, findings: [], explained: new Set(), checks: [] })).toBe(2);
+    expect(settle({ view, findings: [], explained: new Set(), checks: [] }).exitCode).toBe(2);
   });
 });

@@ -1,0 +1,109 @@
+import type { Check, CheckContext } from '../../engine/check.js';
+import { isSkippedForMissingSetting } from '../../engine/results.js';
+import { casesOfCheck, dataString } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Allowance, Effect } from '../../model/effect.js';
+import { SPECS_CHECK } from '../../model/spec.js';
+import { isFilteredOrShard, isLeftOut, missingShardsIn } from '../../record/gaps.js';
+import { declaredSpecNameOf } from '../../specs/short-forms.js';
+import { specOfCase } from '../specs/spec-cases.js';
+import { testsDeclaredRoute } from './declared-routes.js';
+
+const isAllowed = (effect: Effect, allow: readonly Allowance[]): boolean => effect === 'read' || allow.includes(effect);
+
+/** True if a check can pass with the side effects that the cluster file allows. `needs` lists alternative sets of side effects. */
+export const canPass = (check: Check, ctx: CheckContext): boolean =>
+  check.needs(ctx).some((effects) => effects.every((effect) => isAllowed(effect, ctx.cluster.allow)));
+
+/** Declared tests are required whatever `require:` lists, those of routes only if the run may send chats. */
+function checksOfDeclaredTests(view: RunView): readonly string[] {
+  const { cluster } = view.ctx;
+  const isRequired = (testCase: JudgedCase): boolean =>
+    testsDeclaredRoute(view, testCase) ? cluster.allow.includes('spends') : declaredSpecNameOf(cluster, testCase.cell) !== undefined;
+  return view.cells.filter(isRequired).map(({ cell }) => cell.check);
+}
+
+/**
+ * Returns the ids of the checks that must be evaluated. A check in `require:` is required even if it does not apply to the cluster. Without
+ * `require:`, all applicable checks that can pass are required. A check that the run filtered out is not required. An unknown id stays required.
+ */
+export function requiredChecks(view: RunView, checks: readonly Check[]): readonly string[] {
+  const { selection, unknownChecks = [] } = view.record.started;
+  const selectedIds = selection?.['check'];
+  const isSelected = (id: string): boolean => selectedIds === undefined || selectedIds.length === 0 || selectedIds.includes(id);
+  const { require } = view.ctx.cluster;
+  // `require: [specs]` is written to make a run stricter, so it must not release the other checks.
+  const keepsDefault = require === undefined || (require.length === 1 && require[0] === SPECS_CHECK);
+  const implied = keepsDefault ? possibleChecks(view, checks) : [];
+  const listed = require === undefined ? [] : [...require, ...checksOfDeclaredTests(view)];
+  const required = [...new Set([...listed, ...implied])];
+  return required.filter((id) => isSelected(id) || unknownChecks.includes(id));
+}
+
+function possibleChecks(view: RunView, checks: readonly Check[]): readonly string[] {
+  const notApplicableIds = new Set(view.record.planned?.notApplicable.map((one) => one.check));
+  // The list comes from the record, so that an old record is not held to checks that were added later.
+  return view.record.started.checks
+    .map(({ id }) => id)
+    .filter((id) => {
+      if (notApplicableIds.has(id)) return false;
+      const loadedCheck = checks.find((check) => check.id === id);
+      // A check that ran but is not loaded now cannot be judged. It stays required, so that it does not count as passed.
+      return loadedCheck === undefined ? casesOfCheck(view, id).length > 0 : canPass(loadedCheck, view.ctx);
+    });
+}
+
+const isSkippedSpec = (testCase: JudgedCase, view: RunView): boolean =>
+  testCase.verdict.status === 'not-applicable' || (testCase.verdict.status === 'not-evaluated' && isExcused(testCase, view));
+
+/** A required check that has no test case to evaluate. */
+export interface UnmetCheck {
+  readonly check: string;
+  /** The reason, or undefined if the run does not know the check. */
+  readonly why: string | undefined;
+}
+
+/**
+ * Returns the required checks that had nothing to evaluate: they do not apply to this cluster, do not exist, or produced no test case.
+ * Having no test case is accepted in a filtered or incomplete run.
+ */
+export function unmetChecks(view: RunView, checks: readonly Check[]): readonly UnmetCheck[] {
+  const { planned, started } = view.record;
+  if (planned === undefined) return [];
+  const { require = [] } = view.ctx.cluster;
+  const notApplicableReasons = new Map(planned.notApplicable.map(({ check, why }) => [check, why]));
+  return requiredChecks(view, checks).flatMap((id): readonly UnmetCheck[] => {
+    const testCases = casesOfCheck(view, id);
+    const notApplicableReason = notApplicableReasons.get(id);
+    if (notApplicableReason !== undefined) return [{ check: id, why: notApplicableReason }];
+    if (testCases.length > 0) {
+      const noneApplies = testCases.every(({ verdict }) => verdict.status === 'not-applicable');
+      if (!require.includes(id)) return [];
+      if (noneApplies) return [{ check: id, why: testCases[0]?.verdict.reason }];
+      // A shard may hold only the skipped specs of a run.
+      const areAllSkipped =
+        id === SPECS_CHECK && started.shard === undefined && testCases.every((testCase) => isSkippedSpec(testCase, view));
+      return areAllSkipped ? [{ check: id, why: 'every spec is skipped' }] : [];
+    }
+    const isKnownCheck = started.checks.some((check) => check.id === id);
+    if (!isKnownCheck) return [{ check: id, why: undefined }];
+    const isPartialRun = isFilteredOrShard(started) || isLeftOut(view.record, id) || missingShardsIn(view.record).length > 0;
+    return isPartialRun ? [] : [{ check: id, why: 'it has no test case on this cluster' }];
+  });
+}
+
+/** True if the test case may stay without a result, without making the run inconclusive. */
+export function isExcused(testCase: JudgedCase, view: RunView): boolean {
+  const skipReason = dataString(testCase, 'because');
+  // This identity is not meant to call the route.
+  if (skipReason === 'not-a-caller') return true;
+  const isRequired = (view.ctx.cluster.require ?? []).includes(testCase.cell.check);
+  const spec = specOfCase(view, testCase);
+  if (spec !== undefined) {
+    const isOptional = spec.skip !== undefined || spec.severity === 'warning';
+    const lacksPermission = skipReason === 'effect-not-allowed';
+    return isOptional || (lacksPermission && !isRequired);
+  }
+  const lacksDeclaration = isSkippedForMissingSetting(testCase.verdict);
+  return lacksDeclaration && !isRequired && !testsDeclaredRoute(view, testCase);
+}
