@@ -38,7 +38,7 @@ export interface SpecKind {
     readonly latencyMs: number;
     /** For a step with the time limit `within`: how many milliseconds each node took to meet the step's expectations. */
     readonly convergedAfterMs: Readonly<Record<string, number>>;
-    /** With `--disambiguate`: the members of the route whose answers met the spec when each was called by itself, and those that missed it. */
+    /** The members of the route whose answers met the spec when each was called by itself, and those that missed it. */
     readonly passingMembers: readonly string[];
     readonly failingMembers: readonly string[];
     /** The providers at which a call of this test failed. More failures could make AISBF disable them, so a repetition needs `allow: [harm]`. */

@@ -20,7 +20,10 @@ const spotCheckSize = ({ cluster }: CheckContext): number => 2 * (probedNodes(cl
 /** Whether a few requests through the balancer get a node's response. It accuses nobody: a doubt only calls for the full sample. */
 function* passesSpotCheck(ctx: CheckContext): Judging<boolean> {
   const earlier = httpExchanges((yield* afterAll()).all()).filter(({ request }) => request.to.kind === 'balancer');
-  if (earlier.filter(({ reading }) => reading.meaning.code === 'completed').length >= spotCheckSize(ctx)) return true;
+  const chats = earlier.filter(({ request }) => request.chat !== undefined);
+  // Chats that sometimes get another server's response may have reached an upstream that is no node.
+  if (chats.filter(({ reading }) => reading.meaning.code === 'completed').length >= spotCheckSize(ctx))
+    return !chats.some(({ reading }) => reading.isFromGateway);
   const nodes = probedNodes(ctx.cluster).map(({ id }) => nodeRootRequest(ctx, id));
   const direct = yield* sendRootRequests(ctx, nodes);
   const prints = fingerprintsOf(new Map(direct.map(({ request, http }) => [request.key, http === undefined ? [] : [http]])));
@@ -32,8 +35,8 @@ function* passesSpotCheck(ctx: CheckContext): Judging<boolean> {
   const served = sent.filter(({ http, verdict }) => verdict === undefined && http !== undefined && !originOf(prints, http).isForeign);
   if (sent.some(({ verdict }) => verdict === undefined)) return served.length === sent.length;
   // The balancer may hide the root page on purpose.
-  const chats = yield* sendRootRequests(ctx, emptyBalancerChats(ctx, 'spot').slice(0, roots.length));
-  return chats.length > 0 && chats.every(({ http, verdict }) => verdict === undefined && [400, 422].includes(http?.status ?? 0));
+  const emptyChats = yield* sendRootRequests(ctx, emptyBalancerChats(ctx, 'spot').slice(0, roots.length));
+  return emptyChats.length > 0 && emptyChats.every(({ http, verdict }) => verdict === undefined && [400, 422].includes(http?.status ?? 0));
 }
 
 /** Without this spot check, a quick run that only reads would pass with a dead balancer. */

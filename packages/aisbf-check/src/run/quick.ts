@@ -2,14 +2,16 @@ import { httpExchanges } from '../contracts/exchange.js';
 import { contractOf } from '../contracts/registry.js';
 import { diagnoseFully } from '../diagnose/diagnose.js';
 import type { Cause } from '../diagnose/diagnosis.js';
+import { isTokenProbe, isUnknownToken } from '../diagnose/facts/case-kinds.js';
 import { applyBaseline } from '../diagnose/policy/baseline.js';
 import { failsRun } from '../diagnose/policy/exit-code.js';
 import type { Check } from '../engine/check.js';
 import { judgeRecord } from '../judge/judge.js';
 import { isTimingFailure, observationsOf } from '../judge/observer/timing-failures.js';
-import { casesWithIds, hasCode, isFailedCase } from '../judge/result-queries.js';
+import { casesWithIds, directCasesOn, hasCode, isChat, isFailedCase, isPassedCase } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
+import { SPECS_CHECK } from '../model/spec.js';
 import type { Layer } from '../model/test-case.js';
 import type { FindDoubt } from '../probe/quick-run.js';
 import { BALANCER_TESTS } from '../probe/spot-check.js';
@@ -56,6 +58,14 @@ function auditsOfRequests(view: RunView, cases: readonly JudgedCase[]): readonly
 /** These findings name what a client sees. Only watching tells whether a restart, a hang or a store is behind it. */
 const SYMPTOMS: readonly string[] = ['node-drops-connections', 'every-node-drops-connections'];
 
+/** True if a node rejected a token as unknown, and accepted it in another request. */
+function isRejectedOnlySometimes(view: RunView, testCase: JudgedCase): boolean {
+  const { node = '', identity } = testCase.cell;
+  const isAccepted = (other: JudgedCase): boolean =>
+    other.cell.identity === identity && isPassedCase(other) && (isChat(other) || isTokenProbe(other) || other.cell.check === SPECS_CHECK);
+  return isUnknownToken(testCase) && directCasesOn(view, node).some(isAccepted);
+}
+
 /** Returns the tests that can prove a cause, or undefined if it is proven. */
 function testsToProve(cause: Cause, view: RunView): readonly string[] | undefined {
   const { id, culprits, likely, layer, pattern = 'always' } = cause.finding;
@@ -65,6 +75,9 @@ function testsToProve(cause: Cause, view: RunView): readonly string[] | undefine
   if (isOfBuiltInChecks && cause.isCorrelation === true) return [...WATCH_TESTS, 'auth-matrix'];
   if (cause.isGeneral === true || SYMPTOMS.includes(id)) return WATCH_TESTS;
   const hasLostEntries = layer === 'cache' && !cases.some((testCase) => hasCode(testCase, 'store-unreachable'));
+  // One failed call cannot tell a node's link from a provider that fails some calls.
+  const isLink = ['node', 'provider'].every((kind) => culprits.some(({ factor }) => factor === kind));
+  if (isLink || cases.some((testCase) => isRejectedOnlySometimes(view, testCase))) return [...NODE_TESTS, ...auditsOfRequests(view, cases)];
   if (hasClearSuspect(cause) && likely === undefined && !hasLostEntries) return undefined;
   const ofLayer = layer === null ? [] : TESTS_OF_LAYER[layer];
   // The watcher of a node also repeats the calls that fail only sometimes.

@@ -42,8 +42,8 @@ export interface RunChecksOptions {
   /** If this run repeats the failed test cases of an earlier run, the name of that run's record. The history keeps such repeats apart from regular runs. */
   readonly replayOf?: string | undefined;
   /**
-   * If a failure has several explanations, the run repeats test cases to decide between them, with at most 48 requests. By default it repeats only
-   * read-only test cases. `true` also repeats those with allowed side effects, and `false` repeats none.
+   * If a failure has several explanations, the run repeats test cases to decide between them, with at most 48 requests. By default it repeats
+   * reads, and specs that write nothing. `true` also repeats the chats of built-in checks, and `false` repeats nothing.
    */
   readonly disambiguate?: boolean | undefined;
   /** Narrows the run to test cases of these nodes. */

@@ -156,6 +156,10 @@ export const providerControlsOf = memoizePerObject((view: RunView): readonly Con
   return [...fromCases, ...fromRequests];
 });
 
+/** A cooldown shows that more calls have failed than this run has seen. */
+export const wentIntoCooldown = (view: RunView, provider: string): boolean =>
+  providerControlsOf(view).some((control) => control.provider === provider && control.outcome === 'cooldown');
+
 export const streamControlsOf = (view: RunView): readonly Control[] =>
   casesOfCheck(view, 'streaming').flatMap((testCase): readonly Control[] => {
     const { node, entry } = testCase.cell;

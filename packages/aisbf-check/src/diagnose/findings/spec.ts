@@ -32,7 +32,7 @@ export const specFails = {
     },
     'not-compared': {
       firstCheck:
-        'Run the spec again, with `passes: 5 of 5`: completions and response times vary. If it fails only on {nodes} again, compare the route there with the other nodes.',
+        'Compare the route on {nodes} with the other nodes. The failure may be chance: this run could not repeat the spec often enough within its limits.',
     },
   },
 } as const satisfies FindingDefinition;
@@ -82,12 +82,15 @@ export const specFailsOnComponent = {
       title: '{specsFail} in another way on {suspects}',
       firstCheck: 'Compare the configuration, release and database of {suspects} with a node that accepts the request.',
     },
+    completions: {
+      firstCheck: 'Compare the route on {suspects}, and any proxy between there and its providers, with a node on which the spec passes.',
+    },
     // The spec tests something that varies between runs, so one failure does not prove a fault.
     'may-vary': {
       layer: null,
       fix: null,
       firstCheck:
-        'Run the spec again: completions and response times vary. If it fails on {suspects} again, compare the route there with the other nodes.',
+        'Compare the route on {suspects}, and the way from there to its providers, with a node on which the spec passes.',
     },
     balancer: {
       title: '{specsFail} through the balancer',

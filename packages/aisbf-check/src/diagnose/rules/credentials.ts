@@ -21,7 +21,7 @@ import type { NamedFinding } from '../describe/named-finding.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
 import { acceptedIdentities, nodesOnOtherDatabase, nodesWithAuthSignal } from '../facts/node-states.js';
-import { wholeClusterSuspect } from '../facts/suspects.js';
+import { mysqlSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { ownerFacts, ownerOf } from '../facts/token-owners.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
@@ -120,8 +120,10 @@ function claimFor(
 ): Claim {
   const [node = ''] = probedNodesOf(view);
   const refusals = mistake.refusals.filter((refusal) => cases.some((testCase) => wasRejectedAs(testCase, refusal)));
+  // With one user and no database to read, a revoked token looks like nodes that have all lost their database.
+  const mayBeDatabase = mayBeClusterWide && isUser(view, id) && view.ctx.cluster.mysql === undefined;
   return makeClaim('credentials', {
-    finding: findingFor(view, id, mistake),
+    finding: mayBeDatabase ? { id: 'token-unknown-everywhere', variant: 'only-user' } : findingFor(view, id, mistake),
     suspects: [{ factor: 'identity', level: id }],
     facts: [
       `${plural(cases.length, 'node')} of ${probedNodesOf(view).length} reject ${id} as it is declared (${refusals.map(refusalText).join(', ')}); none accepts it`,
@@ -130,6 +132,7 @@ function claimFor(
     next: identityProbeCommand(view, node, id),
     explains: explainedCases(view, authFacts, id, mistake.refusals),
     ...(mayBeClusterWide ? MAY_BE_CLUSTER_WIDE : {}),
+    ...(mayBeDatabase && { rivals: [[mysqlSuspect]] }),
   });
 }
 

@@ -5,7 +5,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { failureText } from '../../model/failure-text.js';
 import type { Suspect } from '../../model/finding.js';
 import { uncachedChatCommand } from '../describe/follow-up.js';
-import { providerControlsOf, providerStatuses, streamControlsOf } from '../facts/controls.js';
+import { providerControlsOf, providerStatuses, streamControlsOf, wentIntoCooldown } from '../facts/controls.js';
 import { patternOfSeries, requestSeriesOfComponent } from '../facts/failure-patterns.js';
 import { brokenNodes } from '../facts/node-states.js';
 import { commonPermanentCause, isCompleted, providerStatusOf } from '../facts/provider-calls.js';
@@ -55,7 +55,8 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
       failedWith(testCase, 'all-providers-failed') ||
       failures.some(({ request }) => testCase.verdict.evidence.includes(request.key)),
   );
-  const failedOnlyOnce = failures.length === 1 && failingNodes.length === 1 && explains.filter(isFailedCase).length <= 1;
+  const failedOnlyOnce =
+    failures.length === 1 && failingNodes.length === 1 && explains.filter(isFailedCase).length <= 1 && !wentIntoCooldown(view, provider);
   // The law `requireControls` takes the node out again, unless enough calls through the others completed.
   const [suspectedNode] = failingNodes.length === 1 ? failingNodes : [];
   const providerOnly: readonly Suspect[] = [{ factor: 'provider', level: provider }];

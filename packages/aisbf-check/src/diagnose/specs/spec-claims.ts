@@ -10,7 +10,7 @@ import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 import { answerFacts, cacheFacts, droppedFieldsOf, droppedPartOf, repeatFacts } from './answer-facts.js';
 import { cachedResponseOf } from './cached-responses.js';
-import { possibleAnswerers } from './equal-requests.js';
+import { hasWrongAnswer, possibleAnswerers } from './equal-requests.js';
 import type { FailureScope, ScopedFailures } from './failure-scope.js';
 import { failsSometimes } from './repeat-counts.js';
 import { scopesAcrossSpecs } from './scope-across-specs.js';
@@ -109,7 +109,7 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
   const { kind, suspects, rivals = [] } = scope;
   const finding = {
     id: 'spec-fails-on-component',
-    variants: [kind, limit],
+    variants: [kind, kind === 'node' && failures.every((failure) => hasWrongAnswer(view, failure)) ? 'completions' : limit],
     values: { specsFail: titleStart, answerers },
   } as const;
   const claim = makeClaim(RULE, { ...commonFields, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });

@@ -74,6 +74,15 @@ export const tokenUnknownEverywhere = {
       ],
       firstCheck: "Compare the token of {suspect} with auth.tokens in the nodes' aisbf.json. A node reads that list when it starts.",
     },
+    'only-user': {
+      likely: [
+        { cause: 'The token was revoked or replaced', check: 'the tokens of other users still work' },
+        {
+          cause: 'All nodes use another database, or fell back to SQLite',
+          check: "no user's token works, and a node's start log names its database",
+        },
+      ],
+    },
     'every-user': {
       title: 'No node knows the token of any user',
       layer: 'database',

@@ -64,7 +64,7 @@ export const noNodeUsesTheCache = {
   symptom: 'stale-or-cross-environment-cache',
   fix: 'infrastructure',
   firstCheck:
-    "Is the response cache off, or in memory, on purpose? Then set redis.responseCache: false. Is it in MySQL? Then set mysql.responseCache: true. Else the nodes use another Redis, or redis.url is wrong: compare it with a node's start log.",
+    "Compare host, port, password and database number of Redis in the nodes' aisbf.json with redis.url: a node that cannot log in caches in memory, and its start log says so. If the cache is off or in memory on purpose, set redis.responseCache: false; if it is in MySQL, mysql.responseCache: true.",
   detect: {
     component: 'cluster',
     codes: ['key-nowhere'],
@@ -78,7 +78,7 @@ export const noNodeUsesTheCache = {
       when: ({ view }) => view.ctx.cluster.redis?.responseCache === true,
       severity: 'error',
       firstCheck:
-        "The nodes use another Redis or none, or redis.url is wrong. Compare its host, port and database number with the backend in a node's start log.",
+        "The nodes use another Redis or none, or redis.url is wrong. Compare its host, port, password and database number with the backend in a node's start log.",
     },
   },
 } as const satisfies FindingDefinition;

@@ -1,3 +1,4 @@
+import { sumBy } from 'es-toolkit';
 import {
   balancerReachCases,
   dataFieldIs,
@@ -70,12 +71,10 @@ function effectsOfDifferentWorkers(match: Match): readonly JudgedCase[] {
 
 const shareOfResponses =
   (description: string) =>
-  ({ failures }: Match) =>
-    failures.map((testCase) => {
-      const badResponses = joinDistinct(testCase, 'lost');
-      const allResponses = joinDistinct(testCase, 'of');
-      return factIfDefined`${badResponses} of ${allResponses} responses ${description}`;
-    });
+  ({ failures }: Match) => {
+    const total = (field: 'lost' | 'of'): number => sumBy(failures, (testCase) => dataNumber(testCase, field));
+    return total('of') === 0 ? [] : [`${total('lost')} of ${total('of')} responses ${description}`];
+  };
 
 /** True if the nodes only look like one process, and no test has shown that they share state. */
 const isUnproven = (failures: readonly JudgedCase[]): boolean => failures.some((testCase) => dataFieldIs(testCase, 'proven', false));
@@ -164,6 +163,18 @@ export const nodeWorkersDiffer = {
     comparedWith: 'same-checks',
   },
   variants: {
+    'every-node': {
+      when: ({ failures, isOnEveryNode }) => isOnEveryNode && failures.every((testCase) => dataFieldIs(testCase, 'differsIn', 'database')),
+      suspects: () => [wholeClusterSuspect],
+      title: 'Every node knows a user token only for some requests',
+      firstCheck:
+        "Find out where the database address in the nodes' aisbf.json leads: from a node's machine, repeat `SELECT @@hostname, @@port` on new connections.",
+      likely: [
+        { cause: 'that address leads to several servers, or to a lagging replica', check: 'the results differ' },
+        { cause: 'another client keeps changing the tokens', check: 'the rows of user_api_tokens change between two reads' },
+        { cause: 'a worker of each node fell back to SQLite', check: 'the start log of each process names its database' },
+      ],
+    },
     'by-path': {
       when: ({ view, failures, nodes }) =>
         failures.every((testCase) => dataFieldIs(testCase, 'differsIn', 'database')) &&

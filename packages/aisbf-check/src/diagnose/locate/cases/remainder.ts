@@ -1,3 +1,5 @@
+import { isTokenProbe } from '../../facts/case-kinds.js';
+import { timedOut } from '../../facts/node-states.js';
 import {
   directCasesOn,
   isFailedCase,
@@ -42,13 +44,16 @@ function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly A
   const nodes = unique(errors.flatMap((testCase) => servingNodeOf(testCase) ?? []));
   const affectsMostNodes = nodes.length >= 2 && nodes.length > probedNodesOf(view).length / 2;
   if (!affectsMostNodes || !errors.every(needsDatabase)) return [];
-  const callers = unique(errors.flatMap(({ cell }) => cell.identity ?? []));
+  // A node that waits for MySQL while it looks up a token keeps other callers waiting too, whichever store they need.
+  const failsToLookUp = (node = ''): boolean => errors.some((error) => isTokenProbe(error) && error.cell.node === node);
+  const waiting = cases.filter((testCase) => timedOut(testCase) && failsToLookUp(testCase.cell.node));
+  const callers = unique([...errors.flatMap(({ cell }) => cell.identity ?? []), ...waiting.map(({ cell }) => cell.identity)]);
   // Some nodes may fail only because their link to MySQL is broken. A node that serves a user has looked up the token, so its link works.
   const servesSomeUser = (node: string): boolean =>
     directCasesOn(view, node).some((testCase) => isPassedCase(testCase) && isUser(view, testCase.cell.identity));
   const isDatabaseAtFault = nodes.length === probedNodesOf(view).length || nodes.every(servesSomeUser);
   if (callers.length < 2 || !isDatabaseAtFault) return [];
-  return [{ kind: 'attributed', culprits: [{ factor: 'store', level: 'mysql' }], rivals: [], doubtful: [], cells: errors }];
+  return [{ kind: 'attributed', culprits: [{ factor: 'store', level: 'mysql' }], rivals: [], doubtful: [], cells: [...errors, ...waiting] }];
 }
 
 export function attributionsOf(view: RunView, explained: ReadonlySet<CaseId>): readonly Attribution[] {

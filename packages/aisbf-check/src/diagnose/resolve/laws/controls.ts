@@ -13,6 +13,7 @@ import type { NamedFinding } from '../../describe/named-finding.js';
 import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { joinAllNames } from '../../describe/suspect-names.js';
 import { answerersOf, decisiveChat, isProviderError, nodeOfChat } from '../../facts/answerers.js';
+import { wentIntoCooldown } from '../../facts/controls.js';
 import { commonPermanentCause } from '../../facts/provider-calls.js';
 import { nodeSuspect, providerSuspect } from '../../facts/suspects.js';
 import { makeClaim } from '../../make-claim.js';
@@ -56,7 +57,12 @@ const nodesIn = (chats: readonly Exchange[]): string =>
     .toSorted()
     .join(', ');
 
-function providerFinding({ inside, outside }: ComparedCalls, failures: readonly JudgedCase[], suspects: readonly Suspect[]): NamedFinding {
+function providerFinding(
+  { inside, outside }: ComparedCalls,
+  failures: readonly JudgedCase[],
+  suspects: readonly Suspect[],
+  isInCooldown: boolean,
+): NamedFinding {
   const id = 'provider-intermittent';
   const isKnownToVary = inside.passed.length > 0 || (outside.failed.length > 0 && outside.passed.length > 0);
   if (!isKnownToVary) {
@@ -66,7 +72,7 @@ function providerFinding({ inside, outside }: ComparedCalls, failures: readonly 
   const areAll = (code: 'too-slow' | 'too-expensive'): boolean => failures.length > 0 && failures.every((one) => failedWith(one, code));
   if (areAll('too-slow')) return { id, variant: 'slow' };
   if (areAll('too-expensive')) return { id, variant: 'expensive' };
-  return { id, variant: inside.failed.length + outside.failed.length === 1 ? 'once' : undefined };
+  return { id, variant: inside.failed.length + outside.failed.length === 1 && !isInCooldown ? 'once' : undefined };
 }
 
 function claimAgainstProvider(view: RunView, provider: string, confined: readonly Claim[], calls: ComparedCalls): Claim {
@@ -76,7 +82,7 @@ function claimAgainstProvider(view: RunView, provider: string, confined: readonl
   const passed = [...calls.inside.passed, ...calls.outside.passed];
   const isUndecided = calls.outside.failed.length === 0;
   const claim = makeClaim('controls', {
-    finding: providerFinding(calls, failures, suspects),
+    finding: providerFinding(calls, failures, suspects, wentIntoCooldown(view, provider)),
     suspects: [providerSuspect(provider)],
     facts: [
       `${plural(failed.length, 'call')} to ${provider} failed through ${nodesIn(failed)}, and ${passed.length === 0 ? 'none passed' : `${passed.length} passed through ${nodesIn(passed)}`}`,
