@@ -11,6 +11,7 @@ import { isTimingFailure, observationsOf } from '../judge/observer/timing-failur
 import { casesWithIds, directCasesOn, hasCode, isChat, isFailedCase, isPassedCase } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { CaseId } from '../model/case-id.js';
+import { isTimeout } from '../model/lost-connection.js';
 import { SPECS_CHECK } from '../model/spec.js';
 import type { Layer } from '../model/test-case.js';
 import type { FindDoubt } from '../probe/quick-run.js';
@@ -90,9 +91,9 @@ function needsControls(view: RunView, doubtful: readonly JudgedCase[]): boolean 
   const chats = httpExchanges(view.seen.all()).filter(({ request }) => request.chat !== undefined && !request.step?.mayFailProvider);
   const late = doubtful.filter((testCase) => isTimingFailure(testCase) || testCase.verdict.flaky === true);
   const lateKeys = new Set(late.flatMap((testCase) => observationsOf(testCase, view.seen)).map(({ question }) => question.key));
-  return chats.some(({ request, http, reading: { meaning } }) => {
+  return chats.some(({ request, http, lost = '', reading: { meaning } }) => {
     const hasFailed = http !== undefined && meaning.code !== 'completed' && (meaning.reachedProvider || meaning.code === 'in-cooldown');
-    return hasFailed || meaning.failedOver === true || lateKeys.has(request.key);
+    return hasFailed || isTimeout(lost) || meaning.failedOver === true || lateKeys.has(request.key);
   });
 }
 

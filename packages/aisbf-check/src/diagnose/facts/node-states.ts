@@ -1,10 +1,11 @@
-import type { ExchangeWithResponse } from '../../contracts/exchange.js';
+import { type Exchange, httpExchanges } from '../../contracts/exchange.js';
 import {
   casesOfCheck,
   dataString,
   directCasesOn,
   directChatsOn,
   failedWith,
+  groupedBy,
   hasCode,
   healthCases,
   isOfCheck,
@@ -16,7 +17,6 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import { memoizePerObject } from '../../model/once.js';
-import { exchangesWith } from './gateway-responses.js';
 
 /** True if the test case shows whether a node responds. A TLS test case counts only if it found a bad certificate, which prevents responses. */
 export const showsWhetherNodeResponds = (testCase: JudgedCase): boolean =>
@@ -91,22 +91,27 @@ const BROKEN_CHAT_CODES = [
   'all-providers-failed',
 ] as const;
 
-const chatsSentTo = (view: RunView, node: string): readonly ExchangeWithResponse[] =>
-  exchangesWith(view, node).filter(({ request }) => request.chat !== undefined);
+const chatsByNode = memoizePerObject((view: RunView) =>
+  groupedBy(httpExchanges(view.seen.all()), ({ request: { chat, to } }) => (chat !== undefined && to.kind === 'node' ? to.id : undefined)),
+);
+
+const chatsSentTo = (view: RunView, node: string): readonly Exchange[] => chatsByNode(view).get(node) ?? [];
 
 const completingProviders = memoizePerObject((view: RunView) => {
-  const chats = probedNodesOf(view).flatMap((node) => chatsSentTo(view, node));
+  const chats = [...chatsByNode(view).values()].flat();
   return new Set(chats.flatMap(({ request, reading }) => (reading.meaning.code === 'completed' ? (request.factors.provider ?? []) : [])));
 });
 
 /** Returns the chats with one provider that failed on this node, and completed on another. */
-export const failedControlChats = (view: RunView, node: string): readonly ExchangeWithResponse[] =>
-  chatsSentTo(view, node).filter(
-    ({ request, reading }) =>
-      !reading.isFromGateway &&
-      BROKEN_CHAT_CODES.some((code) => code === reading.meaning.code) &&
-      completingProviders(view).has(request.factors.provider ?? ''),
-  );
+export function failedControlChats(view: RunView, node: string): readonly Exchange[] {
+  // If test cases got no response either, they tell better how the node loses requests.
+  const countsLostChats = !directCasesOn(view, node).some((testCase) => failedWith(testCase, 'no-answer'));
+  const hasFailed = ({ lost, reading }: Exchange): boolean =>
+    lost === undefined
+      ? !reading.isFromGateway && BROKEN_CHAT_CODES.some((code) => code === reading.meaning.code)
+      : countsLostChats && lost !== 'observer';
+  return chatsSentTo(view, node).filter((chat) => hasFailed(chat) && completingProviders(view).has(chat.request.factors.provider ?? ''));
+}
 
 /** A failed control chat has no test case, and keeps the declared chats from being sent to its node. */
 function failsEveryControlChat(view: RunView, node: string): boolean {

@@ -1,5 +1,7 @@
+import { hasResponse } from '../../../contracts/exchange.js';
 import { dataString, directChatsOn, isChat, isFailedCase, isOfCheck, isPassedCase, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
+import { failureList } from '../../../model/failure-text.js';
 import { distinctValues, factIf, factIfDefined, failureKinds, joinDistinct, nodeNames } from '../../describe/fact-text.js';
 import { healthLoopCommand, uncachedChatCommand } from '../../describe/follow-up.js';
 import { errorResponseFacts, quoteResponses } from '../../describe/quote-responses.js';
@@ -133,10 +135,12 @@ export const nodeCompletionsFail = {
         explains: effectsOfFailingChats,
         facts({ view, nodes: [node = ''] }) {
           const chats = failedControlChats(view, node);
+          const lost = chats.flatMap((chat) => chat.lost ?? []);
           const providers = joinAllNames(unique(chats.flatMap(({ request }) => request.factors.provider ?? [])));
           return [
             `chats with ${providers} fail on ${node} and complete on other nodes`,
-            `responses: ${quoteResponses(chats)}`,
+            factIf(chats.some(hasResponse), `responses: ${quoteResponses(chats.filter(hasResponse))}`),
+            factIf(lost.length > 0, `${lost.length} got no response (${failureList(lost)})`),
             `to avoid a cooldown, the declared chats were not sent to ${node}`,
           ];
         },
