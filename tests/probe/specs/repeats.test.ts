@@ -2,8 +2,7 @@ import { expect, test } from 'vitest';
 import { completion, type Received, type Reply, runSpecs } from './scripted-cluster.js';
 
 const allow = ['spends'] as const;
-const chat = (model = 'alpha/m') =>
-  `- { name: a, as: ops, chat: { model: "${model}", prompt: which bird }, expect: { content: heron } }`;
+const chat = (model = 'alpha/m') => `- { name: a, as: ops, chat: { model: "${model}", prompt: which bird }, expect: { content: heron } }`;
 const answer = (isRight: boolean): Reply => completion({ content: isRight ? 'heron' : 'no idea' });
 const wrongOnN2 = ({ node }: Received): Reply => answer(node !== 'n2');
 const isOfSpec = ({ body }: Received): boolean => body.includes('which bird');
@@ -31,6 +30,28 @@ test.each([
   const { findings, received } = await runSpecs(chat(), wrongOnN2, { allow, nodeIds });
   expect(findings).toMatchObject([{ title: 'Spec "a" fails on n2' }]);
   expect(new Set(received.filter(isOfSpec).map(({ body }) => String(body))).size).toBe(chats);
+});
+
+test('a balancer that sometimes chooses the faulty node is no control', async () => {
+  const balancer = wrongAt((_, nth) => nth % 2 === 0);
+  const { findings } = await runSpecs(chat(), wrongOnN2, { allow, nodeIds: ['n1', 'n2'], balancer });
+  expect(findings).toMatchObject([{ suspects: ['n2'] }]);
+});
+
+test.each([
+  ['repeats name the node', wrongOnN2],
+  ['a rule names the cause', () => ({ status: 400, json: { detail: "Rotation 'r' not found. Available: []" } })],
+])('the waiver of a spec holds if %s', async (_, respond) => {
+  const clusterKeys = 'waivers: [{ finding: spec-fails, culprits: [a], reason: known, expires: 2999-01-01 }]';
+  const { findings, exitCode } = await runSpecs(chat('rotation:r'), respond, { allow, clusterKeys });
+  expect(findings).toMatchObject([{ id: expect.not.stringMatching(/^spec-fails$/) }]);
+  expect(exitCode).toBe(0);
+});
+
+test('a baseline in which repeats named one node does not cover another', async () => {
+  const { document } = await runSpecs(chat(), wrongOnN2, { allow });
+  const baseline = { name: 'earlier', findings: document.findings };
+  expect((await runSpecs(chat(), ({ node }) => answer(node !== 'n3'), { allow, baseline })).exitCode).toBe(1);
 });
 
 test.each([

@@ -1,14 +1,15 @@
-import type { Spec } from '../../model/spec.js';
-import { expectedRejectionOf } from '../../specs/judge-rejection.js';
 import { sortBy, sumBy } from 'es-toolkit';
 import { casesWithIds, dataNumber, dataStrings, groupedBy, isFailedCase, isPassedCase, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { Spec } from '../../model/spec.js';
 import type { Repetition } from '../../record/events.js';
 import { maxOwnRequests } from '../../specs/cost.js';
+import { expectedRejectionOf } from '../../specs/judge-rejection.js';
 import { changesCluster } from '../../specs/permissions.js';
 import { maxCostOnMembers, onlyChatOf } from '../../specs/run-on-members.js';
 import type { Cause } from '../diagnosis.js';
 import { decisiveChat } from '../facts/answerers.js';
+import { isDirect } from '../facts/case-kinds.js';
 import { cachedResponseOf } from './cached-responses.js';
 import { hasWrongAnswer, providersAtFault } from './equal-requests.js';
 import { failsSometimes, isConfirmed, mayBeChance, passedAtFirst, rateOfRepeats } from './repeat-counts.js';
@@ -35,7 +36,9 @@ const reachesFailedProvider = (view: RunView, test: JudgedCase): boolean =>
 /** Failed logins lock an account, and rejected requests may get this client banned. */
 const isSafeToRepeat = (spec: Spec): boolean =>
   !changesCluster(spec) &&
-  !spec.steps.some((step) => expectedRejectionOf(step) !== undefined || (step.action.kind === 'request' && step.action.body?.kind === 'form'));
+  !spec.steps.some(
+    (step) => expectedRejectionOf(step) !== undefined || (step.action.kind === 'request' && step.action.body?.kind === 'form'),
+  );
 
 /** One failed stream or member of a route starts a cooldown. A plain direct chat does not, and the runner allows a node only one failure. */
 function mayStartCooldown(view: RunView, test: JudgedCase): boolean {
@@ -43,11 +46,15 @@ function mayStartCooldown(view: RunView, test: JudgedCase): boolean {
   return (chat?.kind !== 'direct' || chat.stream === true) && reachesFailedProvider(view, test);
 }
 
+/** The balancer chooses another node each time, so its tests would blur a comparison of nodes. */
+function preferDirect(tests: readonly JudgedCase[]): readonly JudgedCase[] {
+  return tests.some(isDirect) ? tests.filter(isDirect) : tests;
+}
+
 /** The best control differs from a failed test in one factor. */
 function controlsFor({ cell }: JudgedCase, tests: readonly JudgedCase[]): readonly JudgedCase[] {
-  const distance = ({ cell: other }: JudgedCase): number =>
-    3 * Number(other.identity !== cell.identity) + Number(other.node !== cell.node) + Number(other.entry !== cell.entry);
-  return sortBy(tests.filter(isPassedCase), [distance]).slice(0, TESTS_PER_SIDE);
+  const distance = ({ cell: other }: JudgedCase): number => 2 * Number(other.identity !== cell.identity) + Number(other.node !== cell.node);
+  return sortBy(preferDirect(tests.filter(isPassedCase)), [distance]).slice(0, TESTS_PER_SIDE);
 }
 
 const testsLike = (view: RunView, failure: JudgedCase | undefined): readonly JudgedCase[] =>
@@ -55,7 +62,7 @@ const testsLike = (view: RunView, failure: JudgedCase | undefined): readonly Jud
 
 /** Sends the failed tests of one spec again, beside controls. */
 function besideControls(view: RunView, failures: readonly JudgedCase[], maxRequests: number): Repetition | undefined {
-  const suspects = failures.slice(0, TESTS_PER_SIDE);
+  const suspects = preferDirect(failures).slice(0, TESTS_PER_SIDE);
   const [first] = suspects;
   const spec = first && specOfCase(view, first);
   if (first === undefined || spec === undefined || !isSafeToRepeat(spec)) return undefined;
