@@ -1,3 +1,4 @@
+import { canBind, LOOPBACK } from 'fake-aisbf/net';
 import { assembleLab } from '../assemble-lab.js';
 import { balancerUpstreams } from '../balancer-upstreams.js';
 import { createEditableValue } from '../edits.js';
@@ -7,6 +8,7 @@ import { type BalancerUpstream, startBalancer } from '../net/balancer.js';
 import { startTcpFaultProxy } from '../net/wire.js';
 import { omitUndefined } from '../omit-undefined.js';
 import { type LabWatchdog, startLabWatchdog } from '../process/warden.js';
+import type { LabSpec, SpecNode } from '../spec/spec.js';
 import { findBinary } from '../stores/find-binary.js';
 import { installAdvice } from '../stores/install-advice.js';
 import { startMariadb } from '../stores/mariadb.js';
@@ -20,6 +22,12 @@ const REQUIRED_PROGRAMS = ['mariadbd', 'mariadb-install-db', 'redis-server'] as 
 /** MariaDB's default connection limit. A large cluster gets a higher one. */
 const DEFAULT_MAX_CONNECTIONS = 151;
 const CONNECTIONS_PER_NODE = 10;
+
+/** On macOS, loopback has only one address, so the stores see every node at that one. */
+async function withUsableAddresses(spec: LabSpec): Promise<LabSpec> {
+  const withAddress = async (node: SpecNode): Promise<SpecNode> => ((await canBind(node.host)) ? node : { ...node, host: LOOPBACK });
+  return { ...spec, nodes: await Promise.all(spec.nodes.map(withAddress)), staging: await withAddress(spec.staging) };
+}
 
 /** The nodes themselves are started later. */
 async function buildLab(plan: LabPlan, watchdog: LabWatchdog): Promise<RunningLab> {
@@ -91,7 +99,7 @@ export const nativeEngine: Engine = {
   async start(plan) {
     const watchdog = await startLabWatchdog();
     try {
-      return await buildLab(plan, watchdog);
+      return await buildLab({ ...plan, spec: await withUsableAddresses(plan.spec) }, watchdog);
     } catch (error) {
       await watchdog.release();
       throw error;

@@ -5,14 +5,16 @@ import { tokenCheckPath } from '../../ready.js';
 import { type Reply, send } from '../../send.js';
 import { labGlobalToken } from '../lab-access.js';
 
-/**
- * Sends a request with a user's token, which makes the node look that token up in its database. It prefers the dedicated test user, whom no
- * route uses.
- */
-export function requestWithUserToken(lab: Lab, node: LabNode): Promise<Reply> {
+/** Returns a user's token. It prefers the dedicated test user, whom no route uses. */
+export function testUserToken(lab: Lab): string {
   const users = lab.spec.identities.filter(({ kind }) => kind === 'user');
   const user = users.find((identity) => identity.harness === true) ?? users[0];
-  return send(`${node.url}${tokenCheckPath(lab)}`, { token: user === undefined ? '' : lab.token(user.id) });
+  return user === undefined ? '' : lab.token(user.id);
+}
+
+/** Sends a request with a user's token, which makes the node look that token up in its database. */
+export function requestWithUserToken(lab: Lab, node: LabNode): Promise<Reply> {
+  return send(`${node.url}${tokenCheckPath(lab)}`, { token: testUserToken(lab) });
 }
 
 export interface ChatOptions {

@@ -3,7 +3,7 @@ import type { Mariadb } from '../../stores/mariadb.js';
 /** One line of MySQL's general log. */
 export interface Statement {
   readonly account: string;
-  /** The client's address. Each node of the lab connects from a different one. */
+  /** The client's address. Each node of the lab connects from a different one, unless loopback has only one. */
   readonly host: string;
   readonly sql: string;
 }

@@ -87,7 +87,8 @@ export const databases: VariationGroup = {
         text: "the general log has no statement from a node's address",
         async run({ lab }) {
           const accounts = await mysqlAccountsUsedBy(lab, lab.node('aisbf-1'));
-          return { inForce: accounts.length === 0, seen: `${accounts.length} accounts come from the first node's address` };
+          const inForce = accounts.length === 0 || lab.node('aisbf-1').spec.host === LOOPBACK;
+          return { inForce, seen: `${accounts.length} accounts come from the first node's address` };
         },
       },
     },

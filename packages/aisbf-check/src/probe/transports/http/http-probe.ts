@@ -1,5 +1,7 @@
 import { hash } from 'node:crypto';
+import { networkInterfaces } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
+import { attempt, once } from 'es-toolkit';
 import type { Dispatcher } from 'undici';
 import type { Cluster, ClusterNode } from '../../../cluster-file/cluster.js';
 import { nonChatTimeouts, type Timeouts } from '../../../cluster-file/timeouts.js';
@@ -23,8 +25,12 @@ import { type ProxyError, refusedForward } from './proxy-error.js';
 import { forwardHeaders } from './proxy-route.js';
 import { type Head, type Received, Transfer } from './transfer.js';
 
-/** Linux treats all of 127.0.0.0/8 as local. Other systems have only 127.0.0.1. */
-const HAS_ALL_OF_LOOPBACK = process.platform === 'linux';
+/** Linux treats the whole network of its loopback address as local. Other systems have only 127.0.0.1. */
+const hasAllOfLoopback = once((): boolean => {
+  // A sandbox may forbid listing the interfaces.
+  const [, interfaces] = attempt(networkInterfaces);
+  return process.platform === 'linux' && interfaces?.['lo']?.some(({ cidr }) => cidr === '127.0.0.1/8') === true;
+});
 
 /**
  * Returns the local address from which a simulated client connects to a target on loopback. Undefined lets the system choose.
@@ -32,7 +38,7 @@ const HAS_ALL_OF_LOOPBACK = process.platform === 'linux';
  */
 export function sourceAddress({ url, route }: HttpTarget, clientNumber: number | undefined): string | undefined {
   const isDirectLoopback = route === undefined && /^127(\.\d+){3}$/.test(url.hostname);
-  if (clientNumber === undefined || !HAS_ALL_OF_LOOPBACK || !isDirectLoopback) return undefined;
+  if (clientNumber === undefined || !isDirectLoopback || !hasAllOfLoopback()) return undefined;
   const [secondOctet = 0, thirdOctet = 0] = hash('sha256', `client ${clientNumber}`, 'buffer');
   const hostOctet = 1 + (clientNumber % 250);
   return `127.${secondOctet}.${thirdOctet}.${hostOctet}`;
