@@ -92,7 +92,7 @@ services:
 
   balancer:
     <<: *quiet
-    image: ${AISBF_CHECK_IMAGE_NGINX:-nginx:1.27}
+    image: ${AISBF_CHECK_IMAGE_NGINX:-nginx:stable}
     command: [nginx, -c, /etc/aisbf-balancer/nginx.conf, -g, daemon off;]
     volumes: ['./by-hand/balancer:/etc/aisbf-balancer:ro']
     depends_on:

@@ -1,4 +1,4 @@
-// `npm run images`: stand-ins for the lab's container images, made of Debian packages, for machines that reach no registry.
+// `npm run images`: pulls the lab's container images. Where no registry responds, or roles are named, it makes stand-ins of Debian packages.
 // Tagged aisbf-check/ROLE:VERSION, never with a public name; what is there already is kept. Arguments: roles, default all. mysql and
 // valkey are unpacked from another suite, since Debian's stable one has no package of them; that takes a minute, the rest some seconds.
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureDocker, NoDocker } from './ensure-docker.mjs';
-import { EngineError, imageWith, importImage, labelsOf } from './images/engine-api.mjs';
+import { EngineError, imageWith, importImage, labelsOf, pullImage } from './images/engine-api.mjs';
 import { pythonRole } from './images/python.mjs';
 import { ROLES, TOOLS, UNPACKED_ROLES } from './images/roles.mjs';
 import { fillRoot, findProgram } from './images/root-folder.mjs';
@@ -120,6 +120,21 @@ async function releasedEnvironment() {
   return existsSync(compiled) ? (await import(compiled.href)).places().environment : undefined;
 }
 
+/** Returns the public images by role, or undefined if one cannot be pulled. */
+async function pullPublicImages(roles) {
+  const compiled = new URL('../packages/lab/dist/docker/images.js', import.meta.url);
+  if (!existsSync(compiled)) throw new ImagesError('Failed to list the images: the lab is not built. Please run npm run setup.');
+  const lab = await import(compiled.href);
+  const pulled = {};
+  for (const { role } of roles.filter(({ role }) => lab.ROLES.includes(role))) {
+    const image = lab.publicImage(role);
+    const result = (await labelsOf(image)) !== undefined || (await pullImage(image));
+    if (result !== true) return void talk(`making stand-ins, because ${image} cannot be pulled: ${result}`);
+    pulled[role] = image;
+  }
+  return pulled;
+}
+
 /**
  * Makes the stand-ins of these roles (default: all) where they are missing or made another way.
  * @returns the image names by role
@@ -138,6 +153,8 @@ export async function images(wanted = []) {
     );
   }
   await ensureDocker();
+  const pulled = wanted.length === 0 ? await pullPublicImages(roles) : undefined;
+  if (pulled !== undefined) return pulled;
   install(roles.filter(({ suite }) => suite === undefined));
   const made = {};
   for (const role of roles) {

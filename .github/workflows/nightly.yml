@@ -24,9 +24,7 @@ jobs:
           path: reports/allure-history
           key: allure-history-nightly-${{ github.run_id }}
           restore-keys: allure-history-nightly-
-      - run: sudo -E env "PATH=$PATH" npm run setup -- --real --release all --deploy
-      - run: sudo -E env "PATH=$PATH" npm run images
-      - run: sudo -E env "PATH=$PATH" npm test -- --all --with pairs
+      - run: sudo -E env "PATH=$PATH" .ci/run --with pairs
       - if: always()
         run: |
           sudo -E env "PATH=$PATH" npm run report

@@ -43,3 +43,10 @@ export async function importImage(image, tar, changes) {
   if (status !== 200 || text.includes('"error"'))
     throw new EngineError(`Failed to make the image ${image}: ${text.trim()}. Please read the engine's log.`);
 }
+
+/** Returns true, or why the engine could not pull the image. An error during the download comes with status 200. */
+export async function pullImage(image) {
+  const [fromImage, tag] = image.split(':');
+  const { status, text } = await ask('POST', `/images/create?${new URLSearchParams({ fromImage, tag })}`);
+  return (status === 200 && !/"error(Detail)?":/.test(text)) || text.trim().split('\n').at(-1);
+}

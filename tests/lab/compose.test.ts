@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { byHandAddresses, byHandSpec, composeStoreAddresses, SUBNET } from '../../packages/lab/src/by-hand/addresses.js';
 import { balancerPrograms } from '../../packages/lab/src/docker/balancer-config.js';
 import { NODE_PORT } from '../../packages/lab/src/docker/docker-node.js';
-import { type ImageRole, imageVariable, PUBLIC_IMAGES } from '../../packages/lab/src/docker/images.js';
+import { type ImageRole, imageVariable, publicImage } from '../../packages/lab/src/docker/images.js';
 import { storeCommandLine } from '../../packages/lab/src/docker/settings.js';
 import { pathInDockerFolder } from '../../packages/lab/src/process/package-files.js';
 
@@ -39,7 +39,7 @@ const addresses = byHandAddresses(spec, 'x');
 const nodes = [...spec.nodes, spec.staging];
 const service = (name: string) => serviceSchema.parse(services[name]);
 const aliasesOf = ({ networks: own }: z.infer<typeof serviceSchema>) => (Array.isArray(own) ? undefined : own['front']);
-const imageOf = (role: ImageRole): string => `\${${imageVariable(role)}:-${PUBLIC_IMAGES[role]}}`;
+const imageOf = (role: ImageRole): string => `\${${imageVariable(role)}:-${publicImage(role)}}`;
 const publishedAt = (url: string, port: number): string => `${url.replace('http://', '')}:${port}`;
 
 describe('docker/compose.yaml', () => {

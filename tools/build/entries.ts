@@ -40,6 +40,7 @@ export const ENTRIES_BY_FOLDER: Readonly<Record<string, Entries>> = {
     'by-hand/prepare',
     'by-hand/providers',
     'docker/docker-engine',
+    'docker/images',
     'docker/labels',
     'docker/relay-main',
     'engines',

@@ -74,6 +74,10 @@ describeDocker('a healthy lab in containers', () => {
     const published = containers.flatMap(({ Ports }) => Ports).filter(({ PublicPort }) => PublicPort !== undefined);
     expect(published.length).toBeGreaterThanOrEqual(7);
     expect(new Set(published.map(({ IP }) => IP))).toEqual(new Set(['127.0.0.1']));
+    // Podman ignores the default address of a network, so each port must ask for its own.
+    const details = await Promise.all(containers.map(({ Id }) => docker.getContainer(Id).inspect()));
+    const requested = details.flatMap(({ HostConfig }) => Object.values(HostConfig.PortBindings ?? {}).flat());
+    expect(requested).toMatchObject(published.map(() => ({ HostIp: '127.0.0.1' })));
     const networks = containers.flatMap(({ NetworkSettings }) => Object.keys(NetworkSettings.Networks));
     expect(networks.filter((name) => !name.startsWith(basename(lab.internals.warden.dir)))).toEqual([]);
   });

@@ -4,7 +4,7 @@ import { holdPort } from '../../../packages/fake-aisbf/src/net/port-hold.js';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startChild } from '../../../packages/lab/src/process/child.js';
 import { send } from '../../../packages/lab/src/send.js';
-import { findBinary } from '../../../packages/lab/src/stores/find-binary.js';
+import { programPath } from '../../../packages/lab/src/variations/programs.js';
 
 export interface Haproxy extends AsyncDisposable {
   readonly url: string;
@@ -31,8 +31,7 @@ ${servers.map((server) => `  ${server}`).join('\n')}
  * node.
  */
 export async function startHaproxy(lab: Lab): Promise<Haproxy> {
-  const program = findBinary('haproxy');
-  if (program === undefined) throw new Error('Failed to find haproxy. Please run npm run images, or: apt-get install haproxy');
+  const program = programPath('haproxy');
   const hold = await holdPort();
   const folder = join(lab.internals.warden.dir, 'haproxy');
   await mkdir(folder, { recursive: true });

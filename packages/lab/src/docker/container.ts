@@ -1,11 +1,13 @@
 import { stat } from 'node:fs/promises';
 import type { StartedTestContainer } from 'testcontainers';
+import { LabNotStarted } from '../errors.js';
 import { runtimeClient } from './connect.js';
 import type { ContainerPlan } from './container-plan.js';
 import { readExitInfo } from './exit-info.js';
 import { dockerLabelsFor, dockerNameFor } from './labels.js';
 import { LogTailBuffer } from './log-ring.js';
 import type { LabNetwork } from './networks.js';
+import { exposedAddresses, loopbackBindings } from './published-ports.js';
 import { toWaitStrategy } from './ready-when.js';
 import { untilReady } from './until-ready.js';
 
@@ -58,6 +60,14 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
 
   async function refresh(id: string): Promise<void> {
     const { NetworkSettings } = await docker.getContainer(id).inspect();
+    const exposed = exposedAddresses(NetworkSettings.Ports ?? {});
+    if (exposed.length > 0) {
+      // The lab's Redis has no password.
+      await docker.getContainer(id).kill();
+      throw new LabNotStarted(
+        `Failed to keep ${plan.part} on loopback: the container engine published it on ${exposed.join(', ')}. Please use --engine native.`,
+      );
+    }
     for (const [name, { IPAddress }] of Object.entries(NetworkSettings.Networks))
       if (IPAddress !== '') state.addresses.set(name, IPAddress);
     for (const port of ports) {
@@ -116,6 +126,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   class NetworkedContainer extends GenericContainer {
     protected override async beforeContainerCreated(): Promise<void> {
       this.hostConfig.Sysctls = { ...plan.sysctls };
+      this.hostConfig.PortBindings = loopbackBindings(ports);
     }
 
     protected override async containerCreated(id: string): Promise<void> {
@@ -160,6 +171,7 @@ export async function startContainer(folder: string, plan: ContainerPlan): Promi
   try {
     started = await builder.start();
   } catch (cause) {
+    if (cause instanceof LabNotStarted) throw cause;
     const exitInfo = createdId === undefined ? undefined : await readExitInfo(docker, createdId);
     const why = exitInfo?.ended ?? (cause instanceof Error ? cause.message : String(cause));
     const lines = log.tail() || exitInfo?.lines || '(it wrote nothing)';

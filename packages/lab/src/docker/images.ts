@@ -1,21 +1,26 @@
 import type { ContainerChoices } from '../lab-options.js';
 import { adviceForRepositoryOrPackage } from '../process/package-files.js';
+import { places } from '../real/places.js';
 import type { Docker } from './connect.js';
 
 /** A role is a program for which a lab can need a Docker image. `node` (Node.js) runs fake nodes, and `aisbf` runs real ones. */
 export const ROLES = ['mysql', 'mariadb', 'redis', 'valkey', 'nginx', 'haproxy', 'node', 'aisbf'] as const;
 export type ImageRole = (typeof ROLES)[number];
 
-export const PUBLIC_IMAGES: Readonly<Record<ImageRole, string>> = {
+const PUBLIC_IMAGES: Readonly<Record<Exclude<ImageRole, 'aisbf'>, string>> = {
   mysql: 'mysql:8.4',
   mariadb: 'mariadb:11',
   redis: 'redis:7',
   valkey: 'valkey/valkey:8',
-  nginx: 'nginx:1.27',
+  nginx: 'nginx:stable',
   haproxy: 'haproxy:3.0',
   node: 'node:22-slim',
-  aisbf: 'python:3.11-slim',
 };
+
+/** Released nodes mount packages that were compiled for the host's Python, so their image must have the same version. */
+export function publicImage(role: ImageRole): string {
+  return role === 'aisbf' ? `python:${places().pythonVersion}-slim` : PUBLIC_IMAGES[role];
+}
 
 /** The tag prefix of the local substitutes that `npm run images` builds for machines without a registry. */
 const SUBSTITUTE_TAG_PREFIX = 'aisbf-check/';
@@ -52,8 +57,9 @@ function configuredImage(role: ImageRole, choices: ContainerChoices): string | u
 function localImage(role: ImageRole, choices: ContainerChoices, localTags: readonly string[]): string | undefined {
   const configured = configuredImage(role, choices);
   if (configured !== undefined) return localTags.includes(withDefaultTag(configured)) ? configured : undefined;
-  if (localTags.includes(PUBLIC_IMAGES[role])) return PUBLIC_IMAGES[role];
-  return localTags.find((tag) => tag.startsWith(`${SUBSTITUTE_TAG_PREFIX}${role}:`));
+  if (localTags.includes(publicImage(role))) return publicImage(role);
+  const version = role === 'aisbf' ? `${places().pythonVersion}.` : '';
+  return localTags.find((tag) => tag.startsWith(`${SUBSTITUTE_TAG_PREFIX}${role}:${version}`));
 }
 
 async function pullImage(docker: Docker, image: string): Promise<void> {
@@ -79,7 +85,7 @@ async function chooseImage<R extends ImageRole>(
   }
   const [role] = candidates;
   if (role === undefined) throw new ImageMissing('no role was given. Please report this');
-  const image = configuredImage(role, choices) ?? PUBLIC_IMAGES[role];
+  const image = configuredImage(role, choices) ?? publicImage(role);
   try {
     await pullImage(docker, image);
     return { role, image };

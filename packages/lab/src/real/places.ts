@@ -14,6 +14,8 @@ export interface InstallPaths {
   /** The Python virtual environment. Each set of requirements has its own. */
   readonly environment: string;
   readonly python: string;
+  /** The Python for which the environment's packages are compiled, such as `3.12`. It is `3` until they are installed. */
+  readonly pythonVersion: string;
   /** The folder in which tiktoken finds its tokenizer file. */
   readonly tokenizers: string;
   /** The environment's `site-packages`, which is specific to one Python version. */
@@ -27,10 +29,10 @@ export interface InstallPaths {
 export const requirementsFile = (): string => pathInDockerFolder('aisbf', 'requirements.txt');
 export const launcherFile = (): string => pathInDockerFolder('aisbf', 'launch.py');
 
-function sitePackagesOf(environment: string): string {
+function pythonVersionOf(environment: string): string {
   const lib = join(environment, 'lib');
-  const version = existsSync(lib) ? readdirSync(lib).find((name) => /^python3\.\d+$/.test(name)) : undefined;
-  return join(lib, version ?? 'python3', 'site-packages');
+  const folder = existsSync(lib) ? readdirSync(lib).find((name) => /^python3\.\d+$/.test(name)) : undefined;
+  return folder?.slice('python'.length) ?? '3';
 }
 
 export function places(): InstallPaths {
@@ -38,12 +40,14 @@ export function places(): InstallPaths {
   const hash = createHash('sha256').update(readFileSync(requirementsFile())).digest('hex').slice(0, 12);
   const environment = join(cache, `environment-${hash}`);
   const release = (version: string): string => join(cache, `aisbf-${version}`);
+  const pythonVersion = pythonVersionOf(environment);
   return {
     cache,
     environment,
     python: join(environment, 'bin', 'python'),
     tokenizers: join(environment, 'tokenizers'),
-    packages: sitePackagesOf(environment),
+    pythonVersion,
+    packages: join(environment, 'lib', `python${pythonVersion}`, 'site-packages'),
     release,
     share: (version) => join(release(version), 'aisbf', '_share'),
   };

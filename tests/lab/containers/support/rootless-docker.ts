@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { access, chmod, mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,6 +24,7 @@ async function install(): Promise<void> {
 /** Returns why a rootless Docker engine cannot run here, or undefined if it can. */
 export async function whyRootlessIsUnavailable(): Promise<string | undefined> {
   if (process.getuid?.() !== 0) return 'only root can make another user for it';
+  if (!existsSync(START)) return "it needs the start script of Debian's docker.io";
   const { exitCode } = await execa('setpriv', ['--reuid=65534', '--clear-groups', 'unshare', '--user', 'true'], { reject: false });
   if (exitCode !== 0) return 'other users may not make user namespaces';
   return access(TUN).then(
