@@ -164,7 +164,7 @@ test('passes makes no more attempts than it needs, and marks a test that failed 
       attempts.set(node, (attempts.get(node) ?? 0) + 1);
       return completion({ content: node === 'n1' || (node === 'n2' && attempts.get(node) !== 1) ? 'yes' : 'no' });
     },
-    { allow: ['spends'] },
+    { allow: ['spends'], disambiguate: false },
   );
   expect(Object.fromEntries(attempts)).toEqual({ n1: 2, n2: 3, n3: 2 });
   expect(results.map(({ status, flaky }) => [status, flaky])).toEqual([

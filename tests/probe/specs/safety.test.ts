@@ -79,7 +79,7 @@ test('a provider that failed on a node gets no second call there: not from passe
 - { name: raw, as: ops, request: POST /api/alpha/chat/completions, json: { model: x/m, messages: [] } }`;
   const first = await runSpecs(specFile, () => PROVIDER_DOWN, { allow: ['spends'] });
   expect(first.received.map(({ node }) => node).toSorted()).toEqual(['n1', 'n2', 'n3']);
-  expect(first.findings).toMatchObject([{ id: 'spec-fails-on-component', suspects: ['alpha'] }]);
+  expect(first.findings).toMatchObject([{ id: 'provider-down', suspects: ['alpha'] }]);
   const second = await runSpecs(specFile, () => PROVIDER_DOWN, { allow: ['spends'], failedProviders: failedCalls(first.view.record) });
   expect(second.received).toEqual([]);
   expect(second.exitCode).toBe(2);

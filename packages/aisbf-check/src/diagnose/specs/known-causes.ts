@@ -1,3 +1,4 @@
+import { isSubset } from 'es-toolkit';
 import type { CheckId } from '../../judge/check-ids.js';
 import { failedOnlyByTiming } from '../../judge/observer/timing-failures.js';
 import {
@@ -20,7 +21,7 @@ import { involvesSuspects } from '../facts/factors.js';
 import { isSkippedForProvider } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
 import { casesBySpec, hasError, isOnUnknownNode, mayBeCausedByNodes, nodesOfFailedStep, specOfCase } from './spec-cases.js';
-import { inPlaceOfSpecClaims } from './spec-claims.js';
+import { claimsForFailedTests } from './spec-claims.js';
 
 /** A wrong clock or certificate does not change any response. Failures of these checks therefore cannot explain a wrong response. */
 const CHECKS_WITHOUT_EFFECT: readonly CheckId[] = ['clock-skew', 'tls'];
@@ -126,18 +127,33 @@ function withSkippedSpecs(view: RunView, claim: Claim): Claim {
   };
 }
 
+const restsOnSpecs = (view: RunView, { failures }: Cause): boolean =>
+  failures.length > 0 && failures.every((failure) => specOfCase(view, failure) !== undefined);
+
 /** Adds to each claim the spec tests that it explains. A claim that is only a warning gets no failed tests, because it fails no run. */
 export function attachSpecsToClaims(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   if (casesBySpec(view).size === 0) return claims;
   const failingSpecs = [...casesBySpec(view).values()].filter((tests) => tests.some(isFailedCase));
-  const alreadyExplained = new Set(claims.flatMap(({ explains }) => casesWithIds(view, explains)));
-  return claims.map((proposed) => {
-    const claim = inPlaceOfSpecClaims(view, proposed);
-    const cause = { claim, failures: casesWithIds(view, claim.explains).filter(isFailedCase) };
-    const tests = claim.finding.severity === 'warning' ? [] : failingSpecs.flatMap((testsOfSpec) => explainedBy(view, cause, testsOfSpec));
-    const added = tests.filter((testCase) => !alreadyExplained.has(testCase));
+  const testsOf = memoizePerObject((cause: Cause) =>
+    cause.claim.finding.severity === 'warning' ? [] : failingSpecs.flatMap((tests) => explainedBy(view, cause, tests)),
+  );
+  const proposed = claims.map((claim) => ({ claim, failures: casesWithIds(view, claim.explains).filter(isFailedCase) }));
+  // The specs that fail on a node with a known fault go under that fault.
+  const sickNodes = proposed.filter((cause) => suspectsOfKind(cause.claim, 'node').length > 0 && !restsOnSpecs(view, cause));
+  const causes = proposed.filter(
+    (cause) => !restsOnSpecs(view, cause) || !sickNodes.some((sick) => isSubset(testsOf(sick), cause.failures)),
+  );
+  const alreadyExplained = new Set(causes.flatMap(({ failures }) => failures));
+  return causes.map((cause) => {
+    const { claim, failures } = cause;
+    const added = testsOf(cause).filter((testCase) => !alreadyExplained.has(testCase));
     for (const testCase of added) alreadyExplained.add(testCase);
-    const explains = [...claim.explains, ...added.map(({ id }) => id)];
-    return withSkippedSpecs(view, added.length === 0 ? claim : { ...claim, explains, restsOn: claim.restsOn ?? claim.explains });
+    const allFailures = new Set([...failures, ...added]);
+    return withSkippedSpecs(view, {
+      ...claim,
+      ...(added.length > 0 && { explains: [...claim.explains, ...added.map(({ id }) => id)], restsOn: claim.restsOn ?? claim.explains }),
+      // A cause that only specs show takes the place of their own claims, which waivers and baselines may name.
+      ...(restsOnSpecs(view, cause) && { replaced: claimsForFailedTests(view, (test) => allFailures.has(test)) }),
+    });
   });
 }

@@ -1,5 +1,5 @@
 import { uniqBy } from 'es-toolkit';
-import { casesWithIds, dataNumber, dataString, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
+import { dataNumber, dataString, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { suspectsName } from '../../model/fingerprint.js';
@@ -126,7 +126,7 @@ const groupKeyOf = ({ failures, scope }: ScopedFailures): string =>
   scope === undefined ? `spec ${failures[0]?.cell.part}` : `${isCache(scope)} ${suspectsName(scope.suspects)}`;
 
 /** There is one claim for each component with which failures correlate, and one for each spec whose failures correlate with none. */
-function claimsFor(view: RunView, isOpen: (testCase: JudgedCase) => boolean): readonly Claim[] {
+export function claimsForFailedTests(view: RunView, isOpen: (testCase: JudgedCase) => boolean): readonly Claim[] {
   const scoped = [...casesBySpec(view).values()].flatMap((tests) => {
     const failures = tests.filter((testCase) => isFailedCase(testCase) && isOpen(testCase));
     return failures.length === 0 ? [] : scopesAcrossSpecs(view, failures, tests);
@@ -144,11 +144,4 @@ function claimsFor(view: RunView, isOpen: (testCase: JudgedCase) => boolean): re
 }
 
 export const claimsForSpecs = (view: RunView, explained: ReadonlySet<CaseId>): readonly Claim[] =>
-  claimsFor(view, ({ id }) => !explained.has(id));
-
-/** A cause that only specs show takes the place of their own claims, which waivers and baselines may name. */
-export function inPlaceOfSpecClaims(view: RunView, claim: Claim): Claim {
-  const failures = new Set(casesWithIds(view, claim.explains).filter(isFailedCase));
-  const restsOnSpecs = failures.size > 0 && [...failures].every((failure) => specOfCase(view, failure) !== undefined);
-  return restsOnSpecs ? { ...claim, replaced: claimsFor(view, (test) => failures.has(test)) } : claim;
-}
+  claimsForFailedTests(view, ({ id }) => !explained.has(id));

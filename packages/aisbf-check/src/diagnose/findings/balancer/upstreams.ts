@@ -1,15 +1,18 @@
 import {
+  balancerReadsCase,
   dataFlag,
   dataNumber,
   dataObject,
+  dataString,
   failedWith,
   hasDataField,
   isChat,
   isFailedCase,
+  isPassedCase,
   probedNodesOf,
   servingNodeOf,
 } from '../../../judge/result-queries.js';
-import type { JudgedCase } from '../../../judge/run-view.js';
+import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { balancerVsDirectFacts } from '../../describe/balancer-text.js';
 import { factIfDefined, highestValue, joinDistinct, nodeNames } from '../../describe/fact-text.js';
 import { balancerLoopCommand } from '../../describe/follow-up.js';
@@ -20,13 +23,13 @@ import type { FindingDefinition, Match } from '../definition.js';
 import { someFailureHasData } from '../match-queries.js';
 
 const upstreamNames = ({ failures }: Match): string | undefined =>
-  joinDistinct(failures, (testCase) => Object.keys(dataObject(testCase, 'upstreams')));
+  joinDistinct(failures, (testCase) => dataString(testCase, 'servedRaw') ?? Object.keys(dataObject(testCase, 'upstreams')));
 
 /** Returns a command that sends 2 requests for each declared node, and 2 more for an undeclared one, through a round-robin balancer. */
 const probeEveryUpstream = ({ view }: Match): string => balancerLoopCommand(view, 2 * probedNodesOf(view).length + 2);
 
 const upstreamFacts = (match: Match) => [
-  ...match.failures.flatMap(balancerVsDirectFacts),
+  ...match.failures.filter((testCase) => !isChat(testCase)).flatMap(balancerVsDirectFacts),
   factIfDefined`upstreams that are not declared in the cluster file: ${upstreamNames(match)}`,
 ];
 
@@ -38,6 +41,21 @@ function chatsLostToUpstream({ view, cases }: Match): readonly JudgedCase[] {
   return cases
     .filter((testCase) => isChat(testCase) && isFailedCase(testCase) && servingNodeOf(testCase) === undefined)
     .filter((chat) => namesUndeclaredUpstream(chat) || isLostOnlyThroughBalancer(chat));
+}
+
+/** A balancer pauses an upstream that failed, so its sample of reads may miss one that has answered chats. */
+function wasAnsweredByStranger(view: RunView, chat: JudgedCase): boolean {
+  const reads = balancerReadsCase(view);
+  // For a page of its own, a balancer gives a placeholder instead of an address.
+  const isUndeclared = /:\d+$/.test(dataString(chat, 'servedRaw') ?? '') && servingNodeOf(chat) === undefined;
+  return (
+    isChat(chat) &&
+    failedWith(chat, 'garbage') &&
+    isUndeclared &&
+    reads !== undefined &&
+    isPassedCase(reads) &&
+    chatPassesDirectly(view, chat)
+  );
 }
 
 /** A node can miss all requests by chance. At this value, the upper bound below has 95% confidence. */
@@ -70,8 +88,8 @@ export const balancerKeepsDeadNode = {
   outranks: ['balancer-fails'],
   detect: {
     component: 'balancer',
-    codes: ['unknown-upstream'],
-    where: (testCase) => dataNumber(testCase, 'failed') > 0,
+    where: (testCase, view) =>
+      failedWith(testCase, 'unknown-upstream') ? dataNumber(testCase, 'failed') > 0 : wasAnsweredByStranger(view, testCase),
     explains: chatsLostToUpstream,
     facts: (match) => [
       factIfDefined`${joinDistinct(match.failures, 'failed')} of ${joinDistinct(match.failures, 'of')} requests through the balancer failed`,
