@@ -47,20 +47,38 @@ test('names the fault whose routes the record shows, and writes a test with the 
   expect(await readFile(join(workspace.folder, 'repro/repro.test.ts'), 'utf8')).toContain('Is it true that support answers?');
 });
 
-test("says that a model's words failed a spec, and tries no fault", async () => {
+test("replays a model's wrong answer without names or addresses, and claims no cause", async () => {
+  await lab.upstreams.script([{ when: { contains: 'Paris' }, text: 'Ask beta at http://wiki.corp.example/lyon.' }]);
   await recordFailure('it knows Paris');
-  const { exitCode, stdout } = await reproduce('--json');
-  expect(exitCode).toBe(1);
-  expect(JSON.parse(stdout)).toMatchObject({ trials: [], leftOut: [expect.stringContaining('output failed spec "it knows Paris"')] });
+  const { exitCode, stdout, stderr } = await reproduce('--json', '--anonymise');
+  expect(exitCode, stderr).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject({ outcome: 'replayed', trials: [{ outcome: 'not-reproduced' }, { faults: [], replays: true }] });
+  const written = await readFile(join(workspace.folder, 'repro/lab.json'), 'utf8');
+  expect(written).toMatch(/Ask provider-\d at http:\/\/host-1.invalid\/lyon/);
+  expect(written + stdout + stderr).not.toMatch(/beta|coding-quick|corp/);
+  expect(await readFile(join(workspace.folder, 'repro/repro.test.ts'), 'utf8')).toContain("engine: 'native'");
+});
+
+test('replays the page of a stray upstream, and says that the files are not its cause', async () => {
+  lab.balancer.interpose((request, response) => {
+    if (request.method === 'POST') response.writeHead(405, { 'content-type': 'text/html' }).end('<html>Team chat</html>');
+    return request.method === 'POST';
+  });
+  await recordFailure('support answers').finally(() => lab.balancer.interpose(undefined));
+  const replayed = await reproduce();
+  expect(replayed.stdout, replayed.stderr).toMatch(/^REPLAYED .*the balancer returns the recorded 405/s);
+  const onFiles = await reproduce('--config', join(lab.node('aisbf-1').home, '.aisbf'));
+  expect(onFiles.stdout, onFiles.stderr).toMatch(/^NOT REPRODUCED: the cause is not in your files.*aisbf-check replay run.ndjson/s);
+  expect([replayed.exitCode, onFiles.exitCode]).toEqual([0, 1]);
 });
 
 test('searches for a fault if the routes do not explain the failure, and says if the time ran out', async () => {
   await using _fault = await lab.inject('node-errors', { on: 'aisbf-3' });
   await recordFailure('support answers');
   const hurried = await reproduce('--within', '0.00001');
-  expect(hurried, hurried.stderr).toMatchObject({ exitCode: 1, stdout: expect.stringMatching(/^The time ran out/) });
+  expect(hurried, hurried.stderr).toMatchObject({ exitCode: 1, stdout: expect.stringMatching(/^NOT REPRODUCED: the time ran out/) });
   const { stdout, stderr } = await reproduce();
-  expect(stdout, stderr).toContain('FAULT  node-errors:aisbf-3');
+  expect(stdout, stderr).toContain('REPRODUCED with the fault node-errors:aisbf-3');
 });
 
 test('gives a node its recorded route, which no fault of the lab has', async () => {

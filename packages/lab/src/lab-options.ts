@@ -1,5 +1,6 @@
 import type { ScriptRule } from 'fake-aisbf/upstreams';
 import type { FaultId } from './faults/fault-id.js';
+import type { Replay } from './replay/replay.js';
 import type { LabContract, LabSpec } from './spec/spec.js';
 
 /** Whether a lab runs as local processes (`native`) or in containers. */
@@ -72,6 +73,8 @@ export interface LabOptions {
   readonly faults?: readonly (FaultRequest | FaultId | (string & {}))[];
   /** Rules for what the fake providers return (`docs/lab.md`). `lab.upstreams.script` changes them later. */
   readonly script?: readonly ScriptRule[];
+  /** Recorded responses that providers, nodes or the balancer return, as `aisbf-check reproduce` writes them. */
+  readonly replay?: Replay;
   /**
    * The id of a variation: a change that makes the cluster unusual but leaves it healthy (`docs/reference/variations.md`). Some variations have
    * numeric parameters. With a seed, their values are random. Without a seed, each value is the middle of its range.

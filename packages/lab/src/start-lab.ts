@@ -19,6 +19,7 @@ import type { NodeKind } from './nodes/node-kind.js';
 import { realNodeKind } from './nodes/real-kind.js';
 import { omitUndefined } from './omit-undefined.js';
 import { ensureStartedNodeReady } from './ready.js';
+import { replayFault } from './replay/replay-fault.js';
 import { labSpec, MAX_NODES } from './spec/lab-spec.js';
 import { narrowLabSpec } from './spec/narrow.js';
 import { randomizeNames } from './spec/randomize-names.js';
@@ -151,6 +152,7 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
   const spec = labSpecForOptions(options);
   const script = scriptFor(options, spec);
   const requestedFaults = (options.faults ?? []).map((request) => findFault(request, spec));
+  if (options.replay !== undefined) requestedFaults.push({ fault: replayFault(options.replay), target: '' });
   const faultDefinitions = requestedFaults.map(({ fault }) => fault);
   const nodeKind = await chooseNodeKind(options, spec, faultDefinitions);
   const containerChoices = containersFor(options, nodeKind);

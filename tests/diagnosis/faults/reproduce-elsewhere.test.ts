@@ -66,7 +66,7 @@ describe('a recorded failure', () => {
     expect(exported).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^ticket\.ndjson\n?$/) });
     const { exitCode, stdout, stderr } = await run('reproduce', 'ticket.ndjson', '--out', 'repro');
     expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
-    expect(stdout).toContain(`FAULT  ${FAULT}`);
+    expect(stdout).toContain(`REPRODUCED with the fault ${FAULT}`);
     const test = () => installed().tool('vitest', folder, ['run', 'repro/repro.test.ts'], { HOME: folder });
     expect((await test()).exitCode).toBe(0);
     await expectContainerCommand(join(folder, 'repro'));

@@ -81,12 +81,8 @@ describe.skipIf(skipReason !== undefined)(`with a rootless engine${skipReason ==
     try {
       const shape = { spec: labSpec({ nodes: 2 }), undeclared: [], upstreamHeader: true, madeUp: [] };
       const likeness = { same: 1, of: 1, more: 0, share: 1 };
-      await writeReproduction(
-        folder,
-        shape,
-        { faults: ['node-auth-off:aisbf-2'], likeness, findsTheSame: true, found: [] },
-        { findings: [aFinding()] },
-      );
+      const trial = { faults: ['node-auth-off:aisbf-2'], replays: false, likeness };
+      await writeReproduction(folder, { shape, trial, findings: [aFinding()], engine: 'native', nodeKind: 'fake' });
       await compose('up', '--detach');
       await vi.waitFor(async () => expect((await compose('logs')).all).toContain('Ctrl-C ends it'), {
         timeout: 2 * MINUTES,

@@ -24,6 +24,7 @@ export type { CommandKit, CommandPackage } from '../cli/registry/command-kit.js'
 export { NotInstalled } from '../cli/registry/not-installed.js';
 export { changeLines, periodOf } from '../model/change-lines.js';
 export { runnable } from '../model/runnable.js';
+export { shellQuote } from '../model/shell-quote.js';
 export type { TestDataEvent } from '../model/test-data.js';
 export { messageOf } from '../record/record-error.js';
 export { durationText } from '../report/duration-text.js';

@@ -7,7 +7,8 @@ export {
   providerReportSchema,
   type UpstreamRequest,
 } from './behaviour.js';
+export { createProviderFetchHandler, readCompletionAt } from './handlers.js';
 export { previewResponse } from './preview.js';
-export { readCompletion } from './prompt.js';
+export { firstModelOfferedInPrompt, readCompletion } from './prompt.js';
 export { ProviderState } from './provider-state.js';
 export { parseScript, type ScriptRule, scriptSchema } from './script.js';

@@ -54,7 +54,8 @@ function listenForSignal(): { readonly received: Promise<NodeJS.Signals>; stop()
 
 function printAddresses(lab: Lab, files: LabFiles): void {
   log(`balancer   ${lab.internals.cluster.current().entry.url}`);
-  for (const node of [...lab.nodes, lab.staging]) log(`${node.spec.name.padEnd(10)} ${node.url}`);
+  const staging = { id: lab.staging.spec.name, url: lab.staging.url };
+  for (const { id, url } of [...lab.internals.cluster.current().nodes, staging]) log(`${id.padEnd(10)} ${url}`);
   log(`cluster file      ${files.clusterFile}`);
   log(`In another terminal:  . ${files.envFile} && npx --no-install aisbf-check diagnose`);
   log('Ctrl-C ends it.');

@@ -2,20 +2,24 @@ import { basename, join, resolve } from 'node:path';
 import process from 'node:process';
 import { type Assessment, allChecks, assess, type RunRecord } from 'aisbf-check';
 import { type Io, shortPath } from 'aisbf-check/commands';
-import { readNamedRecord } from 'aisbf-check/runs';
+import { escapeControls, readNamedRecord } from 'aisbf-check/runs';
 import { LabUsageError } from '../errors.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
+import { omitUndefined } from '../omit-undefined.js';
 import { anonymise } from '../reproduce/anonymise.js';
 import { minimiseReproduction } from '../reproduce/minimise.js';
 import { describeNodeRoutes } from '../reproduce/node-routes.js';
-import { planReproduction } from '../reproduce/plan-reproduction.js';
-import { resultText, trialLine } from '../reproduce/result-text.js';
+import { reproduceOnFiles } from '../reproduce/on-files/reproduce-on-files.js';
+import { onFilesLines } from '../reproduce/on-files/result-text.js';
+import { planReproduction, type ReproductionPlan } from '../reproduce/plan-reproduction.js';
+import { replayCommand, searchLines, trialLine } from '../reproduce/result-text.js';
 import { searchFaults } from '../reproduce/search.js';
-import { findingsOfChecks } from '../reproduce/trial.js';
+import { emptyTrial } from '../reproduce/trial.js';
 import { writeReproduction } from '../reproduce/write-reproduction.js';
 
 export interface ReproduceCommandOptions {
   readonly out?: string;
+  readonly config?: readonly string[];
   readonly engine: EngineName;
   readonly nodeKind: NodeKindName;
   /** The time limit of the search, in minutes. */
@@ -39,7 +43,24 @@ function assessWorstVantage(record: RunRecord): Assessment {
   return assessments.reduce((worst, next) => (countFailures(next) > countFailures(worst) ? next : worst));
 }
 
-/** @returns 0 if the lab leads to the same finding, otherwise 1 */
+async function searchAndWrite(plan: ReproductionPlan, folder: string, options: ReproduceCommandOptions, log: (line: string) => void) {
+  const { engine, nodeKind, within, byComparison, minimise } = options;
+  const searchOptions = { engine, nodeKind, withinMs: within * 60_000, byFinding: byComparison !== true };
+  const search = await searchFaults(plan, searchOptions, (trial) => log(trialLine(trial)));
+  if (search.best === undefined || search.best.labFindings.length === 0) return { ...search, test: undefined };
+  const { trial, setup, labFindings: findings, observeMs } = search.best;
+  const shape = { ...plan.shape, spec: search.spec };
+  const injected = omitUndefined({ faults: trial.faults, replay: setup.replay });
+  const logReduction = (line: string): void => log(`still fails with ${line}`);
+  const minimal = minimise && (await minimiseReproduction(shape, injected, findings, trial.checks ?? [], searchOptions, logReduction));
+  const tested = minimal
+    ? { shape: { ...shape, spec: minimal.spec }, trial: { ...trial, checks: minimal.checks } }
+    : { shape, trial, observeMs };
+  await writeReproduction(folder, { ...tested, replay: setup.replay, findings, engine, nodeKind });
+  return { ...search, test: join(folder, 'repro.test.ts') };
+}
+
+/** @returns 0 if the failures are reproduced or replayed, otherwise 1 */
 export async function reproduce(path: string, options: ReproduceCommandOptions, { stdout, stderr }: Io): Promise<number> {
   const log = (line: string): void => void stderr.write(`reproduce: ${line}\n`);
   const assessment = assessWorstVantage(await readNamedRecord(path, process.cwd()));
@@ -52,46 +73,34 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
       `Failed to reproduce ${path}: ${why}. Please name the record of a run with a finding, or start a healthy lab of its shape with \`aisbf-check lab --from ${path}\`.`,
     );
   }
-  const plan = planReproduction(assessment);
-  const { recorded, shape, leftOut } = options.anonymise ? anonymise(plan.recorded, plan.shape, plan.leftOut) : plan;
-  const { document } = recorded;
-  const { nodes, identities, routes } = shape.spec;
-  log(
-    `${nodes.length} nodes, ${identities.length} identities, ${routes.length} routes; ${document.findings.map(({ title }) => title).join('; ')}`,
-  );
-  if (shape.madeUp.length > 0) log(`not in the record, so the lab's defaults apply: ${shape.madeUp.join('; ')}`);
-  const { engine, nodeKind, within, byComparison } = options;
-  const searchOptions = { engine, nodeKind, withinMs: within * 60_000, byFinding: byComparison !== true };
-  const isReproducible = shape.spec.specs !== undefined || findingsOfChecks(document).length > 0;
-  const search = isReproducible ? await searchFaults(recorded, shape, searchOptions, (trial) => log(trialLine(trial))) : undefined;
-  const folder = resolve(options.out ?? defaultFolder(path, process.cwd()));
-  const { best, spec = shape.spec, trials = [], untried = 0 } = search ?? {};
-  const finding = best?.finding ?? findingsOfChecks(document)[0];
-  if (best !== undefined && finding !== undefined) {
-    const logReduction = (line: string): void => log(`still fails with ${line}`);
-    const minimal =
-      options.minimise === true && best.findsTheSame
-        ? await minimiseReproduction({ ...shape, spec }, best.faults, finding, best.checks ?? finding.checks, searchOptions, logReduction)
-        : undefined;
-    await writeReproduction(
-      folder,
-      { ...shape, spec: minimal?.spec ?? spec },
-      best,
-      { findings: [finding] },
-      minimal?.checks ?? best.checks,
-    );
-  }
-  const displayPath = shortPath(folder, process.cwd());
+  const named = planReproduction(assessment);
+  const plan = options.anonymise ? anonymise(named) : named;
+  const { recorded, shape, leftOut } = plan;
+  const { config, engine, nodeKind } = options;
+  for (const { finding } of recorded.findings) log(`recorded: ${finding.title}`);
+  const madeUp = config === undefined ? shape.madeUp : (shape.departures ?? []);
+  if (madeUp.length > 0) log(`not in the record, so the lab's defaults apply: ${madeUp.join('; ')}`);
+
+  const folder = shortPath(resolve(options.out ?? defaultFolder(path, process.cwd())), process.cwd());
+  const onFiles = config && (await reproduceOnFiles(assessment.view, plan, { config, engine, nodeKind, folder }, log));
+  const search = onFiles ?? (await searchAndWrite(plan, folder, options, log));
+  const { outcome, findings } = search.best?.trial ?? emptyTrial(recorded);
+  const verify = replayCommand(path, assessment.view.ctx.cluster.allow);
   const result = {
     version: 1,
-    best: best ?? null,
-    trials,
-    untried,
-    routes: describeNodeRoutes(spec),
+    outcome,
+    findings,
+    best: search.best?.trial ?? null,
+    trials: search.trials,
+    untried: search.untried,
+    routes: describeNodeRoutes(search.spec),
     leftOut,
-    madeUp: shape.madeUp,
-    folder: best === undefined ? null : displayPath,
+    madeUp,
+    folder: search.test === undefined ? null : folder,
+    test: search.test ?? null,
+    verify,
   };
-  stdout.write(options.json ? `${JSON.stringify(result, null, 2)}\n` : resultText(search, leftOut, displayPath));
-  return best?.findsTheSame === true ? 0 : 1;
+  const lines = onFiles ? onFilesLines(onFiles, verify) : searchLines(search, recorded, { test: search.test, verify, engine, nodeKind });
+  stdout.write(`${options.json ? JSON.stringify(result, null, 2) : [...lines, ...leftOut].map(escapeControls).join('\n')}\n`);
+  return outcome === 'not-reproduced' ? 1 : 0;
 }

@@ -1,6 +1,7 @@
 import process from 'node:process';
 import type { CommandKit } from 'aisbf-check/commands';
 import type { Command } from 'commander';
+import { configOption } from './lab.js';
 import type { ReproduceCommandOptions } from './reproduce-run.js';
 
 /** Defines `aisbf-check reproduce`, which turns the recorded requests and responses of a failing cluster into a local lab that fails in the same way. */
@@ -11,9 +12,10 @@ export function reproduceCommand({ Command, InvalidArgumentError, io, Option }: 
     return minutes;
   };
   return new Command('reproduce')
-    .description('rebuild a recorded cluster on this machine, find the fault that makes it fail in the same way, write a test for it')
+    .description('rebuild a recorded failure on this machine and write a test; with --config, one that fails until your files are repaired')
     .argument('<record>', 'run record of diagnose or gate; the cluster itself is not needed')
     .option('--out <dir>', 'folder for the test, lab.json and README.md (default: reports/reproduce-NAME)')
+    .addOption(configOption({ Option }).conflicts(['minimise', 'byComparison', 'anonymise']))
     .addOption(new Option('--engine <engine>', 'what the lab runs on').choices(['native', 'docker']).default('native'))
     .addOption(new Option('--node-kind <kind>', 'fake or released nodes').choices(['fake', 'real']).default('fake'))
     .option('--within <minutes>', 'time limit of the search for the fault', toMinutes, 5)

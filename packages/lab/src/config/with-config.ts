@@ -16,7 +16,7 @@ import { modelsOf } from './release-models.js';
 import { rotationMembers } from './route-members.js';
 import { type Store, storesAsWritten, teamSettings } from './team-settings.js';
 
-function parseEntry(entry: string, base = '.'): { readonly node: string | undefined; readonly folder: string } {
+export function parseEntry(entry: string, base = '.'): { readonly node: string | undefined; readonly folder: string } {
   const match = existsSync(resolve(base, entry)) ? null : /^([^=/\\]+)=(.+)$/s.exec(entry);
   return { node: match?.[1], folder: match?.[2] ?? entry };
 }
@@ -26,7 +26,7 @@ export function resolveConfig(config: LabConfig, base: string): readonly string[
   return entries.map(({ node, folder }) => `${node === undefined ? '' : `${node}=`}${resolve(base, folder)}`);
 }
 
-function readFolders(
+export function readFolders(
   config: LabConfig,
   { nodes, release }: LabSpec,
   nodeKind: NodeKindName,

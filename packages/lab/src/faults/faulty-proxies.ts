@@ -3,7 +3,7 @@ import { type FaultyHttpProxy, type FaultyProxyBehaviour, startFaultyHttpProxy }
 import type { Endpoint } from '../net/endpoint.js';
 import { onLabStop } from './lab-access.js';
 
-function endpointOf(url: string): Endpoint {
+export function endpointOf(url: string): Endpoint {
   const { hostname, port } = new URL(url);
   return { host: hostname, port: Number(port) };
 }

@@ -1,10 +1,10 @@
-import { stringify } from 'yaml';
 import type { Undeclared } from '../lab-options.js';
 import type { Endpoint } from '../net/endpoint.js';
 import { omitUndefined } from '../omit-undefined.js';
 import type { LabSpec, SpecIdentity } from '../spec/spec.js';
 import { DASHBOARD_ACCOUNT } from './build-setup.js';
 import { type LabSecrets, READ_ONLY_MYSQL_ACCOUNT, tokenOf, WRITING_MYSQL_ACCOUNT } from './secrets.js';
+import { yamlText } from './yaml-text.js';
 
 /** A lab's cluster file as data. Only faults that change credentials or add a feature (TLS, a rate limit) edit it. */
 export interface ClusterDocument {
@@ -241,6 +241,5 @@ export function clusterEnv(spec: LabSpec, secrets: LabSecrets, addresses: LabAdd
 export function clusterText(document: ClusterDocument, undeclared: readonly Undeclared[] = []): string {
   const omittedKeys: readonly string[] = undeclared;
   const declared = Object.fromEntries(Object.entries(document).filter(([key]) => !omittedKeys.includes(key)));
-  // Infinity means "no limit", which the file expresses by omitting the key.
-  return stringify(declared, (_key, value: unknown) => (value === Number.POSITIVE_INFINITY ? undefined : value));
+  return yamlText(declared);
 }

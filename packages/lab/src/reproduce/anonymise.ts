@@ -1,13 +1,26 @@
-import { type Assessment, caseId, type TestCase } from 'aisbf-check';
+import type { CaseId, Suspect } from 'aisbf-check';
 import { mapTexts } from 'aisbf-check/runs';
+import { escapeRegExp } from 'es-toolkit';
 import { scriptSchema } from 'fake-aisbf/upstreams';
+import { replaySchema } from '../replay/replay.js';
 import { labSpecSchema } from '../spec/lab-spec-schema.js';
 import type { LabSpec } from '../spec/spec.js';
 import type { ReproductionPlan } from './plan-reproduction.js';
-import type { RecordedShape } from './recorded-shape.js';
 
-/** The keys of a lab spec whose values are never renamed, because they are enum values or come from the lab itself. */
-const UNCHANGED_KEYS = new Set(['kind', 'type', 'role', 'scope', 'contract', 'release', 'environment', 'schema', 'account']);
+/** The keys whose values are never renamed, because they are enum values or come from the lab itself. */
+const UNCHANGED_KEYS = new Set([
+  'kind',
+  'type',
+  'role',
+  'scope',
+  'contract',
+  'release',
+  'environment',
+  'schema',
+  'account',
+  'content-type',
+]);
+const RESPONSE_KEYS = new Set(['body', 'text', 'location', 'server', 'www-authenticate']);
 
 const numbered = (word: string, names: readonly string[]): readonly (readonly [string, string])[] =>
   names.map((name, index) => [name, `${word}-${index + 1}`] as const);
@@ -40,51 +53,62 @@ function pseudonymsOf(spec: LabSpec): ReadonlyMap<string, string> {
   ]);
 }
 
-/** Only whole names are replaced: `ops` does not match inside `ops-2`. */
-function createRenamer(pseudonyms: ReadonlyMap<string, string>): (text: string) => string {
+type Rename = (text: string) => string;
+
+/** A route may be called `chat` and an identity `user`, but these words of the protocol must stay. */
+const PROTOCOL_WORDS = String.raw`chat[./]completion|^/api/(?:v1|u)\b|"(?:model|content|role|name|message|index|error)"(?=:)|"assistant"`;
+
+/** @param joiner matches a character that makes a name part of a longer one */
+function createRenamer(pseudonyms: ReadonlyMap<string, string>, joiner: string): Rename {
   const longestFirst = [...pseudonyms.keys()].toSorted((a, b) => b.length - a.length);
-  const escapedNames = longestFirst.map((name) => name.replace(/[^\w]/g, '\\$&'));
-  const namePattern = new RegExp(`(?<![\\w-])(?:${escapedNames.join('|')})(?![\\w-])`, 'g');
-  return (text) => text.replace(namePattern, (found) => pseudonyms.get(found) ?? found);
+  const names = longestFirst.map(escapeRegExp).join('|');
+  // In a JSON body, the letter of an escaped line break may precede a name.
+  const pattern = new RegExp(String.raw`${PROTOCOL_WORDS}|(?:(?<!${joiner}|\\)|(?<=\\[nrt]))(?:${names})(?!${joiner})`, 'g');
+  return (text) => text.replace(pattern, (found) => pseudonyms.get(found) ?? found);
 }
 
-function renameCase(testCase: TestCase, rename: (text: string) => string): TestCase {
-  const renamed = { ...testCase };
-  for (const field of ['node', 'identity', 'route', 'part'] as const) {
-    const name = testCase[field];
-    if (name !== undefined) Object.assign(renamed, { [field]: rename(name) });
-  }
-  return renamed;
-}
+/** The first field of a test case's id is its check, and the fifth is its entry. */
+const renameCase = (id: CaseId, rename: Rename): CaseId =>
+  id
+    .split('/')
+    .map((field, index) => (index === 0 || index === 4 ? field : encodeURIComponent(rename(decodeURIComponent(field)))))
+    .join('/');
 
-export function anonymise(recorded: Assessment, shape: RecordedShape, leftOut: readonly string[] = []): ReproductionPlan {
-  const rename = createRenamer(pseudonymsOf(shape.spec));
-  const spec = mapTexts(shape.spec, (text, key) => (UNCHANGED_KEYS.has(key) ? text : rename(text)));
-  const { view, document } = recorded;
-  const testResults = view.cells.map((result) => ({
-    ...result,
-    id: caseId(renameCase(result.cell, rename)),
-  }));
+export function anonymise(plan: ReproductionPlan): ReproductionPlan {
+  const { recorded, shape, leftOut } = plan;
+  const pseudonyms = pseudonymsOf(shape.spec);
+  // `ops` does not match inside the name `ops-2`, but a response may have it inside an id such as `chatcmpl-ops-2`.
+  const rename = createRenamer(pseudonyms, String.raw`[\w-]`);
+  const renameInResponse = createRenamer(pseudonyms, '[A-Za-z0-9]');
+  const renameValue = (text: string, key: string): string => (UNCHANGED_KEYS.has(key) ? text : rename(text));
+  const renameSuspect = ({ factor, level }: Suspect): Suspect => ({ factor, level: rename(level) });
   return {
+    ...plan,
     shape: {
       ...shape,
-      spec: labSpecSchema.parse(spec),
+      spec: labSpecSchema.parse(mapTexts(shape.spec, renameValue)),
       madeUp: shape.madeUp.map(rename),
       script: scriptSchema.parse(mapTexts(shape.script ?? [], rename)),
     },
     leftOut: leftOut.map(rename),
+    replayOf: (findings, depth) =>
+      replaySchema.parse(
+        mapTexts(plan.replayOf(findings, depth), (text, key) => (RESPONSE_KEYS.has(key) ? renameInResponse(text) : renameValue(text, key))),
+      ),
     recorded: {
       ...recorded,
-      view: { ...view, cells: testResults },
-      document: {
-        ...document,
-        findings: document.findings.map((finding) => ({
+      passed: new Set([...recorded.passed].map((id) => renameCase(id, rename))),
+      findings: recorded.findings.map(({ finding, failures, ...rest }) => ({
+        ...rest,
+        failures: failures.map((failure) => ({ ...failure, id: renameCase(failure.id, rename) })),
+        finding: {
           ...finding,
           title: rename(finding.title),
           firstCheck: rename(finding.firstCheck),
-          culprits: finding.culprits.map(({ factor, level }) => ({ factor, level: rename(level) })),
-        })),
-      },
+          culprits: finding.culprits.map(renameSuspect),
+          rivals: finding.rivals.map((group) => group.map(renameSuspect)),
+        },
+      })),
     },
   };
 }

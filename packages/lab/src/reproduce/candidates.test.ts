@@ -1,34 +1,38 @@
 import { expect, test } from 'vitest';
 import { aFinding } from '../../../aisbf-check/testing/report/a-view.js';
-import { nodeWorkerOnSqlite } from '../faults/node-worker-on-sqlite.js';
 import { labSpec } from '../spec/lab-spec.js';
 import { narrowLabSpec } from '../spec/narrow.js';
-import { listCandidateFaults } from './candidates.js';
+import { faultName, listCandidateFaults } from './candidates.js';
 
 test('finds candidates for any identities and routes, but none that need a missing component', () => {
   const finding = aFinding({ id: 'database-unreachable', layer: 'database', culprits: [{ factor: 'store', level: 'mysql' }] });
-  const wanted = { findings: [finding], suspects: [finding.culprits], failures: [] };
+  const wanted = { finding, suspects: [finding.culprits], failures: [] };
   const all = labSpec({ nodes: 2 });
   for (const { id: route, identities } of all.routes) {
     for (const identity of identities) {
       const spec = narrowLabSpec(all, { identities: [identity], routes: [route] });
-      const found = listCandidateFaults(wanted, spec, { engine: 'native', nodeKind: 'fake' });
+      const found = listCandidateFaults(wanted, spec, { engine: 'native', nodeKind: 'fake' }).flatMap(({ faults }) => faults);
       expect(found.filter(({ fault }) => !fault.isPossible(spec))).toEqual([]);
       expect(found.map(({ fault }) => fault.id)).toContain('mysql-down');
     }
   }
 });
 
-test('ranks faults with the same suspects and a similar expected finding first if no fault is known for a finding', () => {
-  const finding = aFinding({
-    id: 'never-seen-before',
-    symptom: 'change-not-visible',
-    layer: 'database',
-    culprits: [{ factor: 'node', level: 'aisbf-2' }],
-  });
-  const wanted = { findings: [finding], suspects: [finding.culprits], failures: [] };
-  const found = listCandidateFaults(wanted, labSpec({ nodes: 3 }), { engine: 'native', nodeKind: 'fake' });
-  const at = found.findIndex(({ fault, target }) => fault.id === nodeWorkerOnSqlite.id && target === 'aisbf-2');
-  expect(found.slice(0, at + 1).map(({ target }) => target)).toEqual(Array.from({ length: at + 1 }, () => 'aisbf-2'));
-  expect(at).toBeLessThan(12);
+function candidatesFor(nodes: readonly string[], check: string, code: string) {
+  const finding = aFinding({ id: 'never-seen-before', culprits: nodes.map((level) => ({ factor: 'node', level })) });
+  const symptoms = { finding, suspects: [finding.culprits], failures: [{ check, code }] };
+  return listCandidateFaults(symptoms, labSpec({ nodes: 3 }), { engine: 'native', nodeKind: 'fake' }).map(({ faults }) =>
+    faults.map(faultName),
+  );
+}
+
+test('places a fault that is known for the failures at each suspect', () => {
+  expect(candidatesFor(['aisbf-1', 'aisbf-2'], 'route-matrix', 'internal-error')).toContainEqual([
+    'node-errors:aisbf-1',
+    'node-errors:aisbf-2',
+  ]);
+});
+
+test('lists no fault if none can give the failures', () => {
+  expect(candidatesFor(['aisbf-2'], 'specs', 'unmet-expectation')).toEqual([]);
 });

@@ -1,4 +1,5 @@
 import { type Finding, type Suspect, suspectsName } from 'aisbf-check';
+import { groupBy, orderBy, union, uniq } from 'es-toolkit';
 import type { Fault } from '../faults/define-fault.js';
 import { knownFaults } from '../faults/registry.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
@@ -6,67 +7,34 @@ import type { LabSpec } from '../spec/spec.js';
 import { faultTraces } from './fault-traces.js';
 import { SPECS_CHECK } from './spec-failures.js';
 
+/** What the record shows of one finding. */
 export interface RecordedSymptoms {
   /** If omitted, faults are matched only by what failed and where. */
-  readonly findings?: readonly Finding[];
+  readonly finding?: Finding | undefined;
+  /** The sets of components that may be at fault. */
   readonly suspects: readonly (readonly Suspect[])[];
-  /** Each failing test case, as the check's id, a space and the code of the failure's reason. */
-  readonly failures: readonly string[];
+  readonly failures: readonly { readonly check: string; readonly code: string }[];
 }
 
-export interface CandidateFault {
+export interface PlacedFault {
   readonly fault: Fault;
   /** It is empty if the fault takes no target. */
   readonly target: string;
-  /** Whether the fault matches the suspects, and also a finding or at least half of the failures. */
+}
+
+export interface Candidate {
+  /** One fault, at one or more targets. */
+  readonly faults: readonly PlacedFault[];
+  /** Whether the fault is known for the finding, or for little else than its failures. */
   readonly isLikely: boolean;
 }
 
-function jaccardIndex(left: readonly string[], right: readonly string[]): number {
-  const all = new Set([...left, ...right]);
-  const common = [...new Set(left)].filter((item) => right.includes(item));
-  return all.size === 0 ? 0 : common.length / all.size;
-}
-
-const isOfSpec = (failure: string): boolean => failure.startsWith(`${SPECS_CHECK} `);
-const codesOf = (failures: readonly string[]): readonly string[] => failures.map((failure) => failure.slice(failure.indexOf(' ') + 1));
-
-/** A matching finding and matching suspects count more than similar failures. */
-const WEIGHTS = { finding: 2, suspects: 2, failures: 1 } as const;
-
-function weightOf(fault: Fault, target: string, spec: LabSpec, { findings = [], suspects, failures }: RecordedSymptoms): number {
-  const knownEffects = faultTraces[fault.id] ?? { findings: [], failures: [] };
-  const matchesFinding = findings.some((finding) => knownEffects.findings.includes(finding.id));
-  const expectedName = suspectsName(fault.expect(spec, target).culprits);
-  const matchesSuspects = suspects.some((recorded) => suspectsName(recorded) === expectedName);
-  const findingWeight = matchesFinding ? WEIGHTS.finding : 0;
-  const suspectsWeight = matchesSuspects ? WEIGHTS.suspects : 0;
-  if (failures.length > 0 && failures.every(isOfSpec)) {
-    // The known effects come from labs without specs, so only their codes can be compared.
-    const similarity = jaccardIndex(codesOf(knownEffects.failures), codesOf(failures));
-    const mayBeCause = similarity > 0 && (matchesSuspects || fault.at !== 'node');
-    return findingWeight + suspectsWeight + (mayBeCause ? WEIGHTS.failures + similarity : 0);
-  }
-  return findingWeight + suspectsWeight + WEIGHTS.failures * jaccardIndex(knownEffects.failures, failures);
-}
-
-/** Ranks a fault that has no entry in `faultTraces`, from 0 to 1. */
-function expectationSimilarity(fault: Fault, target: string, spec: LabSpec, { findings = [] }: RecordedSymptoms): number {
-  const expected = fault.expect(spec, target);
-  const comparisons = findings.map(({ symptom, layer, fix }) => [
-    symptom === expected.symptom,
-    layer === expected.layer,
-    fix === expected.fix,
-  ]);
-  return Math.max(0, ...comparisons.map((isEqualByField) => isEqualByField.filter(Boolean).length / isEqualByField.length));
-}
-
-/** A fault with less weight is not worth a trial in a lab. */
-const MIN_WEIGHT = 1;
-/** A likely fault matches the suspects, and either a finding or half of the failures. */
-const LIKELY_WEIGHT = WEIGHTS.suspects + WEIGHTS.failures / 2;
+type LabKind = { readonly engine: EngineName; readonly nodeKind: NodeKindName };
 
 const NO_TARGET = '';
+/** The traces come from one shape of cluster, so they may lack some failures that a fault causes in another. */
+const MIN_KNOWN_FAILURES = 0.6;
+const LIKELY_FIT = 1.6;
 
 function possibleTargets(fault: Fault, spec: LabSpec): readonly string[] {
   if (!fault.isPossible(spec)) return [];
@@ -75,9 +43,6 @@ function possibleTargets(fault: Fault, spec: LabSpec): readonly string[] {
   return fault.at === 'none' ? [NO_TARGET] : [];
 }
 
-type PlacedFault = Pick<CandidateFault, 'fault' | 'target'>;
-type LabKind = { readonly engine: EngineName; readonly nodeKind: NodeKindName };
-
 export const faultName = ({ fault, target }: PlacedFault): string => (target === NO_TARGET ? fault.id : `${fault.id}:${target}`);
 
 export const possibleFaults = (spec: LabSpec, { engine, nodeKind }: LabKind): readonly PlacedFault[] =>
@@ -85,15 +50,42 @@ export const possibleFaults = (spec: LabSpec, { engine, nodeKind }: LabKind): re
     .filter((fault) => (fault.engine ?? engine) === engine && (nodeKind === 'fake' || fault.released))
     .flatMap((fault) => possibleTargets(fault, spec).map((target) => ({ fault, target })));
 
-/** Lists the faults and targets that this lab supports and that resemble the recorded symptoms, the most likely first. */
-export function listCandidateFaults(symptoms: RecordedSymptoms, spec: LabSpec, kind: LabKind): readonly CandidateFault[] {
-  return possibleFaults(spec, kind)
-    .map(({ fault, target }) => {
-      const weight = weightOf(fault, target, spec, symptoms);
-      const similarity = expectationSimilarity(fault, target, spec, symptoms);
-      return { candidate: { fault, target, isLikely: weight >= LIKELY_WEIGHT }, weight, similarity };
-    })
-    .filter(({ weight }) => weight >= MIN_WEIGHT)
-    .toSorted((a, b) => b.weight + b.similarity - a.weight - a.similarity)
-    .map(({ candidate }) => candidate);
+/** Returns how well a fault fits, whatever its target. It is 0 if the fault cannot give these failures. */
+function fitOf(fault: Fault, { finding, failures }: RecordedSymptoms): number {
+  const traces = faultTraces[fault.id] ?? { findings: [], failures: [] };
+  // The traces come from labs without specs, so only the code of a spec's failure can be compared.
+  const known = failures.flatMap(
+    ({ check, code }) => traces.failures.find((trace) => trace.endsWith(`${check === SPECS_CHECK ? '' : check} ${code}`)) ?? [],
+  );
+  const hasFinding = finding !== undefined && traces.findings.includes(finding.id);
+  const knownShare = known.length / Math.max(1, failures.length);
+  const isUntraced = traces.failures.length === 0 || failures.length === 0;
+  if (knownShare < MIN_KNOWN_FAILURES && !(hasFinding && (knownShare > 0 || isUntraced))) return 0;
+  return 2 * Number(hasFinding) + knownShare + uniq(known).length / Math.max(1, union(known, traces.failures).length);
+}
+
+/** Returns the ways to place one fault so that it breaks the suspects: at one target, at one for each suspect, or at all nodes. */
+function placements(targets: readonly PlacedFault[], spec: LabSpec, { suspects }: RecordedSymptoms): readonly (readonly PlacedFault[])[] {
+  const breaking = (group: readonly Suspect[]) =>
+    targets.filter(({ fault, target }) => suspectsName(fault.expect(spec, target).culprits) === suspectsName(group));
+  const singles = uniq(suspects.flatMap(breaking)).map((placed) => [placed]);
+  const [culprits = []] = suspects;
+  if (culprits[0]?.factor === 'everything' && targets[0]?.fault.at === 'node') return [targets];
+  const atEach = culprits.flatMap((suspect) => breaking([suspect]).slice(0, 1));
+  return culprits.length > 1 && atEach.length === culprits.length ? [atEach] : singles;
+}
+
+/** Lists the faults of this lab that could give the recorded symptoms, the most likely first. */
+export function listCandidateFaults(symptoms: RecordedSymptoms, spec: LabSpec, kind: LabKind): readonly Candidate[] {
+  const candidates = Object.values(groupBy(possibleFaults(spec, kind), ({ fault }) => fault.id)).flatMap((targets) => {
+    const fault = targets[0]?.fault;
+    const fit = fault === undefined ? 0 : fitOf(fault, symptoms);
+    if (fault === undefined || fit === 0) return [];
+    const placed = placements(targets, spec, symptoms);
+    // A fault with one target needs no suspect to place it.
+    const isOfFinding = targets.length === 1 && faultTraces[fault.id]?.findings.includes(symptoms.finding?.id ?? '') === true;
+    return placed.length === 0 && isOfFinding ? [{ faults: targets, fit: fit / 2 }] : placed.map((faults) => ({ faults, fit }));
+  });
+  const hasOnlyCodes = symptoms.finding === undefined || symptoms.failures.every(({ check }) => check === SPECS_CHECK);
+  return orderBy(candidates, ['fit'], ['desc']).map(({ faults, fit }) => ({ faults, isLikely: hasOnlyCodes || fit >= LIKELY_FIT }));
 }

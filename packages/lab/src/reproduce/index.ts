@@ -3,6 +3,7 @@
 import { findingsOf as findingsOfLab } from './findings-of.js';
 
 export { labFrom } from './lab-file.js';
+export { failuresOfSpec, labOnFiles } from './on-files/lab-on-files.js';
 
 /** @deprecated Use `lab.diagnose({ checks, observeMs })`. */
 export const findingsOf = findingsOfLab;

@@ -6,13 +6,14 @@ import { scriptSchema } from 'fake-aisbf/upstreams';
 import { z } from 'zod';
 import { LabUsageError } from '../errors.js';
 import type { LabOptions } from '../lab-options.js';
+import { replaySchema } from '../replay/replay.js';
 import { labSpecSchema } from '../spec/lab-spec-schema.js';
 import type { WrittenSpec } from '../spec/spec.js';
 import { labShapeFromRun } from './recorded-shape.js';
 
 export const LAB_FILE = 'lab.json';
 
-const labFileSchema = z.strictObject({
+export const labFileSchema = z.strictObject({
   version: z.literal(1),
   /** Each fault has the form `ID[:TARGET]`. */
   faults: z.array(z.string()),
@@ -20,13 +21,15 @@ const labFileSchema = z.strictObject({
   undeclared: z.array(z.enum(['entry', 'mysql', 'redis', 'neighbours'])),
   spec: labSpecSchema,
   script: scriptSchema.exactOptional(),
+  replay: replaySchema.exactOptional(),
 });
 
 export type LabFile = z.infer<typeof labFileSchema>;
 
-export const optionsOf = ({ spec, undeclared, upstreamHeader, faults, script }: LabFile, specs = spec.specs): LabOptions => ({
+export const optionsOf = ({ spec, undeclared, upstreamHeader, faults, script, replay }: LabFile, specs = spec.specs): LabOptions => ({
   shape: { spec: { ...spec, ...(specs && { specs }) }, undeclared },
   ...(script && { script }),
+  ...(replay && { replay }),
   upstreamHeader,
   faults,
 });

@@ -1,25 +1,23 @@
 import type { CaseId, RunView } from 'aisbf-check';
-import { specFailureOf } from './spec-failures.js';
+import { classifyError } from 'aisbf-check/runs';
+import { groupBy, sumBy } from 'es-toolkit';
+import { providerStatusOf, readingOf } from './recorded-response.js';
+import { decisiveObservation, isUnsent, type JudgedCase, specFailureOf } from './spec-failures.js';
 
-export interface Difference {
+export interface Failure {
   readonly id: CaseId;
-  readonly status: 'fail' | 'unknown';
   readonly code: string;
-  /** The expectation and the HTTP status at which a spec failed. Unrelated failures of specs share a code. */
-  readonly detail: string | undefined;
+  /** How the test case failed. Unrelated failures share a code, so it includes what was returned, and by whom. */
+  readonly signature: string;
 }
 
-export function failedOrInconclusiveCases(view: RunView): readonly Difference[] {
-  return view.cells.flatMap((testCase) => {
-    const { status, code, data } = testCase.verdict;
-    if (status !== 'fail' && status !== 'unknown') return [];
-    const failure = specFailureOf(view, testCase);
-    return [{ id: testCase.id, status, code, detail: failure && `${failure.assertion?.kind} ${data.status}` }];
-  });
+export interface RecordedFailure extends Failure {
+  /** Whether chance decided that this test case failed and not its neighbour. */
+  readonly varies: boolean;
 }
 
 export interface FailureSimilarity {
-  /** The number of recorded failures that the lab reproduces, in the same test case and with the same code. */
+  /** The number of recorded failures that the lab has too: in the same test case, or at the same rate where they vary. */
   readonly same: number;
   /** The total number of recorded failures, as in "3 of 5". */
   readonly of: number;
@@ -29,18 +27,60 @@ export interface FailureSimilarity {
   readonly share: number;
 }
 
-export function compareFailures(recorded: RunView, lab: RunView): FailureSimilarity {
-  const evaluatedInLab = new Set(lab.cells.filter(({ verdict }) => verdict.status !== 'not-evaluated').map(({ id }) => id));
-  const passedInRecord = new Set(recorded.cells.filter(({ verdict }) => verdict.status === 'pass').map(({ id }) => id));
-  // An inconclusive test case counts as a failure too, but only if the lab evaluated that test case.
-  const recordedFailures = failedOrInconclusiveCases(recorded).filter(({ id, status }) => status === 'fail' || evaluatedInLab.has(id));
-  const labFailures = new Map(failedOrInconclusiveCases(lab).map((failure) => [failure.id, failure]));
-  const reproducedFailures = recordedFailures.filter(({ id, status, code, detail }) => {
-    const labFailure = labFailures.get(id);
-    return labFailure?.status === status && labFailure.code === code && labFailure.detail === detail;
-  });
-  const extraFailures = [...labFailures.values()].filter(({ id, status }) => status === 'fail' && passedInRecord.has(id));
-  const total = recordedFailures.length + extraFailures.length;
-  const share = total === 0 ? 1 : reproducedFailures.length / total;
-  return { same: reproducedFailures.length, of: recordedFailures.length, more: extraFailures.length, share };
+export function failureOf(view: RunView, testCase: JudgedCase): Failure {
+  const { status, data } = testCase.verdict;
+  const specFailure = specFailureOf(view, testCase);
+  const decisive = decisiveObservation(view, testCase);
+  const reading = decisive && readingOf(decisive);
+  const { code } = isUnsent(testCase) && reading !== undefined ? reading.meaning : testCase.verdict;
+  const response = decisive && [reading?.status, reading?.isFromGateway, reading?.errorNumber, providerStatusOf(decisive)];
+  const error = reading && reading.meaning.code !== 'completed' && classifyError({ text: reading.meaning.lastError ?? reading.words });
+  return {
+    id: testCase.id,
+    code,
+    signature: [status, code, specFailure?.assertion?.kind, data.status, data.refusal, response, error].join(' '),
+  };
 }
+
+const identityOf = ({ id }: Failure): string | undefined => id.split('/')[2];
+const isAtBalancer = ({ id }: Failure): boolean => id.split('/')[4] === 'balancer';
+
+/** Failures that vary are pooled by their node, which is `-` for the balancer. */
+const poolOf = ({ id, signature }: Failure): string => `${id.split('/')[1]} ${signature}`;
+
+/** Two counts of random events differ by about the square root of their sum. */
+const isSameRate = (left: number, right: number): boolean => right > 0 && Math.abs(left - right) <= 1.5 * Math.sqrt(left + right);
+
+export interface Comparison {
+  /** The recorded failures that the lab has too. */
+  readonly shown: ReadonlySet<CaseId>;
+  readonly extra: readonly Failure[];
+}
+
+/** @param passed the test cases that passed in the recorded run */
+export function compareFailures(recorded: readonly RecordedFailure[], inLab: readonly Failure[], passed: ReadonlySet<CaseId>): Comparison {
+  const labSignatures = new Map(inLab.map(({ id, signature }) => [id, signature]));
+  const shown = new Set(recorded.filter(({ id, signature }) => labSignatures.get(id) === signature).map(({ id }) => id));
+  let extra = inLab.filter(({ id }) => passed.has(id));
+  const varying = recorded.filter(({ varies }) => varies);
+  // Chance does not explain a failure with a token that never failed in the record.
+  const identities = new Set(varying.map(identityOf));
+  for (const [pool, failures] of Object.entries(groupBy(varying, poolOf))) {
+    const isInPool = (failure: Failure): boolean =>
+      poolOf(failure) === pool && (isAtBalancer(failure) || identities.has(identityOf(failure)));
+    const labCount = sumBy(failures, ({ id }) => Number(shown.has(id))) + extra.filter(isInPool).length;
+    if (!isSameRate(failures.length, labCount)) continue;
+    for (const { id } of failures) shown.add(id);
+    extra = extra.filter((failure) => !isInPool(failure));
+  }
+  return { shown, extra };
+}
+
+export function similarityOf(failures: readonly Failure[], { shown, extra }: Comparison): FailureSimilarity {
+  const same = failures.filter(({ id }) => shown.has(id)).length;
+  return { same, of: failures.length, more: extra.length, share: same / Math.max(1, failures.length + extra.length) };
+}
+
+export const hasMostFailures = ({ same, of }: Pick<FailureSimilarity, 'same' | 'of'>): boolean => same > 0 && same * 5 >= of * 4;
+
+export const hasFewOthers = ({ of, more }: FailureSimilarity): boolean => more * 5 <= of;

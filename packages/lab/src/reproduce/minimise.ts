@@ -1,4 +1,5 @@
 import { type Finding, fingerprintOf } from 'aisbf-check';
+import type { LabOptions } from '../lab-options.js';
 import { narrowLabSpec } from '../spec/narrow.js';
 import type { LabSpec } from '../spec/spec.js';
 import { startLab } from '../start-lab.js';
@@ -20,8 +21,8 @@ const filterByIds = <T extends { readonly id: string }>(items: readonly T[], ids
 /** Each attempt starts a new lab. At the time limit, the smallest result so far is returned. */
 export async function minimiseReproduction(
   { spec, undeclared, upstreamHeader, script = [] }: RecordedShape,
-  faults: readonly string[],
-  finding: Finding,
+  injected: Pick<LabOptions, 'faults' | 'replay'>,
+  wanted: readonly Finding[],
   sufficientChecks: readonly string[],
   { engine, nodeKind, withinMs }: SearchOptions,
   onStep: (line: string) => void,
@@ -31,9 +32,9 @@ export async function minimiseReproduction(
   const reproduces = async (buildSpec: () => LabSpec, checks: readonly string[]): Promise<boolean> => {
     if (performance.now() > endsAt || checks.length === 0) return false;
     try {
-      await using lab = await startLab({ shape: { spec: buildSpec(), undeclared }, upstreamHeader, script, engine, nodeKind, faults });
+      await using lab = await startLab({ shape: { spec: buildSpec(), undeclared }, upstreamHeader, script, engine, nodeKind, ...injected });
       const findings = await findingsOf(lab, checks);
-      return findings.some((found) => fingerprintOf(found) === fingerprintOf(finding));
+      return wanted.every((finding) => findings.map(fingerprintOf).includes(fingerprintOf(finding)));
     } catch {
       // The lab is too small: the fault's target is gone, or no route is left.
       return false;

@@ -1,25 +1,36 @@
 import type { Assessment, Cluster, Route, RunView } from 'aisbf-check';
 import { parseModel } from 'aisbf-check/runs';
-import { isEqual, uniq, uniqBy, uniqWith } from 'es-toolkit';
+import { isEqual, partition, uniq, uniqBy, uniqWith } from 'es-toolkit';
 import type { ScriptRule } from 'fake-aisbf/upstreams';
-import { z } from 'zod';
+import type { Replay } from '../replay/replay.js';
 import type { LabSpec } from '../spec/spec.js';
 import { withAutoselect, withRole } from '../user-files/declared-shape.js';
 import { expectedResponses, promptOf } from '../user-files/expected-responses.js';
 import { modelCallsInSpecs, type Spec } from '../user-files/spec-calls.js';
 import { preferredMember, recordedNodeRoutes } from './node-routes.js';
+import { type RecordedFinding, type RecordedResults, recordedResults } from './recorded-findings.js';
 import { recordedListings } from './recorded-listings.js';
+import { type ReplayDepth, recordedReplay } from './recorded-replay.js';
+import { createAddressRemover, readingOf } from './recorded-response.js';
 import { createLabProvider, labShapeFromListings, labShapeFromRun, type RecordedShape, recordedCluster } from './recorded-shape.js';
-import { failsOnWords, isSpecCase, type JudgedCase, type SpecFailure, specFailureOf } from './spec-failures.js';
-import { comesFromSpecs, findingsOfChecks } from './trial.js';
+import {
+  decisiveObservation,
+  failsOnWords,
+  isSpecCase,
+  type JudgedCase,
+  SPECS_CHECK,
+  type SpecFailure,
+  specFailureOf,
+} from './spec-failures.js';
 import { whyNotRunnable, writtenSpec } from './written-spec.js';
 
 export interface ReproductionPlan {
-  /** The recorded run, without the test cases that a lab cannot be compared with. */
-  readonly recorded: Assessment;
+  readonly recorded: RecordedResults;
+  readonly failedSpecs: readonly Spec[];
   readonly shape: RecordedShape;
   /** One sentence for each failed spec that no lab can reproduce. */
   readonly leftOut: readonly string[];
+  replayOf(findings: readonly RecordedFinding[], depth: ReplayDepth): Replay;
 }
 
 /** Returns a healthy lab that also has the models and accounts that the specs name. */
@@ -50,17 +61,9 @@ function shapeForSpecs(view: RunView, specs: readonly Spec[]): RecordedShape {
   };
 }
 
-const completionSchema = z.object({ choices: z.array(z.object({ message: z.object({ content: z.string() }) })) });
-
-function recordedText({ seen }: RunView, { verdict }: JudgedCase): string | undefined {
-  const outcome = seen.get(verdict.evidence[0] ?? '')?.outcome;
-  if (outcome?.kind !== 'answered' || outcome.answer.kind !== 'http') return undefined;
-  try {
-    return completionSchema.parse(JSON.parse(outcome.answer.body)).choices[0]?.message.content;
-  } catch {
-    // A stream or a tool call has no single text.
-    return undefined;
-  }
+function recordedText(view: RunView, testCase: JudgedCase): string | undefined {
+  const observation = decisiveObservation(view, testCase);
+  return (observation && createAddressRemover(view)({ text: readingOf(observation).meaning.text }).text) || undefined;
 }
 
 /** If a node's route leads to another model than on the nodes that pass, returns a rule with which that model gives its wrong reply. */
@@ -76,48 +79,52 @@ function replyOfOtherModel(view: RunView, lab: LabSpec, { testCase, spec, step }
   return { when: { ...member, contains: promptOf(call.messages) }, text: recordedText(view, testCase) ?? 'The reply of another model.' };
 }
 
+const MAX_CONTROLS = 3;
+
+/** Returns some chats that passed, without their expectations. In a run of specs alone, only they can show that a fault breaks too much. */
+function controlSpecs(view: RunView): readonly Spec[] {
+  const hasPassed = ({ name }: Spec): boolean =>
+    isEqual(uniq(view.cells.filter(({ cell }) => cell.part === name).map(({ verdict }) => verdict.status)), ['pass']);
+  const isOneChat = (spec: Spec): boolean =>
+    spec.steps.length === 1 && spec.steps[0]?.action.kind === 'chat' && modelCallsInSpecs([spec])[0]?.shouldSucceed === true;
+  return (view.ctx.cluster.specs ?? [])
+    .filter((spec) => hasPassed(spec) && isOneChat(spec) && whyNotRunnable(spec) === undefined)
+    .slice(0, MAX_CONTROLS)
+    .map((spec) => ({ ...spec, steps: spec.steps.map((step) => ({ ...step, expect: [], captures: [] })), cleanup: [] }));
+}
+
 /** Plans a lab in which each node has its recorded routes, and in which the failed specs of the record run. */
 export function planReproduction(assessment: Assessment): ReproductionPlan {
   const { view } = assessment;
-  const allFailures = view.cells.flatMap((testCase) => specFailureOf(view, testCase) ?? []);
-  // Which node the balancer picks is chance, so its test says nothing about a spec that fails on a node.
-  const dependsOnChance = ({ cell }: JudgedCase): boolean =>
-    cell.entry === 'balancer' && allFailures.some(({ spec, testCase }) => spec.name === cell.part && testCase.cell.entry === 'direct');
-  const failures = allFailures.filter(({ testCase }) => !dependsOnChance(testCase));
-  const unsentNames = findingsOfChecks(assessment.document)
-    .filter(comesFromSpecs)
-    .flatMap((finding) => finding.specs ?? []);
-  const unsent = (view.ctx.cluster.specs ?? []).filter(({ name }) => unsentNames.includes(name));
-  const runnable = uniq([...failures.map(({ spec }) => spec), ...unsent]).filter((spec) => whyNotRunnable(spec) === undefined);
+  const allSpecs = view.ctx.cluster.specs ?? [];
+  const unrunnable = allSpecs.filter((spec) => whyNotRunnable(spec) !== undefined).map(({ name }) => name);
+  const recorded = recordedResults(assessment, unrunnable);
+  const cases = [...view.cells.filter(({ verdict }) => verdict.status === 'fail'), ...recorded.findings.flatMap((one) => one.cases)];
+  const failures = cases.flatMap((testCase) => specFailureOf(view, testCase) ?? []);
+  const [dropped, failedSpecs] = partition(
+    allSpecs.filter(({ name }) => cases.some((testCase) => isSpecCase(testCase) && testCase.cell.part === name)),
+    ({ name }) => unrunnable.includes(name),
+  );
+  const specs = failedSpecs.length > 0 && isEqual(recorded.checks, [SPECS_CHECK]) ? [...failedSpecs, ...controlSpecs(view)] : failedSpecs;
 
-  const healthy = shapeForSpecs(view, runnable);
-  const calledModels = [...view.ctx.cluster.routes, ...modelCallsInSpecs(runnable)].map(({ model }) => model);
+  const healthy = shapeForSpecs(view, specs);
+  const calledModels = [...view.ctx.cluster.routes, ...modelCallsInSpecs(specs)].map(({ model }) => model);
   const nodeRoutes = recordedNodeRoutes(view, healthy.spec, calledModels);
   const lab: LabSpec = { ...healthy.spec, ...(nodeRoutes.length > 0 && { nodeRoutes }) };
-
-  function whyLeftOut(failure: SpecFailure): string | undefined {
-    const { spec, testCase } = failure;
-    if (!runnable.includes(spec)) return `Spec "${spec.name}" cannot run in the lab: ${whyNotRunnable(spec)}.`;
-    if (!failsOnWords(failure) || replyOfOtherModel(view, lab, failure) !== undefined) return undefined;
-    return `A real model's output failed spec "${spec.name}", and the lab has no model: ${testCase.verdict.reason}`;
-  }
-  const kept = failures.filter((failure) => whyLeftOut(failure) === undefined);
-  const dropped = failures.filter((failure) => !kept.includes(failure));
-  const specs = runnable.filter((spec) => unsent.includes(spec) || kept.some((failure) => failure.spec === spec));
-  const failedAssertions = kept.flatMap(({ assertion }) => assertion ?? []);
-  const isCompared = (testCase: JudgedCase): boolean =>
-    !isSpecCase(testCase) ||
-    testCase.verdict.status === 'not-evaluated' ||
-    kept.some((failure) => failure.testCase === testCase) ||
-    (testCase.verdict.status === 'pass' && !dependsOnChance(testCase));
-  const wrongReplies = kept.filter(failsOnWords).flatMap((failure) => replyOfOtherModel(view, lab, failure) ?? []);
+  const failedAssertions = failures.flatMap(({ assertion }) => assertion ?? []);
+  const wrongReplies = failures.filter(failsOnWords).flatMap((failure) => replyOfOtherModel(view, lab, failure) ?? []);
   return {
-    recorded: { ...assessment, view: { ...view, cells: view.cells.filter(isCompared) } },
+    recorded,
+    failedSpecs,
     shape: {
       ...healthy,
       spec: { ...lab, ...(specs.length > 0 && { specs: specs.map((spec) => writtenSpec(spec, failedAssertions)) }) },
       script: uniqWith([...wrongReplies, ...expectedResponses({ ...view.ctx.cluster, routes: [], specs })], isEqual),
     },
-    leftOut: uniqBy(dropped, ({ spec }) => spec).flatMap((failure) => whyLeftOut(failure) ?? []),
+    leftOut: dropped.map((spec) => `Spec "${spec.name}" cannot run in the lab: ${whyNotRunnable(spec)}.`),
+    replayOf(findings, depth) {
+      const failed = findings.flatMap((finding) => finding.cases);
+      return recordedReplay(view, failed, specs, depth);
+    },
   };
 }

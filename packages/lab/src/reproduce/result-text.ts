@@ -1,55 +1,118 @@
-import { join } from 'node:path';
-import { plural } from 'aisbf-check/commands';
-import { escapeControls } from 'aisbf-check/runs';
+import { dirname } from 'node:path';
+import { plural, readableCaseId, shellQuote } from 'aisbf-check/commands';
+import { groupBy, uniq } from 'es-toolkit';
+import type { Replay, ReplayedResponse } from '../replay/replay.js';
 import { describeNodeRoutes } from './node-routes.js';
-import type { Search } from './search.js';
-import type { ReproductionTrial } from './trial.js';
+import type { RecordedResults } from './recorded-findings.js';
+import type { Search, SearchOptions } from './search.js';
+import { lostItsTools } from './spec-failures.js';
+import { type Attempt, emptyTrial, type ReproductionTrial } from './trial.js';
 
-/** Similarity to the record runs from 0 to 1. A trial counts as an alternative if it is within this distance of the best trial. */
-const SIMILARITY_TOLERANCE = 0.05;
+const MAX_LISTED = 3;
 
-export const trialName = ({ faults }: ReproductionTrial): string => faults.join(' with ') || 'the recorded routes, without a fault';
-
-function describeMatch({ likeness }: ReproductionTrial): string {
-  return `${likeness.same} of ${likeness.of} failures${likeness.more === 0 ? '' : `, and ${likeness.more} that the record does not have`}`;
+/** Returns a labelled line for each text. A long list is cut short. */
+export function rows(label: string, texts: readonly string[], limit = Number.POSITIVE_INFINITY): readonly string[] {
+  const shown = texts.length > limit + 1 ? [...texts.slice(0, limit), `and ${texts.length - limit} more`] : texts;
+  return shown.map((text, index) => `  ${(index === 0 ? label : '').padEnd(11)}${text}`);
 }
 
-export function trialLine(trial: ReproductionTrial): string {
-  if (trial.failed !== undefined) return `${trialName(trial)}: not tried: ${trial.failed}`;
-  return `${trialName(trial)}: ${describeMatch(trial)}${trial.findsTheSame ? '; the same finding' : ''}`;
+export const replayCommand = (record: string, allow: readonly string[]): string =>
+  `aisbf-check replay ${shellQuote(record)}${allow.length === 0 ? '' : ` --allow ${allow.join(',')}`}`;
+
+export function trialName({ faults, replays }: Pick<ReproductionTrial, 'faults' | 'replays'>): string {
+  const injected = faults.length === 0 ? [] : [`the ${faults.length === 1 ? 'fault' : 'faults'} ${faults.join(', ')}`];
+  return [...(replays ? ['the recorded responses'] : []), ...injected].join(' and ') || 'the recorded routes alone';
 }
 
-function bestLines(best: ReproductionTrial, { trials, spec }: Search, folder: string): readonly string[] {
-  const minSimilarity = best.likeness.share - SIMILARITY_TOLERANCE;
-  const alternative = trials.find((trial) => trial !== best && trial.findsTheSame && trial.likeness.share >= minSimilarity);
-  const needsNothing = best.faults.length === 0 && spec.nodeRoutes === undefined;
+export function describeMatch({ likeness: { same, of, more } }: ReproductionTrial): string {
+  return `${same} of ${plural(of, 'failure')}${more === 0 ? '' : `, and ${more} that the record does not have`}`;
+}
+
+export const trialLine = (trial: ReproductionTrial): string =>
+  `${trialName(trial)}: ${trial.failed === undefined ? describeMatch(trial) : `not tried: ${trial.failed}`}`;
+
+export function describeResponse({ status, ending, text, delayMs }: ReplayedResponse): string {
+  if (delayMs !== undefined) return 'responds late';
+  if (ending === 'hang') return 'hangs';
+  if (ending !== undefined) return status === undefined ? 'drops the connection' : 'cuts its response short';
+  return text === undefined ? `returns the recorded ${status}` : 'returns the recorded answer';
+}
+
+function replayLines({ requests = [], responses = [] }: Replay): readonly string[] {
+  const replayed = requests.flatMap(({ kind, turns }) =>
+    turns
+      .flatMap((turn) => responses[turn ?? -1] ?? [])
+      .map((response) => {
+        const author = response.isFromProvider ? `the provider of ${kind.model}` : (kind.node ?? 'the balancer');
+        return { line: `${author} ${describeResponse(response)}`, isPartial: turns.includes(null) };
+      }),
+  );
+  return Object.entries(groupBy(replayed, ({ line }) => line)).map(([line, alike]) =>
+    alike.some(({ isPartial }) => isPartial) ? `${line} for some requests` : line,
+  );
+}
+
+export function findingRows({ findings }: ReproductionTrial): readonly string[] {
+  const lines = findings.map(({ outcome, same, of, title, severity }) =>
+    findings.length === 1
+      ? title
+      : `${outcome.replace('-', ' ')}, ${same} of ${of}: ${title}${severity === 'warning' ? ' (a warning)' : ''}`,
+  );
+  const missing = uniq(findings.flatMap((finding) => finding.missing)).map(readableCaseId);
+  return [...rows(findings.length === 1 ? 'finding' : 'findings', lines), ...rows('missing', missing, MAX_LISTED)];
+}
+
+export const lostToolsLines = ({ view }: Attempt): readonly string[] =>
+  view?.cells.some((testCase) => lostItsTools(view, testCase))
+    ? ['the chat reaches a provider of the type ollama, to which nodes pass no tools']
+    : [];
+
+function causeLines(best: Attempt, routes: readonly string[]): readonly string[] {
+  if (best.trial.outcome === 'replayed') return ['not known: a replay shows only the symptom'];
+  if (best.trial.faults.length > 0 || routes.length > 0)
+    return ['this is one cause that gives these failures; your cluster may have another'];
+  return [lostToolsLines(best)[0] ?? 'the tests contradict the routes of all nodes, or need data that the lab lacks'];
+}
+
+function whyNotReproduced({ trials, untried }: Search): string {
+  if (untried > 0) return `the time ran out with ${plural(untried, 'trial')} left. Please raise --within`;
+  const failure = trials.every(({ failed }) => failed !== undefined) ? trials[0]?.failed : undefined;
+  if (failure !== undefined) return `the record's tests could not run in the lab: ${failure.replaceAll(/\s*\n\s*/g, ' ')}`;
+  return trials.some(({ replays }) => replays)
+    ? 'neither a fault of the lab nor the recorded responses give these failures'
+    : 'no fault of the lab gives these failures, and they have no HTTP response to replay';
+}
+
+interface NextSteps extends Pick<SearchOptions, 'engine' | 'nodeKind'> {
+  readonly test: string | undefined;
+  readonly verify: string;
+}
+
+export function searchLines(search: Search, recorded: RecordedResults, { test, verify, engine, nodeKind }: NextSteps): readonly string[] {
+  const { best } = search;
+  const labOptions = `--engine ${engine}${nodeKind === 'real' ? ' --node-kind real' : ''}`;
+  const commands = [
+    ...rows('start it', test === undefined ? [] : [`aisbf-check lab ${labOptions} --from ${shellQuote(dirname(test))}`]),
+    ...rows('test it', test === undefined ? [] : [`npx vitest run ${shellQuote(test)}`]),
+    ...rows('verify', [`${verify}   # on the cluster, after the repair`]),
+  ];
+  if (best === undefined || best.trial.outcome === 'not-reproduced') {
+    return [
+      `NOT REPRODUCED: ${whyNotReproduced(search)}`,
+      ...rows('closest', best === undefined ? [] : [trialLine(best.trial)]),
+      ...findingRows(best?.trial ?? emptyTrial(recorded)),
+      ...commands,
+    ];
+  }
+  const { trial, setup } = best;
+  const routes = describeNodeRoutes(search.spec);
   return [
-    `${best.faults.length === 0 ? 'SHOWN BY' : 'FAULT'}  ${trialName(best)}`,
-    ...describeNodeRoutes(spec).map((line) => `  routes       ${line}`),
-    ...(needsNothing ? ['  routes       the same on all nodes: the spec contradicts them, or needs data that the lab lacks'] : []),
-    `  reproduces   ${describeMatch(best)}`,
-    `  finding      ${best.findsTheSame ? 'the same as in the record' : `another one: ${best.found.join('; ') || 'none'}`}`,
-    ...(alternative === undefined ? [] : [`  or           ${trialLine(alternative)}`]),
-    `  start it     aisbf-check lab --from ${folder}`,
-    `  test it      npx vitest run ${join(folder, 'repro.test.ts')}`,
+    `${trial.outcome.toUpperCase()} with ${trialName(trial)}`,
+    ...rows('cause', causeLines(best, routes)),
+    ...rows('routes', routes),
+    ...rows('replays', replayLines(setup.replay ?? {}), MAX_LISTED),
+    ...rows('matches', [describeMatch(trial)]),
+    ...findingRows(trial),
+    ...commands,
   ];
 }
-
-function searchLines(search: Search, folder: string): readonly string[] {
-  const { best, trials, untried } = search;
-  const timeOut = untried === 0 ? [] : [`The time ran out with ${plural(untried, 'fault')} still to try. Please raise --within.`];
-  if (best !== undefined) return [...bestLines(best, search, folder), ...timeOut];
-  if (untried > 0) return timeOut;
-  const failure = trials.find(({ faults }) => faults.length === 0)?.failed;
-  if (failure !== undefined) return `The record's specs and checks could not run in the lab: ${failure}`.split('\n');
-  return ['No lab fault reproduces this record. `aisbf-check lab --from RECORD` starts a healthy cluster of its shape.'];
-}
-
-/** @param search is undefined if the record has no failure that a lab could show */
-export const resultText = (search: Search | undefined, leftOut: readonly string[], folder: string): string =>
-  [
-    ...(search === undefined ? ['No lab was started: the record has no failure that a lab can show.'] : searchLines(search, folder)),
-    ...leftOut,
-  ]
-    .map((line) => `${escapeControls(line)}\n`)
-    .join('');

@@ -1,14 +1,15 @@
-import type { Assessment } from 'aisbf-check';
-import { isEqual, omit, uniq } from 'es-toolkit';
+import type { Suspect } from 'aisbf-check';
+import { isEqual, omit, orderBy, uniq, uniqWith } from 'es-toolkit';
 import { routeFiles } from '../files/build-setup.js';
 import type { Lab } from '../lab.js';
 import type { EngineName, NodeKindName } from '../lab-options.js';
 import { ReusableLab } from '../score/reusable-lab.js';
 import type { LabSpec } from '../spec/spec.js';
-import { type CandidateFault, faultName, listCandidateFaults, possibleFaults, type RecordedSymptoms } from './candidates.js';
-import { failedOrInconclusiveCases } from './likeness.js';
-import type { RecordedShape } from './recorded-shape.js';
-import { findingsOfChecks, mainFindings, type ReproductionTrial, runTrial } from './trial.js';
+import { faultName, listCandidateFaults, type PlacedFault, possibleFaults, type RecordedSymptoms } from './candidates.js';
+import type { ReproductionPlan } from './plan-reproduction.js';
+import type { RecordedFinding } from './recorded-findings.js';
+import { isSpecCase } from './spec-failures.js';
+import { type Attempt, type ReproductionTrial, runTrial, type TrialSetup } from './trial.js';
 
 export interface SearchOptions {
   readonly engine: EngineName;
@@ -21,32 +22,27 @@ export interface SearchOptions {
 
 export interface Search {
   /** It is undefined if no trial resembles the record. */
-  readonly best: ReproductionTrial | undefined;
+  readonly best: Attempt | undefined;
   /** The lab into which the faults of `best` are injected. */
   readonly spec: LabSpec;
   readonly trials: readonly ReproductionTrial[];
-  /** How many faults were still to be tried when the time ran out. */
+  /** How many trials were left when the time ran out. */
   readonly untried: number;
 }
 
-const FAILED_CONTROL_CHAT = ['specs internal-error', 'specs upstream-failed'];
+/** This many faults are tried for each finding before its responses are replayed. The others follow only if the replay misses. */
+const FAULTS_BEFORE_REPLAY = 3;
 
-function symptomsOf({ view, document }: Assessment, byFinding: boolean): RecordedSymptoms {
-  const findings = mainFindings(document);
-  // The finding of a spec may name the spec or its route beside the component that is at fault.
-  const singleSuspects = findings.filter(({ specs }) => specs !== undefined).flatMap(({ culprits }) => culprits.map((one) => [one]));
-  const failures = failedOrInconclusiveCases(view).map(({ id, code }) => `${id.split('/')[0]} ${code}`);
-  // A spec is not sent to a node on which a control chat has failed. The record may then have no failed test case at all.
-  const unsent = failures.length > 0 ? [] : view.cells.filter(({ verdict }) => verdict.data.because === 'would-trip-cooldown');
-  const [node, ...otherNodes] = uniq(unsent.flatMap(({ cell }) => cell.node ?? []));
-  const suspects = [...findings.flatMap(({ culprits, rivals }) => [culprits, ...rivals]), ...singleSuspects];
+function symptomsOf({ finding, failures }: RecordedFinding, byFinding: boolean): RecordedSymptoms {
+  const { culprits, rivals, specs } = finding;
+  // The finding of a spec may name the spec or its route beside the component that is at fault, or in its place.
+  const [node, ...otherNodes] = uniq(failures.map(({ id }) => decodeURIComponent(id.split('/')[1] ?? '-'))).filter((id) => id !== '-');
+  const place: Suspect = node === undefined ? { factor: 'entry', level: 'balancer' } : { factor: 'node', level: node };
+  const atPlace = otherNodes.length > 0 ? [] : [[place], ...culprits.map((one) => [one, place])];
   return {
-    ...(byFinding ? { findings: findingsOfChecks(document) } : {}),
-    suspects:
-      node === undefined || otherNodes.length > 0
-        ? suspects
-        : [[{ factor: 'node', level: node }], ...suspects.map((group) => [...group, { factor: 'node' as const, level: node }])],
-    failures: unsent.length === 0 ? failures : FAILED_CONTROL_CHAT,
+    finding: byFinding ? finding : undefined,
+    suspects: [culprits, ...rivals, ...(specs === undefined ? [] : [...culprits.map((one) => [one]), ...atPlace])],
+    failures: failures.map(({ id, code }) => ({ check: id.split('/')[0] ?? '', code })),
   };
 }
 
@@ -64,74 +60,87 @@ function faultBehindRoutes(lab: Lab): string | undefined {
   return match && faultName(match);
 }
 
-/** Returns the trial that best matches the record: first by findings, then by failures. A tie goes to the earlier, likelier trial. */
-const bestMatch = (trials: readonly ReproductionTrial[]): ReproductionTrial | undefined =>
-  trials
-    .filter(({ findsTheSame, likeness }) => findsTheSame || likeness.share > 0)
-    .toSorted((a, b) => Number(b.findsTheSame) - Number(a.findsTheSame) || b.likeness.share - a.likeness.share)[0];
+const isShown = ({ outcome }: Pick<ReproductionTrial, 'outcome'>): boolean => outcome !== 'not-reproduced';
 
-/** A trial with the same findings and at least this similarity ends the search. */
-const MIN_CONCLUSIVE_SIMILARITY = 0.8;
-
-const isConclusive = ({ findsTheSame, likeness }: ReproductionTrial): boolean =>
-  findsTheSame && likeness.share >= MIN_CONCLUSIVE_SIMILARITY;
+/** A tie goes to the earlier, likelier trial. */
+function bestMatch(attempts: readonly Attempt[]): Attempt | undefined {
+  const resembling = attempts.filter(({ trial }) => trial.findings.some((finding) => isShown(finding) || finding.same > 0));
+  return orderBy(
+    resembling,
+    [({ trial }) => Number(isShown(trial)), ({ trial }) => trial.findings.filter(isShown).length, ({ trial }) => trial.likeness.share],
+    ['desc'],
+  )[0];
+}
 
 /**
- * Runs the recorded routes and specs first. For what they do not reproduce, it tries single faults, the most likely first.
- * If the record has several findings, it then keeps the best fault and tries adding another.
+ * Runs the recorded routes and specs first. For each finding that they do not show, it tries the likeliest faults, and keeps one that fits.
+ * It replays the responses of the findings that remain.
  */
 export async function searchFaults(
-  recorded: Assessment,
-  { spec, undeclared, upstreamHeader, script = [] }: Omit<RecordedShape, 'madeUp'>,
-  { engine, nodeKind, withinMs, byFinding = true }: SearchOptions,
+  plan: ReproductionPlan,
+  options: SearchOptions,
   onTrial: (trial: ReproductionTrial) => void,
 ): Promise<Search> {
+  const { recorded, shape } = plan;
+  const { spec, undeclared, upstreamHeader, script = [] } = shape;
+  const { engine, nodeKind, withinMs, byFinding = true } = options;
   await using reusableLab = new ReusableLab({ shape: { spec, undeclared }, upstreamHeader, script, engine, nodeKind });
   const endsAt = performance.now() + withinMs;
-  const faultsByTrial = new Map<ReproductionTrial, readonly CandidateFault[]>();
-  const result = (untried = 0): Search => ({
-    best: bestMatch([...faultsByTrial.keys()]),
-    spec,
-    trials: [...faultsByTrial.keys()],
-    untried,
-  });
-  async function attempt(faults: readonly CandidateFault[]): Promise<ReproductionTrial> {
-    const trial = await runTrial(await reusableLab.get(), faults, recorded);
-    faultsByTrial.set(trial, faults);
-    onTrial(trial);
-    return trial;
+  const attempts: Attempt[] = [];
+  let untried = 0;
+  let kept: TrialSetup = { faults: [] };
+  let open = recorded.findings;
+
+  /** Keeps the setup if it shows more findings than the one before. */
+  async function attempt(setup: TrialSetup): Promise<void> {
+    if (attempts.length > 0 && performance.now() > endsAt) {
+      untried += 1;
+      return;
+    }
+    const result = await runTrial(await reusableLab.get(), setup, recorded);
+    attempts.push(result);
+    onTrial(result.trial);
+    const stillOpen = recorded.findings.filter((_, index) => result.trial.findings[index]?.outcome === 'not-reproduced');
+    if (stillOpen.length < open.length && stillOpen.every((one) => open.includes(one) || !one.isMain)) [kept, open] = [setup, stillOpen];
   }
 
-  if (spec.specs !== undefined || spec.nodeRoutes !== undefined) {
-    const trial = await attempt([]);
-    const fault = trial.findsTheSame ? faultBehindRoutes(await reusableLab.get()) : undefined;
-    if (fault !== undefined) {
-      const best = { ...trial, faults: [fault] };
-      return { best, spec: omit(spec, ['nodeRoutes']), trials: [best], untried: 0 };
+  async function tryFaults(findings: readonly RecordedFinding[], which: 'likely' | 'all'): Promise<void> {
+    for (const finding of findings) {
+      const all = listCandidateFaults(symptomsOf(finding, byFinding), spec, options);
+      for (const candidate of which === 'all' ? all : all.filter(({ isLikely }) => isLikely).slice(0, FAULTS_BEFORE_REPLAY)) {
+        const faults: readonly PlacedFault[] = uniqWith([...kept.faults, ...candidate.faults], isEqual);
+        const wasTried = attempts.some(({ trial }) => isEqual(trial.faults, faults.map(faultName)));
+        if (open.includes(finding) && !wasTried) await attempt({ ...kept, faults });
+      }
     }
-    if (trial.failed !== undefined && spec.specs !== undefined && findingsOfChecks(recorded.document).length > 0) {
-      // The lab rejects a spec, such as one that names a drained node. The checks can still lead to the fault.
-      await reusableLab.drop();
-      const withoutSpecs = { spec: omit(spec, ['specs']), undeclared, upstreamHeader };
-      return searchFaults(recorded, withoutSpecs, { engine, nodeKind, withinMs, byFinding }, onTrial);
-    }
-    if (isConclusive(trial) || trial.failed !== undefined) return result();
   }
 
-  const candidates = listCandidateFaults(symptomsOf(recorded, byFinding), spec, { engine, nodeKind });
-  let kept: readonly CandidateFault[] = [];
-  while (kept.length < Math.max(1, mainFindings(recorded.document).length)) {
-    const remaining = candidates.filter((candidate) => !kept.includes(candidate));
-    for (const [index, candidate] of remaining.entries()) {
-      // Once a trial has the same findings, only the likely candidates are still worth comparing.
-      if (result().best?.findsTheSame === true && !candidate.isLikely) break;
-      if (performance.now() > endsAt) return result(remaining.length - index);
-      if (isConclusive(await attempt([...kept, candidate]))) return result();
+  async function tryReplay(): Promise<void> {
+    const replayed = open;
+    const replays = uniqWith([plan.replayOf(replayed, 'provider'), plan.replayOf(replayed, 'node')], isEqual);
+    for (const replay of replays.filter(({ responses = [] }) => responses.length > 0)) {
+      if (open.some(({ isMain }) => isMain)) await attempt({ faults: kept.faults, replay, replayed });
     }
-    const { best } = result();
-    const bestFaults = (best && faultsByTrial.get(best)) ?? [];
-    if (best?.findsTheSame === true || bestFaults.length <= kept.length) break;
-    kept = bestFaults;
   }
-  return result();
+
+  if (spec.specs !== undefined || spec.nodeRoutes !== undefined) await attempt(kept);
+  const [plain] = attempts;
+  if (plain?.trial.failed !== undefined) {
+    if (spec.specs === undefined || recorded.findings.every(({ cases }) => cases.every(isSpecCase)))
+      return { best: undefined, spec, trials: [plain.trial], untried };
+    // The lab rejects a spec, such as one that names a drained node. The checks can still lead to the fault.
+    await reusableLab.drop();
+    return searchFaults({ ...plan, shape: { ...shape, spec: omit(spec, ['specs']) } }, options, onTrial);
+  }
+  const fault = open.length === 0 ? faultBehindRoutes(await reusableLab.get()) : undefined;
+  if (plain !== undefined && fault !== undefined) {
+    const trial = { ...plain.trial, faults: [fault] };
+    return { best: { ...plain, trial }, spec: omit(spec, ['nodeRoutes']), trials: [trial], untried };
+  }
+
+  await tryFaults(open, 'likely');
+  await tryReplay();
+  const openMain = open.filter(({ isMain }) => isMain);
+  await tryFaults(openMain, 'all');
+  return { best: bestMatch(attempts), spec, trials: attempts.map(({ trial }) => trial), untried };
 }

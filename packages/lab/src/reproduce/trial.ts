@@ -1,93 +1,184 @@
-import { type Assessment, allChecks, type Document, type Finding, fingerprintOf } from 'aisbf-check';
-import { checksThatShow } from 'aisbf-check/runs';
-import { isEqual, uniq } from 'es-toolkit';
+import { type Assessment, allChecks, type Finding, fingerprintOf, type RunView, suspectsName } from 'aisbf-check';
+import { difference, isEqual, uniqBy } from 'es-toolkit';
+import { forgetFailures } from '../drill/forget-failures.js';
+import { clearProviderCooldown } from '../faults/provider-fault.js';
 import type { Lab } from '../lab.js';
-import { omitUndefined } from '../omit-undefined.js';
+import type { Replay } from '../replay/replay.js';
+import { replayFault } from '../replay/replay-fault.js';
 import { runChecksOnLab } from '../score/diagnose-lab.js';
-import { type CandidateFault, faultName } from './candidates.js';
-import { findingsOf } from './findings-of.js';
-import { compareFailures, type FailureSimilarity, failedOrInconclusiveCases } from './likeness.js';
-import { isSpecCase, SPECS_CHECK } from './spec-failures.js';
+import { faultName, type PlacedFault } from './candidates.js';
+import { compareFailures, type FailureSimilarity, failureOf, hasFewOthers, hasMostFailures, similarityOf } from './likeness.js';
+import type { RecordedFinding, RecordedResults } from './recorded-findings.js';
+import { failsOnData, failsOnWords, isSpecCase, type JudgedCase, lostItsTools, specFailureOf } from './spec-failures.js';
 
-/** One attempt to reproduce the record: the faults that were injected together, and the result. */
+/** `reproduced` means that a configuration or a fault gives the failures. `replayed` means that recorded responses do. */
+export type Outcome = 'reproduced' | 'replayed' | 'not-reproduced';
+
+export interface FindingOutcome extends Pick<Finding, 'id' | 'title' | 'severity'>, Pick<FailureSimilarity, 'same' | 'of'> {
+  readonly outcome: Outcome;
+  /** The ids of its failed test cases that the lab does not show. */
+  readonly missing: readonly string[];
+}
+
+/** One attempt to reproduce the record, as `--json` prints it. */
 export interface ReproductionTrial {
   /** Each fault has the form `ID[:TARGET]`. The first trial has none: it runs the recorded routes and specs as they are. */
   readonly faults: readonly string[];
+  /** Whether the lab returned recorded responses. */
+  readonly replays: boolean;
+  readonly outcome: Outcome;
+  /** It counts the failures of the findings that decide the outcome. */
   readonly likeness: FailureSimilarity;
-  /** Whether the specs fail as in the record, and the built-in checks have exactly its findings, with the same suspects. */
+  /** One item for each finding of the record. */
+  readonly findings: readonly FindingOutcome[];
+  /** Whether the specs fail as in the record, and the built-in checks have its findings, with the same suspects. */
   readonly findsTheSame: boolean;
   /** The titles of the lab's findings. */
   readonly found: readonly string[];
-  /** The lab's first finding, if it ran specs. Without the specs that passed, it may differ from the record's. */
-  readonly finding?: Finding;
-  /** The ids of a few checks that are known to produce the first finding on their own. */
+  /** The lab's first finding for the recorded failures. */
+  readonly finding?: Finding | undefined;
+  /** The ids of checks that are known to show those failures on their own. */
   readonly checks?: readonly string[];
   /** The error, if the trial could not be completed. */
   readonly failed?: string;
 }
 
-/** Returns the errors that the user has not waived, or all findings if there are none. Warnings depend on the machine. */
-export function mainFindings({ findings }: Document): readonly Finding[] {
-  const errors = findings.filter(({ severity, waived }) => severity !== 'warning' && waived === null);
-  return errors.length > 0 ? errors : findings;
+export interface TrialSetup {
+  readonly faults: readonly PlacedFault[];
+  readonly replay?: Replay;
+  /** The findings whose responses `replay` holds. */
+  readonly replayed?: readonly RecordedFinding[];
 }
 
-export const comesFromSpecs = ({ checks, failedChecks = checks }: Finding): boolean => isEqual(failedChecks, [SPECS_CHECK]);
-
-/** Returns the main findings that rest on more than failed specs: on a built-in check, or on a probe that kept a spec from being sent. */
-export const findingsOfChecks = (document: Document): readonly Finding[] =>
-  mainFindings(document).filter((finding) => !comesFromSpecs(finding) || finding.evidence.inside.failed === 0);
-
-const firstFinding = (document: Document): Finding | undefined => findingsOfChecks(document)[0] ?? document.findings[0];
-
-const signatureOf = (document: Document): string => findingsOfChecks(document).map(fingerprintOf).toSorted().join('\n');
-
-/** Returns the fewest checks that produce the first finding. It reruns those checks, and returns undefined if the finding is then missing. */
-async function neededChecks(lab: Lab, { view, document }: Assessment, observeMs?: number): Promise<readonly string[] | undefined> {
-  const finding = firstFinding(document);
-  const showing = finding && checksThatShow(view, finding);
-  if (finding === undefined || showing === undefined) return undefined;
-  const checks = lab.spec.specs === undefined ? showing : uniq([...showing, SPECS_CHECK]);
-  const repeatedFindings = await findingsOf(lab, checks, observeMs);
-  return repeatedFindings.some((repeated) => fingerprintOf(repeated) === fingerprintOf(finding)) ? checks : undefined;
+export interface Attempt {
+  readonly setup: TrialSetup;
+  readonly trial: ReproductionTrial;
+  /** The lab's findings for the recorded failures that it shows. */
+  readonly labFindings: readonly Finding[];
+  /** The value of `observeMs` with which the checks ran. */
+  readonly observeMs?: number | undefined;
+  readonly view?: RunView;
 }
 
-/** Whether a trial must watch the nodes for a while. A `node-health` test that did not pass hints at a node that fails intermittently. */
-const needsObservation = ({ view }: Assessment): boolean => failedOrInconclusiveCases(view).some(({ id }) => id.startsWith('node-health/'));
+const restsOnFailedSpecs = ({ cases }: RecordedFinding): boolean =>
+  cases.length > 0 && cases.every((testCase) => isSpecCase(testCase) && testCase.verdict.status === 'fail');
 
-async function compareWithRecord(lab: Lab, recorded: Assessment): Promise<Omit<ReproductionTrial, 'faults'>> {
-  const isOnlySpecs = mainFindings(recorded.document).every(comesFromSpecs);
-  const signature = signatureOf(recorded.document);
-  // `undefined` keeps the default observation time, and 0 skips the extra observation.
-  const observeMs = needsObservation(recorded) ? undefined : 0;
-  const run = await runChecksOnLab(lab, { observeMs, checks: isOnlySpecs ? allChecks.filter(({ id }) => id === SPECS_CHECK) : undefined });
-  // A spec may need data that the lab lacks. If a check explains its failure, the same finding is proof enough.
-  const explained = findingsOfChecks(recorded.document).flatMap(({ specs = [] }) => specs);
-  const cells = recorded.view.cells.filter((testCase) => isSpecCase(testCase) && !explained.includes(testCase.cell.part ?? ''));
-  const specLikeness = compareFailures({ ...recorded.view, cells }, run.view);
-  const findsTheSame = specLikeness.share === 1 && (signature === '' || signature === signatureOf(run.document));
-  const checks = isOnlySpecs ? [SPECS_CHECK] : findsTheSame ? await neededChecks(lab, run, observeMs) : undefined;
-  const likeness = isOnlySpecs ? specLikeness : compareFailures(recorded.view, run.view);
+const areAlike = (left: Finding, right: Finding): boolean =>
+  left.layer === right.layer &&
+  left.pattern === right.pattern &&
+  left.culprits.some(({ factor }) => factor !== 'everything') &&
+  suspectsName(left.culprits) === suspectsName(right.culprits);
+
+/** The lab has no model and none of the cluster's data. A spec that fails for that reason shows nothing of the record. */
+function failsInAnyLab(view: RunView, testCase: JudgedCase, recorded: JudgedCase | undefined): boolean {
+  const failure = specFailureOf(view, testCase);
+  if (failure === undefined) return false;
+  const passesElsewhere = view.cells.some(({ cell, verdict }) => cell.part === testCase.cell.part && verdict.status === 'pass');
+  if (passesElsewhere || lostItsTools(view, testCase)) return false;
+  if (failsOnWords(failure) || failure.step?.action.kind === 'sql' || failure.step?.action.kind === 'redis') return true;
+  return failsOnData(failure) && !isEqual(testCase.verdict.data['received'], recorded?.verdict.data['received']);
+}
+
+function compareWithRecord({ view, document, causes }: Assessment, recorded: RecordedResults, { faults, replayed = [] }: TrialSetup) {
+  const recordedCases = new Map(recorded.findings.flatMap(({ failures, cases }) => failures.map(({ id }, index) => [id, cases[index]])));
+  const replayedIds = new Set(replayed.flatMap(({ failures }) => failures.map(({ id }) => id)));
+  const labFailures = view.cells
+    .filter(({ id, verdict }) => verdict.status === 'fail' || recordedCases.has(id))
+    .filter((one) => (replayedIds.has(one.id) && one.cell.entry !== undefined) || !failsInAnyLab(view, one, recordedCases.get(one.id)))
+    .map((testCase) => failureOf(view, testCase));
+  const failuresOf = (findings: readonly RecordedFinding[]) =>
+    uniqBy(
+      findings.flatMap(({ failures }) => failures),
+      ({ id }) => id,
+    );
+  const comparison = compareFailures(failuresOf(recorded.findings), labFailures, recorded.passed);
+  const likeness = similarityOf(failuresOf(recorded.findings.filter(({ isMain }) => isMain)), comparison);
+
+  const results = recorded.findings.map((one) => {
+    const { finding, failures, isMain } = one;
+    const { same, of } = similarityOf(failures, comparison);
+    const twin = document.findings.find((other) => fingerprintOf(other) === fingerprintOf(finding));
+    const namesake = twin ?? document.findings.find((other) => areAlike(other, finding));
+    // A fault whose diagnosis accuses other components is no cause of this finding.
+    const isPlausible = faults.length === 0 || replayed.includes(one) || restsOnFailedSpecs(one) || namesake !== undefined;
+    const isShown = (of === 0 ? twin !== undefined : hasMostFailures({ same, of })) && hasFewOthers(likeness) && isPlausible;
+    const outcome: Outcome = isShown ? (replayed.includes(one) ? 'replayed' : 'reproduced') : 'not-reproduced';
+    const missing = failures.map(({ id }) => id).filter((id) => !comparison.shown.has(id));
+    return {
+      isMain,
+      isSame: restsOnFailedSpecs(one) ? isShown : twin !== undefined,
+      inLab: isShown ? (twin ?? failures.flatMap(({ id }) => causes.get(id) ?? [])[0] ?? namesake ?? document.findings[0]) : undefined,
+      summary: { id: finding.id, title: finding.title, severity: finding.severity, outcome, same, of, missing },
+    };
+  });
+  const main = results.filter(({ isMain }) => isMain);
+  const worst = (['not-reproduced', 'replayed'] as const).find((outcome) => main.some(({ summary }) => summary.outcome === outcome));
   return {
-    likeness: likeness.of === 0 && !findsTheSame ? { ...likeness, share: 0 } : likeness,
-    findsTheSame,
-    found: run.document.findings.map(({ title }) => title),
-    ...omitUndefined({ checks, finding: lab.spec.specs && firstFinding(run.document) }),
+    outcome: worst ?? ('reproduced' as const),
+    likeness,
+    findings: results.map(({ summary }) => summary),
+    findsTheSame: main.every(({ isSame }) => isSame),
+    found: document.findings.map(({ title }) => title),
+    labFindings: uniqBy(
+      results.flatMap(({ inLab }) => inLab ?? []),
+      fingerprintOf,
+    ),
   };
 }
 
-/** Injects the faults in order, diagnoses the lab, and reverts them. */
-export async function runTrial(lab: Lab, candidates: readonly CandidateFault[], recorded: Assessment): Promise<ReproductionTrial> {
-  const faults = candidates.map(faultName);
-  const targetedFaults = candidates.map(({ fault, target }) => fault.on(lab, target));
+/** Starts with the checks that failed, because they rule out most faults quickly. `checks` are those that gave the run's findings. */
+async function runNeededChecks(runOnly: (ids: readonly string[]) => Promise<Assessment>, recorded: RecordedResults, setup: TrialSetup) {
+  // With fewer checks, other requests would get the turns of a replay. Those of a spec are its own.
+  const checks = setup.replay === undefined || recorded.findings.every(restsOnFailedSpecs) ? recorded.failingChecks : recorded.checks;
+  const run = await runOnly(checks);
+  const others = difference(recorded.checks, checks);
+  const { findings, likeness } = compareWithRecord(run, recorded, setup);
+  const matching = findings.filter((finding) => finding.of === 0 || hasMostFailures(finding));
+  if (setup.faults.length === 0 || others.length === 0 || matching.length === 0 || !hasFewOthers(likeness)) return { run, checks };
+  // The diagnosis may need the checks that pass.
+  if (matching.some(({ outcome }) => outcome === 'not-reproduced')) return { run: await runOnly(recorded.checks), checks: recorded.checks };
+  // A fault must also spare what passed in the record.
+  const cells = [...run.view.cells, ...(await runOnly(others)).view.cells];
+  return { run: { ...run, view: { ...run.view, cells } }, checks };
+}
+
+/** Nodes count a provider's failures, and would carry them into the next trial. */
+async function forgetProviderFailures(lab: Lab): Promise<void> {
+  const providers = lab.spec.providers.map(({ id }) => id);
+  await Promise.all(providers.map((provider) => clearProviderCooldown(lab, provider)));
+  await Promise.all(lab.nodes.map((node) => forgetFailures(lab, node, providers)));
+}
+
+/** Describes a trial that showed none of the record's failures. */
+export function emptyTrial({ findings }: RecordedResults): ReproductionTrial {
+  const outcome = 'not-reproduced';
+  const of = findings.flatMap(({ isMain, failures }) => (isMain ? failures : [])).length;
+  const summaries = findings.map(({ finding: { id, title, severity }, failures }): FindingOutcome => {
+    return { id, title, severity, outcome, same: 0, of: failures.length, missing: failures.map((failure) => failure.id) };
+  });
+  const likeness = { same: 0, of, more: 0, share: 0 };
+  return { faults: [], replays: false, outcome, likeness, findings: summaries, findsTheSame: false, found: [] };
+}
+
+/** Injects the faults and the replay, diagnoses the lab, and reverts them. */
+export async function runTrial(lab: Lab, setup: TrialSetup, recorded: RecordedResults): Promise<Attempt> {
+  const { faults, replay } = setup;
+  const named = { faults: faults.map(faultName), replays: replay !== undefined };
+  const injected = [...faults.map(({ fault, target }) => fault.on(lab, target)), ...(replay ? [replayFault(replay).on(lab, '')] : [])];
+  // A failed `node-health` test hints at a node that fails intermittently, which needs the default time of observation.
+  const observeMs = recorded.findings.some(({ finding }) => finding.checks.includes('node-health')) ? undefined : 0;
+  const runOnly = (ids: readonly string[]) => runChecksOnLab(lab, { observeMs, checks: allChecks.filter(({ id }) => ids.includes(id)) });
   try {
-    for (const fault of targetedFaults) await fault.inject();
-    return { faults, ...(await compareWithRecord(lab, recorded)) };
+    for (const fault of injected) await fault.inject();
+    const { run, checks } = await runNeededChecks(runOnly, recorded, setup);
+    const { labFindings, ...compared } = compareWithRecord(run, recorded, setup);
+    if (replay !== undefined && compared.outcome === 'not-reproduced') await forgetProviderFailures(lab);
+    return { setup, labFindings, observeMs, view: run.view, trial: { ...named, ...compared, finding: labFindings[0], checks } };
   } catch (error) {
-    const likeness = { same: 0, of: failedOrInconclusiveCases(recorded.view).length, more: 0, share: 0 };
-    return { faults, likeness, findsTheSame: false, found: [], failed: error instanceof Error ? error.message : String(error) };
+    const failed = error instanceof Error ? error.message : String(error);
+    return { setup, labFindings: [], trial: { ...emptyTrial(recorded), ...named, failed } };
   } finally {
     // If a revert fails and leaves the lab unhealthy, the lab is replaced before the next trial.
-    for (const fault of targetedFaults.toReversed()) await fault.revert().catch(() => undefined);
+    for (const fault of injected.toReversed()) await fault.revert().catch(() => undefined);
   }
 }

@@ -2,34 +2,51 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import process from 'node:process';
 import { inspect } from 'node:util';
-import { allChecks, type Document, type Finding } from 'aisbf-check';
+import type { Finding } from 'aisbf-check';
 import { findUpSync } from 'find-up-simple';
 import { withSuspects } from '../api/diagnose.js';
-import type { LabSpec } from '../spec/spec.js';
+import type { Replay } from '../replay/replay.js';
 import { LAB_FILE, type LabFile } from './lab-file.js';
+import { isSteadyPattern } from './recorded-findings.js';
 import type { RecordedShape } from './recorded-shape.js';
 import { trialName } from './result-text.js';
+import type { SearchOptions } from './search.js';
 import { SPECS_CHECK } from './spec-failures.js';
 import type { ReproductionTrial } from './trial.js';
 
 const literal = (value: unknown): string => JSON.stringify(value);
 
-function renderTest(finding: Finding, trial: ReproductionTrial, { specs }: LabSpec, checks: readonly string[] = []): string {
-  const { id, title, suspects } = withSuspects(finding);
-  // The recorded run may have included custom checks of the user. The lab has only the built-in checks.
-  const builtIn = checks.filter((name) => allChecks.some((check) => check.id === name));
-  const source = inspect(specs, { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: 120 });
-  const failedSpecs = builtIn.length === 0 || builtIn.includes(SPECS_CHECK) ? finding.specs : undefined;
-  return `// ${trialName(trial)}, as \`aisbf-check reproduce\` found it. ${LAB_FILE} holds the cluster and the fault.
+/** Unlike JSON, this keeps short objects on one line. */
+export const sourceOf = (value: unknown): string =>
+  inspect(JSON.parse(JSON.stringify(value)), { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: 120 });
+
+export interface Reproduction extends Pick<SearchOptions, 'engine' | 'nodeKind'> {
+  readonly shape: RecordedShape;
+  readonly trial: Pick<ReproductionTrial, 'faults' | 'replays' | 'likeness' | 'checks'>;
+  readonly replay?: Replay | undefined;
+  /** The findings that the test expects of the lab. */
+  readonly findings: readonly Finding[];
+  readonly observeMs?: number | undefined;
+}
+
+function renderTest(title: string, { shape, trial, findings, observeMs, engine, nodeKind }: Reproduction): string {
+  const { specs } = shape.spec;
+  const expectations = findings.map(withSuspects).map(({ id, suspects, specs: failedSpecs, pattern }) => {
+    // Which specs meet an intermittent failure is chance.
+    const isSteady = trial.checks?.includes(SPECS_CHECK) === true && isSteadyPattern(pattern);
+    return `  expect(findings).toContainEqual(expect.objectContaining(${sourceOf({ id, suspects, specs: isSteady ? failedSpecs : undefined })}));`;
+  });
+  return `// Written by \`aisbf-check reproduce\`. This test passes as long as the lab of ${LAB_FILE} shows the recorded failure.
 import { labFrom } from 'aisbf-check/lab/reproduce';
 import { testWithLab } from 'aisbf-check/lab/vitest';
 import { expect } from 'vitest';
-${specs === undefined ? '' : `\nconst specs = ${source};\n`}
-const test = testWithLab(await labFrom(import.meta.dirname${specs === undefined ? '' : ', specs'}));
+${specs === undefined ? '' : `\nconst specs = ${sourceOf(specs)};\n`}
+const recorded = await labFrom(import.meta.dirname${specs === undefined ? '' : ', specs'});
+const test = testWithLab({ ...recorded, engine: '${engine}', nodeKind: '${nodeKind}' });
 
 test(${literal(title)}, async ({ lab }) => {
-  const { findings } = await lab.diagnose(${builtIn.length === 0 ? '' : `{ checks: ${literal(builtIn)} }`});
-  expect(findings).toContainEqual(expect.objectContaining(${literal({ id, suspects, specs: specs && failedSpecs })}));
+  const { findings } = await lab.diagnose(${sourceOf({ checks: trial.checks, observeMs }).replaceAll('\n', '\n  ')});
+${expectations.map((lines) => lines.replaceAll('\n', '\n  ')).join('\n')}
 });
 `;
 }
@@ -63,31 +80,27 @@ services:
 `;
 }
 
-function renderReadme({ title, firstCheck }: Finding, trial: ReproductionTrial, { madeUp }: RecordedShape): string {
+function renderReadme({ title, firstCheck }: Finding, { trial, shape: { madeUp } }: Reproduction): string {
   const { likeness } = trial;
   return `# ${title}
 
-A lab that fails as a recorded cluster did: ${trialName(trial)}. It has ${likeness.same} of ${likeness.of} failures of the record.
+A lab that fails as a recorded cluster did, with ${trialName(trial)}. It has ${likeness.same} of ${likeness.of} failures of the record.
+${trial.replays ? 'Recorded responses show the symptom. The cause is not known.' : 'This is one cause that gives these failures.'}
 
     npx --no-install aisbf-check lab --from . -- aisbf-check diagnose    # shows it
     npx --no-install aisbf-check lab --from .                            # starts it and keeps it up
-    npx vitest run repro.test.ts                                         # green as long as the fault is there
+    npx vitest run repro.test.ts                                         # green as long as the failure is there
     docker compose up -d                                                 # the same in a container: see compose.yaml
 
-It needs \`vitest\`, and aisbf-check with its lab (\`aisbf-check explain install\`). To see a healthy cluster of this shape, remove the fault and any \`nodeRoutes\` from \`${LAB_FILE}\`.
+It needs \`vitest\`, and aisbf-check with its lab (\`aisbf-check explain install\`). To see a healthy cluster of this shape, empty \`faults\` and remove any \`replay\` and \`nodeRoutes\` in \`${LAB_FILE}\`.
 
 First check on the real cluster: ${firstCheck}
 ${madeUp.length === 0 ? '' : `\nNot in the record, so the lab's defaults apply: ${madeUp.join('; ')}.\n`}`;
 }
 
-/** No written file contains an address or a secret of the recorded cluster. Without `checks`, the test runs all. */
-export async function writeReproduction(
-  folder: string,
-  shape: RecordedShape,
-  trial: ReproductionTrial,
-  { findings }: Pick<Document, 'findings'>,
-  checks?: readonly string[],
-): Promise<void> {
+/** No written file contains an address or a secret of the recorded cluster. */
+export async function writeReproduction(folder: string, reproduction: Reproduction): Promise<void> {
+  const { shape, trial, findings, replay } = reproduction;
   const [first] = findings;
   if (first === undefined) return;
   const { spec, undeclared, upstreamHeader, script = [] } = shape;
@@ -98,10 +111,11 @@ export async function writeReproduction(
     undeclared: [...undeclared],
     spec,
     ...(script.length > 0 && { script: [...script] }),
+    ...(replay && { replay }),
   };
   await mkdir(folder, { recursive: true });
   await writeFile(join(folder, LAB_FILE), `${JSON.stringify(lab, null, 2)}\n`);
-  await writeFile(join(folder, 'repro.test.ts'), renderTest(first, trial, spec, checks));
+  await writeFile(join(folder, 'repro.test.ts'), renderTest(first.title, reproduction));
   await writeFile(join(folder, 'compose.yaml'), renderCompose(folder, projectFolder(process.cwd())));
-  await writeFile(join(folder, 'README.md'), renderReadme(first, trial, shape));
+  await writeFile(join(folder, 'README.md'), renderReadme(first, reproduction));
 }

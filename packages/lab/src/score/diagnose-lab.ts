@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Document, type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check/runs';
 import { parseDocument } from 'yaml';
+import { yamlText } from '../files/yaml-text.js';
 import type { Lab } from '../lab.js';
 import { startOtherClients } from '../other-clients.js';
 
@@ -18,7 +19,7 @@ export async function runChecksOnLab(lab: Lab, { observeMs, completions, ...opti
   const clusterYaml = parseDocument(lab.clusterFile);
   if (observeMs !== undefined) clusterYaml.setIn(['limits', 'observeMs'], observeMs);
   if (completions !== undefined) clusterYaml.setIn(['budget', 'completions'], completions);
-  await writeFile(file, clusterYaml.toString(), { mode: 0o600 });
+  await writeFile(file, yamlText(clusterYaml.toJS()), { mode: 0o600 });
   return await runChecks({ ...options, cluster: file, env: lab.env });
 }
 

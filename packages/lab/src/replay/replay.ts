@@ -1,0 +1,53 @@
+import { z } from 'zod';
+
+const responseSchema = z.strictObject({
+  /** Without a status or an ending, the request is only delayed. */
+  status: z.int().min(200).max(999).optional(),
+  headers: z.record(z.string(), z.string()).optional(),
+  body: z.string().optional(),
+  /** The model's text, for a provider that is called in another protocol than that of `body`. */
+  text: z.string().optional(),
+  delayMs: z.number().nonnegative().optional(),
+  /** How the connection ends, if the response was missing or incomplete. */
+  ending: z.enum(['reset', 'close', 'hang']).optional(),
+  /** The request reaches the node, and the provider that the node calls for it returns this response. */
+  isFromProvider: z.literal(true).optional(),
+});
+
+const requestKindSchema = z.strictObject({
+  /** The balancer, if it is left out. */
+  node: z.string().optional(),
+  method: z.string(),
+  path: z.string(),
+  /** The id of an identity, `true` for any other token, and `false` for none. */
+  token: z.union([z.string(), z.boolean()]),
+  model: z.string().optional(),
+  stream: z.literal(true).optional(),
+  isLarge: z.literal(true).optional(),
+  /** The prompt of the spec that sends the request. */
+  contains: z.string().optional(),
+});
+
+export const providerRuleSchema = z.strictObject({
+  provider: z.string(),
+  /** The nodes whose calls get the response. The default is all. */
+  nodes: z.array(z.string()).optional(),
+  model: z.string().optional(),
+  stream: z.boolean().optional(),
+  contains: z.string().optional(),
+  response: responseSchema,
+});
+
+export const replaySchema = z.strictObject({
+  responses: z.array(responseSchema).optional(),
+  /** Requests of one kind get the items of `turns` in a cycle. An item is an index into `responses`, or null for the lab's own response. */
+  requests: z.array(z.strictObject({ kind: requestKindSchema, turns: z.array(z.int().nonnegative().nullable()).min(1) })).optional(),
+  /** The first rule that fits a call decides. */
+  providers: z.array(providerRuleSchema).optional(),
+});
+
+/** Recorded responses that a lab returns in place of its own. They show a symptom, never its cause. */
+export type Replay = z.infer<typeof replaySchema>;
+export type ReplayedResponse = z.infer<typeof responseSchema>;
+export type RequestKind = z.infer<typeof requestKindSchema>;
+export type ProviderRule = z.infer<typeof providerRuleSchema>;

@@ -1,0 +1,68 @@
+import type { Assessment, CaseId, Finding } from 'aisbf-check';
+import { checksThatShow } from 'aisbf-check/runs';
+import { intersection, uniq } from 'es-toolkit';
+import { failureOf, type RecordedFailure } from './likeness.js';
+import { isUnsent, type JudgedCase } from './spec-failures.js';
+
+export interface RecordedFinding {
+  readonly finding: Finding;
+  /** Whether it decides the result. Beside an error, warnings and waived findings do not. */
+  readonly isMain: boolean;
+  readonly cases: readonly JudgedCase[];
+  readonly failures: readonly RecordedFailure[];
+}
+
+/** What a lab is compared with. */
+export interface RecordedResults {
+  readonly findings: readonly RecordedFinding[];
+  readonly passed: ReadonlySet<CaseId>;
+  /** The ids of the checks that got a result. */
+  readonly checks: readonly string[];
+  /** Those of them that the findings rest on. */
+  readonly failingChecks: readonly string[];
+}
+
+export const isSteadyPattern = (pattern: Finding['pattern']): boolean =>
+  [undefined, 'always', 'by-kind', 'by-size', 'slow'].includes(pattern);
+
+const withStatus = (cases: readonly JudgedCase[], status: string): readonly JudgedCase[] =>
+  cases.filter(({ verdict }) => verdict.status === status);
+
+/** @param unrunnable the names of specs that no lab can run. Their failures count only for a finding that has no others. */
+export function recordedResults({ view, document, causes }: Assessment, unrunnable: readonly string[]): RecordedResults {
+  const isError = ({ severity, waived }: Finding): boolean => severity !== 'warning' && waived === null;
+  const failedOnNodes = withStatus(view.cells, 'fail').filter(({ cell }) => cell.entry === 'direct');
+  const passedOnNodes = withStatus(view.cells, 'pass').filter(({ cell }) => cell.entry === 'direct');
+  // If a test fails on only some nodes, its result at the balancer depends on the node that was picked.
+  const dependsOnPick = ({ cell }: JudgedCase): boolean =>
+    cell.entry === 'balancer' &&
+    [failedOnNodes, passedOnNodes].every((cases) =>
+      cases.some(({ cell: other }) => other.check === cell.check && other.route === cell.route && other.part === cell.part),
+    );
+  const compared = view.cells.filter((testCase) => !dependsOnPick(testCase));
+  const passed = withStatus(compared, 'pass');
+  const unsent = compared.filter(isUnsent);
+
+  const findings = document.findings.map((finding): RecordedFinding => {
+    const isExplained = ({ id }: JudgedCase) => causes.get(id)?.some((cause) => cause.id === finding.id && cause.title === finding.title);
+    const explained = compared.filter(isExplained);
+    const failed = withStatus(explained, 'fail');
+    const runnable = failed.filter(({ cell }) => !unrunnable.includes(cell.part ?? ''));
+    // A finding may rest on inconclusive tests alone, or on a failed chat that kept specs from being sent.
+    const candidates = [runnable, failed, withStatus(explained, 'unknown'), finding.specs === undefined ? [] : unsent];
+    const cases = candidates.find(({ length }) => length > 0) ?? [];
+    const varies = ({ cell, verdict }: JudgedCase): boolean =>
+      !isSteadyPattern(finding.pattern) ||
+      verdict.flaky === true ||
+      (cell.entry === 'balancer' && finding.pattern === undefined && finding.symptom === 'every-other-request-fails');
+    const failures = cases.map((testCase) => ({ ...failureOf(view, testCase), varies: varies(testCase) }));
+    return { finding, isMain: isError(finding) || !document.findings.some(isError), cases, failures };
+  });
+  const evaluated = [...passed, ...withStatus(view.cells, 'fail'), ...withStatus(view.cells, 'unknown'), ...unsent];
+  const checks = uniq(evaluated.map(({ cell }) => cell.check));
+  const failingChecks = findings.flatMap(({ finding, cases }) => [
+    ...cases.map(({ cell }) => cell.check),
+    ...(checksThatShow(view, finding) ?? intersection(finding.checks, checks)),
+  ]);
+  return { findings, passed: new Set(passed.map(({ id }) => id)), checks, failingChecks: uniq(failingChecks) };
+}
