@@ -6,6 +6,7 @@ import { forTerminal } from './for-terminal.js';
 import { hitLines, listPages } from './list-pages.js';
 import type { Page } from './page.js';
 import { allPages, joinPages, pagesWithId } from './pages.js';
+import { findingsForError } from './quoted-errors.js';
 
 /** Earlier versions had these pages. Each entry maps the old page id to the name of its file in `docs/internals`. */
 const MOVED_PAGES: ReadonlyMap<string, string> = new Map([
@@ -54,12 +55,14 @@ const unknownPageError = (query: string, pages: readonly Page[], hits: readonly 
 };
 
 /**
- * Resolves a query to the pages with that id, else to the symptom that it describes, else to the best search results.
+ * Resolves a query to the pages with that id, else to the AISBF error or the symptom that it describes, else to the best search results.
  * @throws {UsageError} if the id is unknown, or no page contains the words
  */
 export async function resolveQuery(query: string, pages: readonly Page[]): Promise<QueryResult> {
   const exact = pagesWithId(query, pages);
   if (exact.length > 0) return { pages: exact };
+  const causes = findingsForError(query).flatMap((id) => pages.filter((page) => page.kind === 'finding' && page.id === id));
+  if (causes.length > 0) return causes.length === 1 ? { pages: causes } : { nearest: causes };
   const { searchPages, matchingSymptom } = await import('./search-pages.js');
   const hits = searchPages(
     query,
