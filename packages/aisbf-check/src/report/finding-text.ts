@@ -54,11 +54,11 @@ const waiverText = (waived: Waived): string =>
 
 /**
  * Returns the command that reproduces a recorded run in a local test cluster. Returns undefined without a record. It also returns undefined
- * for a failed spec and for differences between two clusters, because no injected fault reproduces those findings.
+ * for an unclear spec and for differences between two clusters, because no lab shows those findings.
  */
 export function reproduceCommand({ id }: Finding, recordPath: string | null | undefined): string | undefined {
   if (typeof recordPath !== 'string') return undefined;
-  if (id === 'spec-fails' || id === 'spec-unclear' || COMPARISON_FINDINGS.includes(id)) return undefined;
+  if (id === 'spec-unclear' || COMPARISON_FINDINGS.includes(id)) return undefined;
   return `aisbf-check reproduce ${shellQuote(recordPath)}`;
 }
 

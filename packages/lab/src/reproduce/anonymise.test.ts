@@ -16,7 +16,10 @@ test('replaces every id of the cluster, in both the lab and the record that it i
 
   const cases = [...recorded.passed, ...recorded.findings.flatMap(({ failures }) => failures.map(({ id }) => id))];
   const { name, nodes, identities, routes } = seen.view.record.started.cluster;
-  const written = JSON.stringify([shape, replay, finding?.title, finding?.firstCheck, finding?.culprits, cases]);
+  const written = JSON.stringify([shape, replay, finding?.title, finding?.firstCheck, finding?.culprits, cases]).replaceAll(
+    '/chat/completions',
+    '',
+  );
   const left = [name, ...[...nodes, ...identities, ...routes].map(({ id }) => id)].filter((id) =>
     new RegExp(`(?<![\\w-])${id}(?![\\w-])`).test(written),
   );

@@ -22,7 +22,7 @@ export const TOPICS: Topics = {
   proxy: ['cluster-file#A proxy', 'cluster-keys#Proxies'],
   'reading-the-report': ['diagnose#Read the report'],
   'released-nodes': ['lab#Released nodes', 'compatibility#AISBF releases'],
-  reproduce: ['lab#Reproduce a failure', 'diagnose#Run records', 'diagnose#Verify the fix'],
+  reproduce: ['reproduce', 'diagnose#Run records', 'diagnose#Verify the fix'],
   shards: ['ci#Shards', 'deploy#Shards', 'diagnose#Vantage points'],
   specs: ['specs', 'spec-keys'],
   'start-lab': ['extend#A lab in your tests', 'api#Labs', 'api#Faults'],

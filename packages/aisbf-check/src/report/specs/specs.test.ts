@@ -207,13 +207,13 @@ test('the history and comparisons show the name of a spec in place of its encode
 });
 
 test.each(['text', 'short', 'markdown', 'html'] as const)(
-  '%s offers no reproduce command for a spec that fails everywhere',
+  '%s offers the reproduce command for a failed spec, but not for an unclear one',
   async (format) => {
     const withRecord = (id: string): Assessment => {
       const run = assessed([spreads, version], failing, aFinding({ id }));
       return { ...run, document: { ...run.document, record: 'run.ndjson' } };
     };
-    expect(await render(format, withRecord('node-down'))).toContain('aisbf-check reproduce');
-    expect(await render(format, withRecord('spec-fails'))).not.toContain('aisbf-check reproduce');
+    expect(await render(format, withRecord('spec-fails'))).toContain('aisbf-check reproduce');
+    expect(await render(format, withRecord('spec-unclear'))).not.toContain('aisbf-check reproduce');
   },
 );
