@@ -34,12 +34,14 @@ const withRunnableCommands = (stream: NodeJS.WriteStream): ProgressStream => ({
   write: (text) => stream.write(runnable(text)),
 });
 
-/** A package is loaded only if one of its commands is run; otherwise stubs fill the help. */
+/** A package is loaded only if one of its commands is run; stubs stand for the other commands. */
 async function commandsOfPackages(argv: readonly string[], io: Io): Promise<readonly Command[]> {
   const commandName = argv.find((word) => !word.startsWith('-')) ?? '';
   const commandPackage = await loadCommandPackage(commandName, io.cwd);
   const packageCommands = commandPackage?.commands({ Command, InvalidArgumentError, io, Option });
-  return packageCommands ?? addedCommands.map(([name, description]) => new Command(name).description(description));
+  return addedCommands(io.cwd).map(
+    ([name, description]) => packageCommands?.find((command) => command.name() === name) ?? new Command(name).description(description),
+  );
 }
 
 const writeUsageError = (text: string, write: (text: string) => void): void =>

@@ -11,6 +11,7 @@ export {
   type RunCommandOptions,
   recordPath,
   type SelectionOptions,
+  withClusterArgument,
   withRunOptions,
   withSelectionOptions,
 } from '../cli/options/run-options.js';

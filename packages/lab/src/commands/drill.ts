@@ -1,11 +1,11 @@
 import process from 'node:process';
-import { type CommandKit, list, parseDuration } from 'aisbf-check/commands';
+import { type CommandKit, list, parseDuration, withClusterArgument } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import type { DrillCommandOptions } from './drill-run.js';
 import { configOption } from './lab.js';
 
 export function drillCommand({ Command, io, Option }: CommandKit): Command {
-  return new Command('drill')
+  return withClusterArgument(new Command('drill'))
     .description('rehearse outages in a lab of your AISBF files: which routes survive a provider, a node, Redis, MySQL')
     .addOption(configOption({ Option }).makeOptionMandatory())
     .option('--cluster <file>', 'your routes and specs (default: aisbf-check.yaml; without one, every route of the files)')
@@ -24,7 +24,7 @@ export function drillCommand({ Command, io, Option }: CommandKit): Command {
     )
     .option('--out <dir>', 'folder for drill.json, drill.xml (JUnit) and drill.md', 'reports')
     .option('--json', 'print one JSON document on stdout instead of the text')
-    .action(async (options: DrillCommandOptions) => {
+    .action(async (_file: unknown, options: DrillCommandOptions) => {
       const { drill } = await import('./drill-run.js');
       process.exitCode = await drill(options, io);
     });

@@ -1,13 +1,13 @@
-import { type CommandKit, withRunOptions } from 'aisbf-check/commands';
+import { type CommandKit, withClusterArgument, withRunOptions } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import type { NightlyOptions } from './nightly-options.js';
 import { uploadOption } from './upload-option.js';
 
 export function nightlyCommand({ Command, InvalidArgumentError, Option, io }: CommandKit): Command {
-  return withRunOptions(new Command('nightly'))
+  return withRunOptions(withClusterArgument(new Command('nightly')))
     .description('diagnose, write an HTML report, add the run to the history, send alerts on new, worse or resolved findings')
     .addOption(uploadOption({ Option, InvalidArgumentError }))
-    .action(async (options: NightlyOptions) => {
+    .action(async (_file: unknown, options: NightlyOptions) => {
       const { nightly } = await import('./nightly-run.js');
       await nightly(options, io);
     });

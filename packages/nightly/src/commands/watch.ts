@@ -1,11 +1,11 @@
-import { type CommandKit, parseDuration, withSelectionOptions } from 'aisbf-check/commands';
+import { type CommandKit, parseDuration, withClusterArgument, withSelectionOptions } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import type { WatchOptions } from './watch-options.js';
 
 const MINUTE_MS = 60_000;
 
 export function watchCommand({ Command, io }: CommandKit): Command {
-  return withSelectionOptions(new Command('watch'))
+  return withSelectionOptions(withClusterArgument(new Command('watch')))
     .description('probe repeatedly during an incident, and show what changes')
     .option('--every <duration>', 'time from the start of one run to the next: 30s, 5m (default: 60s)', parseDuration, MINUTE_MS)
     .option(
@@ -14,7 +14,7 @@ export function watchCommand({ Command, io }: CommandKit): Command {
       parseDuration,
     )
     .option('--first', 'end each run at the first finding that fails it')
-    .action(async (options: WatchOptions) => {
+    .action(async (_file: unknown, options: WatchOptions) => {
       const { watch } = await import('./watch-run.js');
       await watch(options, io);
     });

@@ -3,6 +3,7 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { InitAnswers, UserAnswer } from './answers.js';
 import type { ClusterDiscovery } from './discovery/discover-cluster.js';
 import type { DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
+import { isUserToken } from './discovery/tokens.js';
 import { machineCountOf } from './dns-entries.js';
 import { balancerProblem, countWithNoun, nodeLine, tokenLine, upstreamLine } from './messages.js';
 import { type EnteredNode, parseNodeList } from './node-list.js';
@@ -95,6 +96,11 @@ async function checkGlobalToken({ options, discovery, report, reachableUrls }: C
     return [];
   }
   const results = await discovery.globalToken(options.globalToken, reachableUrls);
+  if (isUserToken(results)) {
+    const advice = `Write --user NAME --user-token-env ${options.globalToken}`;
+    report('bad', `global token $${options.globalToken} is not written: this is a user's token. ${advice}.`);
+    return results;
+  }
   report(results.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`global token $${options.globalToken}`, results));
   return results;
 }
@@ -213,14 +219,15 @@ export async function answersFromDiscovery(
   const context: Context = { options, discovery, report, nodes, reachableUrls };
   const { entry, upstream } = await discoverBalancer(context);
   const globalTokenResults = await checkGlobalToken(context);
+  const globalToken = isUserToken(globalTokenResults) ? undefined : options.globalToken;
   const discoveredUser = await discoverUser(context);
   if (options.mysql === undefined) report('left-out', 'mysql: no variable was named. Add --mysql-url-env NAME.');
   const redis = await discoverRedis(context);
   return {
     name: options.name ?? 'aisbf',
     nodes: namedNodes(entered, upstream),
-    ...omitUndefined({ entry, globalToken: options.globalToken, user: discoveredUser.answer, mysql: options.mysql, redis }),
+    ...omitUndefined({ entry, globalToken, user: discoveredUser.answer, mysql: options.mysql, redis }),
     tls: discovery.tls,
-    routes: chooseRoutes(context, globalTokenResults, options.globalToken, discoveredUser),
+    routes: chooseRoutes(context, globalTokenResults, globalToken, discoveredUser),
   };
 }

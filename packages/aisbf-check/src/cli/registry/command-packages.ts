@@ -10,23 +10,27 @@ import { NotInstalled, resolveFrom } from './not-installed.js';
  */
 const PACKAGES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'aisbf-check-lab': {
-    lab: 'start a cluster on this machine, with faults; run a command in it (needs the package aisbf-check-lab)',
-    drill: 'rehearse outages in a lab of your AISBF files: which routes survive (needs aisbf-check-lab)',
-    reproduce: 'rebuild a recorded cluster on this machine, find the fault, write a test for it (needs aisbf-check-lab)',
-    score:
-      'inject every fault at every target, run the diagnosis, revert the fault, report detection and false positives (needs aisbf-check-lab)',
+    lab: 'start a cluster on this machine, with faults; run a command in it',
+    drill: 'rehearse outages in a lab of your AISBF files: which routes survive',
+    reproduce: 'rebuild a recorded cluster on this machine, find the fault, write a test for it',
+    score: 'inject every fault at every target, run the diagnosis, revert the fault, report detection and false positives',
   },
   'aisbf-check-nightly': {
-    fleet: 'diagnose many clusters: one table, with clusters grouped by cause (needs aisbf-check-nightly)',
-    history: 'findings over many runs: new, ongoing, reopened, resolved; and flaky test cases (needs aisbf-check-nightly)',
-    nightly: 'diagnose, write an HTML report, add the run to the history, send alerts on changes (needs aisbf-check-nightly)',
-    watch: 'probe repeatedly during an incident, and show what changes (needs aisbf-check-nightly)',
+    fleet: 'diagnose many clusters: one table, with clusters grouped by cause',
+    history: 'findings over many runs: new, ongoing, reopened, resolved; and flaky test cases',
+    nightly: 'diagnose, write an HTML report, add the run to the history, send alerts on changes',
+    watch: 'probe repeatedly during an incident, and show what changes',
   },
 };
 
-export const addedCommands: readonly (readonly [string, string])[] = Object.values(PACKAGES).flatMap((commands) =>
-  Object.entries(commands),
-);
+const commandsFileOf = (name: string, cwd: string): string | undefined =>
+  resolveFrom(`${name}/commands`, [import.meta.url, pathToFileURL(join(cwd, 'package.json')).href]);
+
+export const addedCommands = (cwd: string): readonly (readonly [name: string, description: string])[] =>
+  Object.entries(PACKAGES).flatMap(([name, commands]) => {
+    const needs = commandsFileOf(name, cwd) === undefined ? ` (needs ${name})` : '';
+    return Object.entries(commands).map(([command, description]) => [command, `${description}${needs}`] as const);
+  });
 
 const isCommandPackage = (module: unknown): module is CommandPackage =>
   typeof module === 'object' && module !== null && 'commands' in module && 'examine' in module;
@@ -40,7 +44,7 @@ const isCommandPackage = (module: unknown): module is CommandPackage =>
 export async function loadCommandPackage(command: string, cwd: string, commandInError = command): Promise<CommandPackage | undefined> {
   const [name] = Object.entries(PACKAGES).find(([, commands]) => Object.hasOwn(commands, command)) ?? [];
   if (name === undefined) return undefined;
-  const file = resolveFrom(`${name}/commands`, [import.meta.url, pathToFileURL(join(cwd, 'package.json')).href]);
+  const file = commandsFileOf(name, cwd);
   if (file === undefined) throw new NotInstalled(commandInError, { [name]: packageInfo().version });
   const module: unknown = await import(pathToFileURL(file).href);
   if (isCommandPackage(module)) return module;

@@ -21,6 +21,8 @@ export interface TokenResult {
   readonly url: string;
   readonly accepted: boolean;
   readonly why?: string;
+  /** True if the node knows the supposed global token as a user's. */
+  readonly belongsToUser?: boolean;
   /** The models that the node lists. Empty for a user's token. */
   readonly models: readonly string[];
   /** The model groups without members, as `rotation:ID` or `autoselect:ID`. Only a global token shows them. */

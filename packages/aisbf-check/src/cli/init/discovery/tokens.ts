@@ -30,13 +30,19 @@ export async function tryGlobalToken(get: HttpGet, nodeId: string, url: string):
   // `ops` is the id of the global token in the temporary cluster that `init` builds.
   const bearer = { kind: 'identity', id: 'ops' } as const;
   const modelsResult = await get({ kind: 'node', id: nodeId }, '/v1/models', bearer);
-  if (!modelsResult.ok || modelsResult.answer.status !== 200) return { url, accepted: false, why: failureReason(modelsResult), models: [] };
+  if (!modelsResult.ok || modelsResult.answer.status !== 200) {
+    const belongsToUser = modelsResult.ok && refusalOf(modelsResult.answer) === 'user-token-on-global-path';
+    return { url, accepted: false, why: failureReason(modelsResult), belongsToUser, models: [] };
+  }
   const emptyRoutes = await readEmptyRoutes(async (path) => {
     const result = await get({ kind: 'node', id: nodeId }, path, bearer);
     return result.ok ? result.answer.json : undefined;
   });
   return { url, accepted: true, models: modelIdsOf(modelsResult.answer.json), emptyRoutes };
 }
+
+export const isUserToken = (results: readonly TokenResult[]): boolean =>
+  results.some(({ belongsToUser }) => belongsToUser) && !results.some(({ accepted }) => accepted);
 
 export async function tryUserToken(get: HttpGet, nodeId: string, url: string, { username }: UserAnswer): Promise<TokenResult> {
   const { path, accepted } = userAccessProbe(username);
