@@ -63,7 +63,7 @@ describe.each(['diagnose', 'gate'])('%s', (command) => {
     const ran = await place.run(command, '--cluster', file);
     expect(ran.exitCode).toBe(0);
     expect(ran.stdout.replace(/\s+/g, ' ')).toMatch(
-      /^WARN \[one node only\] 1 warning; \d+ tests passed in \d+ of \d+ checks\. Not tested: database, cache, balancer, routes, inventory\..* mysql: adds \d checks/,
+      /^WARN \[one node only\] 1 warning; \d+ tests passed in \d+ of \d+ checks\. Not tested: database, cache, balancer, routes, inventory\./,
     );
     expect((await place.run(command, '--cluster', file, '--fail-on', 'warning')).exitCode).toBe(1);
   });
@@ -187,7 +187,7 @@ test('Ctrl-C ends the run, closes the record and still prints the report', async
     lines: false,
   });
   for await (const line of child.iterable({ from: 'stderr' })) {
-    if (line.includes(' test cases, at most ')) child.kill('SIGINT');
+    if (line.startsWith('running ')) child.kill('SIGINT');
   }
   const { exitCode, stdout, stderr } = await child;
   const ran: CommandOutput = { exitCode, stdout, stderr };

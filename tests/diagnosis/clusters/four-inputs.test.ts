@@ -57,7 +57,7 @@ describe('a cluster file of nodes, one user and three routes', () => {
     // One request for each route on each node is enough.
     expect(paths).toHaveLength(9);
     expect(report.trimEnd().split('\n').length).toBeLessThanOrEqual(15);
-    expect(report).toMatch(/^ {2}mysql: +adds \d checks: .*\n[\s\S]*^next {2}add to the cluster file: mysql: /m);
+    expect(report).toMatch(/^next {2}add to the cluster file: mysql: /m);
     expect(document.findings).toEqual([]);
   });
 

@@ -13,28 +13,12 @@ function joinToFit(names: readonly string[], maxLength: number): string {
   return '…';
 }
 
-/**
- * Renders one line for each addition, such as `redis:  adds 2 checks: shared-cache, isolation`. If there are more than `maxLines`, the
- * last line sums up those that do not fit.
- */
-export function additionLines(additions: readonly Addition[], maxLines: number, width: number): readonly string[] {
-  const shown = additions.length <= maxLines ? additions : additions.slice(0, maxLines - 1);
-  const hidden = additions.slice(shown.length);
-  const hiddenCheckCount = new Set(hidden.flatMap(({ checks }) => checks)).size;
-  const hiddenNoun = shown.length === 0 ? 'settings' : 'more';
-  const summaryRow = {
-    label: `${hidden.length} ${hiddenNoun} (--all)`,
-    adds: `add ${plural(hiddenCheckCount, 'check')}, with`,
-    names: hidden.map(({ label }) => label.replace(/:$/, '')),
-  };
-  const rows = [
-    ...shown.map(({ label, checks }) => ({ label, adds: `adds ${plural(checks.length, 'check')}:`, names: checks })),
-    ...(hidden.length === 0 ? [] : [summaryRow]),
-  ];
-  const labelWidth = Math.max(0, ...rows.map(({ label }) => label.length));
-  return rows.map(({ label, adds, names }) => {
-    const start = `  ${label.padEnd(labelWidth)}  ${adds} `;
-    return `${start}${joinToFit(names, width - start.length)}`;
+/** Renders one line for each addition, such as `redis:  adds 2 checks: shared-cache, isolation`. */
+export function additionLines(additions: readonly Addition[], width: number): readonly string[] {
+  const labelWidth = Math.max(0, ...additions.map(({ label }) => label.length));
+  return additions.map(({ label, checks }) => {
+    const start = `  ${label.padEnd(labelWidth)}  adds ${plural(checks.length, 'check')}: `;
+    return `${start}${joinToFit(checks, width - start.length)}`;
   });
 }
 

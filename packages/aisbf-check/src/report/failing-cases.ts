@@ -43,15 +43,15 @@ function commandLines(testCase: JudgedCase, view: RunView, style: Style): readon
   ];
 }
 
+/** The counts include specs, as the grid does. The cases do not, because specs have a section of their own. */
 function unsuccessfulCasesOf(view: RunView): { readonly cases: readonly JudgedCase[]; readonly counts: string } {
-  const testCases = view.cells.filter((testCase) => !isSpecCase(testCase));
-  const failed = testCases.filter(({ verdict }) => verdict.status === 'fail');
-  const unknown = testCases.filter(({ verdict }) => verdict.status === 'unknown');
+  const failed = view.cells.filter(({ verdict }) => verdict.status === 'fail');
+  const unknown = view.cells.filter(({ verdict }) => verdict.status === 'unknown');
   const counts = [
     ...(failed.length > 0 ? [`${plural(failed.length, 'test')} failed (${MARKS.fail})`] : []),
     ...(unknown.length > 0 ? [`${unknown.length} inconclusive (${MARKS.unknown})`] : []),
   ];
-  return { cases: [...failed, ...unknown], counts: counts.join(', ') };
+  return { cases: [...failed, ...unknown].filter((testCase) => !isSpecCase(testCase)), counts: counts.join(', ') };
 }
 
 export function renderFailingCases(view: RunView, options: CasesOptions): string {

@@ -17,9 +17,9 @@ function follow(isTTY: boolean): string {
   return written.join('');
 }
 
-test('a pipe gets the worst case only, without escapes', () => {
+test('a pipe gets only the number of tests, without escapes', () => {
   const text = follow(false);
-  expect(text.split('\n').slice(0, -1)).toEqual(['2 test cases, at most 9 requests and 1 completion']);
+  expect(text.split('\n').slice(0, -1)).toEqual(['running 2 tests']);
   expect(text).not.toContain('\u001b');
 });
 
@@ -47,7 +47,7 @@ test('an early finding that is not among the final ones is reported as revised',
   progress.finding(kept);
   progress.finding(lost);
   progress.revise([kept]);
-  expect(written.slice(2)).toEqual(['revised by later responses: n2 does not respond\n']);
+  expect(written.slice(2)).toEqual(['withdrawn: n2 does not respond\n']);
 });
 
 test('a store that refuses connections is announced immediately, and only once', () => {

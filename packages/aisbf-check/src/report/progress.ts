@@ -125,20 +125,15 @@ export function createProgress(out: ProgressStream): Progress {
     revise(final) {
       const kept = final.map(fingerprintOf);
       for (const finding of announcedFindings)
-        if (!kept.some((whole) => includesFinding(whole, fingerprintOf(finding))))
-          note(`revised by later responses: ${oneLine(finding.title)}`);
+        if (!kept.some((whole) => includesFinding(whole, fingerprintOf(finding)))) note(`withdrawn: ${oneLine(finding.title)}`);
     },
     event(event) {
       if (event.type === 'planned' && isPlanned) note('the cause is not proven yet, so further tests follow');
       else if (event.type === 'planned') {
         isPlanned = true;
-        const { cells, worstCase } = event;
-        note(
-          `${plural(cells.length, 'test case')}, at most ${plural(worstCase.requests, 'request')} and ${plural(worstCase.completions, 'completion')}`,
-        );
-      } else if (event.type === 'contract-decided') {
-        note(event.why);
-      } else if (event.type === 'observed') onObservation(event.observation);
+        note(`running ${plural(event.cells.length, 'test')}`);
+      } else if (event.type === 'contract-decided') note(event.why);
+      else if (event.type === 'observed') onObservation(event.observation);
     },
     done() {
       clear();

@@ -58,17 +58,15 @@ interface Detail {
   readonly briefFindings: number;
   readonly gridRows: number;
   readonly examples: number;
-  readonly additions: number;
   readonly specRows: number;
 }
 
 const UNLIMITED = Number.POSITIVE_INFINITY;
-const MAX_DETAIL: Detail = { fullFindings: UNLIMITED, briefFindings: UNLIMITED, gridRows: 12, examples: 2, additions: 6, specRows: 50 };
+const MAX_DETAIL: Detail = { fullFindings: UNLIMITED, briefFindings: UNLIMITED, gridRows: 12, examples: 2, specRows: 50 };
 
 /** These reductions are applied in order until the report fits on a screen. The titles of findings are always shown. */
 const REDUCTIONS: readonly Partial<Detail>[] = [
   { examples: 0 },
-  { additions: 1 },
   { gridRows: 5 },
   { fullFindings: 1 },
   { gridRows: 1 },
@@ -153,22 +151,14 @@ const renderSpecs = (report: Report, specRows: number): string =>
 
 const hasFailedSpec = ({ cells }: RunView): boolean => cells.some((test) => isSpecCase(test) && test.verdict.status === 'fail');
 
-/** Whoever selects specs, or has a failed one, is not looking for more checks. */
-const isAboutSpecs = (view: RunView): boolean => view.record.started.selection?.spec !== undefined || hasFailedSpec(view);
-
 function renderScreen(report: Report, detail: Detail, extraSections = '', repeatsTitles = false): string {
-  const { view, document, additions, style, width } = report;
+  const { view, document, style, width } = report;
   const results = joinLines(renderFoldedGrid(view, style, width, detail.gridRows), renderFailureSummary(view, detail.examples, report));
   const joinSections = document.findings.length === 0 && extraSections === '' ? joinLines : joinBlocks;
   return joinBlocks(
     joinSections(renderResult(report, detail), extraSections, results),
     repeatsTitles ? renderFindingTitles(report) : '',
-    joinLines(
-      renderSkipped(view, document, style, width),
-      renderNotes(report),
-      ...(isAboutSpecs(view) ? [] : additionLines(additions, detail.additions, width)),
-      renderEnd(report),
-    ),
+    joinLines(renderSkipped(view, document, style, width), renderNotes(report), renderEnd(report)),
   );
 }
 
@@ -208,7 +198,7 @@ function renderAll(report: Report): string {
     renderComparison(report),
     specs,
     joinLines(renderGrid(view, style, width), style.dim(`  ${LEGEND}`)),
-    joinLines(...additionLines(additions, UNLIMITED, width)),
+    joinLines(...additionLines(additions, width)),
     joinLines(renderChecksWithoutResult(document, style, width), renderNotes(report)),
     renderConvergence(view, style),
     failing,
@@ -217,7 +207,7 @@ function renderAll(report: Report): string {
   );
 }
 
-/** Renders the default text report: the result and the findings, the table of checks by node, and suggestions to test more. The text ends with a newline. */
+/** Renders the default text report: the result and the findings, the table of checks by node, and the next step. The text ends with a newline. */
 export function renderTerminal(view: RunView, document: Document, options: TerminalOptions): string {
   const width = Math.min(MAX_WIDTH, Math.max(MIN_WIDTH, options.width ?? DEFAULT_WIDTH));
   const report = { view, document, additions: suggestedAdditionsOf(view), style: styleOf(options.color), width };

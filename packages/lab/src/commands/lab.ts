@@ -2,8 +2,6 @@ import process from 'node:process';
 import type { CommandKit } from 'aisbf-check/commands';
 import type { Command } from 'commander';
 import { DEFAULT_RELEASE, releasesWith } from 'fake-aisbf/releases';
-import { outageFaults } from '../faults/outages.js';
-import { knownFaults } from '../faults/registry.js';
 import { MAX_NODES } from '../spec/lab-spec.js';
 import type { LabCommandOptions } from './lab-run.js';
 
@@ -14,15 +12,6 @@ export const configOption = ({ Option }: Pick<CommandKit, 'Option'>) =>
     '--config <[node=]dir>',
     'folder with your providers.json, rotations.json, autoselect.json and aisbf.json (repeatable)',
   ).argParser(collect);
-
-function faultList(): string {
-  const lines = [...knownFaults, ...outageFaults].map(({ id, at, title }) => {
-    const placeholder = at === 'user' ? 'IDENTITY' : at.toUpperCase();
-    const usage = at === 'none' ? id : `${id}:${placeholder}`;
-    return `  ${usage.padEnd(40)} ${title}`;
-  });
-  return `\nFaults:\n${lines.join('\n')}\n`;
-}
 
 export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit): Command {
   const toCount = (text: string): number => {
@@ -47,7 +36,7 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
     .option('--release <version>', `AISBF release that the nodes run or imitate (default: ${DEFAULT_RELEASE})`)
     .option('--repair', `nodes of a release that cannot open MySQL (${releasesWith('mysql-unusable').join(', ')}): repair that in memory`)
     .option('--install', 'install released AISBF (--release) for --node-kind real, and start nothing')
-    .option('--fault <id[:target]>', 'fault to inject (repeatable)', collect, [])
+    .option('--fault <id[:target]>', 'fault to inject (repeatable); aisbf-check explain faults lists them', collect, [])
     .option('--variation <id>', 'a legitimate difference from the usual cluster, such as api-only (aisbf-check explain variations)')
     .addOption(
       new Option(
@@ -68,7 +57,6 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
       '[command...]',
       'after --: a program, or a command of aisbf-check, to run in the lab with AISBF_CHECK_CLUSTER set to its cluster file',
     )
-    .addHelpText('after', faultList)
     .action(async (words: readonly string[], options: LabCommandOptions, command: Command) => {
       const { runLab } = await import('./lab-run.js');
       const subcommands = (command.parent?.commands ?? []).map((subcommand) => subcommand.name());
