@@ -28,7 +28,7 @@ function newest(path) {
   return Math.max(...files.map((file) => statSync(join(file.parentPath, file.name)).mtimeMs));
 }
 
-export const hasDevPackages = () => existsSync(join(root, 'node_modules', 'vitest'));
+export const hasDevPackages = () => existsSync(join(root, 'node_modules', 'knip'));
 
 /** A build without the development packages lacks the declarations, so it is repeated once they are there. */
 const sourcesNow = () => `${Math.max(...SOURCES.map((source) => newest(join(root, source))))} ${hasDevPackages()}`;

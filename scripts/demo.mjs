@@ -1,26 +1,30 @@
-// `npm run demo`: a cluster of three nodes on this machine, one of them sick; the gate and the diagnosis; 0 when the culprit was named.
+// `npm run demo`: a cluster of three nodes on this machine, one of them sick; README's spec in Vitest; 0 when the culprit was named.
 import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { main, setup } from './setup.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const tool = join(root, 'packages', 'aisbf-check', 'bin', 'aisbf-check.js');
-const sick = 'aisbf-2';
+const sick = 'node-3';
+const project = join(root, 'fixtures', 'demo');
 const record = join('reports', 'demo.ndjson');
 
-const aisbfCheck = (args, stdio) => spawnSync(process.execPath, [tool, ...args], { cwd: root, encoding: 'utf8', stdio });
+const aisbfCheck = (args, stdio, cwd = root) => spawnSync(process.execPath, [tool, ...args], { cwd, encoding: 'utf8', stdio });
 
 await main(() => {
   setup({ forTests: false });
   const fault = `node-on-sqlite:${sick}`;
-  process.stdout.write(`\nStarting three nodes, one of them (${sick}) with the wrong database. Then: gate, diagnose.\n\n`);
-  const inside = [process.execPath, join(root, 'scripts', 'demo-inside.mjs'), tool, record];
-  const lab = aisbfCheck(['lab', '--nodes', '3', '--engine', 'native', '--fault', fault, '--', ...inside], 'inherit');
-  if (lab.status !== 1) {
-    process.stderr.write(
-      `Failed to demonstrate: gate and diagnosis of a faulty cluster ended with ${lab.status}, not 1. Please read the lines above.\n`,
-    );
+  const spec = readFileSync(join(project, 'specs', 'support-bot.yaml'), 'utf8');
+  process.stdout.write(`\nVitest runs this spec on three nodes, one of them with the wrong database.\n\n${spec}`);
+  rmSync(join(root, record), { force: true });
+  const inside = [process.execPath, join(root, 'node_modules', 'vitest', 'vitest.mjs'), 'run', '--reporter=verbose', '--no-cache'];
+  const words = ['lab', '--cluster', 'aisbf-check.yaml', '--engine', 'native', '--fault', fault, '--', ...inside];
+  // The lab's log and Vitest's errors would not fit on the screen.
+  const lab = aisbfCheck(words, ['ignore', 'inherit', 'pipe'], project);
+  if (lab.status !== 1 || !existsSync(join(root, record))) {
+    process.stderr.write(`${lab.stderr}Failed to demonstrate: the spec did not fail as it should. Please read the lines above.\n`);
     return 1;
   }
   const judged = aisbfCheck(['judge', record, '--json'], ['ignore', 'pipe', 'inherit']);
@@ -31,6 +35,6 @@ await main(() => {
     );
     return 1;
   }
-  process.stdout.write(`\nFound the faulty node: ${sick}. Next: npm test, or: npx --no-install aisbf-check lab --help\n`);
+  aisbfCheck(['judge', record, '-o', 'short'], 'inherit');
   return 0;
 });

@@ -15,8 +15,8 @@ function writeDeclarations(folder: string): void {
   if (status !== 0) throw new Error(`Failed to build ${folder}: tsc ended with an error, see above. Please correct the sources.`);
 }
 
-// The declarations refer to Vitest's types. The demo installs no development packages, and needs no declarations.
-const hasTypes = existsSync(join(root, 'node_modules', 'vitest'));
+// The demo installs no development packages, such as knip, and needs no declarations.
+const hasTypes = existsSync(join(root, 'node_modules', 'knip'));
 
 for (const name of Object.keys(ENTRIES_BY_FOLDER)) rmSync(join(root, 'packages', name, 'dist'), { recursive: true, force: true });
 for (const [name, entries] of Object.entries(ENTRIES_BY_FOLDER)) {

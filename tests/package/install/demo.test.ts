@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -11,10 +11,15 @@ test('the demo runs in a fresh clone without development packages, and a later p
   const clone = await mkdtemp(join(tmpdir(), 'aisbf-check-demo-'));
   onTestFinished(() => rm(clone, { recursive: true, force: true }));
   await repositoryIn(clone);
-  const run = execa({ cwd: clone, env: { ...npmEnv(), npm_config_prefer_offline: 'true' } });
+  const run = execa({ cwd: clone, env: { ...npmEnv(), NO_COLOR: '1', npm_config_prefer_offline: 'true' } });
 
-  expect((await run`npm run demo`).stdout).toContain('Found the faulty node: aisbf-2');
-  const tools = ['vitest', 'knip', '@biomejs/biome', '@aws-sdk/client-s3'].map((name) => `node_modules/${name}`);
+  const { stdout } = await run`npm run --silent demo`;
+  const readme = await readFile(join(clone, 'README.md'), 'utf8');
+  const [spec = '', results = ''] = [...readme.matchAll(/^```\w+\n(.*?)\n```/gms)].map(([, block]) => block);
+  for (const shown of [spec, ...results.split('\n')]) expect(stdout).toContain(shown);
+  expect(stdout).toMatch(/Duration .*node-3 does not use the shared database/s);
+  expect(stdout.split('\n').length).toBeLessThanOrEqual(40);
+  const tools = ['knip', '@biomejs/biome', '@aws-sdk/client-s3'].map((name) => `node_modules/${name}`);
   expect([...tools, 'tools/test-deps/node_modules'].filter((path) => existsSync(join(clone, path)))).toEqual([]);
 
   await run`npm run pack`;
