@@ -5,6 +5,7 @@ import { messageOf } from '../../record/record-error.js';
 import { shortPath } from '../output/short-path.js';
 import { UsageError } from '../process/exit-codes.js';
 import type { Io } from '../process/io.js';
+import { vitestIncludes } from './vitest-includes.js';
 
 const VITEST_CONFIG_NAME = 'vitest.config.ts';
 const CONFIG_NAMES = ['vitest', 'vite'].flatMap((tool) =>
@@ -53,4 +54,9 @@ export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
   }
   const note = isConfig ? '' : ', and left your Vitest configuration as it is';
   io.stderr.write(`Wrote ${name}${note}. It sends chats, which your providers may bill. Run it with: npx vitest run\n`);
+  const isIncluded = isConfig || (await vitestIncludes(path, io));
+  if (isIncluded === true) return;
+  const problem =
+    isIncluded === false ? `does not include ${name}, so vitest run passes without testing the cluster` : `may not include ${name}: vitest list failed`;
+  io.stderr.write(`Warning: your Vitest configuration ${problem}. Please add the file to test.include, or move it to your other tests.\n`);
 }
