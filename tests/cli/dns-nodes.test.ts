@@ -86,6 +86,16 @@ describe.runIf(HAS_MANY_ADDRESSES)('nodes from a DNS name', () => {
     expect(documentOf(await service.run('judge', 'shared.ndjson', '--json'))).toMatchObject({ exitCode, findings: [] });
   });
 
+  test('a node that dies on the request of a spec and leaves is not blamed, and the spec has no result', async () => {
+    await using service = await aHeadlessService();
+    await using node = await startTinyNode({ pages: { '/shop': {} } });
+    await service.add('127.0.8.1', node);
+    await service.add('127.0.8.2', node, (text) => text.includes('/shop') && service.remove('127.0.8.2'));
+    await service.write('aisbf-check.yaml', clusterFile([{ dns: service.url }], { specs: [{ name: 'shop', request: 'GET /shop' }] }));
+    const document = documentOf(await service.run('gate', '--spec', 'shop', '--json'));
+    expect(document).toMatchObject({ exitCode: 2, findings: [], tests: { declared: { passed: 1, noResult: 1 } } });
+  });
+
   test('a fault that moves to a new address is not new, not fixed and no change, and a waiver of the name covers it', async () => {
     await using service = await aHeadlessService();
     await using node = await startTinyNode();

@@ -23,3 +23,10 @@ test('score injects a fault and counts its diagnosis as correct', async () => {
   expect(exitCode, stderr).toBe(0);
   expect(JSON.parse(stdout)).toMatchObject({ totals: { faults: 1, right: 1 } });
 });
+
+test('lab runs a command of another package, which takes the cluster file as its argument', async () => {
+  await using workspace = await aWorkspace();
+  const lab = ['lab', '--nodes', '1', '--engine', 'native', '--write-cluster', 'lab.yaml'];
+  const { exitCode, stderr } = await workspace.run(...lab, '--', 'nightly', 'lab.yaml', '--check', 'same-version,node-models');
+  expect(exitCode, stderr).toBe(0);
+});

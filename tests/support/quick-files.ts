@@ -8,6 +8,7 @@ export const QUICK_FILES: readonly string[] = [
   'tests/probe/simulation.test.ts',
   'tests/cli/smoke.test.ts',
   'tests/lab/smoke.test.ts',
+  'tests/package/entry-points/one-verdict.test.ts',
 ];
 
 /** Returns true in `npm test` without `--all` or a path. The corpus, the diagnosis scenarios and the contract suite then run a fixed part of their cases. */

@@ -4,6 +4,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const SLOW_PATHS = [
   'tests/lab/released/faults',
   'tests/lab/containers/faults',
+  'tests/package/entry-points/',
   'tests/package/install/from-git',
   'tests/package/new-user/',
   'tests/diagnosis/faults/slow-faults',

@@ -1,4 +1,6 @@
 import { join } from 'node:path';
+import { allChecks, assessOnItsDay } from 'aisbf-check';
+import { startFakeAisbf } from 'fake-aisbf';
 import { describe, expect, test } from 'vitest';
 import { findDefinition } from '../../../packages/aisbf-check/src/diagnose/findings/catalogue.js';
 import { QUICK_FINDINGS } from '../../../packages/aisbf-check/src/diagnose/policy/quick-findings.js';
@@ -141,4 +143,28 @@ test.each([
   const warnings: string[] = [];
   await subjectOf({ cluster: join(folder, 'c.yaml'), onWarning: (text) => warnings.push(text) });
   expect(/the specs in (.*) are not run/.exec(warnings.join())?.[1]?.match(/\w+\.(ya?ml|json)/g) ?? []).toEqual(unread);
+});
+
+test('a waiver of one spec does not cover another that its failure kept from being sent', async () => {
+  await using node = await startFakeAisbf();
+  node.behave({ kind: 'status', status: 500 }, 'alpha');
+  const specs = ['first', 'second'].map((name) => ({ name, as: 'ops', chat: { model: 'alpha/chat-model', prompt: name } }));
+  const identities = [{ id: 'ops', kind: 'global', token: `\${TOKEN}` }];
+  const { folder } = await aProject({ 'c.yaml': JSON.stringify({ nodes: [node.url], identities, specs }) });
+  const { document, view } = await runChecks({
+    cluster: join(folder, 'c.yaml'),
+    env: { TOKEN: node.globalToken },
+    allow: ['spends'],
+    specs: ['first', 'second'],
+  });
+  expect(document.tests?.declared).toMatchObject({ failed: 1, noResult: 1 });
+  const [{ id, culprits } = expect.unreachable()] = document.findings;
+  const { started } = view.record;
+  const waived = (names: string[]) => {
+    const waiver = { finding: id, culprits: culprits.map(({ level }) => level), specs: names, reason: 'known', expires: '2999-01-01' };
+    const record = { ...view.record, started: { ...started, cluster: { ...started.cluster, waivers: [waiver] } } };
+    return assessOnItsDay(record, allChecks).document;
+  };
+  expect(waived(['first'])).toMatchObject({ exitCode: 2, tests: { declared: { waived: 1, noResult: 1 } } });
+  expect(waived(['first', 'second'])).toMatchObject({ exitCode: 0, tests: { declared: { waived: 2 } } });
 });
