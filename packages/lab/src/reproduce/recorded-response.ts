@@ -21,10 +21,12 @@ const WITHOUT_RESPONSE: Readonly<Record<string, ReplayedResponse>> = {
 const QUOTED_STATUS = /(?:Error code: |(?:Client|Server) error '|error \()([45]\d\d)\b/;
 const QUOTED_MESSAGE = /['"]message['"]: (['"])(.+?)\1[,}]/;
 
-export const httpResponseOf = ({ outcome }: Observation) =>
+type HttpResponse = Extract<Extract<Observation['outcome'], { kind: 'answered' }>['answer'], { kind: 'http' }>;
+
+export const httpResponseOf = ({ outcome }: Observation): HttpResponse | undefined =>
   outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcome.answer : undefined;
 
-export const readingOf = ({ question, outcome }: Observation) => interpretResponse(question, outcome);
+export const readingOf = ({ question, outcome }: Observation): ReturnType<typeof interpretResponse> => interpretResponse(question, outcome);
 
 export function providerStatusOf(observation: Observation): number | undefined {
   const { author, meaning } = readingOf(observation);
