@@ -22,9 +22,9 @@ it.each<readonly [string, Site]>([
   ['to aisbf-2 that need mysql', [NODE, { kind: 'store', id: 'mysql' }]],
   ['to aisbf-2 through the balancer', [{ kind: 'balancer', id: 'balancer' }, NODE]],
 ])('describes consecutive failures of requests %s', (requests, site) => {
-  expect(sentenceFor(site, (index) => index >= 20 && index < 25)).toBe(`5 of 61 requests ${requests} failed, all in a row`);
+  expect(sentenceFor(site, (index) => index >= 20 && index < 25)).toBe(`some requests ${requests} failed, all in a row`);
 });
 
 it('does not say "in a row" if requests succeeded in between', () => {
-  expect(sentenceFor([NODE], (index) => index % 30 >= 20 && index % 30 < 25)).toBe('10 of 61 requests to aisbf-2 failed, in 2 outages');
+  expect(sentenceFor([NODE], (index) => index % 30 >= 20 && index % 30 < 25)).toBe('some requests to aisbf-2 failed, in 2 outages');
 });

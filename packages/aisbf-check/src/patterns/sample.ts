@@ -24,7 +24,7 @@ export interface Sample extends TimeSpan {
 
 export interface DetectedPattern {
   readonly pattern: PatternName;
-  /** Describes the pattern. For failures, it continues the sentence "9 of 80 requests to aisbf-2 failed, ". */
+  /** Describes the pattern. For failures, it continues the sentence "some requests to aisbf-2 failed, ". */
   readonly detail: string;
   /** The threshold at which requests fail: a size in bytes, a concurrency, or an idle time in milliseconds. */
   readonly limit?: number;

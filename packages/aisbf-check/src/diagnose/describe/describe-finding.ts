@@ -32,6 +32,8 @@ export const adviceFitsOf = (named: NamedFinding | ChosenWording): Wording['advi
 export const hasStockAdvice = (named: ChosenWording): boolean =>
   [definitionOf(named.id), ...variantsOf(named)].findLast((wording) => wording?.firstCheck !== undefined)?.isStockAdvice === true;
 
+export const hasMainTitle = (named: ChosenWording): boolean => variantsOf(named).every((variant) => variant?.title === undefined);
+
 /** True if that text has a form for several suspects. */
 export function hasPlural(named: ChosenWording, field: 'title' | 'firstCheck'): boolean {
   const { [field]: text }: Wording = Object.assign({}, definitionOf(named.id), ...variantsOf(named));

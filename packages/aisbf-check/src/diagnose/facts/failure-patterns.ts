@@ -89,5 +89,8 @@ export function patternOfClaim(view: RunView, claim: Claim): { readonly pattern?
   const failureCount = failuresIn(series.samples).length;
   const fact = describeFailures(series, detected);
   const isWorthStating = pattern === detected.pattern && pattern !== 'always' && failureCount >= MIN_FAILURES_TO_DESCRIBE;
-  return isWorthStating ? { pattern, fact } : { pattern };
+  // A node's own errors look like failed look-ups, which says nothing about the store.
+  const isAboutStore = finding.layer === 'database' || finding.layer === 'cache' || suspectsOfSeries(series)[0]?.factor === 'store';
+  const namesHealthyStore = series.site.at(-1)?.kind === 'store' && !isAboutStore;
+  return isWorthStating && !namesHealthyStore ? { pattern, fact } : { pattern };
 }

@@ -1,5 +1,6 @@
+import { interpretResponse } from '../../contracts/reading.js';
 import { isSkippedForMissingSetting } from '../../engine/results.js';
-import { casesWithIds, dataFieldIs, hasCode, isFailedCase } from '../../judge/result-queries.js';
+import { casesWithIds, dataFieldIs, didNotPass, hasCode, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding, Suspect } from '../../model/finding.js';
@@ -35,9 +36,12 @@ function isUnrelatedToCluster(testCase: JudgedCase, view: RunView): boolean {
   return probesOf(testCase, view).some(({ outcome }) => outcome.kind === 'withheld' && TOOL_SKIP_REASONS.includes(outcome.because));
 }
 
-function isFailedProbe({ outcome }: Observation): boolean {
+function isFailedProbe({ question, outcome }: Observation): boolean {
   if (outcome.kind !== 'answered') return true;
-  return outcome.answer.kind === 'http' && (outcome.answer.status >= 400 || outcome.answer.incomplete === true);
+  if (question.kind !== 'http' || outcome.answer.kind !== 'http') return false;
+  if (outcome.answer.status >= 300 || outcome.answer.incomplete === true) return true;
+  const { isFromGateway, meaning } = interpretResponse(question, outcome);
+  return isFromGateway || (question.chat !== undefined && meaning.code !== 'completed');
 }
 
 const NODE_PREFIX = 'node ';
@@ -68,7 +72,7 @@ function involvesSuspect(suspect: Suspect, testCase: JudgedCase, observation: Ob
     return chosenNode === undefined || chosenNode === level;
   }
   if (factor === 'entry') return target === 'balancer';
-  if (factor === 'provider') return providersOf(testCase).includes(level);
+  if (factor === 'provider') return providersOf(testCase).includes(level) || observation.question.factors.provider === level;
   if (factor === 'identity') return testCase.cell.identity === level || observation.question.factors.identity === level;
   return factor === 'route' && testCase.cell.route === level;
 }
@@ -92,7 +96,7 @@ function explainerFor({ finding, cells }: ExplainingFinding, view: RunView): Exp
   );
   // The balancer is affected too if a node behind it is.
   if ([...affectedTargets].some((target) => target.startsWith(NODE_PREFIX))) affectedTargets.add('balancer');
-  const failingChecks = new Set(explainedCases.filter(isFailedCase).map(({ cell }) => cell.check));
+  const failingChecks = new Set(explainedCases.filter(didNotPass).map(({ cell }) => cell.check));
   return (testCase, failedProbes) => {
     // Without a failed probe, the test case is explained only if it needed other results of its check, and the finding explains a failure of that check.
     if (failedProbes.length === 0) return needsOtherResults(testCase) && failingChecks.has(testCase.cell.check);
@@ -102,10 +106,16 @@ function explainerFor({ finding, cells }: ExplainingFinding, view: RunView): Exp
   };
 }
 
-/** True if the failure of `other` may be why the test case was skipped. Both chats must use the same provider, and possibly the same node. */
-const mayBeSkippedBecauseOf = (testCase: JudgedCase, other: JudgedCase): boolean =>
-  (isThroughBalancer(other) || isThroughBalancer(testCase) || other.cell.node === testCase.cell.node) &&
-  providersOf(testCase).some((provider) => providersOf(other).includes(provider));
+const providersOfProbe = ({ question: { factors } }: Observation): readonly string[] => factors.candidates ?? [];
+
+/** True if a chat of the test case met a provider's cooldown, or was not sent to avoid one. */
+const waitsForProvider = (testCase: JudgedCase, view: RunView): boolean =>
+  hasCode(testCase, 'withheld', 'in-cooldown') ||
+  probesOf(testCase, view).some(({ question, outcome }) =>
+    outcome.kind === 'withheld'
+      ? outcome.because === 'would-trip-cooldown'
+      : interpretResponse(question, outcome).meaning.code === 'in-cooldown',
+  );
 
 /**
  * Returns the ids of further test cases that the findings explain. Such a test case has no result because a probe failed at a blamed component,
@@ -127,11 +137,24 @@ export function missingResults(view: RunView, findings: readonly ExplainingFindi
     return explainers.some((explains) => explains(testCase, failedProbes));
   });
   const seriousIds = new Set(seriousFindings.flatMap(({ cells }) => cells));
-  const wasSkipped = (testCase: JudgedCase): boolean => hasCode(testCase, 'withheld');
-  // A chat is skipped after another chat with the same provider has failed. These are the test cases that can have caused such a skip.
-  const triggers = [...casesWithIds(view, seriousIds), ...directlyExplained].filter((testCase) => !wasSkipped(testCase));
-  const skippedAfterFailure = withoutResult.filter(
-    (testCase) => wasSkipped(testCase) && triggers.some((trigger) => mayBeSkippedBecauseOf(testCase, trigger)),
-  );
+  const calledBy = (testCase: JudgedCase): readonly string[] => [
+    ...providersOf(testCase),
+    ...probesOf(testCase, view).filter(isFailedProbe).flatMap(providersOfProbe),
+  ];
+  const triggers = [...casesWithIds(view, seriousIds), ...directlyExplained]
+    .filter((testCase) => !hasCode(testCase, 'withheld'))
+    .map((testCase) => ({ testCase, providers: calledBy(testCase) }))
+    .filter(({ providers }) => providers.length > 0);
+  // Nodes share their cooldowns, so a provider's errors through one node stop its chats on all.
+  const reaches = (trigger: JudgedCase, testCase: JudgedCase): boolean =>
+    (isFailedCase(trigger) && trigger.basis?.author === 'provider') ||
+    (!hasCode(testCase, 'in-cooldown') &&
+      (isThroughBalancer(trigger) || isThroughBalancer(testCase) || trigger.cell.node === testCase.cell.node));
+  const skippedAfterFailure = withoutResult.filter((testCase) => {
+    const awaited = waitsForProvider(testCase, view) ? calledBy(testCase) : [];
+    return awaited.some((provider) =>
+      triggers.some((trigger) => trigger.providers.includes(provider) && reaches(trigger.testCase, testCase)),
+    );
+  });
   return [...new Set([...directlyExplained, ...skippedAfterFailure].map(({ id }) => id))];
 }

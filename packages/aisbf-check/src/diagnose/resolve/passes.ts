@@ -21,6 +21,7 @@ import { mergeBySource } from './merge-by-source.js';
 import { missingResults } from './missing-results.js';
 import { dropGuesses } from './unknown-conclusions.js';
 import { detachUnrelatedCooldowns } from './unrelated-cooldowns.js';
+import { verifyClaims } from './verify.js';
 
 /** One step from the claims that the rules propose to those that are reported. */
 export interface Pass {
@@ -65,5 +66,6 @@ export const PASSES: readonly Pass[] = [
   { name: 'hear-stores', stage: 'settle', run: hearStores },
   { name: 'absorb-effects', stage: 'settle', run: absorbEffects },
   { name: 'merge-equal', stage: 'settle', run: mergeEqualClaims },
+  { name: 'verify', stage: 'settle', run: verifyClaims },
   { name: 'departed-nodes', stage: 'settle', run: withoutClaimsOnDeparted },
 ];
