@@ -30,6 +30,12 @@ export const isEmptyStream = ({ request, http }: Exchange): boolean =>
 export const isProviderError = (chat: Exchange): boolean =>
   (chat.reading.author === 'provider' && !isCompleted(chat)) || isEmptyStream(chat);
 
+export function mayHaveFailedAtProvider(call: Exchange): boolean {
+  // The error `observer` means that this machine failed to send the request.
+  if (call.http === undefined) return call.lost !== 'observer';
+  return isProviderError(call) || (call.reading.meaning.reachedProvider && !isCompleted(call));
+}
+
 /** Errors are the same if they differ only in numbers, such as times and ids. */
 export const errorKeyOf = (chat: Exchange): string => chat.lost ?? errorTextOf(chat).replaceAll(/\d{4,}|\d+\.\d+/g, '');
 

@@ -7,6 +7,7 @@ import { destinationName } from '../../model/key.js';
 import { sentExchanges } from '../describe/expectation.js';
 import { repeatRequestCommand } from '../describe/failed-request.js';
 import { quoteResponses } from '../describe/quote-responses.js';
+import { mayHaveFailedAtProvider } from '../facts/answerers.js';
 import { nodesFailingEveryChat } from '../facts/node-states.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
@@ -15,12 +16,6 @@ import { makeClaim } from '../make-claim.js';
 import { isSkippedForProvider, mustHaveResult, routesReachingProviders } from '../policy/declared-routes.js';
 import type { Claim } from '../rule.js';
 import { specCases } from '../specs/spec-cases.js';
-
-function mayHaveFailedAtProvider(call: Exchange): boolean {
-  // The error `observer` means that this machine failed to send the request.
-  if (call.http === undefined) return call.lost !== 'observer';
-  return call.reading.meaning.reachedProvider && !isCompleted(call);
-}
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] => unique(calls.map(({ request }) => destinationName(request.to)));
 

@@ -1,17 +1,9 @@
-import { interpretResponse } from '../../contracts/reading.js';
-import { isTimeout } from '../../model/lost-connection.js';
+import { wasGivenUp } from '../../contracts/given-up.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { isExpensive, SLOW_CHAT_MS } from '../../patterns/standstills.js';
 import { mayShareProvider } from '../scheduler/node-turns.js';
 import type { Ledgers, Seen, Visit } from './ledger.js';
-
-/** True for a time-out, and for the statuses with which a gateway gives up waiting. */
-export function wasGivenUp(request: HttpRequest, outcome: Outcome): boolean {
-  if (outcome.kind === 'unanswered') return isTimeout(outcome.class);
-  if (outcome.kind !== 'answered' || outcome.answer.kind !== 'http' || ![502, 504].includes(outcome.answer.status)) return false;
-  return request.chat === undefined || interpretResponse(request, outcome).meaning.code === 'gateway-error';
-}
 
 /**
  * Returns true if other requests of this run may have made a request fail, so that nobody else is accused of it.

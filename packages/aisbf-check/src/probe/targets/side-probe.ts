@@ -1,4 +1,5 @@
 import { once } from 'es-toolkit';
+import { wasGivenUp } from '../../contracts/given-up.js';
 import type { Outcome, SideProbe } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import { isSlow } from '../../patterns/slow-thresholds.js';
@@ -6,7 +7,6 @@ import { isExpensive, SLOW_CHAT_MS } from '../../patterns/standstills.js';
 import { allowsOverlap } from '../scheduler/node-turns.js';
 import { possibleTargetsOf } from '../scheduler/required-locks.js';
 import type { Ledger, Ledgers } from './ledger.js';
-import { wasGivenUp } from './own-load.js';
 
 // An AISBF node serves no other request while it waits for some types of provider (docs/internals/aisbf 12.B 11). The side probe, an
 // unrecorded `GET /`, shows whether it does.

@@ -18,6 +18,7 @@ import { MIN_SLOW_RESPONSES } from '../../../patterns/slowness.js';
 import { maxRepeatedReads, repeatFailedRead, repeatSlowRead, slowReadToRepeat } from '../repeated-reads.js';
 import { slowNodesIn } from '../slow-nodes.js';
 import type { BalancerParityKind } from './kind.js';
+import { slowerThanEveryNode } from './slowness.js';
 
 type Result = TestResult<BalancerParityKind>;
 
@@ -47,19 +48,6 @@ function classifySlowness(exchanges: readonly Exchange[], delayMs: number): 'slo
   return readsOnOpenConnections.some(({ tookMs }) => 2 * tookMs < delayMs) ? 'slow-to-connect' : 'slow';
 }
 
-/** The chats of applications delay the direct reads too, but not all of them. So the quickest reads of the whole run are compared. */
-function slowerAtAllTimes(viaBalancer: readonly Exchange[], direct: readonly Exchange[]): Result | undefined {
-  const quickestMs = (reads: readonly Exchange[]): number => reads.reduce((least, { tookMs }) => Math.min(least, tookMs), Infinity);
-  const ms = quickestMs(viaBalancer);
-  const directMs = Math.max(...Object.values(groupBy(direct, ({ request }) => destinationName(request.to))).map(quickestMs));
-  if (direct.length === 0 || countSeparateIncidents(viaBalancer) < MIN_SLOW_RESPONSES) return undefined;
-  if (!isSlow(ms, 'responseOnBusyMachine', directMs)) return undefined;
-  const of = viaBalancer.length;
-  const reason = `the quickest of ${of} responses through the balancer took ${ms} ms; directly each node responds within ${directMs} ms`;
-  const evidence = viaBalancer.map(({ request }) => request.key);
-  return fail('too-slow', reason, evidence, { ms, directMs, failed: of, of, delay: 'slow' });
-}
-
 /**
  * Refines a result with all traffic that the run sent through the balancer. A failed or late read is repeated, to find a pattern.
  * A pass becomes a failure if the balancer delays responses while the nodes respond in time.
@@ -87,8 +75,16 @@ export function* withDelayPattern(ctx: CheckContext, result: Result): Judging<Re
   const readsServedByFastNodes = viaBalancer.filter(({ http }) => !slowNodes.has(http.servedBy?.node ?? ''));
   const wasRateLimited = balancerObservations.some(({ admission }) => admission?.limited);
   if (nodes.length === 0 || wasRateLimited) return result;
-  const slow = slowerAtAllTimes(readsServedByFastNodes, direct);
-  if (slow !== undefined) return slow;
+  const byNode = Object.values(groupBy(direct, ({ request }) => destinationName(request.to)));
+  const slow = slowerThanEveryNode(
+    readsServedByFastNodes,
+    byNode,
+    readsServedByFastNodes.map(({ request }) => request.key),
+  );
+  // A shorter delay is confirmed by the repetitions below.
+  const isBeyondDoubt =
+    isSlow(slow?.data.ms ?? 0, 'responseOnBusyMachine') && countSeparateIncidents(readsServedByFastNodes) >= MIN_SLOW_RESPONSES;
+  if (slow !== undefined && isBeyondDoubt) return withData(slow, { delay: 'slow' });
   const lateRead = slowReadToRepeat(readsServedByFastNodes, direct);
   if (lateRead === undefined) return result;
   const delay = yield* repeatSlowRead(ctx, lateRead, nodes, delayIn);

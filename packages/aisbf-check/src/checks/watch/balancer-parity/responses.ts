@@ -5,9 +5,10 @@ import type { CheckContext } from '../../../engine/check.js';
 import { probedNodes } from '../../../engine/nodes.js';
 import { fail, pass, unknown, withData } from '../../../engine/results.js';
 import type { TestResult } from '../../../model/test-result.js';
-import { detectConstantSlowness, MIN_SLOW_RESPONSES } from '../../../patterns/slowness.js';
+import { MIN_SLOW_RESPONSES } from '../../../patterns/slowness.js';
 import { compareWithNodes, failureRateOf } from './comparison.js';
 import type { BalancerParityKind } from './kind.js';
+import { slowerThanEveryNode } from './slowness.js';
 import { noTrafficResult, tally } from './tally.js';
 
 const outcomeName = ({ http, verdict }: BalancedRequest): string =>
@@ -39,19 +40,8 @@ function unknownUpstreams({ balanced, maybeNodes }: RootTraffic): readonly strin
   return isEveryResponseForeign ? named : [...named, ...foreign.map(() => 'an upstream without a name')];
 }
 
-/** Returns both latencies if even the fastest response through the balancer is many times slower than every node. */
-function slowerThanEveryNode({ balanced, direct }: RootTraffic): { readonly ms: number; readonly directMs: number } | undefined {
-  const spansOf = (sent: readonly RootRequest[]) =>
-    sent.flatMap(({ fromMs, http }) => (http ? { fromMs, toMs: fromMs + http.headersMs } : []));
-  const balancerSpans = spansOf(balanced);
-  // The list has one entry for each node that is much faster than the balancer.
-  const comparisons = [...direct.values()].flatMap(
-    (sent) => detectConstantSlowness(balancerSpans, spansOf(sent), { minResponses: 1 }) ?? [],
-  );
-  const [first] = comparisons;
-  if (first === undefined || comparisons.length !== direct.size) return undefined;
-  return { ms: first.ms, directMs: Math.max(...comparisons.map(({ othersMs }) => othersMs)) };
-}
+const spansOf = (sent: readonly RootRequest[]) =>
+  sent.flatMap(({ fromMs, http }) => (http ? { fromMs, toMs: fromMs + http.headersMs } : []));
 
 /** True if enough responses came from at least 2 nodes. A delay in all of these responses cannot be due to the connection to one node. */
 const coversSeveralNodes = (balanced: readonly BalancedRequest[]): boolean =>
@@ -78,11 +68,8 @@ export function judgeResponses(ctx: CheckContext, traffic: RootTraffic): TestRes
   if (failed > 0)
     return fail('balancer-failed', `${failed} of ${of} requests through the balancer failed (${comparisonText})`, evidence, data);
   const hasEnoughRequests = of >= requestsToReachAllNodes(probedNodes(ctx.cluster).length);
-  const slow = hasEnoughRequests || coversSeveralNodes(balanced) ? slowerThanEveryNode(traffic) : undefined;
-  if (slow !== undefined) {
-    const reason = `the quickest of ${of} responses through the balancer took ${slow.ms} ms; directly each node responds within ${slow.directMs} ms`;
-    return fail('too-slow', reason, evidence, { ...data, ...slow, failed: of });
-  }
+  const slow = slowerThanEveryNode(spansOf(balanced), [...traffic.direct.values()].map(spansOf), evidence);
+  if (slow !== undefined && (hasEnoughRequests || coversSeveralNodes(balanced))) return withData(slow, { ...data, failed: of });
   if (!hasEnoughRequests)
     return unknown('inconclusive', 'too few requests through the balancer for a result', evidence, {
       ...data,

@@ -2,7 +2,6 @@ import type { Member } from '../../../contracts/contract.js';
 import type { Exchange } from '../../../contracts/exchange.js';
 import { casesWithIds, isFailedCase, plural, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { isTimeout } from '../../../model/lost-connection.js';
 import { errorResponseFacts } from '../../describe/quote-responses.js';
 import { joinAllNames } from '../../describe/suspect-names.js';
 import { isBareServerError } from '../../errors/stated-error.js';
@@ -13,6 +12,7 @@ import {
   errorKeyOf,
   isEmptyStream,
   isProviderError,
+  mayHaveFailedAtProvider,
   modelOfChat,
   neverCompletes,
   nodeOfChat,
@@ -56,8 +56,6 @@ function wasAnsweredBySpare(view: RunView, failure: JudgedCase, chat: Exchange, 
 }
 
 const hasNoSuspect = ({ finding }: Claim): boolean => finding.culprits.every(({ factor }) => factor === 'spec');
-
-const mayHaveFailedAtProvider = (chat: Exchange): boolean => isProviderError(chat) || isTimeout(chat.lost ?? '') || isBareServerError(chat);
 
 type Link = 'same-error' | 'spare' | 'crash';
 

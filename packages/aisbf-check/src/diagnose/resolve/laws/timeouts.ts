@@ -1,8 +1,8 @@
 import { intersection } from 'es-toolkit';
 import type { Exchange } from '../../../contracts/exchange.js';
+import { wasGivenUp } from '../../../contracts/given-up.js';
 import { casesWithIds, failedWith, plural, probedNodesOf, providersOf, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { isTimeout } from '../../../model/lost-connection.js';
 import { sentExchanges } from '../../describe/expectation.js';
 import { joinAllNames } from '../../describe/suspect-names.js';
 import { chatsOf, nodeOfChat, reachableBy } from '../../facts/answerers.js';
@@ -17,12 +17,15 @@ import { absorbing, failuresOf, type Law, replacing, suspectsOf, withFacts } fro
 
 // A request that times out does not say where it waited, so any component on its way may seem to fail.
 
-const GATEWAY_TIMEOUT = 504;
 /** A node may be silent for this many calls of a model. A balancer that gives up sooner has too short a time-out. */
 const MAX_CALLS_IN_QUEUE = 2;
 
-const wasGivenUp = ({ lost, reading }: Exchange): boolean =>
-  isTimeout(lost ?? '') || (reading.status === GATEWAY_TIMEOUT && reading.isFromGateway);
+/** A gateway returns 502 for a node that is down too, so that status proves no time-out. */
+const timeoutsIn = (view: RunView): readonly Exchange[] =>
+  sentExchanges(view).filter(({ request, http }) => {
+    const outcome = view.seen.get(request.key)?.outcome;
+    return outcome !== undefined && wasGivenUp(request, outcome) && http?.status !== 502;
+  });
 
 const suspectsOnly = (claim: Claim, kind: 'node' | 'spec'): boolean =>
   claim.finding.culprits.length > 0 && suspectsOf(claim, kind).length === claim.finding.culprits.length;
@@ -40,7 +43,7 @@ function suspectsStallingStore(view: RunView, claim: Claim): boolean {
 
 /** True if every node has responded to something and has let something time out. */
 function doAllNodesTimeOut(view: RunView): boolean {
-  const nodes = new Set(sentExchanges(view).flatMap((exchange) => (wasGivenUp(exchange) ? exchange.request.factors.node : [])));
+  const nodes = new Set(timeoutsIn(view).map(({ request }) => request.factors.node));
   return probedNodesOf(view).every((node) => nodes.has(node) && !unreachableNodes(view).has(node));
 }
 
@@ -52,7 +55,7 @@ function withStoreAsCause(view: RunView, claims: readonly Claim[]): readonly Cla
   const candidates = claims.filter((claim) => suspectsOf(claim, 'entry').length === 0);
   const store = stallingStoreIn(view, candidates);
   if (store === undefined || !doAllNodesTimeOut(view)) return claims;
-  const lostKeys = new Set(sentExchanges(view).flatMap((exchange) => (wasGivenUp(exchange) ? exchange.request.key : [])));
+  const lostKeys = new Set(timeoutsIn(view).map(({ request }) => request.key));
   const hasTimedOut = (failure: JudgedCase): boolean => timedOut(failure) || failure.verdict.evidence.some((key) => lostKeys.has(key));
   const effects = candidates.filter((claim) => {
     const failures = failuresOf(view, claim);
@@ -112,7 +115,7 @@ function withControlsForBalancer(view: RunView, claims: readonly Claim[]): reado
   const againstBalancer = claims.filter((claim) => suspectsOf(claim, 'entry').includes('balancer'));
   if (againstBalancer.length === 0) return claims;
   const throughBalancer = sentExchanges(view).filter(({ request }) => request.to.kind === 'balancer');
-  const lost = throughBalancer.filter(wasGivenUp);
+  const lost = timeoutsIn(view).filter(({ request }) => request.to.kind === 'balancer');
   const longestChatMs = Math.max(0, ...chatsOf(view).flatMap((chat) => (isCompleted(chat) && nodeOfChat(chat) ? chat.tookMs : [])));
   if (lost.length === throughBalancer.length || lost.every(({ tookMs }) => tookMs <= MAX_CALLS_IN_QUEUE * longestChatMs)) return claims;
   const silent = nodesSilentBeside(view, lost);
