@@ -111,6 +111,7 @@ export function diagnoseFully(
     return [
       {
         finding,
+        claim,
         cells: claim.explains,
         restsOn: claim.restsOn,
         ...(restsOnFailureRates && { isCorrelation: true }),

@@ -1,5 +1,6 @@
 import type { CaseId } from '../model/case-id.js';
 import type { Finding } from '../model/finding.js';
+import type { Claim } from './rule.js';
 
 /** The root causes that were found in the results of a run. */
 export interface Diagnosis {
@@ -13,6 +14,7 @@ export interface Diagnosis {
 export interface Cause {
   readonly finding: Finding;
   readonly cells: readonly CaseId[];
+  readonly claim?: Claim;
   /** The test cases among `cells` that show the cause itself, and not only its effects. Default: all. */
   readonly restsOn?: readonly CaseId[] | undefined;
   /** Present if only failure rates point to the suspect, and no rule identifies the cause. */

@@ -20,10 +20,45 @@ function partsOf(fingerprint: string) {
   return { id, suspects, kinds: new Set(suspects.map((suspect) => suspect.split(' ', 1)[0])) };
 }
 
+/** The nodes of a DNS name are all called alike, so their number counts. */
+function hasAll(suspects: readonly string[], wanted: readonly string[]): boolean {
+  const count = (list: readonly string[], name: string): number => list.filter((other) => other === name).length;
+  return wanted.every((name) => count(suspects, name) >= count(wanted, name));
+}
+
 /** True if the finding `whole` says all that `part` says: it is the same, or the same with further suspects of a kind that `part` has. */
 export function includesFinding(whole: string, part: string): boolean {
   const [outer, inner] = [partsOf(whole), partsOf(part)];
-  return (
-    outer.id === inner.id && outer.kinds.size === inner.kinds.size && inner.suspects.every((suspect) => outer.suspects.includes(suspect))
-  );
+  return outer.id === inner.id && outer.kinds.size === inner.kinds.size && hasAll(outer.suspects, inner.suspects);
+}
+
+/** A finding as other runs know it. */
+interface Identified extends Pick<Finding, 'replaces'> {
+  readonly fingerprint: string;
+}
+
+export const identify = (finding: Finding): Identified => ({ fingerprint: fingerprintOf(finding), replaces: finding.replaces ?? [] });
+
+/** True if a finding includes the other one, or has replaced it. */
+export const standsFor = ({ fingerprint, replaces = [] }: Identified, other: string): boolean =>
+  [fingerprint, ...replaces].some((whole) => includesFinding(whole, other));
+
+/** Returns the known findings that together say all that this one does. It returns none if this one says something new. */
+export function knownFormsOf<Known extends Identified>(
+  { fingerprint, replaces = [] }: Identified,
+  known: readonly Known[],
+): readonly Known[] {
+  const formsOf = (wanted: string): readonly Known[] => {
+    const whole = known.find((one) => one.fingerprint === wanted) ?? known.find((one) => standsFor(one, wanted));
+    if (whole !== undefined) return [whole];
+    const parts = known.filter((one) => includesFinding(wanted, one.fingerprint));
+    return hasAll(
+      parts.flatMap((part) => partsOf(part.fingerprint).suspects),
+      partsOf(wanted).suspects,
+    )
+      ? parts
+      : [];
+  };
+  const [own, ofReplaced] = [formsOf(fingerprint), replaces.map(formsOf)];
+  return own.length > 0 || ofReplaced.every((forms) => forms.length > 0) ? [...new Set([...own, ...ofReplaced.flat()])] : [];
 }

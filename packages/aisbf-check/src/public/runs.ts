@@ -28,6 +28,7 @@ export { locate } from '../diagnose/locate/locate.js';
 export { droppedPartOf } from '../diagnose/specs/answer-facts.js';
 export { classifyError } from '../model/error-classes.js';
 export type { Finding, Suspect } from '../model/finding.js';
+export { identify, knownFormsOf, standsFor } from '../model/fingerprint.js';
 export { notifySecrets, secretsOf } from '../probe/transports/tokens.js';
 export { readStart } from '../record/reader.js';
 export { Redactor } from '../record/redact.js';

@@ -1,5 +1,5 @@
 import type { Finding } from '../model/finding.js';
-import { fingerprintOf, includesFinding } from '../model/fingerprint.js';
+import { fingerprintOf, identify, standsFor } from '../model/fingerprint.js';
 import type { Observation } from '../model/observation.js';
 import type { RunEvent } from '../record/events.js';
 import { oneLine } from './one-line.js';
@@ -123,9 +123,9 @@ export function createProgress(out: ProgressStream): Progress {
       announce(`waiting: a request to ${listNames(components)} has had no response for ${seconds} s`);
     },
     revise(final) {
-      const kept = final.map(fingerprintOf);
+      const kept = final.map(identify);
       for (const finding of announcedFindings)
-        if (!kept.some((whole) => includesFinding(whole, fingerprintOf(finding)))) note(`withdrawn: ${oneLine(finding.title)}`);
+        if (!kept.some((whole) => standsFor(whole, fingerprintOf(finding)))) note(`withdrawn: ${oneLine(finding.title)}`);
     },
     event(event) {
       if (event.type === 'planned' && isPlanned) note('the cause is not proven yet, so further tests follow');

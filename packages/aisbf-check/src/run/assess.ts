@@ -74,7 +74,9 @@ export function assessWith(
   const withSpecs = withExplainedSpecs(baseDiagnosis, view);
   const { baseline } = options;
   const diagnosis =
-    baseline === undefined ? withSpecs : { ...withSpecs, findings: applyBaseline(withSpecs.findings, baseline, options.now) };
+    baseline === undefined
+      ? withSpecs
+      : { ...withSpecs, findings: applyBaseline(withSpecs.findings, baseline, options.now, { view, causes: withSpecs.causes }) };
   const { compared, cluster } = record.started;
   const comparison = compared === undefined ? undefined : compareClusters(compared, cluster);
   const findings = withComparisonFindings(diagnosis.findings, comparison, record.started);

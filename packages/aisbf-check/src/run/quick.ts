@@ -111,7 +111,7 @@ export const createDoubtFinder =
     if (hasTestedNothing) doubts.push(allLeftOut(view));
     const { causes, explained } = notPassed.length === 0 ? NOTHING_FOUND : diagnoseFully(view, now);
     const isFailing = ({ finding }: Cause): boolean =>
-      (baseline === undefined ? [finding] : applyBaseline([finding], baseline, now)).some((one) => failsRun(one, failOn));
+      (baseline === undefined ? [finding] : applyBaseline([finding], baseline, now, { view, causes })).some((one) => failsRun(one, failOn));
     const ofCauses = causes.filter(isFailing).map((cause) => testsToProve(cause, view));
     const unexplainedChecks = new Set(notPassed.filter(({ id }) => !explained.has(id)).map(({ cell }) => cell.check));
     doubts.push(...ofCauses, ...checks.filter(({ id }) => unexplainedChecks.has(id)).map(({ layer }) => TESTS_OF_LAYER[layer]));

@@ -24,7 +24,10 @@ export async function notifyOfChanges(run: LatestRun, store: HistoryStore, io: I
   if (notify === undefined) return;
   // The history keeps a separate series of runs for each filter (such as `--node`), so a filtered run has its own alerts.
   const { id: seriesId } = store.seriesOf(run.subject);
-  const findingsByFingerprint = new Map(run.found.map((finding) => [fingerprintOf(finding), finding]));
+  const findingsByFingerprint = new Map([
+    ...run.found.flatMap((finding) => (finding.replaces ?? []).map((replaced) => [replaced, finding] as const)),
+    ...run.found.map((finding) => [fingerprintOf(finding), finding] as const),
+  ]);
   const unwaivedIds = new Set(run.found.filter(({ waived }) => waived === null).map(({ id }) => id));
   // An expired waiver needs no alert if the formerly waived finding gets its own alert.
   const duplicatesAnotherAlert = (fingerprint: string): boolean => {

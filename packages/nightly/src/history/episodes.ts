@@ -1,5 +1,5 @@
-import { includesFinding } from 'aisbf-check';
-import { areTestedAgain, type SpecsOnNodes } from 'aisbf-check/runs';
+import { severityRank } from 'aisbf-check';
+import { areTestedAgain, knownFormsOf, type SpecsOnNodes, standsFor } from 'aisbf-check/runs';
 import { orderBy, pick } from 'es-toolkit';
 import type { RunFinding } from './run-summary.js';
 import type { PastRun } from './store.js';
@@ -49,6 +49,29 @@ const startEpisode = (finding: RunFinding, at: string, before: number): FindingE
   runs: 1,
 });
 
+/** A finding that only joins open ones continues their episodes, so that nobody is alerted again. */
+function asOpenEpisodes(
+  finding: RunFinding,
+  open: ReadonlyMap<string, FindingEpisode>,
+  reported: ReadonlySet<string>,
+): readonly RunFinding[] {
+  if (open.has(finding.fingerprint)) return [finding];
+  const parts = knownFormsOf(
+    finding,
+    [...open.values()].filter(({ fingerprint }) => !reported.has(fingerprint) && standsFor(finding, fingerprint)),
+  );
+  const isKnown = parts.some(
+    ({ isWaived, severity }) => (finding.isWaived || !isWaived) && severityRank(severity) >= severityRank(finding.severity),
+  );
+  if (!isKnown) return [finding];
+  return parts.map(({ fingerprint, severity, isWaived }) => ({
+    ...finding,
+    fingerprint,
+    severity,
+    isWaived: isWaived || finding.isWaived,
+  }));
+}
+
 /**
  * Tracks each finding through a cluster's runs. A finding is resolved by the first complete run that no longer reports it.
  * That run must have all the permissions of the last run that reported the finding, and test its specs.
@@ -65,7 +88,7 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
   const specsAtLastSeen = new Map<string, SpecsOnNodes>();
   for (const { at, isWhole, allowed, findings, testedSpecs } of runs) {
     const reportedFingerprints = new Set(findings.map(({ fingerprint }) => fingerprint));
-    for (const finding of findings) {
+    for (const finding of findings.flatMap((one) => asOpenEpisodes(one, open, reportedFingerprints))) {
       const { fingerprint } = finding;
       const ongoing = open.get(fingerprint);
       const before = resolvedCounts.get(fingerprint) ?? 0;
@@ -78,7 +101,7 @@ export function trackFindingEpisodes(runs: Iterable<DatedRun>): readonly Finding
     for (const [fingerprint, episode] of open) {
       if (reportedFingerprints.has(fingerprint) || !coversPermissions(allowed, permissionsAtLastSeen.get(fingerprint))) continue;
       // A finding that has become a part of another is not repaired.
-      if (findings.some((finding) => includesFinding(finding.fingerprint, fingerprint))) continue;
+      if (findings.some((finding) => standsFor(finding, fingerprint))) continue;
       const { untestedSince = at, ...lastSeen } = episode;
       if (testedSpecs !== undefined && !areTestedAgain(specsAtLastSeen.get(fingerprint) ?? [], testedSpecs)) {
         open.set(fingerprint, { ...lastSeen, untestedSince });

@@ -1,5 +1,5 @@
 import { durationText, periodOf, plural, readableCaseId } from 'aisbf-check/commands';
-import { colourLegend } from 'aisbf-check/runs';
+import { colourLegend, standsFor } from 'aisbf-check/runs';
 import { groupBy, sortBy } from 'es-toolkit';
 import { html } from 'hono/html';
 import { type DatedRun, type FindingEpisode, trackFindingEpisodes } from './episodes.js';
@@ -29,7 +29,8 @@ const timeBetween = (fromIso: string, toIso: string): string => durationText(Dat
 const LEGEND = { fail: 'found', waived: 'found and waived', unknown: 'not found in an incomplete run', pass: 'not found' } as const;
 
 function colourOf({ at, findings, isWhole }: DatedRun, { fingerprint, untestedSince }: FindingEpisode): keyof typeof LEGEND {
-  const found = findings.find((finding) => finding.fingerprint === fingerprint);
+  const found =
+    findings.find((finding) => finding.fingerprint === fingerprint) ?? findings.find((finding) => standsFor(finding, fingerprint));
   const wasTested = isWhole && (untestedSince === undefined || at < untestedSince);
   if (found === undefined) return wasTested ? 'pass' : 'unknown';
   return found.isWaived ? 'waived' : 'fail';

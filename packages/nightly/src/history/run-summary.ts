@@ -3,7 +3,7 @@ import { type SpecsOnNodes, specsThatShow, testedSpecs } from 'aisbf-check/runs'
 import { pick } from 'es-toolkit';
 import { type ClusterAndFilter, clusterAndFilterOf } from './series.js';
 
-export interface RunFinding extends Pick<Finding, 'id' | 'title' | 'severity' | 'failedChecks'> {
+export interface RunFinding extends Pick<Finding, 'id' | 'title' | 'severity' | 'failedChecks' | 'replaces'> {
   /** Equal in every run that has the same finding and blames the same components. */
   readonly fingerprint: string;
   readonly isWaived: boolean;
@@ -53,7 +53,7 @@ export function summariseRun(run: Assessment, checks: readonly Check[]): RunSumm
     allowed: started.cluster.allow,
     testedSpecs: testedSpecs(run),
     findings: document.findings.map((finding) => ({
-      ...pick(finding, ['id', 'title', 'severity', 'failedChecks']),
+      ...pick(finding, ['id', 'title', 'severity', 'failedChecks', 'replaces']),
       fingerprint: fingerprintOf(finding),
       isWaived: finding.waived !== null,
       failedSpecs: specsThatShow(finding, run),

@@ -19,7 +19,7 @@ export const ALL_TIME = '';
 const monthOf = (isoTime: string): string => isoTime.slice(0, 7);
 
 /** The schema version, stored in the file. New versions only add tables, so an older program can still use a newer file. */
-const TABLES_VERSION = 6;
+const TABLES_VERSION = 7;
 
 /** Despite its name, the column `cluster` holds the id of a series. Only in the tables `series` and `addresses` does it identify a cluster. */
 const TABLES = `
@@ -30,6 +30,8 @@ CREATE TABLE IF NOT EXISTS findings (run INTEGER NOT NULL REFERENCES runs (id), 
   severity TEXT NOT NULL, is_waived INTEGER NOT NULL);
 CREATE INDEX IF NOT EXISTS findings_by_run ON findings (run);
 CREATE TABLE IF NOT EXISTS failed_checks (run INTEGER NOT NULL REFERENCES runs (id), fingerprint TEXT NOT NULL, checks TEXT NOT NULL,
+  PRIMARY KEY (run, fingerprint)) WITHOUT ROWID;
+CREATE TABLE IF NOT EXISTS replaced_findings (run INTEGER NOT NULL REFERENCES runs (id), fingerprint TEXT NOT NULL, replaces TEXT NOT NULL,
   PRIMARY KEY (run, fingerprint)) WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS results (cluster TEXT NOT NULL, test_case TEXT NOT NULL, month TEXT NOT NULL, runs INTEGER NOT NULL, failures INTEGER NOT NULL,
   changes INTEGER NOT NULL, last_passed TEXT, last_failed TEXT, PRIMARY KEY (cluster, test_case, month)) WITHOUT ROWID;
@@ -79,6 +81,7 @@ const findingOf = (row: Row): RunFinding => ({
   severity: oneOf(row, 'severity', SEVERITIES),
   isWaived: flag(row, 'is_waived'),
   ...(row['checks'] === null ? {} : { failedChecks: text(row, 'checks').split(',') }),
+  ...(row['replaces'] === null ? {} : { replaces: JSON.parse(text(row, 'replaces')) }),
 });
 
 const changeOf = (row: Row): RunChange => ({
@@ -207,10 +210,12 @@ export class HistoryStore implements Disposable {
       values,
     );
     database.run('INSERT INTO permissions VALUES (?, ?)', [run, allowed.join()]);
-    for (const { fingerprint, id, title, severity, isWaived, failedChecks } of findings) {
+    for (const { fingerprint, id, title, severity, isWaived, failedChecks, replaces } of findings) {
       database.run('INSERT INTO findings VALUES (?, ?, ?, ?, ?, ?)', [run, fingerprint, id, title, severity, isWaived ? 1 : 0]);
       if (failedChecks !== undefined)
         database.run('INSERT OR REPLACE INTO failed_checks VALUES (?, ?, ?)', [run, fingerprint, failedChecks.join()]);
+      if (replaces !== undefined)
+        database.run('INSERT OR REPLACE INTO replaced_findings VALUES (?, ?, ?)', [run, fingerprint, JSON.stringify(replaces)]);
     }
     addSpecs(database, run, summary);
     this.#addResults(series, at, results);
@@ -277,8 +282,9 @@ export class HistoryStore implements Disposable {
       [seriesId, since],
     );
     const findingRows = database.all(
-      `SELECT f.*, c.checks, s.list FROM findings f JOIN runs r ON r.id = f.run
+      `SELECT f.*, c.checks, s.list, p.replaces FROM findings f JOIN runs r ON r.id = f.run
        LEFT JOIN failed_specs s ON s.run = f.run AND s.fingerprint = f.fingerprint
+       LEFT JOIN replaced_findings p ON p.run = f.run AND p.fingerprint = f.fingerprint
        LEFT JOIN failed_checks c ON c.run = f.run AND c.fingerprint = f.fingerprint WHERE r.cluster = ? AND r.at >= ?`,
       [seriesId, since],
     );
@@ -347,6 +353,7 @@ export class HistoryStore implements Disposable {
   forget(before: string): number {
     const database = this.#database;
     database.run('DELETE FROM findings WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
+    database.run('DELETE FROM replaced_findings WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
     database.run('DELETE FROM failed_checks WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
     database.run('DELETE FROM permissions WHERE run IN (SELECT id FROM runs WHERE at < ?)', [before]);
     forgetSpecs(database, before);

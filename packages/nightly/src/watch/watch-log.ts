@@ -1,6 +1,6 @@
 import { type Assessment, type ClusterChange, type Finding, fingerprintOf } from 'aisbf-check';
 import { plural } from 'aisbf-check/commands';
-import { areTestedAgain, compareRuns, type SpecsOnNodes, specsThatShow, testedSpecs } from 'aisbf-check/runs';
+import { areTestedAgain, compareRuns, identify, type SpecsOnNodes, specsThatShow, standsFor, testedSpecs } from 'aisbf-check/runs';
 
 /** Formats a time as `14:03:20`. It uses the local time zone, to match other logs of the same incident. */
 export const clockTime = (at: Date): string => at.toLocaleTimeString('en-GB');
@@ -40,9 +40,10 @@ export class WatchLog {
   }
 
   #resolveAllBut(findings: readonly Finding[], tested: SpecsOnNodes): void {
-    const found = new Set(findings.map(fingerprintOf));
+    const found = findings.map(identify);
     for (const [fingerprint, title] of this.#openFindings) {
-      if (found.has(fingerprint) || !areTestedAgain(this.#failedSpecs.get(fingerprint) ?? [], tested)) continue;
+      if (found.some((finding) => standsFor(finding, fingerprint)) || !areTestedAgain(this.#failedSpecs.get(fingerprint) ?? [], tested))
+        continue;
       this.#openFindings.delete(fingerprint);
       this.#write('RESOLVED', title);
     }

@@ -41,7 +41,7 @@ async function findLastGreenRun(currentRun: BaselineSubject, io: Pick<Io, 'cwd'>
     if (run?.document.exitCode !== 0) continue;
     // An empty scope means that the run covered the whole cluster.
     const runScope = scopeOf(run.view.record.started, allChecks);
-    if (runScope === '' || runScope === scope) return { name: path, findings: run.document.findings };
+    if (runScope === '' || runScope === scope) return { name: path, findings: run.document.findings, view: run.view };
   }
   const runKind = scope === '' ? 'whole run' : 'run';
   throw new UsageError(
@@ -57,6 +57,6 @@ export async function readBaseline(
 ): Promise<Baseline | undefined> {
   if (option === undefined) return undefined;
   if (option === LAST_GREEN) return findLastGreenRun(currentRun, io);
-  const { document } = await assessRecord(option, currentRun.checks, io);
-  return { name: option, findings: document.findings };
+  const { document, view } = await assessRecord(option, currentRun.checks, io);
+  return { name: option, findings: document.findings, view };
 }

@@ -1,55 +1,74 @@
-import { isEqual } from 'es-toolkit';
+import { difference } from 'es-toolkit';
+import { casesWithIds } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, SpecFailure } from '../../model/finding.js';
-import { fingerprintOf, includesFinding } from '../../model/fingerprint.js';
+import { identify, knownFormsOf } from '../../model/fingerprint.js';
 import { severityRank } from '../../model/severity.js';
-import { withUncovered } from './spec-failures.js';
+import { specOf } from '../../specs/spec-of.js';
+import type { Cause } from '../diagnosis.js';
+import { newFailuresOf } from './new-failures.js';
+import { expectationName, withUncovered } from './spec-failures.js';
+import { waivedPartsOf } from './waivers.js';
 
 /** An earlier run whose findings are already known. */
 export interface Baseline {
   /** The display name of the file in which that run was recorded. */
   readonly name: string;
   readonly findings: readonly Finding[];
+  /** The results of that run. Without them, a known finding is tolerated on whichever nodes its tests fail. */
+  readonly view?: RunView;
 }
 
-function isWorse(finding: Finding, earlier: Finding): boolean {
-  const isMoreSevere = severityRank(finding.severity) > severityRank(earlier.severity);
-  const failsNewSpec = (finding.specs ?? []).some((spec) => !earlier.specs?.includes(spec));
-  return isMoreSevere || failsNewSpec;
+type Known = Pick<Finding, 'severity' | 'specs' | 'unmet'>;
+
+function isWorse({ severity, specs = [] }: Finding, earlier: readonly Known[]): boolean {
+  const isMoreSevere = earlier.every((one) => severityRank(severity) > severityRank(one.severity));
+  return isMoreSevere || specs.some((spec) => !earlier.some((one) => one.specs?.includes(spec)));
 }
 
 /** All server errors count as one failure, because the same outage gives 500 on one day and 503 on the next. */
 const failureKey = ({ spec, expectation, status = 0 }: SpecFailure): string => JSON.stringify([spec, expectation, Math.min(status, 500)]);
 
 /** The JSON document of an earlier version names no expectations, and so covers all of them. */
-function newFailures({ unmet = [] }: Finding, earlier: Finding): readonly SpecFailure[] {
-  const known = new Set((earlier.unmet ?? unmet).map(failureKey));
+function newExpectations({ unmet = [] }: Finding, earlier: readonly Known[]): readonly SpecFailure[] {
+  const known = new Set(earlier.flatMap((one) => one.unmet ?? unmet.filter(({ spec }) => one.specs?.includes(spec))).map(failureKey));
   return unmet.filter((failure) => !known.has(failureKey(failure)));
 }
 
-/** Equal findings for several nodes or identities are one, so the baseline may have this one with more suspects, or in parts. */
-function earlierFormOf(finding: Finding, earlier: readonly Finding[]): Finding | undefined {
-  const fingerprint = fingerprintOf(finding);
-  const whole =
-    earlier.find((one) => fingerprintOf(one) === fingerprint) ?? earlier.find((one) => includesFinding(fingerprintOf(one), fingerprint));
-  if (whole !== undefined) return whole;
-  const parts = earlier.filter((one) => includesFinding(fingerprint, fingerprintOf(one)));
-  const isKnown = finding.culprits.every((suspect) => parts.some(({ culprits }) => culprits.some((other) => isEqual(other, suspect))));
-  const [first] = parts;
-  const unmet = parts.flatMap((part) => part.unmet ?? []);
-  return isKnown && first ? { ...first, specs: parts.flatMap(({ specs = [] }) => specs), ...(unmet.length > 0 && { unmet }) } : undefined;
+function testName({ ctx }: RunView, { cell }: JudgedCase): string {
+  const spec = specOf(ctx.cluster, cell);
+  const name = spec === undefined ? [cell.check, cell.route ?? cell.part ?? []].flat().join(' ') : `"${spec.name}"`;
+  return cell.node === undefined ? name : `${name} on ${cell.node}`;
 }
 
 /**
  * Marks the findings that the baseline already had as waived: they stay listed, but do not fail the run. A finding is not marked if it became
- * worse, if a spec fails at another expectation, or if it was already waived in the baseline.
+ * worse, if a further test or expectation fails, or if it was already waived in the baseline.
+ * @param run the results that the findings explain. An unfinished run has none
  */
-export function applyBaseline(findings: readonly Finding[], baseline: Baseline, now: Date): readonly Finding[] {
-  const earlierUnwaived = baseline.findings.filter(({ waived }) => waived === null);
+export function applyBaseline(
+  findings: readonly Finding[],
+  baseline: Baseline,
+  now: Date,
+  run?: { readonly view: RunView; readonly causes: readonly Cause[] },
+): readonly Finding[] {
+  const known = baseline.findings.filter(({ waived }) => waived === null).map((finding) => ({ ...finding, ...identify(finding) }));
   return findings.map((finding) => {
-    const earlier = earlierFormOf(finding, earlierUnwaived);
-    const isNew = earlier === undefined || isWorse(finding, earlier);
-    if (finding.waived !== null || isNew) return finding;
-    const uncovered = newFailures(finding, earlier);
+    if (finding.waived !== null) return finding;
+    const cause = run?.causes.find((one) => one.finding === finding);
+    // A waiver may cover one part of a merged finding, and the baseline the others.
+    const waived = run && cause?.claim ? waivedPartsOf(run.view, cause.claim, now) : [];
+    const earlier = knownFormsOf(identify(finding), [...known, ...waived]);
+    if (!known.some((one) => earlier.includes(one)) || isWorse(finding, earlier)) return finding;
+    const ids = difference(
+      cause?.cells ?? [],
+      waived.flatMap(({ cells }) => cells),
+    );
+    const tests =
+      run &&
+      baseline.view &&
+      newFailuresOf(run.view, finding, casesWithIds(run.view, ids), baseline.view).map((test) => testName(run.view, test));
+    const uncovered = [...newExpectations(finding, earlier).map(expectationName), ...(tests ?? [])];
     if (uncovered.length > 0) return withUncovered(finding, 'baseline', uncovered);
     const today = now.toISOString().slice(0, 'YYYY-MM-DD'.length);
     return { ...finding, waived: { reason: 'it is not new', expires: today, baseline: baseline.name } };

@@ -26,10 +26,12 @@ export function specFailuresIn(view: RunView, ids: readonly CaseId[]): Pick<Find
   return failures.length === 0 ? {} : { unmet: uniqBy(failures, (failure) => JSON.stringify(failure)) };
 }
 
+export const expectationName = ({ spec, expectation }: SpecFailure): string => `"${expectation}" of "${spec}"`;
+
 /** Says which failures keep a known finding from being tolerated. The other facts may show only the known failure. */
-export function withUncovered(finding: Finding, by: 'baseline' | 'waiver', failures: readonly SpecFailure[]): Finding {
+export function withUncovered(finding: Finding, by: 'baseline' | 'waiver', failures: readonly string[]): Finding {
   if (failures.length === 0) return finding;
-  const names = uniq(failures.map(({ spec, expectation }) => `"${expectation}" of "${spec}"`));
+  const names = uniq(failures);
   const more = names.length > MAX_LISTED ? ` and ${names.length - MAX_LISTED} more` : '';
   const fact = `the ${by} does not cover ${names.slice(0, MAX_LISTED).join(', ')}${more}`;
   return { ...finding, evidence: { ...finding.evidence, facts: [fact, ...finding.evidence.facts] } };

@@ -6,13 +6,15 @@ import { casesWithIds, isFailedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding, SpecFailure, Suspect } from '../../model/finding.js';
+import { fingerprintOf } from '../../model/fingerprint.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
+import { specNameOf } from '../../specs/short-forms.js';
 import { describeFinding } from '../describe/describe-finding.js';
 import type { NamedFinding } from '../describe/named-finding.js';
 import { catalogue, findDefinition } from '../findings/catalogue.js';
 import type { Claim } from '../rule.js';
 import { currentFindingId } from './finding-aliases.js';
-import { specFailuresIn, withUncovered } from './spec-failures.js';
+import { expectationName, specFailuresIn, withUncovered } from './spec-failures.js';
 import { isUntested } from './untested-waivers.js';
 
 const utcDateOf = (time: Date): string => time.toISOString().slice(0, 'YYYY-MM-DD'.length);
@@ -122,6 +124,19 @@ function toleratingWaivers(cluster: Cluster, subject: Subject, waivers: readonly
 
 const withParts = (subject: Subject): readonly Subject[] => [subject, ...(subject.parts ?? []).flatMap(withParts)];
 
+/** Returns the findings that a claim replaced, and that a waiver tolerates. */
+export function waivedPartsOf(view: RunView, claim: Claim, now: Date) {
+  const { cluster } = view.ctx;
+  const active = cluster.waivers.filter((waiver) => !isExpired(waiver, now));
+  const partsOf = ({ replaced = [] }: Claim): readonly Claim[] => replaced.flatMap((part) => [part, ...partsOf(part)]);
+  return partsOf(claim).flatMap((part) => {
+    const subject = subjectOf(view, part);
+    if (toleratingWaivers(cluster, subject, active).length === 0) return [];
+    const specs = casesWithIds(view, part.explains).flatMap(({ cell }) => specNameOf(cell) ?? []);
+    return { ...subject, fingerprint: fingerprintOf(subject), specs, cells: part.explains };
+  });
+}
+
 function unknownIdHint(id: string): readonly string[] {
   if (findDefinition(currentFindingId(id)) !== undefined) return [];
   const knownIds = catalogue.map((finding) => finding.id);
@@ -170,7 +185,7 @@ export function applyWaivers(
       return withUncovered(
         finding,
         'waiver',
-        withParts(subject).flatMap((one) => matchOf(cluster, one, active).uncovered),
+        withParts(subject).flatMap((one) => matchOf(cluster, one, active).uncovered.map(expectationName)),
       );
     const { reason, link, expires } = waiver;
     return { ...finding, waived: { reason, ...omitUndefined({ link }), expires, daysLeft: daysLeft(expires, now) } };

@@ -27,7 +27,7 @@ const probesOf = ({ verdict }: JudgedCase, { seen }: RunView): readonly Observat
   verdict.evidence.flatMap((key) => seen.get(key) ?? []);
 
 /** True if the test case lacks a result because of the run, its permissions, the cluster file or this machine. */
-function isUnrelatedToCluster(testCase: JudgedCase, view: RunView): boolean {
+export function isUnrelatedToCluster(testCase: JudgedCase, view: RunView): boolean {
   const { data } = testCase.verdict;
   if (isSkippedForMissingSetting(testCase.verdict) || hasCode(testCase, 'store-access') || TOOL_SKIP_REASONS.includes(data['because']))
     return true;

@@ -1,6 +1,15 @@
 import { partition, uniqBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
-import { casesOfCheck, casesWithIds, dataStrings, didNotPass, isFailedCase, isPassedCase, unique } from '../../judge/result-queries.js';
+import {
+  casesOfCheck,
+  casesWithIds,
+  dataStrings,
+  didNotPass,
+  failedWith,
+  isFailedCase,
+  isPassedCase,
+  unique,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { FactorName } from '../../model/finding.js';
@@ -19,6 +28,8 @@ import { locatedClaims } from './located-claims.js';
 /** The kinds of suspect that have controls. Every request may need a store or a setting. */
 const COMPARED_KINDS = ['node', 'identity', 'route', 'provider', 'entry'] as const satisfies readonly FactorName[];
 
+const isComparison = (testCase: JudgedCase): boolean => failedWith(testCase, 'differs', 'differs-no-majority');
+
 /** True if one of the suspects has no greater share of these failures than the other components of its kind. */
 function hasSuspectLikeControls(view: RunView, claim: Claim, kind: FactorName, ids: readonly CaseId[]): boolean {
   const suspects = suspectsOf(claim, kind);
@@ -26,7 +37,7 @@ function hasSuspectLikeControls(view: RunView, claim: Claim, kind: FactorName, i
   const failures = cases.some(isFailedCase) ? cases.filter(isFailedCase) : cases;
   const blamedBy = (failure: JudgedCase): readonly string[] => {
     // A comparison fails on the minority, and either side of it may be the wrong one.
-    const otherSide = kind === 'node' ? dataStrings(failure, 'comparedWith') : [];
+    const otherSide = kind === 'node' && isComparison(failure) ? dataStrings(failure, 'comparedWith') : [];
     const own = levelsOf(failure, kind);
     const isOtherSide =
       otherSide.length > 0 && otherSide.every((node) => suspects.includes(node)) && !own.some((node) => suspects.includes(node));
@@ -97,7 +108,9 @@ const isRefuted = (view: RunView, claim: Claim): boolean => isRefutedByControls(
 function locateAgain(view: RunView, refuted: Claim, upheld: readonly Claim[]): readonly Claim[] {
   const explained = explainedBy(upheld);
   const open = new Set(refuted.explains.filter((id) => !explained.has(id)));
-  const others = new Set(view.cells.filter((testCase) => !isPassedCase(testCase) && !open.has(testCase.id)).map(({ id }) => id));
+  // The rates of comparisons would only name the minority.
+  const isLocatable = (testCase: JudgedCase): boolean => open.has(testCase.id) && !isComparison(testCase);
+  const others = new Set(view.cells.filter((testCase) => !isPassedCase(testCase) && !isLocatable(testCase)).map(({ id }) => id));
   const located = locatedClaims(view, attributionsOf(view, others)).filter((claim) => !isRefuted(view, claim));
   const nowExplained = explainedBy(located);
   const cells = casesWithIds(view, open).filter((testCase) => isFailedCase(testCase) && !nowExplained.has(testCase.id));
@@ -112,5 +125,5 @@ function locateAgain(view: RunView, refuted: Claim, upheld: readonly Claim[]): r
 /** Holds every claim to the record, whoever made it: its suspects fail more than their controls, and no success contradicts its title. */
 export const verifyClaims: Law = (view, claims) => {
   const [refuted, upheld] = partition(claims, (claim) => isRefuted(view, claim));
-  return refuted.reduce((all, claim) => [...all, ...locateAgain(view, claim, all)], upheld);
+  return refuted.reduce((all, claim) => all.concat(locateAgain(view, claim, all)), upheld);
 };

@@ -119,6 +119,16 @@ describe('one cause is one finding', () => {
     expect(users(['alice', 'bob'], ['alice', 'bob'])).toMatchObject([{ waived: { reason: 'known' } }]);
   });
 
+  it('of which a waiver may cover one, and a baseline the other', () => {
+    const run = diagnosedWith({
+      edits: ['alice', 'bob'].map(noScope),
+      checks: ['identities'],
+      cluster: () => ({ waivers: [waiverFor('alice')] }),
+    });
+    const baseline = { name: 'monday', ...diagnosedWith({ edits: [noScope('bob')], checks: ['identities'] }) };
+    expect(applyBaseline(run.findings, baseline, new Date(), run)).toMatchObject([{ waived: { baseline: 'monday' } }]);
+  });
+
   it('which a baseline knows in parts or as a whole, but not for a further user', () => {
     const [alice, bob, together] = [users(['alice']), users(['bob']), users(['alice', 'bob'])];
     const isKnown = (now: typeof alice, findings: typeof alice) =>
