@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { diagnosed } from '../../../testing/stored/diagnosed.js';
-import { failing } from '../../../testing/stored/given-results.js';
+import { failing, withCluster } from '../../../testing/stored/given-results.js';
 import { healthy } from '../../../testing/stored/records.js';
-import { withCluster, withResults } from '../../../testing/stored/with-results.js';
+import { withResults } from '../../../testing/stored/with-results.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { isFailedCase } from '../../judge/result-queries.js';
 import { diagnoseFully } from '../diagnose.js';
