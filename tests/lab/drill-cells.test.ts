@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mapValues, pick, sortBy } from 'es-toolkit';
@@ -172,4 +172,33 @@ test(`the order of outages changes no cell, and --assume gives results (AISBF_CH
   }
   expect(other.exitCode).toBe(0);
   expect(renderText(other)).toMatch(/PASS {2}4 of 4 required outage tests passed; .* Stand-ins were assumed for login\./);
+});
+
+test('names a spare that loses tools or has a doubled path, and asks for the response that it cannot make up', async () => {
+  const config = await mkdtemp(join(folder, 'spares-'));
+  const { first, spare, local } = JSON.parse(await readFile(join(folder, 'providers.json'), 'utf8')).providers;
+  const rotation = (...ids: readonly string[]) => ({
+    model_name: 'r',
+    providers: ids.map((provider_id, index) => ({ provider_id, models: [{ name: 'a', weight: 9 - index }] })),
+  });
+  const tools = [{ type: 'function', function: { name: 'get' } }];
+  const specs = [
+    { name: 'tools', chat: { model: 'rotation:local', prompt: 'call', tools }, expect: { toolCall: ['get', 'get'] } },
+    { name: 'path', chat: { model: 'rotation:pasted', prompt: 'hi' } },
+    { name: 'hard', chat: { model: 'first/a', prompt: 'shout' }, expect: { content: { matches: '^[^a-z]+$' } } },
+  ];
+  const files = {
+    providers: { providers: { first, local, spare: { ...spare, endpoint: `${spare.endpoint}/v1/chat/completions` } } },
+    rotations: { rotations: { local: rotation('first', 'local'), pasted: rotation('first', 'spare') } },
+    cluster: {
+      nodes: ['http://127.0.0.1:1'],
+      identities: [{ id: 'ops', kind: 'global', token: `\${OPS_TOKEN}` }],
+      specs: specs.map((spec) => ({ ...spec, as: 'ops' })),
+    },
+  };
+  for (const [name, content] of Object.entries(files)) await writeFile(join(config, `${name}.json`), JSON.stringify(content, null, 1));
+  const spares = await runDrill(await planDrill({ config, cluster: join(config, 'cluster.json'), engine: 'native', only: ['provider'] }));
+  expect(row('tools', spares)?.cells[0]).toMatchObject({ status: 'fail', advice: expect.stringMatching(/drop tools .* ollama \(local\)/) });
+  expect(row('path', spares)?.cells[0]).toMatchObject({ status: 'fail', advice: expect.stringContaining('The endpoint of spare') });
+  expect(row('hard', spares)?.healthy).toMatchObject({ status: 'unknown', reason: expect.stringContaining('script this response') });
 });

@@ -93,7 +93,9 @@ test('the table gives a route its own providers, and a spec only where it differ
   expect(result.stderr).toMatch(/\[2\/17\] alpha down \(about \d.* left\)/);
 });
 
-test('names the specs that notice each symptom', () => {
+test('names the specs that notice each symptom, in the files only', async () => {
+  expect(result.stdout).not.toContain('playbook');
+  expect(await read('reports/drill.md')).toContain('Your specs notice 4');
   const ofUser = ['route support', 'orders stay with our providers', 'no answer comes from staging'];
   expect(report.symptoms.map(({ noticedBy }) => noticedBy)).toEqual([
     expect.arrayContaining([...ofUser, 'route chat-default']),

@@ -32,6 +32,7 @@ const blocksOf = (page: string) =>
 const originals = [
   ...blocksOf('README.md'),
   ...blocksOf('docs/specs.md'),
+  read('tests/docs/mutants/agent.yaml'),
   ...readdirSync(join(ROOT, EXAMPLES)).map((file) => read(`${EXAMPLES}/${file}`)),
 ].flatMap((text): WrittenSpec[] => {
   // Longer time limits keep the originals green on a busy machine, and polling would only delay the mutants.
@@ -43,6 +44,7 @@ const originals = [
 
 const script = [
   SPLIT_REPLY,
+  { when: { contains: 'both orders' }, toolCall: [{ name: 'get_order' }, { name: 'get_order' }] },
   { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
   { when: { contains: 'status as JSON' }, json: { status: 'shipped' } },
   { when: { contains: 'Classify' }, json: { topic: 'shipping' } },
@@ -69,6 +71,7 @@ test(`no mutant of a recipe or an example passes without a warning (AISBF_CHECK_
   const cwd = mkdtempSync(join(tmpdir(), 'aisbf-check-mutants-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   writeFileSync(join(cwd, 'aisbf-check.yaml'), `${observedBriefly(lab.clusterFile)}specs: [specs/]\n`);
+  writeFileSync(join(cwd, 'request.json'), read('tests/docs/mutants/request.json'));
   const run = (...args: readonly string[]) =>
     new Promise<{ stdout: string; stderr: string }>((resolve) => {
       const options = { cwd, env: { ...process.env, ...lab.env }, maxBuffer: 2 ** 28 };
@@ -78,7 +81,7 @@ test(`no mutant of a recipe or an example passes without a warning (AISBF_CHECK_
     rmSync(join(cwd, 'specs'), { recursive: true, force: true });
     mkdirSync(join(cwd, 'specs'));
     for (const { id, spec } of specs) {
-      const target = 'as' in spec ? { on: 'aisbf-1' } : {};
+      const target = 'as' in spec ? { on: JSON.stringify(spec).includes('sameOnAllNodes') ? 'nodes' : 'aisbf-1' } : {};
       writeFileSync(join(cwd, `specs/${id}.yaml`), withoutQuotes(stringify([{ ...spec, ...target, name: `${id} ${spec['name']}` }])));
     }
     return run('diagnose', '--check', 'specs', '--allow', 'spends,mutates,harm', ...args);

@@ -1,5 +1,6 @@
+import { mapValues } from 'es-toolkit';
 import type { Observation, Response } from '../../../packages/aisbf-check/src/model/observation.js';
-import type { Expected, Spec } from '../../../packages/aisbf-check/src/model/spec.js';
+import type { Expected, ExpectedCall, Spec } from '../../../packages/aisbf-check/src/model/spec.js';
 
 const HOUR_MS = 3_600_000;
 
@@ -12,6 +13,15 @@ export const assertedValues = ({ steps }: Spec): readonly { readonly step: numbe
     return [...expect, ...defaults].map((expected) => ({ step, expected }));
   });
 
+const callOf = ({ name, arguments: matchers = {} }: ExpectedCall) => ({
+  id: 'added',
+  type: 'function',
+  function: { name, arguments: JSON.stringify(mapValues(matchers, ({ equals }) => equals)) },
+});
+
+const withCalls = (body: string, change: (calls: readonly unknown[]) => readonly unknown[]): string =>
+  JSON.stringify(JSON.parse(body), (key, value) => (key === 'tool_calls' ? change(value) : value));
+
 function changedBody(body: string, expected: Expected): string {
   switch (expected.kind) {
     case 'content':
@@ -19,7 +29,14 @@ function changedBody(body: string, expected: Expected): string {
     case 'contentSchema':
       // This renames the first key of the JSON inside the content.
       return body.replace('\\"', '\\"x');
+    case 'contentJson':
+      return body.replace(String(expected.matcher.equals), '$&x');
+    case 'forbiddenToolCall':
+      return withCalls(body, (calls) => [...calls, callOf(expected)]);
+    case 'noOtherToolCall':
+      return withCalls(body, (calls) => [...calls, callOf({ name: expected.names[0] ?? '' })]);
     case 'toolCall':
+      if (expected.besides !== undefined) return withCalls(body, (calls) => calls.slice(1));
       return body.replaceAll(String(Object.values(expected.arguments ?? {})[0]?.equals ?? expected.name), '$&0');
     case 'servedBy':
       return JSON.stringify({ ...JSON.parse(body), aisbf_failover: { used: { provider: 'stranger' } } });

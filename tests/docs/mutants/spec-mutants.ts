@@ -21,10 +21,10 @@ function misspell(word: string, random: () => number): string {
 const VALUES: readonly (readonly [SpecMutant['kind'], RegExp])[] = [
   ['identity', /\.as(\.\d+)?$/],
   ['model', /\.(model|each\.route\.\d+|servedBy\.\d+)$/],
-  ['path', /\.request$/],
-  ['field', /\.(sameOnAllNodes|capture\.\w+|required\.\d+|(toolCall|function)\.name)$/],
+  ['path', /\.(request|file)$/],
+  ['field', /\.(sameOnAllNodes|capture\.\w+|required\.\d+|(toolCall.*|function)\.name)$/],
 ];
-const KEYS = /\.expect(\.(json|headers|toolCall\.arguments|.*properties))?$/;
+const KEYS = /\.expect(\.(json|contentJson|headers|toolCall|toolCall.*\.arguments|.*properties))?$/;
 
 /** Matches a word, except a method, a variable, and the start of an id that the spec makes up. */
 const WORD = /(?<![\w{])[a-z][A-Za-z_]+\b(?!-\{)/g;

@@ -23,6 +23,8 @@ const same = (expression: string): string => `request: GET /api/v1/models, expec
 test.each([
   [same('sort(data[].ID)'), 'fail', 'did you mean id?'],
   [same('{a: dta}'), 'fail', 'did you mean data?'],
+  [`on: n1, ${same('data[].id')}`, 'warn', 'leaves at most one node'],
+  [`on: n1, steps: [{ request: GET / }, { on: nodes, ${same('data[].id')} }]`, 'pass', ''],
   [same('data[].owner'), 'warn', 'no field owner'],
   ['as: ops, request: GET /api/rotatoins, expect: { status: 4xx }', 'fail', 'did you mean /api/rotations?'],
   ['as: ops, request: GET /nowhere, expect: { status: [403, 404] }', 'warn', 'write status: 404'],
@@ -41,6 +43,17 @@ test.each([
   const { document } = await runSpecs(`- { name: a, ${keys} }`, node, { allow: ['spends'] });
   const facts = document.findings.flatMap(({ evidence }) => evidence.facts).join();
   expect({ verdict: document.verdict, facts }).toEqual({ verdict, facts: expect.stringContaining(text) });
+});
+
+test.each([
+  [['a', 'b'], 'pass'],
+  [['a', 'a'], 'warn'],
+  [[''], 'warn'],
+])('tool calls with the ids %j: %s', async (ids, verdict) => {
+  const tool_calls = ids.map((id) => ({ id, type: 'function', function: { name: 'get', arguments: '{}' } }));
+  const spec = '- { name: a, as: ops, chat: { model: beta/m, prompt: hi }, expect: { toolCall: get } }';
+  const { document } = await runSpecs(spec, () => completion({ content: null, tool_calls }), { allow: ['spends'] });
+  expect(document.verdict).toBe(verdict);
 });
 
 test('an unclear default is one warning at its line, which fails the run only on request', async () => {
