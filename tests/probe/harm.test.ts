@@ -65,7 +65,7 @@ test('a provider gets no second chat on a node where it failed, but other provid
   const observations = await sent([server.url], chats);
   expect(told(observations)).toEqual(['answered', 'would-trip-cooldown', 'answered', 'answered']);
   const outcome = observations[1]?.outcome;
-  expect(outcome?.kind === 'withheld' && outcome.detail).toMatch(/bad failed on n1 before: .*500/);
+  expect(outcome?.kind === 'withheld' && outcome.detail).toMatch(/bad already failed a chat with status 500 on n1/);
 });
 
 test('a failure on one node says nothing about another', async () => {
@@ -150,7 +150,7 @@ test('a chat that exceeds its latency limit is repeated once', async () => {
   const observations = await sent([server.url], chats);
   expect(told(observations)).toEqual(['answered', 'answered', trips, trips, 'answered', 'answered']);
   const outcome = observations[2]?.outcome;
-  expect(outcome?.kind === 'withheld' && outcome.detail).toMatch(/late failed on n1 before: completed too late/);
+  expect(outcome?.kind === 'withheld' && outcome.detail).toMatch(/late already completed a chat too late on n1/);
 });
 
 /** Responds to chats after the given delays, in order, and to later ones at once. */

@@ -42,8 +42,8 @@ test.each<[string, string, AisbfCheckOptions, string, RegExp]>([
   [FAILING, WAIVER, {}, 'skipped', /^waived until 2999-01-01.*known/],
   [`${FAILING}, skip: later`, 'require: [specs]', {}, 'skipped', /later/],
   [CHAT, '', {}, 'skipped', /spends/],
-  [CHAT, 'require: [specs]', {}, 'broken', /^no result: .*spends/],
-  [CHAT, 'budget: { tokens: 1 }', { allow: ['spends'] }, 'broken', /^no result: .*budget/],
+  [CHAT, 'require: [specs]', {}, 'broken', /^Not sent: .*spends/],
+  [CHAT, 'budget: { tokens: 1 }', { allow: ['spends'] }, 'broken', /^Not sent: .*budget/],
 ])('%s with %j and %j is %s', async (spec, clusterKeys, options, state, message) => {
   const { outcome, findings } = await run(spec, clusterKeys, options);
   expect(outcome).toMatchObject({ state, message: expect.stringMatching(message) });

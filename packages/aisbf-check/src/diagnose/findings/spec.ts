@@ -114,10 +114,15 @@ export const specFailsOnComponent = {
         'Send the request to the endpoint of {suspects} itself. If it fails there too, change the model or the route. If not, the request is altered on its way.',
     },
     'provider-error': {
-      title: '{specsFail} with an error of {suspects}',
+      title: '{specsFail} with an error from {suspects}',
       layer: 'provider',
       fix: null,
-      firstCheck: "Look for the error of {suspects} in a node's log.",
+      firstCheck: "Look for the error from {suspects} in a node's log.",
+    },
+    'empty-answer': {
+      title: '{specsFail}: empty answer from {anySuspect}',
+      firstCheck:
+        'Send the request to the provider itself. If that answer is empty too, raise max_tokens, or change the prompt or the model.',
     },
     'no-response': {
       title: '{specsFail}: no response from {suspects}',

@@ -6,6 +6,7 @@ import { suspectsName } from '../../model/fingerprint.js';
 import { repeatRequestCommand } from '../describe/failed-request.js';
 import { rerunDiagnoseCommand } from '../describe/follow-up.js';
 import { joinAllNames } from '../describe/suspect-names.js';
+import { decisiveExchange } from '../facts/gateway-responses.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 import { answerFacts, cacheFacts, droppedFieldsOf, droppedPartOf, repeatFacts } from './answer-facts.js';
@@ -22,6 +23,12 @@ const MAX_FACTS = 4;
 export const MAX_COMMAND_LENGTH = 800;
 /** The longest spec name that keeps a title within 70 characters, for titles without and with the name of a component. */
 const MAX_NAME_LENGTH = { alone: 57, varying: 42, withComponent: 26, withField: 26 } as const;
+
+function answerVariantOf(view: RunView, failures: readonly JudgedCase[], kind: FailureScope['kind']) {
+  const isEmptyAnswer = (failure: JudgedCase): boolean => decisiveExchange(view, failure)?.reading.meaning.isEmpty === true;
+  if (kind === 'provider-error' && failures.every(isEmptyAnswer)) return 'empty-answer';
+  return kind === 'node' && failures.every((failure) => hasWrongAnswer(view, failure)) ? 'completions' : undefined;
+}
 
 function shortened(name: string, max: number): string {
   const characters = [...name];
@@ -109,8 +116,8 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
   const { kind, suspects, rivals = [] } = scope;
   const finding = {
     id: 'spec-fails-on-component',
-    variants: [kind, kind === 'node' && failures.every((failure) => hasWrongAnswer(view, failure)) ? 'completions' : limit],
-    values: { specsFail: titleStart, answerers },
+    variants: [kind, answerVariantOf(view, failures, kind) ?? limit],
+    values: { specsFail: titleStart, answerers, anySuspect: suspects.map(({ level }) => level).join(' or ') },
   } as const;
   const claim = makeClaim(RULE, { ...commonFields, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });
   // Without its repeats, the finding would have named the spec.

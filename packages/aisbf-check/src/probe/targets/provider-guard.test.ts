@@ -17,9 +17,7 @@ function afterHang(cacheGone: Outcome | undefined, request = chat(node('n1'), 'd
 
 describe('while the declared Redis is unreachable', () => {
   it('one chat that hangs on a node stops all other chats to that node', () => {
-    expect(afterHang(GONE).forbids(other, ['n1'])).toBe(
-      'Redis is unreachable, and a request that needs it hung on n1 before: one is enough to know',
-    );
+    expect(afterHang(GONE).forbids(other, ['n1'])).toBe('Redis is unreachable, and a request that needs it already hung on n1');
     expect(afterHang(GONE).forbids(chat(node('n2'), 'direct', ['beta'], 2), ['n2'])).toBeUndefined();
   });
 

@@ -6,10 +6,13 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import { type ChatResult, isLateCompletion, NEVER_SENT } from './chat-result.js';
 import { UnknownProviderGuard } from './unknown-provider-guard.js';
 
-const describeResult = (result: ChatResult): string =>
-  result.kind === 'unanswered'
-    ? `no response (${failureText(result.class)})`
-    : `${result.code === 'completed' ? 'completed' : 'no completion'}${result.late ? ' too late' : ''}, status ${result.status}`;
+function describeResult({ chat }: HttpRequest, result: ChatResult): string {
+  const call = chat?.stream ? 'stream' : 'chat';
+  if (result.kind === 'unanswered') return `left a ${call} unanswered (${failureText(result.class)})`;
+  if (result.code === 'completed') return `completed a ${call} too late`;
+  if (result.status !== 200) return `failed a ${call} with status ${result.status}`;
+  return chat?.stream ? 'broke off a stream' : 'returned a malformed response';
+}
 
 export function countsAgainstProvider(result: ChatResult): boolean {
   if (result.kind === 'unanswered') return !NEVER_SENT.has(result.class);
@@ -80,9 +83,8 @@ export class ProviderGuard {
 
   /** Takes over a failure from an earlier run, so that this run does not add a second one. */
   failedEarlier({ node, provider }: FailedCall): void {
-    const why = 'a call failed there in an earlier attempt';
-    this.#setState(provider, node, { isHealthy: false, why, trouble: 'earlier-run' });
-    this.#unknownProviders.stop(provider, why);
+    this.#setState(provider, node, { isHealthy: false, why: 'failed an earlier attempt', trouble: 'earlier-run' });
+    this.#unknownProviders.stop(provider, 'a call failed in an earlier attempt');
   }
 
   /** Notes that a node responded, so a chat through the balancer may reach it. */
@@ -122,7 +124,7 @@ export class ProviderGuard {
     if (!failed && !provesHealth) return;
     for (const target of targets) {
       for (const provider of chat.providers) {
-        if (failed) this.#recordFailure(provider, target, request.key, result);
+        if (failed) this.#recordFailure(provider, target, request, result);
         else this.#recordSuccess(provider, target);
       }
     }
@@ -170,10 +172,11 @@ export class ProviderGuard {
     return (this.#firstTargets.get(declared.call) ?? target) === target;
   }
 
-  #recordFailure(provider: string, target: string, requestKey: string, result: ChatResult): void {
+  #recordFailure(provider: string, target: string, request: HttpRequest, result: ChatResult): void {
     const previousState = this.#stateOf(provider, target);
-    const blocked: ProviderState = { isHealthy: false, why: `${describeResult(result)} to ${requestKey}`, trouble: troubleOf(result) };
-    const lateChat: LateChat = { requestKey, previousState, isFirst: previousState?.lateChat === undefined };
+    const why = `${request.chat?.providers?.length === 1 ? '' : 'is in a route that '}already ${describeResult(request, result)}`;
+    const blocked: ProviderState = { isHealthy: false, why, trouble: troubleOf(result) };
+    const lateChat: LateChat = { requestKey: request.key, previousState, isFirst: previousState?.lateChat === undefined };
     this.#setState(provider, target, isLateCompletion(result) ? { ...blocked, lateChat } : blocked);
   }
 
@@ -189,8 +192,7 @@ export class ProviderGuard {
     const { chat } = request;
     if (this.harmAllowed || !needsCache(request)) return undefined;
     const hungTarget = this.#cacheGone !== undefined ? targets.find((target) => this.#hungTargets.has(target)) : undefined;
-    if (hungTarget !== undefined)
-      return `Redis is unreachable, and a request that needs it hung on ${hungTarget} before: one is enough to know`;
+    if (hungTarget !== undefined) return `Redis is unreachable, and a request that needs it already hung on ${hungTarget}`;
     if (!chat) return undefined;
     if (chat.sentinel !== undefined) return this.#unknownProviders.forbids(chat.sentinel);
     if (!chat.providers) return `skipped to protect providers: which of them ${request.key} may reach is unknown`;
@@ -206,7 +208,7 @@ export class ProviderGuard {
           const isSecondChance = state.lateChat.isFirst && !needsDirectSuccess;
           if (repeatsLateChat || isSecondChance || chat.timesStore) continue;
         }
-        if (state && !state.isHealthy) return `${provider} failed on ${target} before: ${state.why}`;
+        if (state && !state.isHealthy) return `${provider} ${state.why} on ${target}`;
         const mayReachTarget = !throughBalancer || this.#respondingTargets.has(target);
         if (needsDirectSuccess && state === undefined && mayReachTarget && !(this.sharesControls && this.#works(provider))) {
           return `${provider} has not completed a direct chat on ${target}, and a failure within ${describeChat(chat, throughBalancer)} could put it into cooldown`;

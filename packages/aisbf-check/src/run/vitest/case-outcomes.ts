@@ -37,6 +37,9 @@ const hasSpecResult = (judged: JudgedCase): judged is JudgedCase & { readonly ve
 
 export const NOT_IN_RUN: TestOutcome = { state: 'broken', message: 'no result: the run did not include this test' };
 
+const withoutResult = (code: string, reason: string): string =>
+  code === 'withheld' ? `Not sent: ${reason.replace(/^(skipped|not sent): /, '')}` : `no result: ${reason}`;
+
 export class CaseOutcomes {
   readonly #cases: ReadonlyMap<CaseId, JudgedCase>;
   /** The report's findings by fingerprint. These also count as waived if the baseline run had them. The findings in `assessment.causes` do not. */
@@ -124,7 +127,7 @@ export class CaseOutcomes {
     const failure = failureDetails({ spec, first: judged, cases: [judged] }, this.assessment.view);
     return {
       state: status === 'fail' ? 'failed' : 'broken',
-      message: this.#message(judged, status === 'fail' ? reason : `no result: ${reason}`, ...this.#notesOn(judged)),
+      message: this.#message(judged, status === 'fail' ? reason : withoutResult(result.code, reason), ...this.#notesOn(judged)),
       ...this.#sourceOf(failure),
       diff: expectedJson === undefined || receivedJson === undefined ? undefined : { expected: expectedJson, actual: receivedJson },
       durationMs: latencyMs,
