@@ -122,11 +122,12 @@ const CASES: Readonly<Record<string, readonly (readonly [keys: string, outcome: 
 
 describe.each(Object.entries(CASES))('%s', (_kind, cases) => {
   test('in every way of writing it', async () => {
-    const file = cases.map(([keys], index) => `- name: case ${index}\n  on: [n1]\n  ${keys}\n`).join('');
-    const { document, results } = await runSpecs(file, node, { allow: ['spends', 'harm'] });
+    const targetOf = (keys: string): string => (keys.includes('sameOnAllNodes') ? 'nodes' : 'n1');
+    const file = cases.map(([keys], index) => `- name: case ${index}\n  on: ${targetOf(keys)}\n  ${keys}\n`).join('');
+    const { document } = await runSpecs(file, node, { allow: ['spends', 'harm'] });
     for (const [index, [keys, outcome]] of cases.entries()) {
       const warnings = document.specs?.[index]?.warnings?.map(({ message }) => message).join('; ');
-      const { status, reason } = results[index] ?? {};
+      const { status, reason } = document.specs?.[index]?.tests[0] ?? {};
       expect.soft(status === 'pass' && warnings ? `warn: ${warnings}` : `${status}: ${reason}`, keys).toMatch(outcome);
     }
   });

@@ -53,7 +53,8 @@ test.each([
   const tool_calls = ids.map((id) => ({ id, type: 'function', function: { name: 'get', arguments: '{}' } }));
   const spec = '- { name: a, as: ops, chat: { model: beta/m, prompt: hi }, expect: { toolCall: get } }';
   const { document } = await runSpecs(spec, () => completion({ content: null, tool_calls }), { allow: ['spends'] });
-  expect(document.verdict).toBe(verdict);
+  const findings = verdict === 'pass' ? [] : [{ title: expect.stringContaining('without unique ids') }];
+  expect(document).toMatchObject({ verdict, findings });
 });
 
 test('an unclear default is one warning at its line, which fails the run only on request', async () => {

@@ -22,7 +22,13 @@ export interface SourceLocation {
 }
 
 /** Says why a line of a spec may not test what its author meant, and what to write. */
-export type SpecWarning = { readonly line: number; readonly column: number; readonly message: string };
+export type SpecWarning = {
+  readonly line: number;
+  readonly column: number;
+  readonly message: string;
+  /** Set if the response is at fault, and not the line. */
+  readonly cause?: 'call-ids';
+};
 
 export type JsonType = 'string' | 'number' | 'boolean' | 'array' | 'object' | 'null';
 

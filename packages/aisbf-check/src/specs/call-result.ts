@@ -32,7 +32,9 @@ export const locatedAt = (result: SpecResult, { file }: Spec, { line, column, te
 });
 
 export const warningsAt = (evaluation: Evaluation, { line, column }: SourceLocation): readonly SpecWarning[] =>
-  evaluation.kind === 'met' && evaluation.warning !== undefined ? [{ line, column, message: evaluation.warning }] : [];
+  evaluation.kind === 'met' && evaluation.warning !== undefined
+    ? [{ line, column, message: evaluation.warning, ...(evaluation.cause && { cause: evaluation.cause }) }]
+    : [];
 
 export function withWarnings(result: SpecResult, added: readonly SpecWarning[]): SpecResult {
   if (added.length === 0) return result;

@@ -45,6 +45,12 @@ export const specUnclear = {
   symptom: null,
   fix: null,
   firstCheck: 'Correct that line of the spec, or say there what is meant.',
+  variants: {
+    'call-ids': {
+      title: '{place} got tool calls without unique ids',
+      firstCheck: 'Send the request to the provider itself. If its ids are empty or equal too, update that server or use another model.',
+    },
+  },
 } as const satisfies FindingDefinition;
 
 /** The failures can be traced to components, the {suspects}. The placeholder {specsFail} begins the title and says which specs fail. */

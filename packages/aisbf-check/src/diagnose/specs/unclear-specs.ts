@@ -9,7 +9,9 @@ import { rerunDiagnoseCommand } from '../describe/follow-up.js';
 import type { Claim } from '../rule.js';
 import { casesBySpec } from './spec-cases.js';
 
-const storedWarnings = z.array(z.object({ line: z.number(), column: z.number(), message: z.string() })).catch([]);
+const storedWarnings = z
+  .array(z.object({ line: z.number(), column: z.number(), message: z.string(), cause: z.literal('call-ids').exactOptional() }))
+  .catch([]);
 
 export const warningsIn = ({ data }: JudgedCase['verdict']): readonly SpecWarning[] =>
   'warnings' in data ? storedWarnings.parse(data['warnings']) : [];
@@ -24,18 +26,25 @@ interface UnclearLine {
   readonly place: string;
   readonly specs: readonly string[];
   readonly messages: readonly string[];
+  readonly isAboutCallIds: boolean;
 }
 
 function unclearLines(view: RunView): readonly UnclearLine[] {
   const warnings = (view.ctx.cluster.specs ?? []).flatMap((spec) => {
     const cases = casesBySpec(view).get(spec.name);
     if (cases === undefined || spec.skip !== undefined) return [];
-    return warningsOfSpec(spec, cases).map(({ line, message }) => ({ name: spec.name, place: `${spec.file}:${line}`, message }));
+    return warningsOfSpec(spec, cases).map(({ line, message, cause }) => ({
+      cause,
+      name: spec.name,
+      place: `${spec.file}:${line}`,
+      message,
+    }));
   });
   return [...groupedBy(warnings, ({ place }) => place)].map(([place, group]) => ({
     place,
     specs: uniq(group.map(({ name }) => name)),
     messages: uniq(group.map(({ message }) => message)),
+    isAboutCallIds: group.every(({ cause }) => cause === 'call-ids'),
   }));
 }
 
@@ -43,8 +52,9 @@ function findingOf(view: RunView, lines: readonly UnclearLine[]): Finding {
   const { place = '', specs = [] } = lines[0] ?? {};
   const culprits = specs.map((level): Suspect => ({ factor: 'spec', level }));
   const facts = lines.flatMap((line) => line.messages.map((message) => `${line.place}: ${message}`));
+  const variant = lines.every(({ isAboutCallIds }) => isAboutCallIds) ? 'call-ids' : undefined;
   return {
-    ...describeFinding({ id: 'spec-unclear', values: { place } }, culprits),
+    ...describeFinding({ id: 'spec-unclear', variants: [variant], values: { place } }, culprits),
     culprits,
     specs,
     evidence: { inside: { failed: 0, of: 0 }, outside: { failed: 0, of: 0 }, facts },

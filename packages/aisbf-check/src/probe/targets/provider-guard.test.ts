@@ -24,8 +24,8 @@ describe('while the declared Redis is unreachable', () => {
   it('a model listing that hangs has the same effect, and is not sent again', () => {
     const models: HttpRequest = { ...get(node('n1'), '/api/models'), needsCache: true };
     const ledger = afterHang(GONE, models);
-    expect(ledger.forbids(other, ['n1'])).toContain('hung on n1 before');
-    expect(ledger.forbids(models, ['n1'])).toContain('hung on n1 before');
+    expect(ledger.forbids(other, ['n1'])).toContain('already hung on n1');
+    expect(ledger.forbids(models, ['n1'])).toContain('already hung on n1');
     expect(ledger.forbids(get(node('n1'), '/version'), ['n1'])).toBeUndefined();
   });
 

@@ -1,4 +1,4 @@
-import type { Matcher } from '../../model/spec.js';
+import type { Matcher, SpecWarning } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
 import { conditionsOf, levelsOf, type Subject, testMatcher } from './matchers.js';
 import { lengthOf, quote } from './values.js';
@@ -7,6 +7,7 @@ export interface Met {
   readonly kind: 'met';
   /** Says why the expectation may not test what its author meant, and what to write. */
   readonly warning?: string;
+  readonly cause?: SpecWarning['cause'];
 }
 
 /** A response does not meet an expectation. It is printed as `expected ..., got ...`. */

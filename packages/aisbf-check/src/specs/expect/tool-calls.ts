@@ -39,12 +39,11 @@ export function evaluateAgainstTool(call: ToolCall, { body }: HttpRequest): Eval
 /** An application returns each result under the id of its call. */
 export function evaluateCallIds({ request, http }: ExchangeWithResponse): Evaluation {
   const calls = request.chat === undefined ? [] : completionDetails(http).toolCalls;
+  const warn = (warning: string): Evaluation => ({ kind: 'met', warning, cause: 'call-ids' });
   const withoutId = calls.find(({ id = '' }) => id.trim() === '');
-  if (withoutId !== undefined) return metWithWarning(`the call of ${withoutId.name} has no id, so an application cannot return its result`);
+  if (withoutId !== undefined) return warn(`the call of ${withoutId.name} has no id, so an application cannot return its result`);
   const ids = calls.map(({ id = '' }) => id).filter((id) => !new RegExp(REDACTED).test(id));
-  return new Set(ids).size === ids.length
-    ? MET
-    : metWithWarning('two tool calls have the same id, so the model cannot tell their results apart');
+  return new Set(ids).size === ids.length ? MET : warn('two tool calls have the same id, so the model cannot tell their results apart');
 }
 
 /** A spec without `toolCall` may not care about the calls, so a call that breaks its tool is only a warning there. */
