@@ -102,7 +102,8 @@ spec:
                 - { name: tmp, mountPath: /tmp }
           volumes:
             - name: cluster-file
-              configMap: { name: aisbf-check }
+              configMap:
+                name: aisbf-check
             - name: data
               persistentVolumeClaim:
                 claimName: aisbf-check

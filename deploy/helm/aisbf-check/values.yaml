@@ -10,7 +10,10 @@ image:
 
 # The cluster file: --set-file clusterFile=aisbf-check.yaml
 clusterFile: ""
-# Or a ConfigMap that has it under the key aisbf-check.yaml.
+# Its specs, and the schemas, prompts and uploads that they name, by their path from the cluster file:
+# --set-file files.specs/support-bot.yaml=specs/support-bot.yaml
+files: {}
+# Instead of both, a ConfigMap that has the cluster file under the key aisbf-check.yaml.
 existingConfigMap: ""
 
 # A Secret whose keys are the variables that the cluster file names: OPS_TOKEN, MYSQL_PASSWORD.

@@ -1,15 +1,15 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { execa } from 'execa';
-import { describe, expect, test } from 'vitest';
-import { parse } from 'yaml';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { z } from 'zod';
+import type { Lab } from '../../../packages/lab/src/lab.js';
+import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { plainManifest } from '../../../scripts/plain-manifest.mjs';
 import { aWorkspace } from '../../cli/command-line.js';
-import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
 import { chart, MIN, podOf, resourcesIn, root, template } from './support/chart.js';
 import { runProgram } from './support/programs.js';
+import { runPod } from './support/run-pod.js';
 
 const validate = (manifest: string) => runProgram('kubernetes-validate', ['--strict', '--kubernetes-version', '1.33', '-'], manifest);
 
@@ -23,6 +23,7 @@ async function expectValidObjects(manifest: string, count: number): Promise<void
 const MAX = {
   ...MIN,
   image: { ...MIN.image, tag: '1.2.3', pullSecrets: [{ name: 'registry' }] },
+  files: { 'specs/root.yaml': '- { name: root, request: GET / }' },
   existingSecret: 'tokens',
   nightly: { timeZone: 'Europe/Vienna', args: ['--allow', 'spends,mutates'] },
   gate: { enabled: true, hooks: ['pre-upgrade', 'test'], args: ['--fail-on', 'warning'] },
@@ -49,7 +50,7 @@ test('helm lint reports no problem', async () => {
 
 test.each([
   ['the minimum values', MIN, 3],
-  ['all values', MAX, 6],
+  ['all values', MAX, 8],
 ])('with %s, every object matches the Kubernetes schemas', async (_name, values, count) => {
   const { stdout, stderr } = await template(values);
   expect(stderr).toBe('');
@@ -69,6 +70,8 @@ test.each([
   [{ image: MIN.image }, 'Please add --set-file clusterFile=aisbf-check.yaml, or name a ConfigMap'],
   [{ ...MIN, nightly: { scedule: '0 4 * * *' } }, "additional properties 'scedule' not allowed"],
   [{ ...MIN, image: { repository: 'registry.example/aisbf-check:1.2' } }, 'does not match pattern'],
+  [{ ...MIN, files: { 'specs/../../a.json': '{}' } }, 'is outside the folder of the cluster file'],
+  [{ ...MIN, existingConfigMap: 'cluster', files: { 'a.yaml': '[]' } }, 'files cannot be added to existingConfigMap'],
 ])('rejects invalid values with the reason: %#', async (values, message) => {
   expect(await template(values)).toMatchObject({ exitCode: 1, stdout: '', stderr: expect.stringContaining(message) });
 });
@@ -94,30 +97,54 @@ test('the plain manifest equals the rendered chart (if not, run node scripts/pla
   await expectValidObjects(written, 3);
 });
 
-describe('the pod command', () => {
-  test.each([
-    ['CronJob', 'history.sqlite'],
-    ['Job', 'junit.xml'],
-  ])('of the %s finds its cluster file and writes below its volume', async (kind, written) => {
-    await using node = await startTinyNode();
-    await using workspace = await aWorkspace();
-    const { stdout } = await template({ ...MIN, clusterFile: tinyClusterFile([node]), gate: { enabled: true } });
-    const resources = resourcesIn(stdout);
-    const job = resources.find((one) => one.kind === kind);
-    if (job === undefined) throw new Error(`there is no ${kind}`);
-    const [{ args, env, workingDir, volumeMounts }] = podOf(job).containers;
-    // A folder stands in for the pod's file system, with a subfolder for each volume mount.
-    for (const { mountPath } of volumeMounts) await mkdir(join(workspace.folder, mountPath), { recursive: true });
-    const config = resources.find(({ data, metadata }) => data !== undefined && metadata.name.endsWith('gate') === (kind === 'Job'));
-    for (const [name, text] of Object.entries(config?.data ?? {})) await workspace.write(join('etc/aisbf-check', name), text);
-    const variables = Object.fromEntries(env.map(({ name, value }) => [name, join(workspace.folder, value)]));
-    const result = await execa(process.execPath, [join(root, 'packages/aisbf-check/bin/aisbf-check.js'), ...args], {
-      cwd: join(workspace.folder, workingDir),
-      env: { ...variables, PATH: process.env['PATH'] ?? '', HOME: '/nonexistent', TINY_TOKEN },
-      extendEnv: false,
-      reject: false,
-    });
-    expect(result).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('tiny') });
-    expect(existsSync(join(workspace.folder, workingDir, 'reports', written))).toBe(true);
+test.each([
+  '\ufeffrelease: 0.99.92 # new\r\nname: shop\r\n',
+  '"release":\n  0.99.92\nname: shop',
+  '{ "release": "0.99.92", "name": "shop" }',
+])('only the gate before an upgrade loses the release of %j', async (clusterFile) => {
+  const { stdout } = await template({ ...MIN, clusterFile, gate: { enabled: true } });
+  const files = resourcesIn(stdout).flatMap(({ data }) => data?.['aisbf-check.yaml'] ?? []);
+  expect(files.map((text): unknown => parse(text))).toEqual([{ name: 'shop', release: '0.99.92' }, { name: 'shop' }]);
+});
+
+describe('the pod command, against a lab', () => {
+  let lab: Lab;
+  beforeAll(async () => {
+    lab = await startLab({ nodes: 1, engine: 'native' });
   });
+  afterAll(() => lab?.stop());
+
+  test.each([
+    { job: 'shop-aisbf-check', field: 'absent', release: undefined, exitCode: 1, says: 'the root has its field', writes: 'history.sqlite' },
+    {
+      job: 'shop-aisbf-check-pre-gate',
+      field: 'absent',
+      release: '0.99.92',
+      exitCode: 1,
+      says: 'the root has its field',
+      writes: 'junit.xml',
+    },
+    { job: 'shop-aisbf-check-pre-gate', field: 'rotations', release: '0.99.92', exitCode: 0, says: '1 of 1 passed', writes: 'junit.xml' },
+    { job: 'shop-aisbf-check-gate', field: 'rotations', release: '0.99.92', exitCode: 1, says: '0.99.92', writes: 'junit.xml' },
+  ])(
+    '$job exits with $exitCode if a spec requires $field and the release is $release',
+    async ({ job, field, release, exitCode, says, writes }) => {
+      await using workspace = await aWorkspace();
+      const paths = [
+        await workspace.write(
+          'specs/my team/root.v2.yaml',
+          '- { name: the root has its field, request: GET /, expect: { schema: ../../schemas/root.json } }',
+        ),
+        await workspace.write('schemas/root.json', JSON.stringify({ type: 'object', required: [field] })),
+      ];
+      const identities = [{ id: 'ops', kind: 'global', token: `\${OPS_TOKEN}` }];
+      const clusterFile = stringify({ nodes: lab.nodes.map(({ url }) => url), release, identities, specs: ['specs/'], require: ['specs'] });
+      const values = { ...MIN, clusterFile, gate: { enabled: true, hooks: ['pre-upgrade', 'post-upgrade'], args: ['--quick'] } };
+      const { stdout } = await template(values, '--set-file', paths.map((path) => `files.${path}=${join(workspace.folder, path)}`).join());
+      const pod = join(workspace.folder, 'pod');
+      const result = await runPod(resourcesIn(stdout), job, pod, { OPS_TOKEN: lab.token('ops') });
+      expect(result).toEqual({ exitCode, output: expect.stringContaining(says) });
+      expect(existsSync(join(pod, 'data/reports', writes))).toBe(true);
+    },
+  );
 });

@@ -18,16 +18,61 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 
-{{- define "aisbf-check.configmap" -}}
-{{- .Values.existingConfigMap | default (include "aisbf-check.fullname" .) -}}
-{{- end -}}
-
 {{- define "aisbf-check.cluster-file" -}}
-aisbf-check.yaml: |
-{{- required "Failed to render the chart: there is no cluster file. Please add --set-file clusterFile=aisbf-check.yaml, or name a ConfigMap with existingConfigMap." .Values.clusterFile | trimSuffix "\n" | nindent 2 }}
+{{- required "Failed to render the chart: there is no cluster file. Please add --set-file clusterFile=aisbf-check.yaml, or name a ConfigMap with existingConfigMap." .Values.clusterFile | trimPrefix "\ufeff" -}}
 {{- end -}}
 
-{{- /* The pod of a run. Takes: context, args (a list), gate (whether it is the one before an upgrade), reports (a volume, without its name). */ -}}
+{{- /* Helm reads YAML 1.1, in which the key `on` means true. So the text is edited, and only a file in flow style is written anew. */ -}}
+{{- define "aisbf-check.without-release" -}}
+{{- $text := regexReplaceAll `(?m)^["']?release["']? *:.*(\n +.*)*` . "" -}}
+{{- if hasKey (fromYaml $text) "release" -}}
+{{- omit (fromYaml $text) "release" | toJson -}}
+{{- else -}}
+{{- $text -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Gives a YAML list of path, key and content. --set-file splits a path at its dots, so nested maps are joined again. Takes: files, prefix. */ -}}
+{{- define "aisbf-check.files" -}}
+{{- range $name, $content := .files }}
+{{- $path := print $.prefix $name }}
+{{- if kindIs "map" $content }}
+{{- include "aisbf-check.files" (dict "files" $content "prefix" (print $path ".")) }}
+{{- else if or (isAbs $path) (hasPrefix ".." (clean $path)) }}
+{{- fail (printf "Failed to render the chart: %s is outside the folder of the cluster file. Please move it there, or mount it with volumes." $path) }}
+{{- else if kindIs "string" $content }}
+- {{ dict "path" (clean $path) "key" (print "file-" (sha256sum $path | trunc 16)) "content" (b64enc $content) | toJson }}
+{{- else if not (kindIs "invalid" $content) }}
+{{- fail (printf "Failed to render the chart: files.%s is not a text. Please use --set-file." $path) }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- /* The content of a ConfigMap. Files are binary data, so that uploads and UTF-16 arrive unchanged. Takes: clusterFile, files. */ -}}
+{{- define "aisbf-check.data" -}}
+data:
+  aisbf-check.yaml: |
+    {{- .clusterFile | trimSuffix "\n" | nindent 4 }}
+{{- with include "aisbf-check.files" (dict "files" .files "prefix" "") | fromYamlArray }}
+binaryData:
+  {{- range . }}
+  {{ .key }}: {{ .content | quote }}
+  {{- end }}
+{{- end }}
+{{- end -}}
+
+{{- /* Gives the hooks of each gate by its name, as JSON. A gate before the upgrade has a cluster file of its own. */ -}}
+{{- define "aisbf-check.gates" -}}
+{{- $name := include "aisbf-check.fullname" . -}}
+{{- $hooks := .Values.gate.hooks -}}
+{{- if and (has "pre-upgrade" $hooks) (gt (len $hooks) 1) -}}
+{{- dict (print $name "-pre-gate") (list "pre-upgrade") (print $name "-gate") (without $hooks "pre-upgrade") | toJson -}}
+{{- else -}}
+{{- dict (print $name "-gate") $hooks | toJson -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* The pod of a run. Takes: context, args (a list), configMap (a name), data (a volume, without its name). */ -}}
 {{- define "aisbf-check.pod" -}}
 {{- $values := .context.Values -}}
 metadata:
@@ -92,7 +137,18 @@ spec:
         {{- end }}
   volumes:
     - name: cluster-file
-      configMap: { name: {{ if and .gate (not $values.existingConfigMap) }}{{ include "aisbf-check.fullname" .context }}-gate{{ else }}{{ include "aisbf-check.configmap" .context }}{{ end }} }
+      configMap:
+        name: {{ $values.existingConfigMap | default .configMap }}
+        {{- with include "aisbf-check.files" (dict "files" $values.files "prefix" "") | fromYamlArray }}
+        {{- if $values.existingConfigMap }}
+        {{- fail "Failed to render the chart: files cannot be added to existingConfigMap. Please use clusterFile, or put them into that ConfigMap." }}
+        {{- end }}
+        items:
+          - { key: aisbf-check.yaml, path: aisbf-check.yaml }
+          {{- range . }}
+          - { key: {{ .key }}, path: {{ .path | quote }} }
+          {{- end }}
+        {{- end }}
     - name: data
       {{- toYaml .data | nindent 6 }}
     - name: tmp

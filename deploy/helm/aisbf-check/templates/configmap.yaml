@@ -5,6 +5,5 @@ metadata:
   name: {{ include "aisbf-check.fullname" . }}
   labels:
     {{- include "aisbf-check.labels" . | nindent 4 }}
-data:
-  {{- include "aisbf-check.cluster-file" . | nindent 2 }}
+{{ include "aisbf-check.data" (dict "clusterFile" (include "aisbf-check.cluster-file" .) "files" .Values.files) }}
 {{- end }}

@@ -36,5 +36,5 @@ spec:
       # A run ends by itself (--timeout). This is for one whose node is lost, because the next run waits for it.
       activeDeadlineSeconds: 14400
       template:
-        {{- include "aisbf-check.pod" (dict "context" . "args" $args "gate" false "data" $data) | nindent 8 }}
+        {{- include "aisbf-check.pod" (dict "context" . "args" $args "configMap" $name "data" $data) | nindent 8 }}
 {{- end }}

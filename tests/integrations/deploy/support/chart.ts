@@ -13,6 +13,7 @@ export const MIN = { image: { repository: 'registry.example/aisbf-check' }, clus
 export const template = (values: object, ...options: readonly string[]) =>
   runProgram('helm', ['template', 'shop', chart, '--values', '-', ...options], JSON.stringify(values));
 
+const configMapVolume = z.object({ name: z.string(), items: z.array(z.object({ key: z.string(), path: z.string() })).optional() });
 const podSpec = z.object({
   containers: z.tuple([
     z.object({
@@ -22,13 +23,14 @@ const podSpec = z.object({
       volumeMounts: z.array(z.object({ name: z.string(), mountPath: z.string() })),
     }),
   ]),
-  volumes: z.array(z.object({ name: z.string() }).loose()),
+  volumes: z.array(z.object({ name: z.string(), configMap: configMapVolume.optional() }).loose()),
 });
 const jobSpec = z.object({ template: z.object({ spec: podSpec }) });
 const resource = z.object({
   kind: z.string(),
   metadata: z.object({ name: z.string(), annotations: z.record(z.string(), z.string()).optional() }),
   data: z.record(z.string(), z.string()).optional(),
+  binaryData: z.record(z.string(), z.string()).optional(),
   spec: z.unknown().optional(),
 });
 
