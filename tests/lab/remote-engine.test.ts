@@ -38,6 +38,6 @@ test('with a remote engine a lab runs as processes, and says why it cannot run i
   const env = { DOCKER_HOST: await startForwardedEngine() };
   const lab = (...options: readonly string[]) =>
     execa(process.execPath, [BIN, 'lab', '--nodes', '1', ...options, '--', 'true'], { env, reject: false });
-  expect(await lab()).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('with the engine native') });
+  expect(await lab()).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('with the native engine') });
   expect(await lab('--engine', 'docker')).toMatchObject({ failed: true, stderr: expect.stringContaining('it runs on another machine') });
 });

@@ -87,6 +87,6 @@ export interface LabOptions {
    * Fault targets still use the original ids.
    */
   readonly disguise?: { readonly seed: number };
-  /** Receives progress messages. By default the lab is silent. */
+  /** Receives progress messages. By default `startLab` is silent, and the helpers for tests write them to stderr. */
   readonly log?: (line: string) => void;
 }

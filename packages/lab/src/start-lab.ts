@@ -161,7 +161,7 @@ async function start(options: LabOptions, variation?: PlannedVariation): Promise
   const log = options.log ?? (() => undefined);
   for (const note of spec.config?.notes ?? []) log(note);
   const size = spec.nodes.length === 1 ? '1 node' : `${spec.nodes.length} nodes`;
-  log(`Starting ${size} (${nodeKind.name}, ${spec.contract}) with the engine ${await engine.describe(containerChoices)}.`);
+  log(`Starting ${size} (${nodeKind.name}, ${spec.contract}) with the ${await engine.describe(containerChoices)}.`);
   const startedAt = performance.now();
   const header = options.upstreamHeader === false ? {} : { upstreamHeader: UPSTREAM_HEADER };
   const containers = containerChoices === undefined ? {} : { containers: containerChoices };

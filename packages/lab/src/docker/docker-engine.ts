@@ -163,7 +163,7 @@ export const dockerEngine: Engine = {
     const docker = await connectDocker();
     const [{ Version }, images] = await Promise.all([docker.version(), chooseImages(docker, choices)]);
     const imageNames = Object.values(images).map(({ image }) => image);
-    return `docker ${Version}: ${imageNames.join(', ')}`;
+    return `Docker engine (${Version}; ${imageNames.join(', ')})`;
   },
   async start(plan) {
     const docker = await connectDocker();

@@ -90,7 +90,7 @@ async function buildLab(plan: LabPlan, watchdog: LabWatchdog): Promise<RunningLa
 /** Runs a lab as child processes that listen on loopback and keep their files in a temporary folder. */
 export const nativeEngine: Engine = {
   name: 'native',
-  describe: async () => 'native',
+  describe: async () => 'native engine',
   async available() {
     const missing = REQUIRED_PROGRAMS.filter((name) => findBinary(name) === undefined);
     if (missing.length === 0) return true;

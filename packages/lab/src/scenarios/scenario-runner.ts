@@ -4,6 +4,7 @@ import { assertFaultSupportsEngine, assertFaultSupportsNodeKind, findFault } fro
 import { withFaults } from '../faults/with-faults.js';
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
+import { logInTests } from '../log-in-tests.js';
 import { send } from '../send.js';
 import { labSpecForOptions, startLab } from '../start-lab.js';
 import { failureDifferences, findingDifferences, healthyDifferences, specResultsOf } from './differences.js';
@@ -96,7 +97,7 @@ export class ScenarioRunner implements AsyncDisposable {
     if (this.#current?.key !== key) {
       await this.stop();
       const { runChecks: _runChecks, ...options } = this.#options;
-      this.#current = { key, lab: await startLab({ ...cluster, ...options }) };
+      this.#current = { key, lab: await startLab({ log: logInTests, ...cluster, ...options }) };
     }
     return this.#current.lab;
   }

@@ -2,6 +2,7 @@ import { beforeAll, describe, test } from 'vitest';
 import { standInNote } from '../config/provider-types.js';
 import type { DrillOptions } from '../drill/plan.js';
 import { type DrillReport, failureText, NO_OUTAGE, testsOf } from '../drill/report.js';
+import { logInTests } from '../log-in-tests.js';
 
 const DRILL_TIMEOUT_MS = 3_600_000;
 
@@ -21,7 +22,7 @@ export async function drillTests(options: DrillOptions): Promise<void> {
   describe(`drill on ${options.nodeKind === 'real' ? 'released' : 'fake'} nodes${assuming}`, () => {
     let report: DrillReport;
     beforeAll(async () => {
-      report = await runDrill(plan);
+      report = await runDrill({ ...plan, labOptions: { log: logInTests, ...plan.labOptions } });
     }, DRILL_TIMEOUT_MS);
 
     for (const { spec, label, isDrilled } of plan.rows) {

@@ -2,6 +2,7 @@ import { type TestAPI, test, vi } from 'vitest';
 import { LabUsageError } from '../errors.js';
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
+import { logInTests } from '../log-in-tests.js';
 import { SharedLab } from './shared-lab.js';
 
 export type { DrillOptions } from '../drill/plan.js';
@@ -38,7 +39,7 @@ export function testWithLab({ timeoutMs = DEFAULT_TIMEOUT_MS, ...options }: LabT
     sharedLab: [
       // biome-ignore lint/correctness/noEmptyPattern: Vitest reads the dependencies of a fixture from this pattern.
       async ({}, use) => {
-        await using shared = new SharedLab(options);
+        await using shared = new SharedLab({ log: logInTests, ...options });
         await use(shared);
       },
       { scope: 'file' },
