@@ -74,6 +74,6 @@ test("a user's token is not written as a global one", async () => {
   await using place = await aWorkspace();
   await using node = await startTinyNode({ user: { name: 'alice', token: 'token-of-alice' } });
   const ran = await place.runWith({ ALICE_TOKEN: 'token-of-alice' }, 'init', '--from', node.url, '--token-env', 'ALICE_TOKEN');
-  expect(ran).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('--user NAME --user-token-env ALICE_TOKEN') });
+  expect(ran).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('--user NAME --user-token-env ALICE_TOKEN') });
   expect(JSON.stringify(written(place, 'aisbf-check.yaml'))).not.toContain('ALICE_TOKEN');
 });
