@@ -42,7 +42,7 @@ test.each<[string, string, AisbfCheckOptions, string, RegExp]>([
   [FAILING, WAIVER, {}, 'skipped', /^waived until 2999-01-01.*known/],
   [`${FAILING}, skip: later`, 'require: [specs]', {}, 'skipped', /later/],
   [CHAT, '', {}, 'skipped', /spends/],
-  [CHAT, 'require: [specs]', {}, 'broken', /^Not sent: .*spends/],
+  [CHAT, 'require: [specs]', {}, 'broken', /^Skipped: .*spends/],
   [CHAT, 'budget: { tokens: 1 }', { allow: ['spends'] }, 'broken', /^Not sent: .*budget/],
 ])('%s with %j and %j is %s', async (spec, clusterKeys, options, state, message) => {
   const { outcome, findings } = await run(spec, clusterKeys, options);

@@ -59,7 +59,7 @@ export function withoutResponse(request: ProbeRequest, outcome: Outcome | undefi
     return notEvaluated('withheld', outcome?.detail ?? `${request.key} was not sent`, evidence, { because: 'not-asked' });
   if (outcome.kind === 'withheld') {
     if (outcome.because === 'need-missing') return needMissing(outcome.detail, `skipped: ${outcome.detail}`, evidence);
-    return notEvaluated('withheld', `skipped: ${outcome.detail}`, evidence, { because: outcome.because });
+    return notEvaluated('withheld', `not sent: ${outcome.detail}`, evidence, { because: outcome.because });
   }
   if (outcome.kind === 'answered') return undefined;
   if (outcome.class === 'observer')

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { once } from 'es-toolkit';
+import { once, upperFirst } from 'es-toolkit';
 import { rerunDiagnoseCommand } from '../../diagnose/describe/follow-up.js';
 import { failureFact } from '../../diagnose/specs/spec-claims.js';
 import type { JudgedCase } from '../../judge/run-view.js';
@@ -37,8 +37,9 @@ const hasSpecResult = (judged: JudgedCase): judged is JudgedCase & { readonly ve
 
 export const NOT_IN_RUN: TestOutcome = { state: 'broken', message: 'no result: the run did not include this test' };
 
+/** The reason of a withheld test already says why it has no result. */
 const withoutResult = (code: string, reason: string): string =>
-  code === 'withheld' ? `Not sent: ${reason.replace(/^(skipped|not sent): /, '')}` : `no result: ${reason}`;
+  code === 'withheld' ? upperFirst(reason) : `no result: ${reason}`;
 
 export class CaseOutcomes {
   readonly #cases: ReadonlyMap<CaseId, JudgedCase>;

@@ -14,7 +14,7 @@ function skippedResult(responses: Responses, keys: readonly string[]): ProbeResu
   for (const key of keys) {
     const outcome = responses.get(key)?.outcome;
     if (outcome?.kind !== 'withheld') continue;
-    return notEvaluated('withheld', `skipped: ${outcome.detail}`, [key], { because: outcome.because });
+    return notEvaluated('withheld', `not sent: ${outcome.detail}`, [key], { because: outcome.because });
   }
   return undefined;
 }
