@@ -36,7 +36,7 @@ function resultText({ status, severity, tests }: SpecSummary): string {
     return `${matching.length} of ${tests.length} ${STATUS_WORDS[status]}${warningNote}`;
   }
   const [first] = matching;
-  const reasonWithoutPrefix = (first?.reason ?? '').replace(/^skipped:? /, '');
+  const reasonWithoutPrefix = (first?.reason ?? '').replace(/^(skipped:?|not sent:) /, '');
   const reason = first?.allow === undefined ? reasonWithoutPrefix : `needs --allow ${first.allow}`;
   return `${countPrefix}${STATUS_WORDS[status]}: ${reason}`;
 }
