@@ -48,10 +48,10 @@ export function knownFormsOf<Known extends Identified>(
   { fingerprint, replaces = [] }: Identified,
   known: readonly Known[],
 ): readonly Known[] {
-  const formsOf = (wanted: string): readonly Known[] => {
-    const whole = known.find((one) => one.fingerprint === wanted) ?? known.find((one) => standsFor(one, wanted));
+  const formsOf = (wanted: string, among: readonly Known[]): readonly Known[] => {
+    const whole = among.find((one) => one.fingerprint === wanted) ?? among.find((one) => standsFor(one, wanted));
     if (whole !== undefined) return [whole];
-    const parts = known.filter((one) => includesFinding(wanted, one.fingerprint));
+    const parts = among.filter((one) => includesFinding(wanted, one.fingerprint));
     return hasAll(
       parts.flatMap((part) => partsOf(part.fingerprint).suspects),
       partsOf(wanted).suspects,
@@ -59,6 +59,10 @@ export function knownFormsOf<Known extends Identified>(
       ? parts
       : [];
   };
-  const [own, ofReplaced] = [formsOf(fingerprint), replaces.map(formsOf)];
+  // The same finding about another suspect is another failure, even if both replaced the same vaguer finding.
+  const related = known.filter(
+    (one) => partsOf(one.fingerprint).id !== partsOf(fingerprint).id || standsFor({ fingerprint, replaces }, one.fingerprint),
+  );
+  const [own, ofReplaced] = [formsOf(fingerprint, known), replaces.map((replaced) => formsOf(replaced, related))];
   return own.length > 0 || ofReplaced.every((forms) => forms.length > 0) ? [...new Set([...own, ...ofReplaced.flat()])] : [];
 }
