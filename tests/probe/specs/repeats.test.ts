@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { casesToRepeat } from '../../../packages/aisbf-check/src/diagnose/cases-to-repeat.js';
 import { completion, type Received, type Reply, runSpecs } from './scripted-cluster.js';
 
 const allow = ['spends'] as const;
@@ -75,23 +76,58 @@ test.each([
   ['all members vary', (_: string, nth: number) => nth % 3 === 0, 'a'],
 ])('a rotation whose answers vary, where %s', async (_, isMemberWrong, suspect) => {
   const respond = wrongAt(({ node, body }, nth) => (body.includes('rotation') ? node === `n${nth}` : isMemberWrong(String(body), nth)));
-  const { findings } = await runSpecs(chat('rotation:r'), respond, { allow });
+  const { findings, received } = await runSpecs(chat('rotation:r'), respond, { allow });
   expect(findings).toMatchObject([{ suspects: [suspect] }]);
+  expect(received.filter(isOfSpec).filter(({ body }) => body.includes('beta/m')).length).toBeLessThanOrEqual(4);
 });
 
-const WRITES = `- name: a
-  as: probe
-  steps: [{ chat: { model: alpha/m, prompt: which bird }, expect: { content: heron } }, { request: DELETE /thing }]`;
+test('a wrong answer that comes back with one token names that token', async () => {
+  const respond = ({ headers }: Received): Reply => answer(headers.authorization !== 'Bearer token-of-alice');
+  const { findings, view } = await runSpecs(chat().replace('as: ops', 'as: [ops, alice]'), respond, { allow, nodeIds: ['n1'] });
+  expect(view.record.repeated).toHaveLength(4);
+  expect(findings).toMatchObject([{ suspects: ['alice'] }]);
+});
+
+const CHAT_STEP = { chat: { model: 'alpha/m', prompt: 'which bird' } };
+const chatBefore = (...steps: readonly object[]): string =>
+  JSON.stringify([{ name: 'a', as: 'probe', steps: [{ ...CHAT_STEP, expect: { content: 'heron' } }, ...steps] }]);
+const refusesSecret = (request: Received): Reply =>
+  request.url === '/secret' ? { status: 403, json: { detail: 'Access denied' } } : wrongOnN2(request);
+const undecided = wrongAt(({ node }, nth) => node === 'n2' && nth !== 2 && nth !== 4);
+const sixNodes = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
 
 test.each([
   ['a healthy cluster', chat(), () => answer(true), {}, 3],
   ['a spec that fails everywhere', chat(), () => answer(false), {}, 3],
   ['--no-disambiguate', chat(), wrongOnN2, { disambiguate: false }, 3],
   ['a small budget', chat(), wrongOnN2, { clusterKeys: 'budget: { completions: 5 }' }, 5],
-  ['a spec that writes', WRITES, wrongOnN2, { allow: ['spends', 'mutates'] as const }, 3],
+  ['a spec that writes', chatBefore({ request: 'DELETE /thing' }), wrongOnN2, { allow: ['spends', 'mutates'] as const }, 3],
+  ['a form', chatBefore({ request: 'POST /login', form: { name: 'a' }, effect: 'read' }), wrongOnN2, {}, 3],
+  ['an expected refusal', chatBefore({ request: 'GET /secret', expect: { status: 403 } }), refusesSecret, {}, 3],
+  ['the bound of 5 rounds', chat(), undecided, { nodeIds: ['n1', 'n2'] }, 2 + 5 * 2],
+  ['the bound of 2 failed targets and 2 controls', chat(), wrongAt(({ node }) => node < 'n4'), { nodeIds: sixNodes }, 6 + 2 * 4],
+  ['the bound of 48 requests', chatBefore(...Array.from({ length: 8 }, () => CHAT_STEP)), wrongOnN2, {}, 1 + 2 * 9],
 ])('%s limits the chats', async (_, spec, respond, options, chats) => {
   const { received } = await runSpecs(spec, respond, { allow, ...options });
   expect(received.filter(isOfSpec)).toHaveLength(chats);
+});
+
+test.each([
+  [59_000, 3],
+  [61_000, 0],
+])('after a wait of %i ms, %i tests are repeated', async (latencyMs, count) => {
+  const { view } = await runSpecs(chat(), wrongOnN2, { allow, disambiguate: false });
+  const cells = view.cells.map((one) => ({ ...one, verdict: { ...one.verdict, data: { ...one.verdict.data, latencyMs } } }));
+  expect(casesToRepeat({ ...view, cells }, [], { maxRequests: 48, allow: [] }).cells).toHaveLength(count);
+});
+
+test('a route whose member failed is not repeated on any node', async () => {
+  const healthy = wrongAt(() => false);
+  const respond = (request: Received): Reply =>
+    isOfSpec(request) && request.node === 'n3' ? { status: 500, json: { detail: 'Connection error.' } } : healthy(request);
+  const { exitCode, received } = await runSpecs(chat('rotation:r'), respond, { allow });
+  expect(received.filter(isOfSpec)).toHaveLength(3);
+  expect(exitCode).toBe(1);
 });
 
 test("a provider's error is not repeated on its node, and controls show that it follows the node", async () => {
