@@ -30,6 +30,20 @@ jobs:
         with:
           name: reports
           path: reports
+  readme:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 24]
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends mariadb-server redis-server
+      - run: AISBF_CHECK_USER_NODE="$(command -v node)" npm test -- tests/package/install/readme.test.ts
   coverage:
     runs-on: ubuntu-latest
     timeout-minutes: 15
@@ -38,6 +52,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 20
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends mariadb-server redis-server
       - run: npm run setup
       - run: npm run test:unit -- --coverage
   # The action where it belongs: tests/integrations/github runs its shell steps, but not those of other actions.

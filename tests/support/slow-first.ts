@@ -6,6 +6,7 @@ const SLOW_PATHS = [
   'tests/lab/containers/faults',
   'tests/package/entry-points/',
   'tests/package/install/from-git',
+  'tests/package/install/readme',
   'tests/package/new-user/',
   'tests/diagnosis/faults/slow-faults',
   'tests/symptoms/',

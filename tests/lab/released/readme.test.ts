@@ -17,7 +17,7 @@ const shownAfter = (start: string): string =>
 
 oneAtATime();
 
-test("README's path after a git install: the spec is sent, passes, and fails on a broken node", async () => {
+test("README's path from a fresh clone: the spec is sent, passes, and fails on a broken node", async () => {
   await using place = await aWorkspace();
   const clone = join(place.folder, 'aisbf-check');
   await repositoryIn(clone);
