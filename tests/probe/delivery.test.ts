@@ -57,7 +57,7 @@ it.each([
   ],
   ['a balancer that cuts at 4 kB', plain, cut(4096), ['Long responses through the balancer arrive truncated']],
   ['a balancer that cuts at 64 kB', plain, cut(65_536), ['Long responses through the balancer arrive truncated']],
-  ['a balancer with a page for errors', plain, page, ['Through the balancer, errors of the nodes arrive as a success page']],
+  ['a balancer with a page for errors', plain, page, ['Node errors arrive as a success page through the balancer']],
 ])('%s', async (_, atNode, atBalancer, titles) => {
   await using front = await proxy(node.url, atNode);
   await using balancer = await proxy(front.url, atBalancer);

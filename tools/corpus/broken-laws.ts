@@ -67,13 +67,13 @@ function anonymousTitle(finding: Finding): string {
   return names.reduce((title, name) => title.replaceAll(name, ''), finding.title).replaceAll(/\d+/g, '');
 }
 
-const STOCK_CHECKS = /^(From the balancer's machine, check whether the process|Check whether the balancer runs and listens)/;
+const STOCK_CHECKS = /^(From the balancer's machine, check whether .+ is running|Check whether the balancer is running and listening)/;
 
 const isLostAlike = (failures: readonly Case[]): boolean =>
   new Set(failures.flatMap(({ cell, verdict }) => (cell.entry === 'balancer' ? [] : (verdict.data['class'] ?? [])))).size <= 1;
 
 const BREACHES: Readonly<Record<string, (subject: Subject) => boolean>> = {
-  '1: confines a failure to nodes, and no equal request passed elsewhere': ({ finding }) => {
+  '1: confines a failure to nodes, and no identical request passed elsewhere': ({ finding }) => {
     const { inside, outside } = finding.evidence;
     return (
       named(finding, 'node').length > 0 &&

@@ -25,7 +25,7 @@ it.each<[string, Partial<Finding>]>([
   ['without a check', { likely: [{ cause: 'A guess', check: '' }] }],
   [
     'the same requests',
-    { evidence: { inside: { failed: 1, of: 1 }, outside: { failed: 1, of: 2 }, facts: ['1 fails; the same 2 succeed there'] } },
+    { evidence: { inside: { failed: 1, of: 1 }, outside: { failed: 1, of: 2 }, facts: ['1 test fails on n2 and passes on n1'] } },
   ],
   ['every other request', { pattern: 'slow' }],
   ['the same diagnosis', { next: 'aisbf-check diagnose --all' }],

@@ -42,7 +42,7 @@ const MISTAKES: Readonly<Record<string, (subject: Subject) => boolean>> = {
   'lists more than three likely causes, or one without a check': ({ finding: { likely = [] } }) =>
     likely.length > 3 || likely.some(({ cause, check }) => cause === '' || check === ''),
   'says that the same requests succeed, although some of them fail': ({ finding: { evidence } }) =>
-    evidence.outside.failed > 0 && evidence.facts.some((fact) => /; the same \w+ succeeds? /.test(fact)),
+    evidence.outside.failed > 0 && evidence.facts.some((fact) => /^(all )?\d.* fails? .*and pass(es)? /.test(fact)),
   'says that every other request fails, although all or none do': ({ finding: { symptom, pattern }, hasPassingTests }) =>
     symptom === 'every-other-request-fails' && (!hasPassingTests || pattern === 'slow'),
   'prints an internal code': ({ finding }) => finding.evidence.facts.some((fact) => INTERNAL_CODE.test(fact)),

@@ -33,7 +33,7 @@ it("names a table that the nodes' account may not read, and suspects no provider
   const grants = tables.map((table) => `GRANT ALL ON ${table} TO '${account}'@'%';`).join(' ');
   expect(
     await findingsWith(`REVOKE ALL ON ${schema}.* FROM '${account}'@'%'; ${grants}`, `GRANT ALL ON ${schema}.* TO '${account}'@'%'`),
-  ).toEqual([["The nodes' MySQL account may not read user_providers", 'mysql']]);
+  ).toEqual([["The nodes' MySQL account cannot read user_providers", 'mysql']]);
 });
 
 it("names one user's malformed configuration, and suspects neither the user nor a provider", async () => {
@@ -45,7 +45,7 @@ it("names one user's malformed configuration, and suspects neither the user nor 
 
 it('reports one finding if the tokens of all users change at once', async () => {
   const reverse = 'UPDATE user_api_tokens SET token = REVERSE(token)';
-  expect(await findingsWith(reverse, reverse)).toEqual([['No node knows the token of any user', 'mysql']]);
+  expect(await findingsWith(reverse, reverse)).toEqual([['No node recognises any user token', 'mysql']]);
 });
 
 it('names a usage table that accepts no rows, although every chat completes', async () => {

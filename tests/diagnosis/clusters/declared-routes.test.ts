@@ -122,7 +122,7 @@ describe('a provider that fails', () => {
   ])('is reported as a defect of the release if it has the type %s and %s calls it', async (type, model) => {
     const { exitCode, titles, facts } = await diagnose(await twoNodes(type), { routes: [route(model)] });
     expect(titles).toEqual([`AISBF 0.99.87 cannot call providers of type ${type}`]);
-    expect(facts).toContain('declared routes that failed or were skipped for it: app');
+    expect(facts).toContain('declared routes that failed or were skipped as a result: app');
     expect(exitCode).toBe(1);
   });
 

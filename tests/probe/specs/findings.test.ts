@@ -19,7 +19,7 @@ test.each([
 
 test('a node that rejects a request which is wrong everywhere gets a finding of its own', async () => {
   const { findings } = await runSpecs(read('a'), ({ node }) => (node === 'n3' ? { status: 404 } : { json: { ok: false } }));
-  expect(findings.map(({ title }) => title).toSorted()).toEqual(['Spec "a" fails', 'Spec "a" fails in another way on n3']);
+  expect(findings.map(({ title }) => title).toSorted()).toEqual(['Spec "a" fails', 'Spec "a" fails differently on n3']);
 });
 
 test('a spec that fails for one of its identities names that identity', async () => {

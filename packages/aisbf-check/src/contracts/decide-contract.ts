@@ -94,7 +94,8 @@ export function decideContract(observed: readonly NodeTraits[]): Decision {
 
 function formatNodeCount(nodes: number, total: number): string {
   if (total === 1) return 'the only node';
-  return nodes === total ? `all ${total} nodes` : `${nodes} of ${total} nodes`;
+  if (nodes < total) return `${nodes} of ${total} nodes`;
+  return total === 2 ? 'both nodes' : `all ${total} nodes`;
 }
 
 interface VersionCount {

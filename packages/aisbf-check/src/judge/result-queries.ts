@@ -230,7 +230,13 @@ export const unique = <T>(values: Iterable<T>): readonly T[] => [...new Set(valu
 
 /** Formats a count with its noun: `1 node`, `2 nodes`, `2 identities`. */
 export function plural(count: number, noun: string): string {
-  if (count === 1) return `${count} ${noun}`;
-  const endsInConsonantAndY = /[^aeiou]y$/.test(noun);
-  return endsInConsonantAndY ? `${count} ${noun.slice(0, -1)}ies` : `${count} ${noun}s`;
+  return `${count} ${count === 1 ? noun : pluralOf(noun)}`;
+}
+
+const pluralOf = (noun: string): string => (/[^aeiou]y$/.test(noun) ? `${noun.slice(0, -1)}ies` : `${noun}s`);
+
+/** Examples: `the only node`, `both nodes`, `all 3 nodes`. */
+export function allOf(count: number, noun: string): string {
+  if (count === 1) return `the only ${noun}`;
+  return count === 2 ? `both ${pluralOf(noun)}` : `all ${plural(count, noun)}`;
 }

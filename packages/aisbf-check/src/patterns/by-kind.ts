@@ -9,8 +9,8 @@ export const detectFailuresByKind: FailurePattern = (samples) => {
     const split = scoreFailureSplit(samples, (sample) => sample.kinds.includes(kind), kinds.length);
     if (split === undefined) return [];
     const { failureRate, logChance } = split;
-    if (failureRate >= NEARLY_ALL) return [{ pattern: 'by-kind', detail: `namely the ${kind}`, logChance }];
-    return [{ pattern: 'some', detail: `namely ${Math.round(100 * failureRate)} % of the ${kind}`, logChance }];
+    if (failureRate >= NEARLY_ALL) return [{ pattern: 'by-kind', detail: `specifically the ${kind}`, logChance }];
+    return [{ pattern: 'some', detail: `specifically ${Math.round(100 * failureRate)} % of the ${kind}`, logChance }];
   });
   return minBy(fits, ({ logChance }) => logChance);
 };

@@ -10,5 +10,5 @@ export const detectFailuresBySize: FailurePattern = (samples) => {
   if (threshold === undefined) return undefined;
   const { limit, failureRate } = threshold;
   if (limit < MIN_BYTES || failureRate < NEARLY_ALL) return undefined;
-  return { ...threshold, pattern: 'by-size', detail: `namely those with a body of at least ${threshold.limit} bytes` };
+  return { ...threshold, pattern: 'by-size', detail: `specifically those with a body of at least ${threshold.limit} bytes` };
 };

@@ -24,7 +24,7 @@ function detectSlowness(
     pattern,
     late: quickest,
     ms,
-    detail: `the quickest of ${of} responses${qualifier} took ${ms} ms, elsewhere ${othersMs} ms`,
+    detail: `the fastest of ${of} responses${qualifier} took ${ms} ms, elsewhere ${othersMs} ms`,
   };
 }
 

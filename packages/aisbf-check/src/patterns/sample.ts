@@ -43,7 +43,7 @@ export const failuresIn = (samples: readonly Sample[]): readonly Sample[] => sam
 
 const kindsOf = ({ method, path }: HttpRequest): readonly string[] => [
   method === 'POST' ? 'POST requests' : 'requests without a body',
-  `requests below ${pathRoot(path)}`,
+  `requests under ${pathRoot(path)}`,
 ];
 
 function describeFailure({ lost, reading }: Exchange): string {

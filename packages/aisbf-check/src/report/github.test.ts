@@ -22,7 +22,7 @@ test('one annotation for each finding, with cause, evidence, first check and nex
     title: 'n2 does not answer',
     message: [
       'n2 does not answer',
-      '2 tests fail on n2; the same 2 succeed on the other nodes',
+      '2 tests fail on n2 and pass on n1 and n3',
       'connection refused on every attempt',
       'cluster: shop',
       'first check: Look whether the process runs on n2.',

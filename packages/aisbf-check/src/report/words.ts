@@ -12,10 +12,10 @@ export const SYMPTOM_WORDS: Readonly<Record<Symptom, string>> = {
 };
 
 export const FIX_WORDS: Readonly<Record<Fix, string>> = {
-  infrastructure: 'fix the infrastructure, leave route policy alone',
+  infrastructure: 'fix the infrastructure',
   'route-policy': 'change route policy',
   credentials: 'fix the credentials',
-  harness: 'leave the cluster alone, change the cluster file or this machine',
+  harness: 'change the cluster file or this machine',
 };
 
 export const MARKS: Readonly<Record<ResultStatus, string>> = {

@@ -125,7 +125,7 @@ export const aFinding = (more: Partial<Finding> = {}): Finding => ({
   evidence: {
     inside: { failed: 2, of: 2 },
     outside: { failed: 0, of: 2 },
-    facts: ['2 tests fail on n2; the same 2 succeed on the other nodes', 'connection refused on every attempt'],
+    facts: ['2 tests fail on n2 and pass on n1 and n3', 'connection refused on every attempt'],
   },
   firstCheck: 'Look whether the process runs on n2.',
   next: 'aisbf-check diagnose --node n2',

@@ -1,3 +1,4 @@
+import { plural } from 'aisbf-check/commands';
 import type { LabOptions } from '../lab-options.js';
 
 /** A custom size for a lab: the number of nodes, and the ids of the default identities and routes to keep. */
@@ -65,7 +66,7 @@ export function isFaultCasePassed(outcome: FaultOutcome): boolean {
 export const isHealthyCasePassed = ({ falseAlarms, failed }: HealthyOutcome): boolean => failed === null && falseAlarms.length === 0;
 
 export const sizeText = ({ nodes, identities, routes }: LabSize): string =>
-  `${nodes} nodes, ${identities.length} identities, ${routes.length} routes`;
+  `${plural(nodes, 'node')}, ${identities.length} ${identities.length === 1 ? 'identity' : 'identities'}, ${plural(routes.length, 'route')}`;
 
 export function caseName({ id, place, drawn, size }: Pick<FaultOutcome, 'id' | 'place' | 'drawn' | 'size'>): string {
   const details = Object.entries(drawn).map(([name, value]) => `${name} ${Number(value.toPrecision(3))}`);

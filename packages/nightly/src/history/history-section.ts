@@ -105,7 +105,7 @@ function flakyTable(cases: readonly CaseFailureCounts[]): Markup {
 export async function historySection(runs: readonly DatedRun[], flaky: readonly CaseFailureCounts[], days: number): Promise<string> {
   const byFinding = groupBy(sortBy(trackFindingEpisodes(runs), [rankOf]), ({ fingerprint }) => fingerprint);
   const rows = Object.values(byFinding).map((episodes) => rowOf(episodes, runs));
-  const table = html`<div class="scroll" tabindex="0" role="region" aria-label="Findings of the last ${days} days"><table><thead><tr><th scope="col">finding</th><th scope="col">a bar for each run, the latest on the right</th><th scope="col">changed when it began</th><th scope="col">state</th><th scope="col">detected</th><th scope="col">resolved</th></tr></thead><tbody>${rows}</tbody></table></div>${colourLegend(LEGEND)}`;
+  const table = html`<div class="scroll" tabindex="0" role="region" aria-label="Findings of the last ${days} days"><table><thead><tr><th scope="col">finding</th><th scope="col">runs</th><th scope="col">related changes</th><th scope="col">state</th><th scope="col">detected</th><th scope="col">resolved</th></tr></thead><tbody>${rows}</tbody></table></div>${colourLegend(LEGEND)}`;
   const section =
     await html`<h2>Last ${days} days: ${plural(runs.length, 'run')}</h2>${rows.length === 0 ? html`<p>no findings</p>` : table}${changesTable(runs)}${flakyTable(flaky)}`;
   return section.toString();

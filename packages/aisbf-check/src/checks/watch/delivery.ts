@@ -112,8 +112,8 @@ function* judgeVariant(
   const isDefectOnNode = direct.some((exchange) => defectOf(exchange) !== undefined);
   const isUnreadableOnAllNodes = direct.length > 0 && !direct.some(isReadable);
   if (isDefectOnNode || isUnreadableOnAllNodes) return undefined;
-  const responseKind = code === 'truncated' ? 'long responses' : 'responses to requests that accept gzip';
-  const where = to.kind === 'balancer' ? 'through the balancer' : `of ${destinationName(to)}`;
+  const responseKind = code === 'truncated' ? 'long responses' : 'responses (with gzip accepted)';
+  const where = to.kind === 'balancer' ? 'through the balancer' : `from ${destinationName(to)}`;
   const directNote = direct.length === 0 ? '' : '; the nodes deliver them directly';
   return fail(
     code,

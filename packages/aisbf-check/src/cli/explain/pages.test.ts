@@ -69,7 +69,7 @@ describe('symptom and layer', () => {
       '',
       '## First check',
       '',
-      'Check whether time synchronisation (chrony, ntpd) runs on the machine of NAMES, and on that of any proxy in front.',
+      'Check whether time synchronisation (chrony, ntpd) is running on NAMES and on any proxy in between.',
       '',
     ]);
     expect(pages.find(({ id }) => id === 'clock-skew')).toMatchObject({ symptom: 'none of the four', layer: 'node' });

@@ -25,7 +25,7 @@ export function balancerVsDirectFacts(reads: JudgedCase): readonly string[] {
     const firstFailure = numberAtKey(period, 'first');
     const chance = upperBound(numberAtKey(period, 'chance'));
     lines.push(
-      `of ${sequenceLength} requests in sequence, 1 in every ${interval} failed, starting with number ${firstFailure}: chance explains that in ${chance} of runs`,
+      `of ${sequenceLength} requests in sequence, 1 in every ${interval} failed, starting with number ${firstFailure}; that happens by chance in ${chance} of runs`,
     );
   }
   return lines;
@@ -33,5 +33,5 @@ export function balancerVsDirectFacts(reads: JudgedCase): readonly string[] {
 
 export function constantDelayFacts(errors: readonly ExchangeWithResponse[]): readonly string[] {
   const waitMs = constantWaitMs(errors);
-  return waitMs === undefined ? [] : [`these errors came after an even wait of about ${waitMs} ms, not at once`];
+  return waitMs === undefined ? [] : [`these errors came after a consistent delay of about ${waitMs} ms`];
 }

@@ -43,11 +43,11 @@ export function describeCountedTests(view: RunView, cases: readonly JudgedCase[]
   const blamesIdentity = culprits.some(({ factor }) => factor === 'identity');
   if (checks.length > 1 && !blamesIdentity) {
     if (cases.every((testCase) => needsUser(view, testCase))) {
-      if (layer !== 'database') return { noun: 'request', which: 'of users', isAll: false };
+      if (layer !== 'database') return { noun: 'request', which: 'with a user token', isAll: false };
       return { noun: 'request', which: 'that need the user database', isAll: !acceptsSomeUser(view, culprits) };
     }
     const allUseGlobalToken = cases.every(({ cell }) => identityOf(view, cell.identity)?.kind === 'global');
     if (allUseGlobalToken) return { noun: 'request', which: 'with a global token' };
   }
-  return { noun: 'test', which: `of ${checkNames(checks)}`, isAll };
+  return { noun: 'test', which: `in ${checkNames(checks)}`, isAll };
 }

@@ -5,12 +5,14 @@ type Counts = Pick<Evidence, 'inside' | 'outside'>;
 
 export interface Counted {
   readonly noun: 'test' | 'request' | 'chat';
-  /** The words after the noun, such as `of shared-cache`. */
+  /** The words after the noun, such as `in shared-cache`. */
   readonly which?: string;
   /** True if the count covers every such test of the suspects. The sentence may then say "all". */
   readonly isAll?: boolean;
-  /** True if the two groups of tests differ in more than the suspects. The sentence must then not say "the same". */
+  /** True if the two groups of tests differ in more than the suspects. The sentence must then count each group. */
   readonly differsOtherwise?: boolean;
+  /** The nodes that the suspects are compared with. */
+  readonly otherNodes?: readonly string[];
 }
 
 /** For each kind of suspect: the words before its name, and the words for the group that it is compared with. */
@@ -30,7 +32,7 @@ interface Contrast {
 }
 
 const VIA_BALANCER = 'through the balancer';
-const DIRECTLY = 'on the nodes directly';
+const DIRECTLY = 'directly on the nodes';
 
 function contrastOf(kind: FactorName, suspects: readonly Suspect[]): Contrast | undefined {
   const names = suspects.filter(({ factor }) => factor === kind).map(({ level }) => level);
@@ -51,11 +53,14 @@ export const suspectsLocationPhrase = (suspects: readonly Suspect[]): string =>
     .map(({ inside }) => inside)
     .join(' ');
 
+const MAX_NAMED_NODES = 2;
+
+const passVerb = (count: number): string => (count === 1 ? 'passes' : 'pass');
 const failVerb = (count: number): string => (count === 1 ? 'fails' : 'fail');
 
-/** Example: `all 5 requests that need the user database fail on aisbf-3; the same 10 succeed on the other nodes`. */
+/** Example: `all 5 requests that need the user database fail on n2 and pass on n1 and n3`. */
 export function countsSentence({ inside, outside }: Counts, suspects: readonly Suspect[], counted: Counted = { noun: 'test' }): string {
-  const { noun, which = '', isAll = false, differsOtherwise = false } = counted;
+  const { noun, which = '', isAll = false, differsOtherwise = false, otherNodes = [] } = counted;
   const contrasts = contrastsOf(suspects);
   const allPrefix = isAll && inside.of > 2 ? 'all ' : '';
   const count = inside.failed < inside.of ? `${inside.failed} of ${inside.of}` : `${allPrefix}${inside.of}`;
@@ -63,12 +68,13 @@ export function countsSentence({ inside, outside }: Counts, suspects: readonly S
   const insideClause = words.filter((word) => word !== '').join(' ');
   if (outside.of === 0) return insideClause;
   const onlyContrast = contrasts.length === 1 ? contrasts[0] : undefined;
-  const elsewhere = onlyContrast?.outside ?? 'elsewhere';
+  const namesNodes = suspects.every(({ factor }) => factor === 'node') && otherNodes.length > 0 && otherNodes.length <= MAX_NAMED_NODES;
+  const elsewhere = namesNodes ? `on ${joinNamesShort(otherNodes)}` : (onlyContrast?.outside ?? 'elsewhere');
   if (outside.failed > 0) return `${insideClause}; ${outside.failed} of ${outside.of} ${failVerb(outside.failed)} ${elsewhere}`;
-  // Requests to another route or provider are different requests, so the sentence must not call them "the same".
-  if (differsOtherwise || suspects.some(({ factor }) => factor === 'route' || factor === 'provider'))
-    return `${insideClause}; none of ${outside.of} fails ${elsewhere}`;
-  return `${insideClause}; the same ${outside.of === 1 ? `${noun} succeeds` : `${outside.of} succeed`} ${elsewhere}`;
+  // Requests to another route or provider are different requests.
+  const areSameTests = !differsOtherwise && !suspects.some(({ factor }) => factor === 'route' || factor === 'provider');
+  if (areSameTests && inside.failed > 0) return `${insideClause} and ${passVerb(inside.failed)} ${elsewhere}`;
+  return `${insideClause}; ${outside.of > 2 ? 'all ' : ''}${outside.of} ${passVerb(outside.of)} ${elsewhere}`;
 }
 
 export function leadsWithCounts({ inside, outside }: Counts, suspects: readonly Suspect[]): boolean {

@@ -1,8 +1,9 @@
+import { xor } from 'es-toolkit';
 import { casesWithIds, groupedBy, isConclusive, isFailedCase, isUser } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Evidence, Suspect } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
-import { caseKeyBy, fieldsIndependentOf, hasFactorsOf, involvesSuspects, type NameField } from '../facts/factors.js';
+import { caseKeyBy, fieldsIndependentOf, hasFactorsOf, involvesSuspects, levelsOf, type NameField } from '../facts/factors.js';
 import type { Claim } from '../rule.js';
 import { describeCountedTests } from './counted-tests.js';
 import { countsSentence, leadsWithCounts } from './counts-sentence.js';
@@ -22,7 +23,7 @@ const caseGrouperFor = memoizePerObject((view: RunView) => {
   };
 });
 
-/** True if every control has a matching failure: the same request, apart from the suspected component. */
+/** True if the controls and the failures are the same requests, apart from the suspected component. */
 function areEqualButForSuspects(
   view: RunView,
   failures: readonly JudgedCase[],
@@ -32,8 +33,7 @@ function areEqualButForSuspects(
   const fields = fieldsIndependentOf(suspects);
   // The kind of token is part of the request, because a global token and a user's token call different paths.
   const requestOf = ({ cell }: JudgedCase): string => `${caseKeyBy(fields, cell)} ${isUser(view, cell.identity)}`;
-  const failedRequests = new Set(failures.map(requestOf));
-  return controls.every((control) => failedRequests.has(requestOf(control)));
+  return xor(failures.map(requestOf), controls.map(requestOf)).length === 0;
 }
 
 /** Counts the failures that the claim explains, and the test cases that differ from such a failure only in the suspected component. */
@@ -53,6 +53,12 @@ export function evidenceOf(view: RunView, { explains, comparedWith, finding }: C
   const outside = tally(controls);
   if (!leadsWithCounts({ inside, outside }, culprits)) return { inside, outside, facts };
   const differsOtherwise = !areEqualButForSuspects(view, withSuspects.filter(isFailedCase), controls, culprits);
-  const counts = countsSentence({ inside, outside }, culprits, { ...describeCountedTests(view, withSuspects, finding), differsOtherwise });
+  const controlNodes = new Set(controls.flatMap((control) => levelsOf(control, 'node')));
+  const otherNodes = view.ctx.cluster.nodes.map(({ id }) => id).filter((id) => controlNodes.has(id));
+  const counts = countsSentence({ inside, outside }, culprits, {
+    ...describeCountedTests(view, withSuspects, finding),
+    differsOtherwise,
+    otherNodes,
+  });
   return { inside, outside, facts: [counts, ...facts] };
 }

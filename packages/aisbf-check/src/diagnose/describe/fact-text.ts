@@ -71,9 +71,9 @@ export function countText(items: readonly unknown[], noun?: string): string | un
   return noun === undefined ? String(items.length) : plural(items.length, noun);
 }
 
-export const nodeNames = (cases: Cases): string | undefined => joinDistinct(cases, ({ cell }) => cell.node);
+export const nodeNames = (cases: Cases): string | undefined => joinDistinctWithAnd(cases, ({ cell }) => cell.node);
 
-export const identityNames = (cases: Cases): string | undefined => joinDistinct(cases, ({ cell }) => cell.identity);
+export const identityNames = (cases: Cases): string | undefined => joinDistinctWithAnd(cases, ({ cell }) => cell.identity);
 
 export const failureKinds = (cases: Cases): string | undefined => joinDistinct(cases, ({ verdict }) => failureText(verdict.code));
 

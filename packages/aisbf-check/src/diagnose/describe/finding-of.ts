@@ -12,13 +12,22 @@ import type { Claim } from '../rule.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
 import { factsOf, textsOf } from './claim-texts.js';
 import { decisiveRequestCommand } from './decisive-request.js';
+import { differenceTitle } from './difference-title.js';
 import { evidenceOf } from './evidence.js';
 import { failedRequestCommand } from './failed-request.js';
 import { knownAdvice } from './known-advice.js';
 import { observedSymptom } from './observed-symptom.js';
 import { storeFacts } from './store-facts.js';
+import { suspectNames } from './suspect-names.js';
 import { timeoutFacts } from './timeout-facts.js';
+import { valueDifferencesOf } from './value-differences.js';
 import { valueFacts } from './value-facts.js';
+
+/** The title of a claim about a missing item names that item already. */
+const specificTitle = (view: RunView, claim: Claim): string | undefined =>
+  claim.wording?.values['item'] === undefined
+    ? differenceTitle(valueDifferencesOf(view, claim), suspectNames(claim.finding.culprits))
+    : undefined;
 
 /**
  * Puts a final claim into words.
@@ -42,7 +51,7 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
   const next = once(() => claim.finding.next ?? failedRequestCommand(view, claim) ?? decisiveRequestCommand(view, claim));
   return {
     ...omit(claim.finding, ['facts', 'likely']),
-    title,
+    title: specificTitle(view, claim) ?? title,
     ...(advice ?? { ...ownAdvice, firstCheck: knownAdvice(view, claim) ?? ownAdvice.firstCheck }),
     ...omitUndefined({ pattern }),
     symptom: observedSymptom(view, claim),

@@ -17,7 +17,7 @@ import { joinAllNames } from './suspect-names.js';
 const HANGS_UP =
   'accepts connections and closes them. Look for a port forward with nothing behind it, a firewall, or a listener that expects TLS or PROXY protocol.';
 const IS_SILENT =
-  'does not even accept or refuse connections. Look for a firewall or route that drops packets, and check that its machine is up.';
+  'neither accepts nor refuses connections. Look for a firewall or route that drops packets, and check that its machine is up.';
 
 /** What the way in which all requests were lost says about a process. */
 const ADVICE_BY_LOSS: Readonly<Record<string, string>> = {
@@ -28,7 +28,7 @@ const ADVICE_BY_LOSS: Readonly<Record<string, string>> = {
   'connect-timeout': IS_SILENT,
   unreachable: IS_SILENT,
   'headers-timeout':
-    'accepts connections and never responds. Look at what its process waits for (`ps`, its log), and at its connection limit.',
+    'accepts connections and never responds. Check what its process is waiting for (`ps`, its log), and its connection limit.',
   tls: 'fails the TLS handshake. Run `openssl s_client` against its declared address: does that port use TLS, and with which certificate?',
 };
 
@@ -49,9 +49,9 @@ function adviceForLoss(claim: Claim, failures: readonly JudgedCase[]): string | 
 
 /** What a gateway's own status says about its way to the nodes. */
 const GATEWAY_ADVICE: Readonly<Record<number, string>> = {
-  502: 'It gets no valid response from its upstream: compare host, port and scheme in its configuration with the declared nodes, and read its error log.',
+  502: 'It gets no valid response from its upstream: compare the host, port and scheme in its configuration with the declared nodes, and read its error log.',
   503: 'It has no upstream for the request: read its statistics, and the result of its health checks. A health check of /health without a token gets 401.',
-  504: 'It gives up waiting: compare its time limits with that, and check that its upstream addresses can be reached from its machine.',
+  504: 'It gives up waiting: compare its timeouts with that delay, and check that its upstream addresses can be reached from its machine.',
 };
 
 function alteredPart({ request, http: { status }, reading }: ExchangeWithResponse): string {
@@ -63,7 +63,7 @@ function alteredPart({ request, http: { status }, reading }: ExchangeWithRespons
   if (status < 400) return 'its Host or X-Forwarded-Proto header, or the slash at the end of its path';
   return status < 500
     ? 'its body, Content-Type or Host header: look for a filter or a rule that sets headers'
-    : "something on which the node fails: read the traceback in the node's log";
+    : "something that makes the node fail: read the traceback in the node's log";
 }
 
 function adviceForBalancer(view: RunView, claim: Claim): string | undefined {
@@ -105,7 +105,7 @@ function adviceForResponse(view: RunView, failures: readonly JudgedCase[]): stri
   });
   return (
     answerer &&
-    `Provider ${answerer} answered. Send the request to its endpoint itself: if the answer is the same, change the prompt, the route's members or the expectation. If not, the request is altered on its way.`
+    `Provider ${answerer} answered. Send the request to its endpoint itself: if the answer is the same, change the prompt, the route's members or the expectation. If not, the request is altered in transit.`
   );
 }
 

@@ -4,7 +4,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
 
 const WITHOUT_TEXT = {
-  empty: 'an empty response',
+  empty: 'with an empty body',
   binary: 'with a binary body',
   compressed: 'with a compressed body that no header declares',
 } as const;

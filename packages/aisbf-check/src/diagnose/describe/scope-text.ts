@@ -5,12 +5,12 @@ export function scopeFacts(scope: FailureScope | undefined): readonly string[] {
     case undefined:
       return [];
     case 'method':
-      return [`every ${scope.method} request fails, and no other`];
+      return [`every ${scope.method} request fails; other requests pass`];
     case 'path':
-      return [`every request below ${scope.path} fails, and no other`];
+      return [`every request under ${scope.path} fails; other requests pass`];
     case 'streaming':
-      return [`every request ${scope.isStream ? 'with' : 'without'} a stream fails, and no other`];
+      return [`every ${scope.isStream ? 'streaming' : 'non-streaming'} request fails; other requests pass`];
     case 'chance':
-      return [`only part of the requests fail: ${scope.failed} of ${scope.of} chats`];
+      return [`only some requests fail: ${scope.failed} of ${scope.of} chats`];
   }
 }

@@ -23,7 +23,7 @@ function unreadFacts(view: RunView, claim: Claim): readonly string[] {
     ];
   const unread = [...(wasRead(view, 'sql') ? [] : ['MySQL']), ...(wasRead(view, 'redis') ? [] : ['Redis'])];
   if (claim.finding.fix !== 'route-policy' || unread.length === 0) return [];
-  return [`${joinAllNames(unread)} ${unread.length === 1 ? 'was' : 'were'} not read, so only the nodes say so`];
+  return [`${joinAllNames(unread)} ${unread.length === 1 ? 'was' : 'were'} not read, so this is based on the nodes' responses alone`];
 }
 
 /** Advice to change route policy has the word of the stores, or says that they were not read. */

@@ -11,6 +11,6 @@ export const storeErrors = (cases: readonly JudgedCase[]): string | undefined =>
   joinDistinct(cases, (testCase) => dataString(testCase, 'message') ?? distinctValues(testCase, 'class').map(failureText), '; ');
 
 export function failedLookUpsFact(view: RunView, failedLookups: readonly JudgedCase[] = failedDatabaseLookups(view)): string {
-  if (failedLookups.length === 0) return 'no request of this run failed because of it';
-  return `${plural(failedLookups.length, 'request')} for which a node needs its database failed, on ${nodeNames(failedLookups) ?? ''}`;
+  if (failedLookups.length === 0) return 'no request in this run failed because of it';
+  return `${plural(failedLookups.length, 'request')} that needed the database failed on ${nodeNames(failedLookups) ?? ''}`;
 }

@@ -38,6 +38,6 @@ export function timeoutFacts(view: RunView, claim: Claim): readonly string[] {
   const fullWaits = exceeded.filter(({ waitedFully }) => waitedFully);
   const reported = fullWaits.length > 0 ? fullWaits : exceeded;
   const limits = unique(reported.map(({ ms, key }) => `${ms / 1000} s (${key})`)).toSorted();
-  const remark = fullWaits.length > 0 ? '' : '; the run waited less after an earlier time-out';
+  const remark = fullWaits.length > 0 ? '' : '; the run shortened it after an earlier timeout';
   return [`time limit: ${limits.join(', ')}${remark}`];
 }

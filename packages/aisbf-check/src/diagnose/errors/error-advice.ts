@@ -43,28 +43,28 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
     name: 'a certificate error',
     isInfrastructure: true,
     firstCheck: ({ caller, target }) =>
-      `From the machine of ${caller}, run \`openssl s_client\` against ${target}. Compare issuer, names and dates of the certificate with the CA bundle there (SSL_CERT_FILE).`,
+      `From ${caller}'s machine, run \`openssl s_client\` against ${target}. Compare the certificate's issuer, names and dates with the CA bundle there (SSL_CERT_FILE).`,
   },
   tls: {
     name: 'a TLS error',
     isInfrastructure: true,
     firstCheck: ({ caller, target }) =>
-      `From the machine of ${caller}, run \`openssl s_client\` against ${target}: does that port use TLS, and in which versions?`,
+      `From ${caller}'s machine, run \`openssl s_client\` against ${target}: does that port use TLS, and in which versions?`,
   },
   'name-resolution': {
     name: 'a name resolution error',
     isInfrastructure: true,
     firstCheck: ({ caller, target }) =>
-      `Check name resolution (DNS) on the machine of ${caller}: run \`getent hosts\` for ${target}. If other names resolve, check its spelling; if none does, /etc/resolv.conf.`,
+      `Check name resolution (DNS) on ${caller}'s machine: run \`getent hosts\` for ${target}. If other names resolve, check its spelling; if none does, /etc/resolv.conf.`,
   },
   disk: {
     name: 'a disk error',
     isInfrastructure: true,
     firstCheck: ({ reporter }) =>
-      `Run \`df -h\` and \`df -i\` on the machine of ${reporter}, and look for a volume that is read-only or has no free space.`,
+      `Run \`df -h\` and \`df -i\` on ${reporter}'s machine, and look for a volume that is read-only or has no free space.`,
   },
   memory: {
-    name: 'a lack of memory',
+    name: 'an out-of-memory error',
     isInfrastructure: true,
     firstCheck: ({ reporter }) => `Compare the memory that ${reporter} uses with its limit, and with that of its machine or container.`,
   },
@@ -80,7 +80,7 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   'file-permission': {
     name: 'a permission error',
     isInfrastructure: true,
-    firstCheck: ({ reporter }) => `Compare owner and mode of the file in the error with the user that ${reporter} runs as.`,
+    firstCheck: ({ reporter }) => `Compare the owner and mode of the file in the error with the user that ${reporter} runs as.`,
   },
   software: {
     name: 'a Python exception',
@@ -92,7 +92,7 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
     name: 'a rejected API key',
     firstCheck: ({ caller, target, reporter, isGateway }) =>
       isGateway
-        ? `Find the rule by which ${reporter} asks for its own login (nginx: \`auth_basic\`, \`auth_request\`), and exempt the API: applications send only their AISBF token.`
+        ? `Find the rule that makes ${reporter} ask for its own login (nginx: \`auth_basic\`, \`auth_request\`), and exempt the API: applications send only their AISBF token.`
         : `Compare the API key that ${caller} sends to ${target} with a valid key of that account.`,
   },
   'account-locked': {
@@ -102,7 +102,8 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   },
   login: {
     name: 'a rejected login',
-    firstCheck: ({ caller }) => `Compare user and password in the configuration of ${caller} with the account that the error names.`,
+    firstCheck: ({ caller }) =>
+      `Compare the username and password in the configuration of ${caller} with the account that the error names.`,
   },
   privilege: {
     name: 'a missing privilege',
@@ -111,7 +112,7 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   'read-only': {
     name: 'a refused write',
     firstCheck: ({ reporter }) =>
-      `Find out why ${reporter} is read-only: is the address that of a replica, or was the server or table set so?`,
+      `Find out why ${reporter} is read-only: does the address point to a replica, or was the server or table made read-only?`,
   },
   lock: {
     name: 'a lock conflict',
@@ -119,12 +120,12 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   },
   'damaged-table': {
     name: 'a damaged table',
-    firstCheck: () => 'Run `CHECK TABLE` for the table in the error, and read the error log of MySQL.',
+    firstCheck: () => 'Run `CHECK TABLE` for the table in the error, and read the MySQL error log.',
   },
   schema: {
     name: 'a schema error',
     firstCheck: () =>
-      "Compare the table (`SHOW CREATE TABLE`) with what the error names, and look for a failed migration in the nodes' start logs.",
+      "Compare the table (`SHOW CREATE TABLE`) with what the error names, and look for a failed migration in the nodes' startup logs.",
   },
   constraint: {
     name: 'a violated constraint',
@@ -132,7 +133,7 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   },
   'column-value': {
     name: 'a rejected value',
-    firstCheck: () => 'Run `SHOW CREATE TABLE`, and compare type, size and character set of the column with the rejected value.',
+    firstCheck: () => 'Run `SHOW CREATE TABLE`, and compare the type, size and character set of the column with the rejected value.',
   },
   interrupted: {
     name: 'an aborted statement',
@@ -140,12 +141,13 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
       'Find what ends statements in MySQL: a time limit (`max_statement_time`, `max_execution_time`), or a tool that sends KILL.',
   },
   trigger: {
-    name: 'an error of a trigger',
+    name: 'a trigger error',
     firstCheck: () => 'Run `SHOW TRIGGERS`: a trigger or stored routine raises this error.',
   },
   restarting: {
     name: 'a restart',
-    firstCheck: ({ reporter }) => `Read in the log of ${reporter} why it stopped or reloads its data, and run again when it is ready.`,
+    firstCheck: ({ reporter }) =>
+      `Check the log of ${reporter} to see why it stopped or is reloading its data, and run again when it is ready.`,
   },
   replication: {
     name: 'a replication error',
@@ -162,7 +164,7 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   },
   'key-type': {
     name: 'a key of another type',
-    firstCheck: () => 'Find the other application that writes keys below the same prefix (`redis-cli MONITOR`).',
+    firstCheck: () => 'Find the other application that writes keys under the same prefix (`redis-cli MONITOR`).',
   },
   quota: {
     name: 'a used-up quota',
@@ -185,7 +187,7 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   forbidden: {
     name: 'a denial',
     firstCheck: ({ reporter }) =>
-      `Find the rule or permission by which ${reporter} denies the request: it may go by account, address, region, path or content.`,
+      `Find the rule or permission by which ${reporter} denies the request: it may be based on account, address, region, path or content.`,
   },
   'bad-request': {
     name: 'a rejected request',
@@ -201,12 +203,12 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   protocol: {
     name: 'a protocol error',
     isAboutRequest: true,
-    firstCheck: ({ reporter }) => `Compare method, host, HTTP version and headers of the request with what ${reporter} accepts.`,
+    firstCheck: ({ reporter }) => `Compare the method, host, HTTP version and headers of the request with what ${reporter} accepts.`,
   },
   redirect: {
     name: 'a redirect',
     isAboutRequest: true,
-    firstCheck: ({ reporter }) => `Read where ${reporter} redirects to (\`curl -i\`), and compare that with the configured address.`,
+    firstCheck: ({ reporter }) => `Check where ${reporter} redirects to (\`curl -i\`), and compare that with the configured address.`,
   },
   'server-error': {
     name: 'a server error',
@@ -218,7 +220,7 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   },
   'no-connection': {
     name: 'a connection error',
-    firstCheck: ({ caller, target }) => `From the machine of ${caller}, connect to ${target} with \`curl -v\`.`,
+    firstCheck: ({ caller, target }) => `From ${caller}'s machine, connect to ${target} with \`curl -v\`.`,
     likely: ({ caller }) => [
       { cause: 'Nothing listens at that address', check: 'the same connection fails from any other machine' },
       { cause: 'Host or port is wrong', check: `compare the configuration of ${caller} with an address that works` },
@@ -228,11 +230,11 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   'broken-connection': {
     name: 'a broken connection',
     firstCheck: ({ caller, target }) =>
-      `From the machine of ${caller}, send a request to ${target}. Look for restarts there, and for a proxy or firewall in between that ends connections.`,
+      `From ${caller}'s machine, send a request to ${target}. Look for restarts there, and for a proxy or firewall in between that ends connections.`,
   },
   timeout: {
     name: 'a timeout',
     firstCheck: ({ caller, target }) =>
-      `From the machine of ${caller}, time a request to ${target} with \`curl -v\`: no connection points to a firewall, a late response to the server.`,
+      `From ${caller}'s machine, time a request to ${target} with \`curl -v\`. If it cannot connect, suspect a firewall; if the response is slow, suspect the server.`,
   },
 };

@@ -50,7 +50,7 @@ it('the end of a long error is quoted, and chooses the first check and the fix',
 
 it("a provider's own full disk is not looked for on the nodes", () => {
   expect(findingsWith('Error code: 500 - no space left on device', ['alice-home'])).toMatchObject([
-    { fix: 'route-policy', firstCheck: expect.stringContaining('the machine of provider alice-home') },
+    { fix: 'route-policy', firstCheck: expect.stringContaining("provider alice-home's machine") },
   ]);
 });
 
@@ -102,7 +102,7 @@ it('a login of the balancer is shown with its challenge, beside the response of 
   const { findings } = diagnosedRerun({ checks, edits: [login] });
   expect(findings).toMatchObject([
     {
-      title: 'The balancer demands a login of its own',
+      title: 'The balancer requires its own login',
       evidence: { quote: expect.stringContaining('WWW-Authenticate: Basic realm="staff"') },
     },
   ]);

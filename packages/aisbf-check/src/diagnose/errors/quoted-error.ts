@@ -151,7 +151,7 @@ function adviceFor(
   const fixByPlace = fix === 'infrastructure' ? fix : null;
   if (isRuledOut)
     return {
-      firstCheck: `Send the chat to each server behind ${parties.target}, and compare their models, keys and versions. Equal chats completed, so one of them may differ.`,
+      firstCheck: `Send the chat to each server behind ${parties.target}, and compare their models, keys and versions. Identical chats succeeded, so one server may differ.`,
       fix: fixByPlace,
     };
   if (errorClass === 'unknown')

@@ -10,7 +10,7 @@ const correlatesWith = <const Singular extends string, const Plural extends stri
   ({ one: `Failures correlate with ${singular} {suspect}`, several: `Failures correlate with ${plural} {suspect}` }) as const;
 
 const compareWithAnother = <const Factor extends string>(factor: Factor) =>
-  `Send one failed request with ${factor} {suspect} by hand, then with another ${factor}, and compare the responses.` as const;
+  `Repeat one failed request by hand with ${factor} {suspect}, then with another ${factor}, and compare the responses.` as const;
 
 const tiedWithRival = <const Singular extends string, const Plural extends string>(singular: Singular, plural: Plural) =>
   ({
@@ -30,7 +30,7 @@ const SERVER_ERROR = {
       cause: "The last deployment broke the nodes' code or a library",
       check: 'the traceback names a package; compare the image with the one before',
     },
-    { cause: 'These requests meet a setting or row that the code cannot use', check: 'the traceback names a key, a file or a table' },
+    { cause: 'These requests hit a setting or row that the code cannot use', check: 'the traceback names a key, a file or a table' },
   ],
   firstCheck: "Read the traceback of one such request in a node's log. Then look at what was last deployed, migrated or configured.",
 } as const;
@@ -63,7 +63,7 @@ export const failuresCorrelateWithIdentity = {
   fix: null,
   firstCheck: compareWithAnother('identity'),
   variants: {
-    'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error for requests of {suspect}' },
+    'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error on requests from {suspect}' },
     tied: tiedWithRival('identity', 'identities'),
   },
   adviceFits: ['server-error'],
@@ -121,7 +121,7 @@ export const failuresCorrelateWithProvider = {
   fix: null,
   firstCheck: compareWithAnother('provider'),
   variants: {
-    'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error in chats over {suspect}' },
+    'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error on chats with {suspect}' },
     tied: tiedWithRival('provider', 'providers'),
   },
   adviceFits: ['server-error'],
@@ -149,7 +149,7 @@ export const failuresCorrelateWithStore = {
   layer: 'database',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: "Read and write {suspect} by hand with the nodes' account, and compare its settings with those of the nodes.",
+  firstCheck: "Try a read and a write on {suspect} with the nodes' account, and compare its settings with those of the nodes.",
   variants: {
     tied: { title: 'Failures correlate with {suspect} (or {rivals})' },
     redis: { layer: 'cache' },
@@ -225,11 +225,11 @@ export const requestsFail = {
     // These variants are named after the pattern of the failures.
     outages: { firstCheck: 'Look for restarts and failovers of {suspect}, and of any proxy on the link to it.' },
     stopped: { firstCheck: 'Read the log of {suspect} at the moment when the failures began.' },
-    'every-nth': { firstCheck: 'List what serves the address of {suspect} in turn: one of these fails.' },
+    'every-nth': { firstCheck: 'List the backends that take turns serving {suspect}: one of them is failing.' },
     'by-worker': { firstCheck: 'List the processes that accept connections at the address of {suspect}: some of them fail.' },
     'by-kind': { firstCheck: 'Look for a rule or permission at {suspect} that matches the failing kind of request.' },
     'by-size': { firstCheck: 'Look for a size limit or a full temporary folder at {suspect}, then at the MTU of the link to it.' },
-    'by-load': { firstCheck: 'Look for a limit of connections or concurrent requests at {suspect}.' },
+    'by-load': { firstCheck: 'Look for a limit on connections or concurrent requests at {suspect}.' },
     'by-rate': { firstCheck: 'Look for a rate limit at {suspect}, or in a firewall on the link to it.' },
     'after-idling': { firstCheck: 'Compare the idle timeouts at both ends of the link to {suspect}.' },
   },

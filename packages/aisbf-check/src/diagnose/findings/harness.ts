@@ -25,12 +25,12 @@ export const shardFails = {
 
 export const testsFlaky = {
   id: 'tests-flaky',
-  title: '{count} tests of {check} passed only at the second try',
+  title: '{count} tests of {check} passed only on the second try',
   severity: 'warning',
   layer: null,
   symptom: null,
   fix: null,
-  firstCheck: 'Look at what these tests share. Applications send a request only once, so they meet the first result.',
+  firstCheck: 'Look at what these tests share. Applications send a request only once, so they get the first result.',
 } as const satisfies FindingDefinition;
 
 export const waiverExpired = {
@@ -50,5 +50,5 @@ export const waiverUnused = {
   layer: null,
   symptom: null,
   fix: 'harness',
-  firstCheck: 'Remove it from the cluster file if the fault is repaired; else compare its culprits with those of the finding.',
+  firstCheck: 'Remove it from the cluster file if the fault is repaired; otherwise, compare its culprits with those of the finding.',
 } as const satisfies FindingDefinition;

@@ -21,7 +21,7 @@ describe('a node that rejects every token', () => {
 
   it('keeps the proxy as one likely cause if it notices a missing token', () => {
     expect(findingsWith(checks, instead(withToken, unknownToken))).toEqual([
-      { title: 'aisbf-2 knows none of the declared tokens', causes: expect.arrayContaining([expect.stringContaining('a proxy')]) },
+      { title: 'aisbf-2 recognises none of the declared tokens', causes: expect.arrayContaining([expect.stringContaining('a proxy')]) },
     ]);
   });
 });
@@ -56,7 +56,7 @@ describe('a MySQL that is unreachable from here', () => {
 
   it('is not suspected to be down if nodes serve users afterwards', () => {
     expect(findingsWith(checks, refusedAt(0))).toEqual([
-      { title, causes: [expect.stringContaining('only this machine'), expect.stringContaining('another address')] },
+      { title, causes: [expect.stringContaining('only this machine'), expect.stringContaining('a dead address')] },
     ]);
   });
 

@@ -28,7 +28,8 @@ export const everyNodeDropsConnections = {
   layer: 'network',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: 'Run the same from another machine: if nothing is lost there, the link from here is the cause (a VPN, a NAT table, a proxy).',
+  firstCheck:
+    'Repeat the run from another machine: if nothing is lost there, the link from here is the cause (a VPN, a NAT table, a proxy).',
   detect: {
     component: 'cluster',
     codes: ['no-answer'],
@@ -83,7 +84,8 @@ export const proxyFails = {
     credentials: {
       when: someFailureHasData('trouble', 'credentials'),
       title: 'The proxy {proxy} does not accept our credentials',
-      firstCheck: 'Compare user and password in the declared address of {proxy} with its account; only declared credentials are sent.',
+      firstCheck:
+        'Compare the username and password in the declared address of {proxy} with its account; only declared credentials are sent.',
     },
     denied: {
       when: someFailureHasData('trouble', 'denied'),
@@ -98,7 +100,7 @@ export const proxyFails = {
     },
     'no-proxy': {
       when: someFailureHasData('trouble', 'failed'),
-      title: 'The proxy {proxy} does not respond as an HTTP proxy does',
+      title: 'The proxy {proxy} does not behave like an HTTP proxy',
       firstCheck: 'Check that an HTTP proxy listens at {proxy}, and read its log.',
     },
   },
@@ -112,7 +114,7 @@ export const nothingResponds = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck:
-    'Send a request to one node from another machine of the same network: if it responds there, this machine is the cause, not the cluster.',
+    'Send a request to one node from another machine on the same network: if it responds there, this machine is the cause, not the cluster.',
   variants: {
     'no-tls': {
       title: 'No node uses TLS at its declared address',
@@ -134,7 +136,7 @@ export const nodesStoppedResponding = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck:
-    "Send a request to a node from another machine. If it responds there, something blocks this one after so many requests: a firewall, a WAF, fail2ban. Allow this machine's address there. If not, check what all nodes need: MySQL, Redis, their network.",
+    "Send a request to a node from another machine. If it responds there, something blocks this machine after too many requests: a firewall, a WAF, fail2ban. Allow this machine's address there. If not, check what all nodes need: MySQL, Redis, their network.",
   outranks: ['every-node-drops-connections', 'every-chat-fails'],
 } as const satisfies FindingDefinition;
 
@@ -162,10 +164,10 @@ export const everyChatFails = {
         { cause: 'A firewall or proxy drops their calls to providers', check: "curl to a provider hangs on a node's machine" },
       ],
       firstCheck:
-        "From a node's machine, open a connection to the Redis of its aisbf.json (name, port, firewall), then to a provider's endpoint: which of the two does not respond?",
+        "From a node's machine, open a connection to the Redis server in its aisbf.json (name, port, firewall), then to a provider's endpoint: which of the two does not respond?",
     },
     slow: {
-      title: 'Chats are slow alike on every node and provider',
+      title: 'Chats are equally slow on every node and provider',
       severity: 'error',
       likely: [
         { cause: 'The nodes wait for a store, or lack CPU', check: "curl to a provider is fast on a node's machine" },

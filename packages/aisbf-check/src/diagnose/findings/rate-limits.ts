@@ -23,7 +23,7 @@ const rejectionsByNode = (testCase: JudgedCase): readonly string[] =>
   Object.entries(dataObject(testCase, 'byNode')).map(([node, counts]) => {
     const rejectedRequests = numberAtKey(counts, 'refused');
     const allRequests = numberAtKey(counts, 'of');
-    return `${node} rejected ${rejectedRequests} of ${allRequests}`;
+    return `${node} rejected ${rejectedRequests} of ${allRequests} requests`;
   });
 
 const declaredLimitFacts = ({ failures }: Match) => [
@@ -33,7 +33,7 @@ const declaredLimitFacts = ({ failures }: Match) => [
 
 export const nodeRateLimits = {
   id: 'node-rate-limits',
-  title: '{suspect} rate-limits clients, and other nodes do not',
+  title: '{suspect} rate-limits clients, but other nodes do not',
   severity: 'error',
   layer: 'node',
   symptom: 'every-other-request-fails',
@@ -49,7 +49,7 @@ export const nodeRateLimits = {
       ...affectedBalancerReads(match),
     ],
     facts: ({ failures }) => [
-      factIfDefined`${nodeNames(failures)} rejected ${countText(failures, 'request')} with 429; other nodes accepted the same`,
+      factIfDefined`${nodeNames(failures)} rejected ${countText(failures, 'request')} with 429; other nodes accepted the same requests`,
     ],
     comparedWith: 'same-checks',
   },
@@ -103,7 +103,7 @@ export const everyNodeRateLimits = {
 
 export const rateLimitCountedDifferently = {
   id: 'rate-limit-counted-differently',
-  title: 'Each node counts client requests alone: the limit is N times too high',
+  title: 'Each node counts requests separately, which multiplies the rate limit',
   severity: 'error',
   layer: 'node',
   symptom: null,

@@ -39,7 +39,7 @@ export const routeMissing = {
       ...match.cases.filter(isChat).filter(isUnknownRoute),
       ...blockedCases(match).filter((testCase) => isOfCheck(testCase, 'route-matrix')),
     ],
-    facts: (match) => [factIfDefined`${countText(match.nodes, 'node')} reported ${modelNames(match)} as unknown; none knows it`],
+    facts: (match) => [factIfDefined`${countText(match.nodes, 'node')} reported ${modelNames(match)} as unknown; no node has it`],
   },
   values: { model: modelNames },
 } as const satisfies FindingDefinition;
@@ -73,7 +73,7 @@ export const configurationEmpty = {
   fix: 'infrastructure',
   likely: [
     { cause: 'The last deployment wrote an empty file', check: 'it has no entries on the node' },
-    { cause: 'The nodes read another folder, or cannot parse the file', check: 'their start log says so; look at mounts and at HOME' },
+    { cause: 'The nodes read another folder, or cannot parse the file', check: 'their startup log says so; look at mounts and at HOME' },
   ],
   firstCheck: "Look at {suspects} on a node's machine, and at the last deployment that wrote there.",
   outranks: ['route-missing', 'route-empty', 'rotation-names-unknown-provider', 'every-chat-fails', 'provider-down'],
@@ -92,7 +92,7 @@ export const configurationEmpty = {
       blockedCases(match).filter((testCase) => needsEmptyKind(testCase, match.view) || isOfCheck(testCase, 'shared-cache')),
     facts: (match) => [
       `GET / lists no ${emptyKinds(match).join(' and no ')} on any node`,
-      factIfDefined`declared routes that fail for it: ${joinDistinct(match.failures, ({ cell }) => cell.route)}`,
+      factIfDefined`declared routes that fail as a result: ${joinDistinct(match.failures, ({ cell }) => cell.route)}`,
     ],
   },
   values: { kinds: (match) => emptyKinds(match).join(' or ') },
@@ -125,7 +125,7 @@ export const routeExpectationFails = {
     limit: {
       title: 'Route {suspect} exceeds its limit of {name}',
       fix: 'route-policy',
-      firstCheck: 'Give {suspect} a model that keeps the limit, or raise its expect.{key} in the cluster file.',
+      firstCheck: 'Give {suspect} a model that stays within the limit, or raise its expect.{key} in the cluster file.',
     },
   },
 } as const satisfies FindingDefinition;

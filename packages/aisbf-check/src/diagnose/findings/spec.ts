@@ -23,12 +23,12 @@ export const specFails = {
       title: { one: 'Nodes drop {fields}, so spec "{name}" fails', several: 'Nodes drop {fields}, so several specs fail' },
       layer: 'node',
       firstCheck:
-        'No node of this release passes {fields} on, so no provider or route can obey it. Request the same in the prompt or with a tool, or let the application call the provider itself.',
+        'No node of this release forwards {fields}, so changing the provider or route will not help. Ask for the same result in the prompt or with a tool, or have the application call the provider itself.',
     },
     varies: {
       title: { one: 'Spec "{name}" fails intermittently', several: 'Several specs fail intermittently' },
       firstCheck:
-        'Compare a failed response with a passed one. If the application can accept both, loosen the expectation or set `passes: 2 of 3`.',
+        'Compare a failing response with a passing one. If the application can accept both, loosen the expectation or set `passes: 2 of 3`.',
     },
     'not-compared': {
       firstCheck:
@@ -44,11 +44,11 @@ export const specUnclear = {
   layer: null,
   symptom: null,
   fix: null,
-  firstCheck: 'Correct that line of the spec, or say there what is meant.',
+  firstCheck: 'Correct that line of the spec, or make its intent explicit.',
   variants: {
     'call-ids': {
       title: '{place} got tool calls without unique ids',
-      firstCheck: 'Send the request to the provider itself. If its ids are empty or equal too, update that server or use another model.',
+      firstCheck: 'Send the request to the provider itself. If its ids are also empty or duplicated, update that server or use another model.',
     },
   },
 } as const satisfies FindingDefinition;
@@ -85,7 +85,7 @@ export const specFailsOnComponent = {
         'Switch caching off for chats in the balancer, and in any gateway or CDN at its address. The nodes give each request its own response.',
     },
     differently: {
-      title: '{specsFail} in another way on {suspects}',
+      title: '{specsFail} differently on {suspects}',
       firstCheck: 'Compare the configuration, release and database of {suspects} with a node that accepts the request.',
     },
     completions: {
@@ -95,8 +95,7 @@ export const specFailsOnComponent = {
     'may-vary': {
       layer: null,
       fix: null,
-      firstCheck:
-        'Compare the route on {suspects}, and the way from there to its providers, with a node on which the spec passes.',
+      firstCheck: 'Compare the route on {suspects}, and the network path to its providers, with a node on which the spec passes.',
     },
     balancer: {
       title: '{specsFail} through the balancer',
@@ -117,13 +116,13 @@ export const specFailsOnComponent = {
       layer: 'provider',
       fix: null,
       firstCheck:
-        'Send the request to the endpoint of {suspects} itself. If it fails there too, change the model or the route. If not, the request is altered on its way.',
+        'Send the request to the endpoint of {suspects} itself. If it fails there too, change the model or the route. If not, the request is altered in transit.',
     },
     'provider-error': {
-      title: '{specsFail} with an error from {suspects}',
+      title: '{specsFail} with an error from {anySuspect}',
       layer: 'provider',
       fix: null,
-      firstCheck: "Look for the error from {suspects} in a node's log.",
+      firstCheck: "Look for the error from {anySuspect} in a node's log.",
     },
     'empty-answer': {
       title: '{specsFail}: empty answer from {anySuspect}',

@@ -36,7 +36,7 @@ export const certificateExpiresSoon = {
   layer: 'node',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: 'Check whether the renewal of the certificate on {places} is due, and whether the last one ran.',
+  firstCheck: 'Check whether the certificate on {places} is due for renewal, and whether the last renewal ran.',
   variants: {
     balancer: { layer: 'balancer' },
     'several-places': { layer: 'network' },

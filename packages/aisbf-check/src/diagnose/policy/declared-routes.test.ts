@@ -46,7 +46,7 @@ it.each([
 it('fails the run and blames no node if an overloaded provider rejects one chat of a route', () => {
   const call: Where = (request, one) => overAlpha()(request, one) && http({ node: 'aisbf-3', identity: 'ops' })(request, one);
   expect(said({ edits: [instead(call, answered(500, { detail: 'Error code: 503 - The server is overloaded' }))] })).toEqual([
-    'error: One call to provider alpha failed, and the others completed',
+    'error: One call to provider alpha failed; the others succeeded',
   ]);
 });
 

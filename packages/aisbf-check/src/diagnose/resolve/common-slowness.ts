@@ -32,7 +32,7 @@ export function withCommonSlowness(view: RunView, claims: readonly Claim[]): rea
   const claim = makeClaim('every-chat-fails', {
     finding: { id: 'every-chat-fails', variant: 'slow' },
     suspects: [wholeClusterSuspect],
-    facts: [`the quickest chats over ${providers.join(', ')} took ${minMs} to ${maxMs} ms, whatever the node`],
+    facts: [`the fastest chats with ${providers.join(', ')} took ${minMs} to ${maxMs} ms, regardless of the node`],
     explains: aboutLateChats.flatMap(({ explains }) => casesWithIds(view, explains)),
     comparedWith: 'same-checks',
   });

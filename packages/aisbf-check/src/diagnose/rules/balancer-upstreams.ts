@@ -1,4 +1,5 @@
 import {
+  allOf,
   balancerReadsCase,
   balancerRequestCountsOf,
   dataObject,
@@ -62,7 +63,7 @@ function claimsForCutOffNodes(view: RunView): readonly Claim[] {
       facts: [
         ...cutOffNodes.map(
           (node) =>
-            `all ${balancerRequestCountsOf(view, node).of} requests that the balancer sent to ${node} failed; ${node} responds when probed directly`,
+            `${allOf(balancerRequestCountsOf(view, node).of, 'request')} that the balancer sent to ${node} failed; ${node} responds when probed directly`,
         ),
         ...balancerVsDirectFacts(readsCase),
       ],

@@ -18,6 +18,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Refusal } from '../../model/refusal.js';
 import { identityProbeCommand } from '../describe/follow-up.js';
 import type { NamedFinding } from '../describe/named-finding.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
 import { acceptedIdentities, nodesOnOtherDatabase, nodesWithAuthSignal } from '../facts/node-states.js';
@@ -126,7 +127,7 @@ function claimFor(
     finding: mayBeDatabase ? { id: 'token-unknown-everywhere', variant: 'only-user' } : findingFor(view, id, mistake),
     suspects: [{ factor: 'identity', level: id }],
     facts: [
-      `${plural(cases.length, 'node')} of ${probedNodesOf(view).length} reject ${id} as it is declared (${refusals.map(refusalText).join(', ')}); none accepts it`,
+      `${cases.length} of ${plural(probedNodesOf(view).length, 'node')} rejected the token declared for ${id} (${refusals.map(refusalText).join(', ')}); none accepted it`,
       ...ownerFacts(view, id),
     ],
     next: identityProbeCommand(view, node, id),
@@ -176,7 +177,10 @@ function claimsForAllUsers(view: RunView, authFacts: AuthFacts): readonly Claim[
     makeClaim('credentials', {
       finding: { id: 'token-unknown-everywhere', variant: 'every-user' },
       suspects: [{ factor: 'store', level: 'mysql' }],
-      facts: [`every node rejects the tokens of ${users.join(', ')} as unknown`, 'the nodes accept a new token in the declared database'],
+      facts: [
+        `every node rejects the tokens of ${joinAllNames(users)} as unknown`,
+        'the nodes accept a new token in the declared database',
+      ],
       explains: [
         ...users.flatMap((id) => explainedCases(view, authFacts, id, ['unknown-token'])),
         ...view.cells.filter((testCase) => wasRejectedAs(testCase, 'unknown-token') && dataString(testCase, 'kind') === 'user'),

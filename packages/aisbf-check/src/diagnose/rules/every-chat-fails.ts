@@ -2,6 +2,7 @@ import { directChats, failedWith, hasCode, isPassedCase, plural, probedNodesOf, 
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { failureCounts } from '../describe/fact-text.js';
 import { errorResponseFacts } from '../describe/quote-responses.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { majorityErrorClass } from '../errors/stated-error.js';
 import { balancerReadsExplainedBy, isBlockedByOtherFailure } from '../facts/consequences.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
@@ -62,7 +63,7 @@ function propose(view: RunView): readonly Claim[] {
       finding: { id: 'every-chat-fails', variant },
       suspects: [wholeClusterSuspect],
       facts: [
-        `${plural(failures.length, 'chat')} over ${providers.join(', ')} failed on every node, and none was completed (${failureCounts(failures)})`,
+        `${plural(failures.length, 'chat')} with ${joinAllNames(providers)} failed, and none completed on any node (${failureCounts(failures)})`,
         ...errorResponseFacts(view, failures),
       ],
       explains: [

@@ -49,7 +49,7 @@ export function claimsForSwappedTokens(view: RunView, claims: readonly Claim[]):
     return makeClaim('credentials', {
       finding: { id: 'tokens-exchanged' },
       suspects: cycle.map((id) => ({ factor: 'identity', level: id })),
-      facts: cycle.map((id) => `the token of ${id} is the one of ${realOwners.get(id)}`),
+      facts: cycle.map((id) => `the token declared for ${id} belongs to ${realOwners.get(id)}`),
       next: identityProbeCommand(view, firstNode, firstIdentity),
       explains: casesWithIds(view, explainedCaseIds),
     });

@@ -23,7 +23,7 @@ function claimFor(view: RunView, identity: string, denied: readonly JudgedCase[]
     finding: { id: 'route-needs-admin', values: { models: models.length === 1 ? firstModel : plural(models.length, 'route'), username } },
     suspects: [{ factor: 'identity', level: identity }],
     facts: [
-      `the nodes accept the token of ${identity} and list ${joinAllNames(models)}, but report ${models.length === 1 ? 'it' : 'them'} as unknown below /api/u/${username}`,
+      `the nodes accept the token of ${identity} and list ${joinAllNames(models)}, but report ${models.length === 1 ? 'it' : 'them'} as unknown under /api/u/${username}`,
       `declared routes: ${routes.join(', ')}`,
     ],
     explains: [...denied, ...skipped],

@@ -1,6 +1,7 @@
 import { directChats } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { type ProviderStatus, providerControlsOf, providerStatuses } from '../facts/controls.js';
 import { brokenNodes, nodesFailingEveryChat } from '../facts/node-states.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
@@ -42,10 +43,10 @@ function claimFor(view: RunView, status: ProviderStatus, node: string): Claim {
     },
     suspects: [nodeSuspect(node), { factor: 'provider', level: status.provider }],
     facts: [
-      `${node} reports ${status.provider} as disabled or in cooldown; it completes through ${status.working.join(', ')}`,
+      `${node} reports ${status.provider} as disabled or in cooldown; the provider works on ${joinAllNames(status.working)}`,
       isConfirmed
-        ? `other nodes completed over ${status.provider} before and after ${node} rejected it`
-        : 'the order of the requests does not rule out a cooldown of all nodes that ended in between: run it again',
+        ? `other nodes completed chats with ${status.provider} before and after ${node} rejected it`
+        : 'a cluster-wide cooldown may have ended between these requests; run again to rule that out',
     ],
     explains: casesExplainedByProvider(view, status.provider, node),
     ...(isConfirmed ? {} : { attribution: 'ambiguous' as const }),

@@ -88,10 +88,9 @@ function probesFact(group: readonly ProviderStatus[], { id, isUserOwned }: Failu
   const names = joinAllNames(group.map(({ provider }) => provider));
   const nodes = plural(unique(group.flatMap(({ failing }) => failing)).length, 'node');
   const codes = failureList(group.flatMap((status) => status.codes));
-  if (id === 'provider-too-expensive')
-    return `probed directly, ${names} exceeds the cost limit through ${nodes}, and stays below it through none`;
-  if (group.length === 1) return `probed directly, ${names} fails through ${nodes} and completes through none (${codes})`;
-  return `every probed provider of ${isUserOwned ? 'a user' : 'providers.json'} fails alike through ${nodes}: ${names} (${codes})`;
+  if (id === 'provider-too-expensive') return `probed directly, ${names} exceeds the cost limit on ${nodes} and meets it on none`;
+  if (group.length === 1) return `probed directly, ${names} fails on ${nodes} and works on none (${codes})`;
+  return `every probed ${isUserOwned ? 'user provider' : 'provider in providers.json'} fails the same way on ${nodes}: ${names} (${codes})`;
 }
 
 const listFact = (label: string, items: readonly string[]): readonly string[] =>
@@ -122,12 +121,10 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
     facts: [
       ...listFact('declared routes that have no working provider left', deadRoutes),
       probesFact(group, kind),
-      ...(kind.isEmpty
-        ? [`${plural(calls.length, 'response')} had status 200 and no text, no tool call and no reason for that`]
-        : errorFacts),
+      ...(kind.isEmpty ? [`${plural(calls.length, 'response')} had status 200 but no text, tool call or explanation`] : errorFacts),
       ...(kind.cause === 'model' || kind.cause === 'not-found' ? listFact('requested', modelsOf(calls)) : []),
-      ...(nodesInCooldown.length > 0 ? [`${nodesInCooldown.join(', ')}: in cooldown`] : []),
-      ...(rotationsHaveSubstitute ? ['every rotation over it has another member that works'] : []),
+      ...(nodesInCooldown.length > 0 ? [`in cooldown on ${joinAllNames(nodesInCooldown)}`] : []),
+      ...(rotationsHaveSubstitute ? ['every rotation that uses it has another member that works'] : []),
       ...listFact('declared routes that call it directly', directRoutes),
       ...listFact('declared routes that may reach it', indirectRoutes),
     ],

@@ -5,6 +5,7 @@ import type { RunView } from '../../judge/run-view.js';
 import { failureText } from '../../model/failure-text.js';
 import type { Suspect } from '../../model/finding.js';
 import { uncachedChatCommand } from '../describe/follow-up.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { providerControlsOf, providerStatuses, streamControlsOf, wentIntoCooldown } from '../facts/controls.js';
 import { patternOfSeries, requestSeriesOfComponent } from '../facts/failure-patterns.js';
 import { brokenNodes } from '../facts/node-states.js';
@@ -74,7 +75,7 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
       suspects: suspectedNode === undefined ? providerOnly : linkSuspects,
       facts: [
         `${failures.length} of ${calls.length} direct calls failed, the first with "${firstFailure.lost === undefined ? firstFailure.reading.meaning.detail : failureText(firstFailure.lost)}"`,
-        `${provider} failed through ${failingNodes.join(', ')}, and completed through ${nodesIn(completed).join(', ')}`,
+        `${provider} failed on ${joinAllNames(failingNodes)}; other calls succeeded on ${joinAllNames(nodesIn(completed))}`,
       ],
       next: uncachedChatCommand(view, firstFailure.request),
       explains,

@@ -2,6 +2,7 @@ import { failedWith, isFailedCase, plural } from '../../judge/result-queries.js'
 import type { RunView } from '../../judge/run-view.js';
 import { failureList } from '../../model/failure-text.js';
 import { errorResponseFacts } from '../describe/quote-responses.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { type ProviderStatus, providerControlsOf, providerStatuses, separateOverpriced, streamControlsOf } from '../facts/controls.js';
 import { brokenNodes } from '../facts/node-states.js';
 import { isOwnError } from '../facts/own-error.js';
@@ -28,7 +29,7 @@ function streamClaim(view: RunView, status: ProviderStatus): Claim {
     finding: { id: 'provider-malformed-responses', variant: 'streams', refinement: isRejected ? 'rejected-streams' : undefined },
     suspects: [providerSuspect(status.provider)],
     facts: [
-      `streams of ${status.provider} fail through ${plural(status.failing.length, 'node')} and complete through none (${failureList(status.codes)}); its plain chats complete`,
+      `streams from ${status.provider} fail on ${plural(status.failing.length, 'node')} and complete on none (${failureList(status.codes)}); its plain chats complete`,
     ],
     explains: casesExplainedByProvider(view, status.provider),
   });
@@ -43,7 +44,7 @@ function linkClaim(view: RunView, status: ProviderStatus, node: string): Claim {
     },
     suspects: [nodeSuspect(node), providerSuspect(status.provider)],
     facts: [
-      `${status.provider} fails through ${node} (${failureList(status.codes)}) and completes through ${status.working.join(', ')}`,
+      `${status.provider} fails on ${node} (${failureList(status.codes)}) but works on ${joinAllNames(status.working)}`,
       ...errorResponseFacts(view, casesExplainedByProvider(view, status.provider, node).filter(isFailedCase)),
     ],
     explains: casesExplainedByProvider(view, status.provider, node),

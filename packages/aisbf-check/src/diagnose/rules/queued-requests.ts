@@ -109,7 +109,7 @@ function describeBlocker({ provider, calls }: BlockingProvider): string {
   const standstills = calls.filter(showsStandstill);
   const shortestMs = Math.min(...calls.map(({ durationMs }) => durationMs));
   const longestWaitMs = Math.max(...standstills.map(({ sideProbe }) => sideProbe?.waitedMs ?? 0));
-  return `every chat over ${provider} took ${seconds(shortestMs)} s or more; beside ${standstills.length} of them GET / waited up to ${seconds(longestWaitMs)} s`;
+  return `every chat with ${provider} took ${seconds(shortestMs)} s or more; during ${standstills.length} of them, GET / waited up to ${seconds(longestWaitMs)} s`;
 }
 
 function propose(view: RunView): readonly Claim[] {

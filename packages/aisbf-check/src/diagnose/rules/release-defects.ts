@@ -66,7 +66,7 @@ function claimsForProviderTypes(view: RunView, types: ReadonlyMap<string, string
       facts: [
         `${broken.map(([provider, type]) => `${provider} has the type ${type}`).join(', ')}; this release fails such chats before it calls the provider`,
         `responses: ${quoteResponses(errors)}`,
-        ...(routes.length > 0 ? [`declared routes that failed or were skipped for it: ${routes.join(', ')}`] : []),
+        ...(routes.length > 0 ? [`declared routes that failed or were skipped as a result: ${routes.join(', ')}`] : []),
       ],
       explains: providers.flatMap((provider) => casesExplainedByProvider(view, provider)),
     }),

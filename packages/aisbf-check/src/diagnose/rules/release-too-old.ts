@@ -50,7 +50,7 @@ export const releaseTooOld: Rule = {
       finding: { id: 'release-too-old', values: { release, oldest: OLDEST_RELEASE, newest: NEWEST_RELEASE } },
       suspects: [{ factor: 'setting', level: 'release' }],
       facts: [
-        `${plural(oldReleasesByNode.length, 'node')}: AISBF ${unique(oldReleasesByNode.flat()).join(', ')}; paths and tables of later releases are not demanded`,
+        `${plural(oldReleasesByNode.length, 'node')}: AISBF ${unique(oldReleasesByNode.flat()).join(', ')}; paths and tables of later releases are not required`,
       ],
       explains,
     });

@@ -1,6 +1,7 @@
 import { casesOfCheck, dataString, dataStrings, directChats, failedWith, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { providerControlsOf } from '../facts/controls.js';
 import { nodeSuspect } from '../facts/suspects.js';
@@ -9,7 +10,6 @@ import type { Claim, Rule } from '../rule.js';
 
 // If all members of a rotation fail, its error response names them.
 
-const commaList = (all: readonly string[]): string => all.join(', ');
 const failedMembersOf = (testCase: JudgedCase): readonly string[] => dataStrings(testCase, 'failedProviders');
 
 /** Returns the chats over rotations whose response names the failed members, if none of those members was probed directly. */
@@ -53,10 +53,12 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
         : { id: 'provider-down', variant: 'named-by-one-node', values: { node } },
     suspects: suspects.map((provider): Suspect => ({ factor: 'provider', level: provider })),
     facts: [
-      `the responses of ${commaList(nodes)} to ${commaList(routes)} name ${commaList(suspects)} as failed, and no member that completed`,
-      ...(chatsInCooldown.length > 0 ? [`${commaList(unique(chatsInCooldown.flatMap(({ cell }) => cell.node ?? [])))}: in cooldown`] : []),
+      `responses from ${joinAllNames(nodes)} for ${joinAllNames(routes)} report that ${joinAllNames(suspects)} failed and name no member that succeeded`,
+      ...(chatsInCooldown.length > 0
+        ? [`in cooldown on ${joinAllNames(unique(chatsInCooldown.flatMap(({ cell }) => cell.node ?? [])))}`]
+        : []),
       ...(skippedChats.length > 0
-        ? [`${plural(skippedChats.length, 'further chat')} over ${commaList(stoppedRoutes)} skipped, to protect the providers`]
+        ? [`skipped ${plural(skippedChats.length, 'more chat')} on ${joinAllNames(stoppedRoutes)} to protect the providers`]
         : []),
       ...unique(cases.flatMap((testCase) => dataString(testCase, 'lastError') ?? [])).map(
         (message) => `last error that the node reported: ${message}`,

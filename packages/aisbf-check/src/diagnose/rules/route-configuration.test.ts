@@ -101,13 +101,13 @@ describe('an item that a declared route needs and only some nodes have', () => {
   it('does not hide another difference of the node that has it', () => {
     const otherEndpoint = editedJson(on(['aisbf-2'], '/api/v1/providers'), (key, value) => (key === 'endpoint' ? 'http://old' : value));
     expect(summary([without(ROTATION, lacking), otherEndpoint], readOnly)).toContain(
-      'error: aisbf-2 reports another configuration than the other nodes [aisbf-2]',
+      'error: aisbf-2 reports different providers than aisbf-1 and aisbf-3 [aisbf-2]',
     );
   });
 
   it('leaves the decision to the majority if no declared route needs it', () => {
     expect(summary([without(ROTATION, lacking)], { ...readOnly, routes: [] })).toEqual([
-      'error: aisbf-2 reports another configuration than the other nodes [aisbf-2]',
+      'error: aisbf-2 reports different rotations than aisbf-1 and aisbf-3 [aisbf-2]',
     ]);
   });
 });

@@ -7,6 +7,7 @@ import { destinationName } from '../../model/key.js';
 import { sentExchanges } from '../describe/expectation.js';
 import { repeatRequestCommand } from '../describe/failed-request.js';
 import { quoteResponses } from '../describe/quote-responses.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { mayHaveFailedAtProvider } from '../facts/answerers.js';
 import { nodesFailingEveryChat } from '../facts/node-states.js';
 import { isCompleted } from '../facts/provider-calls.js';
@@ -40,7 +41,7 @@ function claimFor(view: RunView, provider: string, calls: readonly Exchange[], b
     isHarmless: routesSurviveWithout(view, provider, broken) && specsHaveOtherProviders,
     suspects: [{ factor: 'provider', level: provider }],
     facts: [
-      `${failures.length} of ${plural(calls.length, 'direct chat')} over ${provider} failed, on ${nodes.join(', ')}`,
+      `${failures.length} of ${plural(calls.length, 'direct chat')} with ${provider} failed on ${joinAllNames(nodes)}`,
       ...(networkErrors.length < failures.length ? [`responses: ${quoteResponses(failures.filter(hasResponse))}`] : []),
       ...(networkErrors.length > 0 ? [`${networkErrors.length} got no response (${failureList(networkErrors)})`] : []),
       ...(workingNodes.length > 0 ? [`it completed on ${workingNodes.join(', ')}`] : []),

@@ -69,8 +69,8 @@ export const stoppedResponding: Rule = {
         finding: { id: 'nodes-stopped-responding' },
         suspects: [wholeClusterSuspect],
         facts: [
-          `${plural(responseCount, 'response')} came in the first ${(sinceMs / 1000).toFixed(1)} s of the run, and none to the ${unanswered.length} requests after that`,
-          ...(stores.length === 0 ? [] : [`${stores.join(' and ')} still responded after that, so the network of this machine works`]),
+          `${plural(responseCount, 'response')} came in the first ${(sinceMs / 1000).toFixed(1)} s of the run; the next ${plural(unanswered.length, 'request')} got none`,
+          ...(stores.length === 0 ? [] : [`${stores.join(' and ')} still responded after that, so this machine's network works`]),
         ],
         explains: [...view.cells.filter(isEffect), ...casesWithoutPeerNodes(view)],
         comparedWith: 'same-checks',

@@ -1,6 +1,7 @@
 import { intersection, partition } from 'es-toolkit';
 import { hasCode, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
+import { joinAllNames } from '../describe/suspect-names.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { type ConfigItem, declaredItems, kindsThatNoNodeHas, nodeListings } from '../facts/node-listings.js';
 import { makeClaim } from '../make-claim.js';
@@ -86,7 +87,7 @@ function claimFor(view: RunView, group: readonly AffectedRotation[]): Claim {
       ...(directRoutes.length > 0 ? [`declared routes that call such a provider directly: ${directRoutes.join(', ')}`] : []),
       ...group.map(
         (broken) =>
-          `the rotation ${broken.rotation} names ${broken.missing.join(', ')}, which no node lists; ${broken.isEmpty ? 'it has no other member' : 'its other members exist'}`,
+          `the rotation ${broken.rotation} names ${joinAllNames(broken.missing)}, which no node lists; ${broken.isEmpty ? 'it has no other member' : 'its other members exist'}`,
       ),
     ],
     explains,

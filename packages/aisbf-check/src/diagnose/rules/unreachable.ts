@@ -1,5 +1,6 @@
 import { httpExchanges } from '../../contracts/exchange.js';
 import {
+  allOf,
   balancerReadsCase,
   balancerRequestCountsOf,
   dataFlag,
@@ -9,7 +10,6 @@ import {
   hasCode,
   isFailedCase,
   isPassedCase,
-  plural,
   probedNodesOf,
   servingNodeOf,
   unique,
@@ -138,7 +138,7 @@ function claimForAllNodes(view: RunView, nodes: readonly string[]): Claim {
     finding: { id: 'nothing-responds', variant, refinement: requiresClientCertificate(view, firstNode) ? 'client-certificate' : undefined },
     suspects: [wholeClusterSuspect],
     facts: [
-      `none of ${plural(nodes.length, 'node')} responded (${unique(nodes.map((node) => failureList(errorClassesOn(view, node)))).join('; ')})`,
+      `${allOf(nodes.length, 'node')} failed to respond (${unique(nodes.map((node) => failureList(errorClassesOn(view, node)))).join('; ')})`,
       ...tlsFacts(view, firstNode),
       ...(variant === undefined
         ? [balancerResponds ? 'the balancer responds: the link from here to the nodes is the cause' : 'this machine may be the cause']

@@ -47,7 +47,7 @@ export const failureFact = (testCase: JudgedCase): string => `${locationOf(testC
 function factsOf(failures: readonly JudgedCase[]): readonly string[] {
   const examples = uniqBy(failures, (testCase) => `${testCase.cell.part} ${locationOf(testCase)} ${testCase.verdict.code}`);
   const facts = unique(examples.map(failureFact));
-  return facts.length <= MAX_FACTS ? facts : [...facts.slice(0, MAX_FACTS), `${facts.length} expectations fail in all`];
+  return facts.length <= MAX_FACTS ? facts : [...facts.slice(0, MAX_FACTS), `${facts.length} expectations fail in total`];
 }
 
 function nextCommand(view: RunView, failures: readonly JudgedCase[]): string {

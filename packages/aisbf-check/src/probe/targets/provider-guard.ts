@@ -114,7 +114,7 @@ export class ProviderGuard {
   /** Records the result of a chat. @param targets the node that served it, or all candidates if that is unknown */
   record(request: HttpRequest, targets: readonly string[], result: ChatResult): void {
     const { chat } = request;
-    if (chat?.sentinel !== undefined) this.#unknownProviders.record(chat.sentinel, request.key, result);
+    if (chat?.sentinel !== undefined) this.#unknownProviders.record(chat.sentinel, result);
     if (!chat?.providers || isBalancerError(request, result)) return;
     const failed = countsAgainstProvider(result);
     if (failed || isCompletion(result)) this.#recordDeclaredCall(request, result);
@@ -195,7 +195,7 @@ export class ProviderGuard {
     if (hungTarget !== undefined) return `Redis is unreachable, and a request that needs it already hung on ${hungTarget}`;
     if (!chat) return undefined;
     if (chat.sentinel !== undefined) return this.#unknownProviders.forbids(chat.sentinel);
-    if (!chat.providers) return `skipped to protect providers: which of them ${request.key} may reach is unknown`;
+    if (!chat.providers) return 'the providers that this chat may reach are unknown, so they cannot be protected';
     if (this.#allowsDeclaredRoute(request, targets)) return undefined;
     const throughBalancer = request.to.kind === 'balancer';
     // These chats are allowed only after the provider has completed a plain direct chat on the target.

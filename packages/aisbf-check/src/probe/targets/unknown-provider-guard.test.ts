@@ -14,7 +14,7 @@ const silent = (kind: 'refused' | 'headers-timeout'): ChatResult => ({ kind: 'un
 /** Whether the group is stopped after these results, one after the other. */
 function stoppedAfter(...results: readonly ChatResult[]): boolean {
   const ledger = new UnknownProviderGuard();
-  for (const [index, result] of results.entries()) ledger.record('rotation/support', `chat ${index}`, result);
+  for (const result of results) ledger.record('rotation/support', result);
   return ledger.forbids('rotation/support') !== undefined;
 }
 
@@ -41,10 +41,10 @@ describe('chats over a rotation whose members are unknown', () => {
 
   it('stop no other group, and say why', () => {
     const ledger = new UnknownProviderGuard();
-    ledger.record('rotation/support', 'POST x', meaning('upstream-failed'));
+    ledger.record('rotation/support', meaning('upstream-failed'));
     expect(ledger.forbids('autoselect/chat')).toBeUndefined();
     expect(ledger.forbids('rotation/support')).toBe(
-      'the members of rotation/support are unknown, and one of them failed: call to the provider failed, status 500, to POST x',
+      'the members of rotation/support are unknown, and one of them already failed: call to the provider failed, HTTP 500',
     );
   });
 });

@@ -31,9 +31,9 @@ const UNTRIED_ROUTE: RouteState = { hasCompletedChat: false, ambiguousFailures: 
 export class UnknownProviderGuard {
   readonly #routes = new Map<string, RouteState>();
 
-  record(route: string, requestKey: string, result: ChatResult): void {
+  record(route: string, result: ChatResult): void {
     const state = this.#routes.get(route) ?? UNTRIED_ROUTE;
-    if (state.stopReason === undefined) this.#routes.set(route, withResult(state, requestKey, result));
+    if (state.stopReason === undefined) this.#routes.set(route, withResult(state, result));
   }
 
   stop(route: string, stopReason: string): void {
@@ -47,24 +47,22 @@ export class UnknownProviderGuard {
 }
 
 /** In the reasons, "them" refers to the route's providers. */
-function withResult(state: RouteState, requestKey: string, result: ChatResult): RouteState {
+function withResult(state: RouteState, result: ChatResult): RouteState {
   if (result.kind === 'unanswered')
-    return NEVER_SENT.has(result.class) ? state : withAmbiguousFailure(state, requestKey, `no response (${failureText(result.class)})`);
+    return NEVER_SENT.has(result.class) ? state : withAmbiguousFailure(state, `no response (${failureText(result.class)})`);
   if (result.code === 'completed') {
     return result.failedOver === true
-      ? { ...state, stopReason: `the response to ${requestKey} says that one of them failed` }
+      ? { ...state, stopReason: 'an earlier response says that one of them failed' }
       : { ...state, hasCompletedChat: true };
   }
   if (PROVIDER_FAILURES.has(result.code))
-    return { ...state, stopReason: `one of them failed: ${failureText(result.code)}, status ${result.status}, to ${requestKey}` };
-  return AMBIGUOUS_FAILURES.has(result.code)
-    ? withAmbiguousFailure(state, requestKey, `${failureText(result.code)}, status ${result.status}`)
-    : state;
+    return { ...state, stopReason: `one of them already failed: ${failureText(result.code)}, HTTP ${result.status}` };
+  return AMBIGUOUS_FAILURES.has(result.code) ? withAmbiguousFailure(state, `${failureText(result.code)}, HTTP ${result.status}`) : state;
 }
 
-function withAmbiguousFailure(state: RouteState, requestKey: string, failure: string): RouteState {
+function withAmbiguousFailure(state: RouteState, failure: string): RouteState {
   const updated = { ...state, ambiguousFailures: state.ambiguousFailures + 1 };
   if (updated.hasCompletedChat || updated.ambiguousFailures < MAX_AMBIGUOUS_FAILURES) return updated;
-  const stopReason = `${MAX_AMBIGUOUS_FAILURES} nodes failed alike, which a provider may have caused: ${failure}, to ${requestKey}`;
+  const stopReason = `${MAX_AMBIGUOUS_FAILURES} nodes failed the same way, which a provider may have caused: ${failure}`;
   return { ...updated, stopReason };
 }

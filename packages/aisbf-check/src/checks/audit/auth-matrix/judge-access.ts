@@ -26,7 +26,7 @@ function* tierOf(ctx: CheckContext, { client }: Access): Judging<Reading<string>
   return typeof tier === 'string' ? { value: tier, evidence: [request.key] } : undefined;
 }
 
-const CALLER_NAMES = { nobody: 'a caller without a token', stranger: 'a caller with a made-up token' } as const;
+const CALLER_NAMES = { nobody: 'a caller without a token', stranger: 'a caller with an invalid token' } as const;
 
 const callerName = ({ client: { caller, identity } }: Access): string =>
   caller === 'nobody' || caller === 'stranger' ? CALLER_NAMES[caller] : (identity?.id ?? caller);

@@ -100,14 +100,12 @@ describe('a fourth node that rejects the sessions of the first three', () => {
   });
 
   test('is not said to have its own secret if it rejects its own session too', () => {
-    expect(titlesWith(instead(ownSession, sendsTo('/dashboard/login')))).toEqual([
-      'aisbf-4 accepts no dashboard session, not even its own',
-    ]);
+    expect(titlesWith(instead(ownSession, sendsTo('/dashboard/login')))).toEqual(['aisbf-4 rejects all dashboard sessions, even its own']);
   });
 
   test.each([
     ['fails', answered(500, 'Internal Server Error')],
-    ['is missing in the record', { kind: 'withheld', because: 'not-asked', detail: 'it was not sent' } as const],
+    ['is missing from the record', { kind: 'withheld', because: 'not-asked', detail: 'it was not sent' } as const],
   ])('keeps both likely causes if the request with its own session %s', (_, outcome) => {
     expect(titlesWith(instead(ownSession, outcome))).toEqual(['aisbf-4 rejects the dashboard sessions of other nodes']);
   });

@@ -33,7 +33,7 @@ export function* judgeConnections(): Judging<TestResult<DatabaseStateKind>> {
   };
   if (refusedRequest !== undefined) {
     const { message, setting = '' } = refusedRequest.outcome;
-    return fail('connection-limit', `MySQL accepts no more connections through ${setting}: ${message}`, [refusedRequest.evidence], {
+    return fail('connection-limit', `MySQL has reached its connection limit for ${setting}: ${message}`, [refusedRequest.evidence], {
       ...data,
       message,
       setting,

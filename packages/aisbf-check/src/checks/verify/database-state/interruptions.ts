@@ -47,7 +47,7 @@ export function judgeInterruptions(first: Observation, last: Observation, respon
     if (abortCount >= Math.max(MIN_ABORTS, errors.length))
       return fail(
         code,
-        `MySQL counted ${abortCount} ${what} during the run, and nodes failed ${errors.length} of its requests with HTTP 500`,
+        `MySQL counted ${abortCount} ${what} during the run, and nodes failed ${errors.length} of the run's requests with HTTP 500`,
         evidence,
       );
   }

@@ -27,7 +27,7 @@ export const withoutToken: UnknownCaller = {
 
 export const withWrongToken: UnknownCaller = {
   bearer: { kind: 'wrong' },
-  description: 'a caller with a made-up token',
+  description: 'a caller with an invalid token',
   expectedStatus: 403,
   expectedRefusal: 'unknown-token',
 };

@@ -39,7 +39,7 @@ function* isolateWithThirdNode(ctx: CheckContext, { reader, writer }: Pair, hits
   if (entry === undefined || writeResults.get(reader)?.entry === undefined) return undefined;
   const retry: Result = yield* valueOrEarlyResult(judgeRepetition(ctx, reader, thirdNode, entry));
   if (isMiss(retry)) return { faultyNode: reader, otherPairs: `${reader} also misses an entry of ${thirdNode} that another node serves` };
-  return retry.status === 'pass' ? { faultyNode: writer, otherPairs: `${reader} serves an entry of ${thirdNode}` } : undefined;
+  return retry.status === 'pass' ? { faultyNode: writer, otherPairs: `${reader} serves an entry written by ${thirdNode}` } : undefined;
 }
 
 const findFaultyNode = sharedAcrossCases(
@@ -55,7 +55,7 @@ const findFaultyNode = sharedAcrossCases(
       otherMisses.every(({ reader, writer }) => [reader, writer].includes(node)),
     );
     if (faultyNode === undefined || secondCandidate !== undefined) return undefined;
-    return { faultyNode, otherPairs: `${faultyNode} takes part in every miss; the other nodes share their entries` };
+    return { faultyNode, otherPairs: `${faultyNode} is involved in every cache miss; the other nodes share their entries` };
   },
 );
 

@@ -82,7 +82,7 @@ export function* judgeRepetition(
       ...data,
       because: 'expired',
     });
-  return fail('not-served-from-cache', `${node} calls the provider again for what ${writer} has cached`, evidence, data);
+  return fail('not-served-from-cache', `${node} calls the provider again for a response that ${writer} has cached`, evidence, data);
 }
 
 export function* judgeRead(ctx: CheckContext, node: string): Judging<TestResult<SharedCacheKind>> {

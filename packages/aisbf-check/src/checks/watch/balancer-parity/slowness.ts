@@ -23,6 +23,6 @@ export function slowerThanEveryNode(
   });
   if (byNode.length === 0 || quickerMs.length < byNode.length) return undefined;
   const [of, directMs] = [viaBalancer.length, Math.max(...quickerMs)];
-  const reason = `the quickest of ${of} responses through the balancer took ${ms} ms; directly each node responds within ${directMs} ms`;
+  const reason = `the fastest of ${of} responses through the balancer took ${ms} ms; each node responds directly within ${directMs} ms`;
   return fail('too-slow', reason, evidence, { ms, directMs, failed: of, of });
 }

@@ -37,7 +37,7 @@ function slowResult(node: string, exchanges: readonly Exchange[], trafficByNode:
   const { quickest, of, ms, othersMs } = slowness;
   const isOnlySlowToConnect = generalSlowness === undefined;
   const connectionNote = isOnlySlowToConnect ? ' on new connections' : '';
-  const reason = `the quickest of ${of} responses of ${node}${connectionNote} took ${ms} ms; another node responds within ${othersMs} ms`;
+  const reason = `the fastest of ${of} responses from ${node}${connectionNote} took ${ms} ms; another node responds within ${othersMs} ms`;
   const connectionData = isOnlySlowToConnect ? ({ onNewConnections: true, delay: 'slow-to-connect' } as const) : {};
   const data = { ms, othersMs, failed: of, of, ...connectionData };
   const evidence = quickest.map(({ request }) => request.key);

@@ -101,7 +101,7 @@ function* judgeSizes(
   const stalled = detectLostLargeResponses([...exchanges, ...confirmations], sizes);
   if (stalled === undefined) return undefined;
   const { lost, arrivedBytes, stalledBytes } = stalled;
-  const reason = `${lost.length} responses of ${node} with ${stalledBytes} bytes or more were truncated or lost; all up to ${arrivedBytes} bytes arrived`;
+  const reason = `${lost.length} responses from ${node} with ${stalledBytes} bytes or more were truncated or lost; all up to ${arrivedBytes} bytes arrived`;
   const [first] = lost;
   return fail('no-answer', reason, keysOf(lost), {
     class: first?.lost ?? '',

@@ -11,7 +11,7 @@ import { areAllAmongFailures } from '../match-queries.js';
 
 const callerNames = (cases: readonly JudgedCase[]): string | undefined =>
   joinDistinct(cases, ({ cell }) =>
-    cell.part?.startsWith('no-token') === true ? 'a caller without a token' : 'a caller with a made-up token',
+    cell.part?.startsWith('no-token') === true ? 'a caller without a token' : 'a caller with an invalid token',
   );
 
 const acceptsCallerWithoutValidToken = (testCase: JudgedCase, view: RunView): boolean =>
@@ -107,7 +107,7 @@ export const nodeAuthenticationEnabled = {
 
 export const nodeAcceptsForbiddenCallers = {
   id: 'node-accepts-forbidden-callers',
-  title: { one: '{suspect} accepts callers that it must reject', all: 'Every node accepts callers that it must reject' },
+  title: { one: '{suspect} accepts callers that it should reject', all: 'Every node accepts callers that it should reject' },
   severity: 'critical',
   layer: 'auth',
   symptom: 'token-works-here-not-there',

@@ -22,15 +22,15 @@ export const nodeOwnSessionSecret = {
   symptom: 'token-works-here-not-there',
   fix: 'infrastructure',
   firstCheck:
-    "Compare session_secret.key in {suspect}'s folder .aisbf with another node's (a digest is enough). If the balancer keeps each session on one node, set entry.stickySessions: true.",
+    "Compare session_secret.key in {suspect}'s .aisbf folder with another node's (a digest is enough). If the balancer keeps each session on one node, set entry.stickySessions: true.",
   detect: {
     component: 'node',
     codes: ['session-refused'],
     where: isSessionComparison,
     when: ({ view }) => !lacksMajority(view),
     facts: ({ failures }) => [
-      factIfDefined`${nodeNames(failures)} accepts only the sessions of ${joinDistinct(failures, 'honours')}; the others accept each other's` ??
-        factIfDefined`${nodeNames(failures)} accepts no session of another node; the others accept each other's`,
+      factIfDefined`${nodeNames(failures)} accepts only sessions from ${joinDistinct(failures, 'honours')}; the others accept each other's` ??
+        factIfDefined`${nodeNames(failures)} rejects sessions from other nodes; the others accept each other's`,
     ],
   },
   variants: {
@@ -45,12 +45,12 @@ export const nodeOwnSessionSecret = {
     },
     'no-session': {
       when: (match) => wasLoggedInOn(match) && match.failures.every((testCase) => dataStrings(testCase, 'honours').length === 0),
-      title: '{suspect} accepts no dashboard session, not even its own',
+      title: '{suspect} rejects all dashboard sessions, even its own',
       likely: [
-        { cause: 'A proxy in front of it removes the Cookie header', check: "a login at the node's own port lasts" },
-        { cause: 'It cannot keep sessions', check: 'its log has an error at the login; check its clock and its folder .aisbf' },
+        { cause: 'A proxy in front of it removes the Cookie header', check: "a session started on the node's own port persists" },
+        { cause: 'It cannot keep sessions', check: 'its log has an error at the login; check its clock and its .aisbf folder' },
       ],
-      firstCheck: 'On the machine of {suspect}, log in at its own port, and load the dashboard with that cookie.',
+      firstCheck: "On {suspect}'s machine, log in on the node's own port, and load the dashboard with that cookie.",
     },
   },
 } as const satisfies FindingDefinition;

@@ -29,7 +29,7 @@ const effectsOfDifferingRow = ({ cases }: Match): readonly JudgedCase[] =>
 
 export const nodeLacksGlobalToken = {
   id: 'node-lacks-global-token',
-  title: '{suspect} does not know a global token that other nodes accept',
+  title: '{suspect} rejects a global token that other nodes accept',
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
@@ -49,7 +49,7 @@ export const nodeLacksGlobalToken = {
     facts({ failures }) {
       const identities = distinctValues(failures, ({ cell }) => cell.identity);
       return [
-        factIfDefined`${nodeNames(failures)} rejects ${countText(identities, 'global identity')} (${identities.join(', ')}) as unknown, which other nodes accept`,
+        factIfDefined`${nodeNames(failures)} rejects ${countText(identities, 'global identity')} (${identities.join(', ')}) as unknown; other nodes do not`,
       ];
     },
   },
@@ -57,7 +57,7 @@ export const nodeLacksGlobalToken = {
 
 export const tokenUnknownEverywhere = {
   id: 'token-unknown-everywhere',
-  title: { one: 'No node knows the token of {suspect}', several: 'No node knows the tokens of {suspects}' },
+  title: { one: "No node recognises {suspect}'s token", several: 'No node recognises the tokens of {suspects}' },
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
@@ -67,7 +67,7 @@ export const tokenUnknownEverywhere = {
   values: { owner: listFromFailures('owner') },
   variants: {
     global: {
-      title: { one: 'No node knows the token of {suspect}', several: 'No node knows the global tokens of {suspects}' },
+      title: { one: "No node recognises {suspect}'s token", several: 'No node recognises the global tokens of {suspects}' },
       likely: [
         { cause: 'The nodes were deployed with other tokens, or a placeholder', check: 'applications are rejected too' },
         { cause: "This run has an outdated token, or another environment's", check: 'applications still work' },
@@ -79,19 +79,19 @@ export const tokenUnknownEverywhere = {
         { cause: 'The token was revoked or replaced', check: 'the tokens of other users still work' },
         {
           cause: 'All nodes use another database, or fell back to SQLite',
-          check: "no user's token works, and a node's start log names its database",
+          check: "no user's token works, and a node's startup log names its database",
         },
       ],
     },
     'every-user': {
-      title: 'No node knows the token of any user',
+      title: 'No node recognises any user token',
       layer: 'database',
       fix: 'infrastructure',
       firstCheck:
-        "Look at user_api_tokens: did a migration, a restore or a clean-up change all rows? If applications still work, these tokens are another environment's.",
+        'Look at user_api_tokens: did a migration, a restore or a clean-up change all rows? If applications still work, these tokens belong to another environment.',
     },
     deactivated: {
-      title: 'The user of {suspect} is deactivated in the database',
+      title: 'The user account for {suspect} is deactivated in the database',
       firstCheck: 'Find out who deactivated {owner}. Activate the user in the dashboard, or remove {suspect} from the cluster file.',
       detect: { component: 'identity', codes: ['user-deactivated'], explains: effectsOfDeactivation },
     },
@@ -114,7 +114,7 @@ export const tokenUnknownEverywhere = {
 
 export const identityDiffersFromDatabase = {
   id: 'identity-differs-from-database',
-  title: 'The {property} of {suspect} is {found} in the database, declared {declared}',
+  title: '{suspect} has {property} {found} in the database but is declared as {declared}',
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
@@ -139,50 +139,50 @@ export const identityDiffersFromDatabase = {
 
 export const tierBlocksUser = {
   id: 'tier-blocks-user',
-  title: 'Every chat of {suspect} fails because of its tier',
+  title: "{suspect}'s account tier blocks every chat",
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
   fix: 'credentials',
-  firstCheck: 'Check the tier of {suspect} (users.tier_id): without a tier chats work.',
+  firstCheck: 'Check the tier of {suspect} (users.tier_id): chats work for users who have no tier.',
   detect: {
     component: 'identity',
     codes: ['tier-blocked'],
     explains: (match) => [...match.cases.filter(failsWith('internal-error', 'unexpected-status')), ...blockedCases(match)],
     facts: ({ failures, nodes }) => [
-      factIfDefined`chats of ${identityNames(failures)} fail with the tier error on ${countText(nodes, 'node')}; its token is accepted`,
+      factIfDefined`chats from ${identityNames(failures)} fail with the tier error on ${countText(nodes, 'node')}; its token is accepted`,
     ],
   },
 } as const satisfies FindingDefinition;
 
 export const tokenLacksScope = {
   id: 'token-lacks-scope',
-  title: { one: 'The token of {suspect} lacks the API scope', several: 'The tokens of {suspects} lack the API scope' },
+  title: { one: "{suspect}'s token lacks the API scope", several: 'The tokens of {suspects} lack the API scope' },
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
   fix: 'credentials',
   firstCheck: {
-    one: 'Create a token of scope api or both for {suspect} and replace the present one.',
+    one: 'Create a token with the scope `api` or `both` for {suspect} and replace the current one.',
     several:
-      'Look at the column user_api_tokens.scope: did an upgrade or a script set it for many rows? Correct it, or create tokens of scope api or both for {suspects}.',
+      'Look at the column user_api_tokens.scope: did an upgrade or a script set it for many rows? Correct it, or create tokens with the scope `api` or `both` for {suspects}.',
   },
   outranks: ['identity-differs-from-database'],
 } as const satisfies FindingDefinition;
 
 export const tokensExchanged = {
   id: 'tokens-exchanged',
-  title: 'The tokens of {suspects} are exchanged',
+  title: 'The tokens of {suspects} are swapped',
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
   fix: 'credentials',
-  firstCheck: 'Compare the secrets of {suspects} where the apps and the cluster file get them: each holds the token of another.',
+  firstCheck: "Check the secrets that supply the tokens of {suspects} to the apps and the cluster file: each holds another user's token.",
 } as const satisfies FindingDefinition;
 
 export const usernameDiffers = {
   id: 'username-differs',
-  title: 'The token of {suspect} belongs to another user than its path names',
+  title: "{suspect}'s token does not belong to the user in the request path",
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
@@ -191,10 +191,10 @@ export const usernameDiffers = {
   outranks: ['identity-differs-from-database'],
   variants: {
     'as-declared': {
-      title: "The nodes reject the token of {suspect} on its own user's path",
+      title: "The nodes reject {suspect}'s token on that user's own path",
       fix: null,
       likely: [
-        { cause: 'A proxy rewrites the username in the path', check: "a node's access log shows another path than the one sent" },
+        { cause: 'A proxy rewrites the username in the path', check: "a node's access log shows a different path from the one sent" },
         { cause: 'The nodes read another database than mysql.url', check: 'compare it with `database` in their aisbf.json' },
       ],
       firstCheck: "Send the request, and compare its path with the one in the node's access log. MySQL has the token as declared.",
@@ -204,7 +204,7 @@ export const usernameDiffers = {
 
 export const wrongRoutePrefix = {
   id: 'wrong-route-prefix',
-  title: 'The token of {suspect} is used on the wrong kind of path',
+  title: "{suspect}'s token is used on the wrong kind of path",
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
@@ -213,7 +213,7 @@ export const wrongRoutePrefix = {
   outranks: ['identity-differs-from-database'],
   variants: {
     'as-declared': {
-      title: 'The nodes take the user token of {suspect} for a global token',
+      title: "The nodes treat {suspect}'s user token as a global token",
       likely: [
         { cause: 'The token is also listed as a global token', check: "it is in auth.tokens of the nodes' aisbf.json" },
         { cause: 'A proxy replaces it with a global token', check: "the request succeeds at the node's own port" },
@@ -230,5 +230,5 @@ export const routeNeedsAdmin = {
   layer: 'auth',
   symptom: 'token-works-here-not-there',
   fix: 'credentials',
-  firstCheck: 'Give {username} the role admin, or let the application call this route with a global token.',
+  firstCheck: 'Give {username} the role admin, or have the application call this route with a global token.',
 } as const satisfies FindingDefinition;

@@ -77,14 +77,14 @@ const errorKindOf = memoizePerObject((match: Match) =>
 
 export const balancerFails = {
   id: 'balancer-fails',
-  title: 'Requests fail through the balancer and pass on every node directly',
+  title: 'Requests fail through the balancer but pass directly on every node',
   severity: 'error',
   layer: 'balancer',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   adviceFits: UPSTREAM_ERRORS,
   isStockAdvice: true,
-  firstCheck: "Read the balancer's error log at one failing request: which upstream did it choose?",
+  firstCheck: "Read the balancer's error log for one failed request: which upstream did it choose?",
   detect: {
     component: 'balancer',
     where: failsOnlyThroughBalancer,
@@ -139,7 +139,7 @@ export const balancerFails = {
         trafficOf(match)
           .filter(isChat)
           .every((chat) => hasRefusal(chat, 'unknown-token')),
-      title: 'No token is known through the balancer, though the nodes know them',
+      title: 'Tokens that the nodes accept are rejected through the balancer',
       likely: [
         {
           cause: "`entry.url` or the balancer's upstreams belong to another environment",
@@ -154,7 +154,7 @@ export const balancerFails = {
       when: ({ view }) => balancerRedirect(view)?.isMoved === true,
       title: 'The balancer redirects requests to another address',
       adviceFits: 'any',
-      firstCheck: 'Set `entry.url` to {address}, and let applications use it: after a redirect most clients send a POST as a GET.',
+      firstCheck: 'Set `entry.url` to {address}, and point applications to it: after a redirect most clients send a POST as a GET.',
     },
     'unknown-path': {
       refinesWhen: (match) => errorKindOf(match) === 'unknown-path',
@@ -162,7 +162,7 @@ export const balancerFails = {
       firstCheck:
         "Compare the path in `entry.url` with the one that applications use, then the balancer's rules that match or rewrite paths.",
     },
-    'own-login': { refinesWhen: (match) => errorKindOf(match) === 'own-login', title: 'The balancer demands a login of its own' },
+    'own-login': { refinesWhen: (match) => errorKindOf(match) === 'own-login', title: 'The balancer requires its own login' },
     login: {
       when: ({ view }) => balancerRedirect(view)?.isMoved === false,
       title: 'The balancer redirects API requests to a login or another page',
@@ -178,16 +178,16 @@ export const balancerFails = {
     },
     'one-path': {
       refinesWhen: (match) => errorKindOf(match) === 'one-path',
-      title: 'Requests below one path fail through the balancer only',
+      title: 'Requests under one path fail only through the balancer',
       adviceFits: [...UPSTREAM_ERRORS, 'forbidden', 'redirect'],
       firstCheck: "List the balancer's rules for the quoted path: which one wins, and to which upstream does it lead?",
     },
     streams: { refinesWhen: (match) => errorKindOf(match) === 'streams', ...failingStreamsWording },
     partly: {
       refinesWhen: (match) => errorKindOf(match) === 'partly',
-      title: 'Some requests fail through the balancer, and on no node directly',
+      title: 'Some requests fail through the balancer but never directly on a node',
       firstCheck:
-        "Read the balancer's log at one failing request: which upstream did it choose? Compare all its instances and processes: one may have an old configuration.",
+        "Read the balancer's log for one failed request: which upstream did it choose? Compare all its instances and processes: one may have an old configuration.",
     },
     'chats-only': { when: ({ cases }) => cases.filter(isBalancerReadsCase).some(isPassedCase), next: suggestResendingChat },
   },
@@ -198,7 +198,7 @@ export const balancerUnreachable = {
   title: 'The balancer does not respond from here',
   likely: [
     { cause: 'the balancer is down, or does not listen at `entry.url`', check: "run `ss -ltn` on the balancer's machine" },
-    { cause: 'a firewall or name lookup keeps this machine from it', check: "send the request from an application's machine" },
+    { cause: 'a firewall or name lookup keeps this machine from reaching it', check: "send the request from an application's machine" },
     { cause: 'its connection limit is reached', check: 'compare its open connections with the limit (HAProxy: `maxconn`)' },
   ],
   severity: 'error',
@@ -206,7 +206,7 @@ export const balancerUnreachable = {
   symptom: null,
   fix: 'infrastructure',
   isStockAdvice: true,
-  firstCheck: 'Check whether the balancer runs and listens at the declared address.',
+  firstCheck: 'Check whether the balancer is running and listening at the declared address.',
   outranks: ['balancer-fails'],
   detect: {
     component: 'balancer',

@@ -23,11 +23,11 @@ export const balancerReturnsErrors = {
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   adviceFits: UPSTREAM_ERRORS,
-  firstCheck: "Read the balancer's error log at one of these errors: which upstream did it choose, and what went wrong there?",
+  firstCheck: "Read the balancer's error log for one of these errors: which upstream did it choose, and what went wrong there?",
   outranks: ['balancer-fails'],
   variants: {
     'after-pauses': {
-      title: 'Requests through the balancer get a gateway error after pauses',
+      title: 'Requests through the balancer get a gateway error after idle periods',
       likely: [
         {
           cause: 'the balancer reuses connections that the nodes have closed',
@@ -40,14 +40,14 @@ export const balancerReturnsErrors = {
     rejects: {
       title: 'Some requests are rejected through the balancer only',
       likely: [
-        { cause: 'a rule of the balancer rejects them', check: 'its access log shows them without an upstream' },
+        { cause: 'a balancer rule rejects them', check: 'its access log shows them without an upstream' },
         EDGE_BEFORE_BALANCER,
         PROXY_BEHIND_BALANCER,
       ],
       symptom: null,
       adviceFits: ['forbidden', 'not-found'],
       firstCheck:
-        'Look for a rule of the balancer that matches the rejected requests: allowed paths and methods, addresses, a web application firewall.',
+        'Look for a balancer rule that matches the rejected requests: allowed paths and methods, addresses, a web application firewall.',
     },
     'one-upstream': {
       title: 'Some requests fail between the balancer and {suspect}',
@@ -58,7 +58,7 @@ export const balancerReturnsErrors = {
           check: "the balancer's error log has a line for each of these errors",
         },
         {
-          cause: 'a proxy at that address makes the errors, and the balancer passes them on',
+          cause: 'a proxy at that address generates the errors, and the balancer passes them on',
           check: "the balancer's access log shows the error as the upstream's status",
         },
       ],
@@ -84,7 +84,7 @@ export const balancerRateLimits = {
   layer: 'balancer',
   symptom: 'every-other-request-fails',
   fix: 'harness',
-  firstCheck: "Read the balancer's rate limit for one client address (nginx: limit_req) and compare it with what applications send.",
+  firstCheck: "Check the balancer's per-client rate limit (nginx: limit_req) and compare it with what applications send.",
   outranks: ['balancer-fails'],
 } as const satisfies FindingDefinition;
 
@@ -92,7 +92,7 @@ export const balancerTimesOut = {
   id: 'balancer-times-out',
   title: 'Chats time out through the balancer before the nodes have responded',
   likely: [
-    { cause: "the balancer's time limit for responses is too short", check: 'its error log reports a timeout for each of these chats' },
+    { cause: "the balancer's response timeout is too short", check: 'its error log reports a timeout for each of these chats' },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,
   ],
@@ -100,7 +100,6 @@ export const balancerTimesOut = {
   layer: 'balancer',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
-  firstCheck:
-    "Compare the balancer's time limit for responses (nginx: proxy_read_timeout, HAProxy: timeout server) with the slowest route.",
+  firstCheck: "Compare the balancer's response timeout (nginx: proxy_read_timeout, HAProxy: timeout server) with the slowest route.",
   outranks: ['balancer-fails'],
 } as const satisfies FindingDefinition;

@@ -13,7 +13,7 @@ const isFromCache = ({ cell }: JudgedCase): boolean => cell.part === 'kept';
 
 function describeMisdelivery(testCase: JudgedCase): string | undefined {
   const share = factIfDefined`${joinDistinct(testCase, 'misdelivered')} of ${joinDistinct(testCase, 'of')} requests`;
-  return factIfDefined`${joinDistinctWithAnd(testCase, 'readers')} got what only ${dataString(testCase, 'owner')} may read (GET ${dataString(testCase, 'path')}): ${share}`;
+  return factIfDefined`${joinDistinctWithAnd(testCase, 'readers')} received a response meant only for ${dataString(testCase, 'owner')} (GET ${dataString(testCase, 'path')}): ${share}`;
 }
 
 /** Lists how many usage rows each chat left in the database. A chat that is executed once leaves 1 row. */
@@ -30,7 +30,7 @@ export const balancerDropsAuthorization = {
   id: 'balancer-drops-authorization',
   title: 'Requests through the balancer lose their Authorization header',
   likely: [
-    { cause: 'a rule of the balancer removes the header', check: 'search its configuration for Authorization' },
+    { cause: 'a balancer rule removes the header', check: 'search its configuration for Authorization' },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,
   ],
@@ -79,7 +79,7 @@ export const balancerMisdeliversResponses = {
   symptom: 'stale-or-cross-environment-cache',
   fix: 'infrastructure',
   firstCheck:
-    'Read one address twice through the balancer: with a token, then without. If the second response is not 401, switch off its cache.',
+    'Request one URL twice through the balancer: with a token, then without. If the second response is not 401, switch off its cache.',
   outranks: ['balancer-fails'],
   detect: {
     component: 'balancer',
@@ -89,11 +89,11 @@ export const balancerMisdeliversResponses = {
     facts({ failures }) {
       const [cached, concurrent] = partition(failures, isFromCache);
       return [
-        ...cached.map((testCase) => factIfDefined`${describeMisdelivery(testCase)}, after its owner had read the same address`),
+        ...cached.map((testCase) => factIfDefined`${describeMisdelivery(testCase)}, after its owner had requested the same URL`),
         ...concurrent.map(
-          (testCase) => factIfDefined`${describeMisdelivery(testCase)}, sent at the same time, each address for the first time`,
+          (testCase) => factIfDefined`${describeMisdelivery(testCase)}, sent at the same time, each URL for the first time`,
         ),
-        factIfDefined`these responses say: ${joinDistinct(failures, 'cacheHeaders')}`,
+        factIfDefined`cache headers in these responses: ${joinDistinct(failures, 'cacheHeaders')}`,
       ];
     },
     next: ({ view, failures: [first] }) => first && misdeliveryCommand(view, dataString(first, 'owner'), dataString(first, 'path') ?? ''),
@@ -112,21 +112,21 @@ export const balancerRepeatsChats = {
   layer: 'balancer',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: "Look at the balancer's rule for retries: it must not send a POST again that a node has already received.",
+  firstCheck: "Check the balancer's retry policy: it must not resend a POST that a node has already received.",
   detect: {
     component: 'balancer',
     codes: ['executed-twice'],
     facts: ({ failures }) =>
       failures.map(
         (testCase) =>
-          factIfDefined`${testCase.cell.route} as ${testCase.cell.identity}: ${usageRowCounts(testCase)} usage rows for one chat each through the balancer, ${joinDistinct(testCase, 'rowsDirect')} directly; the chat took ${joinDistinct(testCase, 'ms')} ms`,
+          factIfDefined`${testCase.cell.route} as ${testCase.cell.identity}: ${usageRowCounts(testCase)} usage rows per chat through the balancer, ${joinDistinct(testCase, 'rowsDirect')} directly; the chat took ${joinDistinct(testCase, 'ms')} ms`,
       ),
   },
 } as const satisfies FindingDefinition;
 
 export const balancerReplacesErrors = {
   id: 'balancer-replaces-errors',
-  title: 'Through the balancer, errors of the nodes arrive as a success page',
+  title: 'Node errors arrive as a success page through the balancer',
   likely: [
     {
       cause: 'an error-page rule of the balancer covers the API',
@@ -146,9 +146,9 @@ export const balancerReplacesErrors = {
 
 export const allowedOriginDoubled = {
   id: 'allowed-origin-doubled',
-  title: 'Responses through the balancer have a doubled CORS header',
+  title: 'Responses through the balancer have a duplicate CORS header',
   likely: [
-    { cause: 'a rule of the balancer adds the header', check: 'search its configuration for Access-Control-Allow-Origin' },
+    { cause: 'a balancer rule adds the header', check: 'search its configuration for Access-Control-Allow-Origin' },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,
   ],
@@ -164,7 +164,7 @@ export const allowedOriginDoubled = {
   },
   variants: {
     node: {
-      title: 'Browsers reject responses of {suspect} for a doubled CORS header',
+      title: 'Browsers reject responses from {suspect}: duplicate CORS header',
       layer: 'node',
       firstCheck: 'Look for a rule that adds Access-Control-Allow-Origin in the proxy in front of {suspects}.',
       detect: { component: 'node', codes: ['origin-doubled'], facts: allowedOriginFacts },

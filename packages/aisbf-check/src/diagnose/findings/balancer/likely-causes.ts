@@ -40,7 +40,7 @@ export const noUpstreamWording: Variant = { firstCheck: NO_UPSTREAM_CHECK, likel
 export const noUpstreamAfterWaitWording: Variant = { firstCheck: NO_UPSTREAM_CHECK, likely: [FULL_QUEUE, NO_ROUTE, EJECTED_NODES] };
 
 export const failingStreamsWording = {
-  title: 'Every stream fails through the balancer, and other chats pass',
+  title: 'Every stream fails through the balancer, but other chats pass',
   symptom: null,
   adviceFits: [...UPSTREAM_ERRORS, 'protocol', 'forbidden'],
   firstCheck:

@@ -134,10 +134,10 @@ export const balancerUsesUnknownUpstream = {
 
 export const balancerMissesNode = {
   id: 'balancer-misses-node',
-  title: 'No request through the balancer was seen to reach {suspect}',
+  title: 'The balancer appears to send no requests to {suspect}',
   likely: [
     { cause: '{suspect} is a backup, a canary, or marked down', check: "read its state and weight in the balancer's statistics" },
-    { cause: "{suspect} is missing in the balancer's list of upstreams", check: 'compare that list with the cluster file' },
+    { cause: "{suspect} is missing from the balancer's list of upstreams", check: 'compare that list with the cluster file' },
     {
       cause: 'the upstream header gives {suspect} the name of another node',
       check: 'the access log of {suspect} shows requests from the balancer',
@@ -148,7 +148,7 @@ export const balancerMissesNode = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck:
-    "Is {suspect} a backup, a canary, or out of rotation on purpose? Then set standby: true for it. Else compare the balancer's list of upstreams with the cluster file.",
+    "Is {suspect} a backup, a canary, or out of rotation on purpose? Then set standby: true for it. Otherwise, compare the balancer's list of upstreams with the cluster file.",
   detect: {
     component: 'upstream',
     codes: ['node-not-reached'],
@@ -157,7 +157,7 @@ export const balancerMissesNode = {
     comparable: (testCase, view) => !isOnUnreachableNode(view, testCase),
     suspects: ({ suspects }) => [balancerSuspect, ...suspects],
     facts: ({ failures }) => [
-      factIfDefined`none of ${joinDistinct(failures, 'requests')} responses through the balancer points to ${nodeNames(failures)}, which responds when probed directly`,
+      factIfDefined`none of ${joinDistinct(failures, 'requests')} responses through the balancer came from ${nodeNames(failures)}, which responds when probed directly`,
       factIfDefined`if the responses identify their nodes correctly, it gets less than ${maxTrafficPercent(failures)} % of the requests`,
     ],
     next: probeEveryUpstream,

@@ -41,7 +41,7 @@ function isLateEverywhere(view: RunView): boolean {
 
 function waitingNodesFact(view: RunView): string | undefined {
   const late = casesDelayedByStore(view);
-  return factIf(late.length > 0, `${late.some(isChat) ? 'chats' : 'listings of models'} are late or unanswered: nodes wait for Redis`);
+  return factIf(late.length > 0, `${late.some(isChat) ? 'chats' : 'model listings'} are slow or time out: the nodes are waiting for Redis`);
 }
 
 function stalledChatsFact(failures: readonly JudgedCase[]): string | undefined {
@@ -49,7 +49,7 @@ function stalledChatsFact(failures: readonly JudgedCase[]): string | undefined {
   const stalledChatsMs = (testCase: JudgedCase) => numberAtKey(dataObject(testCase, 'chatsMs'), 'met');
   const otherChatsMs = (testCase: JudgedCase) => numberAtKey(dataObject(testCase, 'chatsMs'), 'others');
   const stalled = failures.filter((testCase) => stalledChatsMs(testCase) > 0);
-  return factIfDefined`chats that met a stall took ${joinDistinct(stalled, stalledChatsMs)} ms, others ${joinDistinct(stalled, otherChatsMs)} ms`;
+  return factIfDefined`chats that hit a stall took ${joinDistinct(stalled, stalledChatsMs)} ms, others ${joinDistinct(stalled, otherChatsMs)} ms`;
 }
 
 export const cacheUnreachable = {
@@ -60,7 +60,7 @@ export const cacheUnreachable = {
   symptom: null,
   fix: 'infrastructure',
   adviceFits: [],
-  firstCheck: "Check whether Redis runs and accepts connections from the nodes' machines and from here.",
+  firstCheck: "Check whether Redis is running and accepts connections from the nodes' machines and from here.",
   detect: {
     component: 'redis',
     where: (testCase) =>
@@ -71,14 +71,14 @@ export const cacheUnreachable = {
       ...cacheCasesBlockedByRedis(view).filter(isBlockedByOtherFailure),
       ...casesDelayedOrBlockedByStore(view),
     ],
-    facts: ({ view, failures }) => [factIfDefined`probes of Redis failed: ${storeErrors(failures)}`, waitingNodesFact(view)],
+    facts: ({ view, failures }) => [factIfDefined`Redis probes failed: ${storeErrors(failures)}`, waitingNodesFact(view)],
     next: suggestRedisCli('PING'),
   },
   variants: {
     intermittent: {
       title: 'The shared Redis is intermittently unreachable from here',
       likely: UNREACHABLE_CAUSES,
-      firstCheck: 'Read the log of Redis: does it restart, run out of connections (maxclients), or close them?',
+      firstCheck: 'Read the Redis log: is it restarting, running out of connections (maxclients), or closing them?',
       detect: {
         component: 'redis',
         codes: ['connection-lost'],
@@ -89,7 +89,7 @@ export const cacheUnreachable = {
           ...cacheCasesBlockedByRedis(view),
         ],
         facts: ({ failures }) => [
-          factIfDefined`${joinDistinct(failures, 'refused')} of ${joinDistinct(failures, 'tried')} probes of Redis lost their connection: ${joinDistinct(failures, 'words')}`,
+          factIfDefined`${joinDistinct(failures, 'refused')} of ${joinDistinct(failures, 'tried')} Redis probes lost their connection: ${joinDistinct(failures, 'words')}`,
           'it responded in between',
         ],
         next: suggestRedisCli('INFO clients'),
@@ -118,7 +118,7 @@ export const cacheUnreachable = {
     },
     'connection-limit': {
       when: ({ failures }) => failures.some((testCase) => storeErrorMatches(testCase, /max number of clients/)),
-      title: 'The shared Redis accepts no more connections',
+      title: 'The shared Redis has reached its connection limit',
       adviceFits: 'any',
       firstCheck: 'See who holds the connections (`CLIENT LIST`), and compare their number with `maxclients`.',
     },
@@ -141,7 +141,7 @@ export const cacheUnreachable = {
         explains: ({ view }) => [...cacheCasesBlockedByRedis(view), ...casesDelayedOrBlockedByStore(view)],
         facts: ({ failures }) => [
           factIfDefined`Redis said: ${storeMessages(failures)}`,
-          'chats are late on every node and over several providers, as when nodes wait for Redis',
+          'chats are slow on every node and with several providers, which suggests that the nodes are waiting for Redis',
         ],
         next: suggestRedisCli('PING'),
       },
@@ -151,27 +151,28 @@ export const cacheUnreachable = {
 
 export const cacheRespondsLate = {
   id: 'cache-responds-late',
-  title: 'The shared Redis responds late',
+  title: 'The shared Redis is slow to respond',
   likely: [
     {
       cause: 'Redis is busy: large commands, a slow disk, an overloaded machine',
       check: '`redis-cli --latency` shows the delays on its own machine too',
     },
-    { cause: 'the link to Redis stalls: a tunnel, a proxy, lost packets', check: '`redis-cli --latency` is fast on the machine of Redis' },
+    { cause: 'the link to Redis stalls: a tunnel, a proxy, lost packets', check: '`redis-cli --latency` is fast on the Redis host' },
   ],
   severity: 'error',
   layer: 'cache',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: 'Run `redis-cli --latency-history`, then `SLOWLOG GET`: large commands of other clients, a slow disk, or a busy machine.',
+  firstCheck:
+    'Run `redis-cli --latency-history`, then `SLOWLOG GET`. Look for large commands from other clients, a slow disk, or a busy machine.',
   detect: {
     component: 'redis',
     codes: ['responds-late'],
     where: isRedisHealth,
     explains: ({ view }) => [...casesDelayedByStore(view), ...cacheCasesBlockedByRedis(view)],
     facts: ({ failures }) => [
-      factIfDefined`${joinDistinct(failures, 'late')} of ${highestWithUnit(failures, 'replies', 'reply')} were late within ${highestInSeconds(failures, 'forMs', 1)} s, the slowest took ${joinDistinct(failures, 'longestMs')} ms`,
-      factIfDefined`meanwhile nodes and MySQL responded within ${joinDistinct(failures, 'othersMs')} ms`,
+      factIfDefined`${joinDistinct(failures, 'late')} of ${highestWithUnit(failures, 'replies', 'reply')} were slow over ${highestInSeconds(failures, 'forMs', 1)} s; the slowest took ${joinDistinct(failures, 'longestMs')} ms`,
+      factIfDefined`meanwhile, the nodes and MySQL responded within ${joinDistinct(failures, 'othersMs')} ms`,
       stalledChatsFact(failures),
     ],
     next: suggestRedisCli('--latency-history -i 5'),

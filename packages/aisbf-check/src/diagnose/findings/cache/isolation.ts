@@ -69,7 +69,7 @@ export const strayKeys = {
   layer: 'cache',
   symptom: 'stale-or-cross-environment-cache',
   fix: 'infrastructure',
-  firstCheck: 'Find the writer: an environment that the cluster file does not declare, or leftovers of an earlier prefix.',
+  firstCheck: 'Find the writer: an environment that the cluster file does not declare, or leftovers from an earlier prefix.',
   detect: {
     component: 'redis',
     codes: ['stray-keys'],
@@ -93,7 +93,7 @@ export const strayKeys = {
 
 export const tenantsShareResponses = {
   id: 'tenants-share-responses',
-  title: '{users} gets cached responses of {suspect}, a route with the same id',
+  title: '{users} gets cached responses from {suspect}, a route with the same id',
   severity: 'critical',
   layer: 'cache',
   symptom: 'stale-or-cross-environment-cache',
@@ -106,7 +106,7 @@ export const tenantsShareResponses = {
     facts: ({ failures }) =>
       failures.map(
         (testCase) =>
-          factIfDefined`${dataString(testCase, 'username')} has a ${dataString(testCase, 'kind')} ${dataString(testCase, 'id')}, and got the response to another user's chat over ${testCase.cell.route}`,
+          factIfDefined`${dataString(testCase, 'username')} has a ${dataString(testCase, 'kind')} ${dataString(testCase, 'id')}, and got the response to another user's chat on route ${testCase.cell.route}`,
       ),
   },
   values: { users: listFromFailures('username') },

@@ -20,7 +20,7 @@ import { affectedCacheReads } from '../effects.js';
 import { faultyNode } from '../match-queries.js';
 
 const RESPONSE_PREFIX_CHECK =
-  "Set response_cache.redis_key_prefix in every node's aisbf.json (declared: {expectedPrefix}); the cache prefix is a setting of its own.";
+  "Set response_cache.redis_key_prefix in every node's aisbf.json (declared: {expectedPrefix}); the cache prefix is a separate setting.";
 
 const responsePrefixSuspect = settingSuspect('response_cache.redis_key_prefix');
 
@@ -51,20 +51,20 @@ function lifetimeFacts({ failures }: Match): readonly (string | undefined)[] {
   const tooLong = failures.filter(failsWith('ttl-too-long'));
   const endless = failures.filter(failsWith('ttl-missing'));
   return [
-    factIfDefined`entries live ${joinDistinct(tooLong, 'ttl')} s; the declared limit is ${joinDistinct(tooLong, 'max')} s`,
-    factIfDefined`entries live without expiry; the declared limit is ${joinDistinct(endless, 'max')} s`,
+    factIfDefined`entries expire after ${joinDistinct(tooLong, 'ttl')} s; the declared limit is ${joinDistinct(tooLong, 'max')} s`,
+    factIfDefined`entries never expire; the declared limit is ${joinDistinct(endless, 'max')} s`,
   ];
 }
 
 export const noNodeUsesTheCache = {
   id: 'no-node-uses-the-cache',
-  title: 'No node writes its response cache into the declared Redis',
+  title: 'No node writes its response cache to the declared Redis',
   severity: 'warning',
   layer: 'cache',
   symptom: 'stale-or-cross-environment-cache',
   fix: 'infrastructure',
   firstCheck:
-    "Compare host, port, password and database number of Redis in the nodes' aisbf.json with redis.url: a node that cannot log in caches in memory, and its start log says so. If the cache is off or in memory on purpose, set redis.responseCache: false; if it is in MySQL, mysql.responseCache: true.",
+    "Compare the Redis host, port, password and database number in the nodes' aisbf.json with redis.url: a node that cannot log in caches in memory, and its startup log says so. If the cache is off or in memory on purpose, set redis.responseCache: false; if it is in MySQL, mysql.responseCache: true.",
   detect: {
     component: 'cluster',
     codes: ['key-nowhere'],
@@ -78,7 +78,7 @@ export const noNodeUsesTheCache = {
       when: ({ view }) => view.ctx.cluster.redis?.responseCache === true,
       severity: 'error',
       firstCheck:
-        "The nodes use another Redis or none, or redis.url is wrong. Compare its host, port, password and database number with the backend in a node's start log.",
+        "The nodes use another Redis or none, or redis.url is wrong. Compare its host, port, password and database number with the backend in a node's startup log.",
     },
   },
 } as const satisfies FindingDefinition;
@@ -91,7 +91,7 @@ export const nodeUsesAnotherCache = {
   symptom: 'stale-or-cross-environment-cache',
   fix: 'infrastructure',
   firstCheck:
-    "Compare the response_cache and cache sections of {suspect}'s aisbf.json with another node's, and check its start log for a fallback to memory.",
+    "Compare the response_cache and cache sections of {suspect}'s aisbf.json with another node's, and check its startup log for a fallback to memory.",
   detect: {
     component: 'node',
     codes: ['key-elsewhere', 'key-nowhere'],
@@ -105,9 +105,9 @@ export const nodeUsesAnotherCache = {
   variants: {
     'no-entry': {
       when: ({ failures }) => failures.every(failsWith('key-nowhere')),
-      title: 'Chats through {suspect} leave no expected entry in the shared cache',
+      title: 'Chats through {suspect} do not leave the expected cache entry',
       likely: [
-        { cause: '{suspect} caches in memory, or not at all', check: 'its start log names the backend, or a fallback to memory' },
+        { cause: '{suspect} caches in memory, or not at all', check: 'its startup log names the backend, or a fallback to memory' },
         {
           cause: '{suspect} uses another Redis server or database number',
           check: "compare response_cache in its aisbf.json with another node's",
@@ -133,7 +133,7 @@ export const nodeUsesAnotherCache = {
       },
     },
     'provider-state': {
-      title: '{suspect} keeps the state of providers under another key prefix',
+      title: '{suspect} stores provider state under a different key prefix',
       severity: 'warning',
       firstCheck:
         "Compare `cache.redis_key_prefix` in the aisbf.json of {suspect} with the other nodes': it misses their cooldowns, and providers that they switch off.",
@@ -188,7 +188,7 @@ export const responsePrefixDiffersFromFile = {
     suspects: () => [responsePrefixSuspect],
     explains: effectsOfOtherPrefix,
     facts: ({ failures }) => [
-      factIfDefined`entries written through ${nodeNames(failures)} lie under ${joinDistinct(failures, 'foundUnder')}; the declared prefix is ${joinDistinct(failures, 'expectedPrefix')}`,
+      factIfDefined`entries written through ${nodeNames(failures)} are stored under ${joinDistinct(failures, 'foundUnder')}; the declared prefix is ${joinDistinct(failures, 'expectedPrefix')}`,
     ],
   },
   values: { expectedPrefix: listFromFailures('expectedPrefix') },
@@ -211,7 +211,7 @@ export const responsePrefixIsDefault = {
     suspects: () => [responsePrefixSuspect],
     explains: effectsOfOtherPrefix,
     facts: ({ failures }) => [
-      factIfDefined`entries written through ${nodeNames(failures)} lie under ${joinDistinct(failures, 'foundUnder')}, the default; the declared prefix is ${joinDistinct(failures, 'expectedPrefix')}`,
+      factIfDefined`entries written through ${nodeNames(failures)} are stored under ${joinDistinct(failures, 'foundUnder')}, the default; the declared prefix is ${joinDistinct(failures, 'expectedPrefix')}`,
       'every other environment that leaves it at the default shares these entries',
     ],
   },
@@ -228,7 +228,7 @@ export const cacheTtlTooLong = {
   layer: 'cache',
   symptom: 'stale-or-cross-environment-cache',
   fix: 'infrastructure',
-  firstCheck: "Compare response_cache.ttl in the nodes' aisbf.json with redis.maxTtlSeconds of the cluster file.",
+  firstCheck: "Compare response_cache.ttl in the nodes' aisbf.json with redis.maxTtlSeconds in the cluster file.",
   detect: {
     component: 'cluster',
     codes: ['ttl-too-long', 'ttl-missing'],
@@ -260,7 +260,7 @@ export const nodeCacheTtlDiffers = {
         component: 'node',
         codes: ['ttl-too-short'],
         facts: ({ failures }) => [
-          factIfDefined`entries written through ${nodeNames(failures)} live ${joinDistinct(failures, 'ttl')} s, those of other nodes ${joinDistinct(failures, 'usual')} s`,
+          factIfDefined`entries written through ${nodeNames(failures)} expire after ${joinDistinct(failures, 'ttl')} s; on other nodes, after ${joinDistinct(failures, 'usual')} s`,
         ],
       },
     },

@@ -33,7 +33,7 @@ export const cacheRefusesWrites = {
       const refusing = failures.filter((testCase) => dataNumber(testCase, 'refused') > 0);
       return [
         redisErrorFact(failures),
-        factIfDefined`${joinDistinct(refusing, 'refused')} of ${highestWithUnit(refusing, 'tried', 'write')} of this run were refused`,
+        factIfDefined`${joinDistinct(refusing, 'refused')} of ${highestWithUnit(refusing, 'tried', 'write')} in this run were refused`,
       ];
     },
     next: suggestRedisCli('INFO'),
@@ -58,7 +58,7 @@ export const cacheRefusesWrites = {
       next: suggestRedisCli('INFO persistence'),
       title: 'The shared Redis refuses writes because it cannot save to disk',
       adviceFits: 'any',
-      firstCheck: 'Run `redis-cli INFO persistence`, and check space and permissions of the folder of its dump file.',
+      firstCheck: 'Run `redis-cli INFO persistence`, and check the free space and permissions of its dump folder.',
     },
     cluster: {
       when: someFailureHasData('cause', 'cluster'),
@@ -104,7 +104,7 @@ export const cacheLosesKeys = {
   layer: 'cache',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: 'Find who deletes them: run `redis-cli MONITOR` for some seconds, and look for DEL, UNLINK and FLUSHDB.',
+  firstCheck: 'Find out what deletes them: run `redis-cli MONITOR` for a few seconds, and look for DEL, UNLINK and FLUSHDB.',
   detect: {
     component: 'redis',
     codes: ['keys-vanish'],
@@ -146,13 +146,13 @@ export const cacheLosesKeys = {
       when: someFailureHasData('cause', 'evicted'),
       next: suggestRedisCli('INFO memory'),
       title: 'The shared Redis evicts keys before they expire',
-      firstCheck: 'Run `redis-cli INFO memory`: compare used_memory with maxmemory, and find whose keys fill it.',
+      firstCheck: 'Run `redis-cli INFO memory`: compare used_memory with maxmemory, and find out whose keys fill it.',
     },
     restarted: {
       when: someFailureHasData('cause', 'restarted'),
       next: suggestRedisCli('INFO server'),
       title: 'The shared Redis restarts and loses its keys',
-      firstCheck: 'Read the log of Redis: why did it restart, and is persistence on?',
+      firstCheck: 'Read the Redis log: why did it restart, and is persistence on?',
     },
   },
 } as const satisfies FindingDefinition;

@@ -19,7 +19,7 @@ import { suggestDoctor } from '../next-commands.js';
 import { isNodesAccountRejected, nodesAccountProbes, unusedDatabaseDetection } from './unused-database.js';
 
 const EVERY_ACCOUNT_ADVICE =
-  'On the MySQL server, check what changed for all accounts: does it demand TLS now (`require_secure_transport`), or accept other client hosts only?';
+  'On the MySQL server, check what changed for all accounts: does it require TLS now (`require_secure_transport`), or have the allowed client hosts changed?';
 
 const usesNodesAccount = (testCase: JudgedCase): boolean => dataFieldIs(testCase, 'setting', 'mysql.nodesAccount');
 
@@ -88,7 +88,7 @@ export const nodesAccountRejected = {
   layer: 'database',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: "From a node's machine, log in to MySQL with `database.mysql_user` and `mysql_password` of its aisbf.json.",
+  firstCheck: "From a node's machine, log in to MySQL with `database.mysql_user` and `mysql_password` from its aisbf.json.",
   outranks: ['no-node-reaches-database'],
   detect: {
     component: 'mysql',
@@ -118,7 +118,7 @@ export const nodesAccountRejected = {
         const rejections = cases.filter(isMysqlAccessError);
         return [
           factIfDefined`MySQL said: ${storeMessages(rejections)}`,
-          factIfDefined`it rejects the accounts in ${joinDistinct(rejections, 'setting')} alike, as a server does that has begun to require TLS`,
+          factIfDefined`it rejects the accounts in ${joinDistinct(rejections, 'setting')}, which suggests that it now requires TLS`,
           failedLookUpsFact(view),
         ];
       },
@@ -141,7 +141,7 @@ export const nodesAccountRejected = {
       },
     },
     'cannot-read': {
-      title: "The nodes' MySQL account may not read {tables}",
+      title: "The nodes' MySQL account cannot read {tables}",
       severity: 'error',
       firstCheck: 'On the MySQL server, run `SHOW GRANTS` for `database.mysql_user`: it needs SELECT on {tables}.',
       detect: {
@@ -157,7 +157,7 @@ export const nodesAccountRejected = {
     },
     'locked-or-expired': {
       refinesWhen: (match) => quotedRejections(match).some((testCase) => usesNodesAccount(testCase) && isAccountLocked(testCase)),
-      title: 'The MySQL account of the nodes is locked or has expired',
+      title: "The nodes' MySQL account is locked or has expired",
       firstCheck: 'On the MySQL server, run `SHOW CREATE USER` for `database.mysql_user`, then unlock the account or renew its password.',
     },
     'since-restart': {
@@ -167,7 +167,7 @@ export const nodesAccountRejected = {
         when: ({ view }) => isNodesAccountRejected(view),
         suspects: () => [nodesAccountSuspect],
         facts: ({ view, failures }) => [
-          factIfDefined`MySQL said to the account of the nodes: ${joinDistinct(nodesAccountProbes(view), 'message')}`,
+          factIfDefined`MySQL told the nodes' account: ${joinDistinct(nodesAccountProbes(view), 'message')}`,
           factIfDefined`not using the shared database: ${nodeNames(failures)}`,
         ],
       },
@@ -183,11 +183,11 @@ export const storeCredentialsRejected = {
   symptom: null,
   fix: 'harness',
   firstCheck:
-    'Compare user name, password and client host of {suspect} with the account in {store}. MySQL gives the same error if the account requires TLS.',
+    'Compare the username, password and client host of {suspect} with the account in {store}. MySQL gives the same error if the account requires TLS.',
   detect: accessDenied('store-rejected'),
   values: { store: listFromFailures(storeNameOf) },
   variants: {
-    redis: { when: isAboutRedis, layer: 'cache', firstCheck: 'Compare user name and password of {suspect} with the account in Redis.' },
+    redis: { when: isAboutRedis, layer: 'cache', firstCheck: 'Compare the username and password of {suspect} with the account in Redis.' },
     'locked-or-expired': {
       when: ({ failures }) => failures.every(isAccountLocked),
       title: {

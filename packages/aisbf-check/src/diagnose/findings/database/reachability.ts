@@ -1,4 +1,5 @@
 import {
+  allOf,
   casesOfCheck,
   failedWith,
   failsWith,
@@ -82,7 +83,7 @@ function resendTokenProbe({ view, failures }: Match): string | undefined {
 }
 
 function userRequestsFact(view: RunView): string | undefined {
-  if (userCasesIfNonePassed(view).length > 0) return 'requests of users fail on the nodes as well';
+  if (userCasesIfNonePassed(view).length > 0) return 'user requests also fail on the nodes';
   const servesUsers = userTokenProbes(view, view.cells).some(isPassedCase);
   return factIf(servesUsers, 'nodes still serve users: the link from here to MySQL may be the cause');
 }
@@ -98,17 +99,17 @@ function servesUsersMeanwhile({ view, failures }: Match): boolean {
 }
 
 const BLOCKED_FROM_HERE: PossibleCause = {
-  cause: 'a firewall, tunnel or bind address keeps only this machine from MySQL',
+  cause: 'a firewall, tunnel or bind address keeps only this machine from reaching MySQL',
   check: "`mysqladmin ping` succeeds on a node's machine",
 };
 
 const OTHER_ADDRESS: PossibleCause = {
-  cause: 'mysql.url names another address than the nodes use, and nothing works there',
+  cause: 'mysql.url points to a dead address that the nodes do not use',
   check: "compare it with mysql_host and mysql_port in a node's aisbf.json",
 };
 
 const FAILED_LOOK_UP_CAUSES: Wording['likely'] = [
-  { cause: 'a firewall, route or name lookup keeps the node from MySQL', check: "its log says Can't connect (error 2003)" },
+  { cause: 'a firewall, route or name lookup keeps the node from reaching MySQL', check: "its log says Can't connect (error 2003)" },
   {
     cause: "MySQL rejects the node's account or address, or is at a connection limit",
     check: 'its log has error 1045, 1130, 1040 or 1226',
@@ -124,7 +125,7 @@ export const databaseUnreachable = {
   symptom: null,
   fix: 'infrastructure',
   adviceFits: [],
-  firstCheck: "Check whether MySQL runs and accepts connections from the nodes' machines and from here.",
+  firstCheck: "Check whether MySQL is running and accepts connections from the nodes' machines and from here.",
   detect: {
     component: 'mysql',
     // A failed statement counts too, because a server can accept connections and refuse every statement.
@@ -132,9 +133,9 @@ export const databaseUnreachable = {
     where: (testCase) => isUnreachableFromHere(testCase) || (isFailedStatement(testCase) && !isMissingInSchema(testCase)),
     explains: effectsOfUnreachableDatabase,
     facts: ({ view, failures }) => [
-      factIfDefined`probes of MySQL failed: ${storeErrors(failures)}`,
+      factIfDefined`MySQL probes failed: ${storeErrors(failures)}`,
       userRequestsFact(view),
-      factIf(casesDelayedByStore(view).length > 0, 'responses are late or missing: nodes wait for MySQL'),
+      factIf(casesDelayedByStore(view).length > 0, 'responses are slow or time out: the nodes are waiting for MySQL'),
     ],
     next: suggestDoctor,
   },
@@ -152,7 +153,7 @@ export const databaseUnreachable = {
     'only-from-here': {
       when: (match) => failedDatabaseLookups(match.view).length === 0 && servesUsersMeanwhile(match),
       likely: [BLOCKED_FROM_HERE, OTHER_ADDRESS],
-      firstCheck: "Compare host and port of mysql.url with those in a node's aisbf.json, then connect to them from this machine.",
+      firstCheck: "Compare the host and port of mysql.url with those in a node's aisbf.json, then connect to them from this machine.",
     },
     'rejects-commands': {
       when: ({ failures }) => failures.some((testCase) => failedWith(testCase, 'query-failed') || hasErrorClass(testCase, 'store-unready')),
@@ -172,7 +173,7 @@ export const databaseUnreachable = {
     'host-blocked': {
       refinesWhen: serverSaid(/many connection errors/),
       adviceFits: 'any',
-      firstCheck: 'Find what breaks off connections from this host (often a TCP health check), then run `mysqladmin flush-hosts`.',
+      firstCheck: 'Find out what aborts connections from this host (often a TCP health check), then run `mysqladmin flush-hosts`.',
     },
     intermittent: {
       when: ({ view }) => isMysqlIntermittent(view),
@@ -193,7 +194,8 @@ export const nodeCannotReachDatabase = {
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   adviceFits: ['no-connection', 'timeout'],
-  firstCheck: 'From the machine of {suspect}, open a connection to the database host of its aisbf.json: name, port, firewall, account.',
+  firstCheck:
+    "From {suspect}'s machine, open a connection to the database host in its aisbf.json. Check the host name, port, firewall and account.",
   detect: {
     component: 'node',
     where: isFailedTokenLookUp,
@@ -213,7 +215,7 @@ export const nodeCannotReachDatabase = {
     facts({ failures }) {
       const probes = failedTokenProbes(failures);
       return [
-        factIfDefined`${countText(probes, 'request')} for which ${nodeNames(probes)} must look up a token ended in a server error, also for a token that must be rejected`,
+        factIfDefined`${countText(probes, 'request')} that needed a token lookup got a server error from ${nodeNames(probes)}, even with an invalid token`,
         'the database responds from here, and other nodes accept users',
       ];
     },
@@ -231,7 +233,7 @@ export const noNodeReachesDatabase = {
   fix: 'infrastructure',
   adviceFits: ['no-connection', 'timeout'],
   firstCheck:
-    'From the machine of {node}, open a connection to the database host of its aisbf.json: name, port, firewall, account, connections in use.',
+    "From {node}'s machine, open a connection to the database host in its aisbf.json. Check the host name, port, firewall, account and connection count.",
   detect: {
     component: 'node',
     where: isFailedTokenLookUp,
@@ -255,9 +257,9 @@ export const noNodeReachesDatabase = {
       const probes = failedTokenProbes(failures);
       const nodes = distinctValues(probes, ({ cell }) => cell.node);
       return [
-        factIfDefined`${countText(probes, 'request')} for which a node must look up a token ended in a server error, on all of ${countText(nodes, 'node')}`,
+        factIfDefined`${countText(probes, 'request')} that needed a token lookup got a server error, on ${allOf(nodes.length, 'node')}`,
         declaresNodesAccount(view)
-          ? "the database responds from here, also to the nodes' account"
+          ? "the database responds from here and accepts the nodes' account"
           : "the database responds from here; whether it accepts the nodes' account is unknown: add mysql.nodesAccount",
       ];
     },
@@ -273,7 +275,7 @@ export const noNodeReachesDatabase = {
       rivals: () => [[nodesAccountSuspect]],
       layer: 'database',
       firstCheck:
-        'From the machine of {node}, log in to MySQL with the account of its aisbf.json. The error tells network, rejected account and connection limit apart.',
+        "From {node}'s machine, log in to MySQL with the account in its aisbf.json. The error shows whether the cause is the network, the account or a connection limit.",
     },
   },
 } as const satisfies FindingDefinition;

@@ -54,7 +54,7 @@ function effectsOfSlowDatabase(match: Match): readonly JudgedCase[] {
 
 export const databaseConnectionLimit = {
   id: 'database-connection-limit',
-  title: 'The shared MySQL accepts no more connections',
+  title: 'The shared MySQL has reached its connection limit',
   severity: 'critical',
   layer: 'database',
   symptom: null,
@@ -75,7 +75,7 @@ export const databaseConnectionLimit = {
       return [
         factIfDefined`${mysqlSaid(failures)} (to ${joinDistinct(failures, 'setting')})` ?? mysqlSaid(failures),
         factIfDefined`by its own count it refused ${highestWithUnit(refusing, 'refused', 'connection')} during this run`,
-        factIfDefined`${joinDistinct(limited, 'openConnections')} connections were open at the end, of ${joinDistinct(limited, 'maxConnections')}`,
+        factIfDefined`${joinDistinct(limited, 'openConnections')} of ${joinDistinct(limited, 'maxConnections')} connections were in use at the end of the run`,
         failedLookUpsFact(view),
       ];
     },
@@ -118,7 +118,7 @@ export const databaseInterruptsNodes = {
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   firstCheck:
-    "Find who sends KILL: a watchdog such as pt-kill, an event (`SHOW EVENTS`), a proxy. Watch `SHOW GLOBAL STATUS LIKE 'Com_kill'`.",
+    "Find out what sends KILL: a watchdog such as pt-kill, an event (`SHOW EVENTS`), a proxy. Watch `SHOW GLOBAL STATUS LIKE 'Com_kill'`.",
   outranks: ['database-unreachable', 'no-node-reaches-database'],
   detect: {
     component: 'mysql',
@@ -142,7 +142,7 @@ export const databaseInterruptsNodes = {
     restarted: {
       when: someFailureHasCode('restarted'),
       title: 'The shared MySQL restarted during the run',
-      firstCheck: 'Read the error log of MySQL for the reason: out of memory, a crash, maintenance. Then run again.',
+      firstCheck: 'Read the MySQL error log for the reason: out of memory, a crash, maintenance. Then run again.',
     },
   },
 } as const satisfies FindingDefinition;
@@ -155,8 +155,7 @@ export const databaseReadOnly = {
   symptom: 'change-not-visible',
   fix: 'infrastructure',
   adviceFits: ['read-only'],
-  firstCheck:
-    "Compare the host in the nodes' aisbf.json with the server that is the primary now. After a failover the former primary stays read-only.",
+  firstCheck: "Compare the host in the nodes' aisbf.json with the current primary. After a failover the former primary stays read-only.",
   outranks: ['no-node-uses-the-database'],
   detect: {
     component: 'mysql',
@@ -185,7 +184,7 @@ export const databaseReadOnly = {
       title: '{suspect} names a read-only replica',
       symptom: null,
       fix: 'harness',
-      firstCheck: 'Write the address of the primary, to which the nodes write, into {suspect}.',
+      firstCheck: 'Set {suspect} to the address of the primary that the nodes write to.',
     },
     'by-its-variables': {
       // Either the nodes cannot write, or `mysql.url` names a lagging replica.
@@ -197,7 +196,7 @@ export const databaseReadOnly = {
         rivals: () => [[settingSuspect('mysql.url')]],
         explains: ({ view, cases }) => [...cases.filter(isReadOnlyServer), ...effectsOfFailedDbLookups(view)],
         facts: ({ view }) => [
-          'the server of mysql.url is read-only, and completions through no node leave a usage row there',
+          "the server of mysql.url is read-only, and no node's completions leave a usage row there",
           failedLookUpsFact(view),
         ],
         comparedWith: 'same-checks',
@@ -213,7 +212,7 @@ export const databaseSlow = {
   layer: 'database',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: 'Look at the load of the MySQL server: CPU, disk, long statements in SHOW FULL PROCESSLIST.',
+  firstCheck: 'Check the load on the MySQL server: CPU, disk, long statements in SHOW FULL PROCESSLIST.',
   detect: {
     component: 'mysql',
     codes: ['slow', 'slow-writes'],
@@ -240,22 +239,22 @@ export const databaseSlow = {
       when: someFailureHasData('stalls', true),
       facts({ view, failures }) {
         const lateStatements = joinDistinct(failures, 'late');
-        const allStatements = highestWithUnit(failures, 'of', 'equal statement');
+        const allStatements = highestWithUnit(failures, 'of', 'identical statement');
         return [
-          factIfDefined`${lateStatements} of ${allStatements} were late, by up to ${joinDistinct(failures, 'ms')} ms`,
-          factIfDefined`nodes were late ${highestWithUnit(failures, 'lateNodes', 'time')} then, for requests that need the database only`,
+          factIfDefined`${lateStatements} of ${allStatements} were delayed, by up to ${joinDistinct(failures, 'ms')} ms`,
+          factIfDefined`during these stalls, nodes were slow ${highestWithUnit(failures, 'lateNodes', 'time')}, but only on requests that need the database`,
           lateLookUpsFact(view),
         ];
       },
       title: 'The shared MySQL stalls intermittently (up to {ms} ms)',
       firstCheck:
-        "Run SHOW FULL PROCESSLIST several times in a row: which session is there each time that others wait? Then look for pauses of the server's disk and processor.",
+        'Run SHOW FULL PROCESSLIST several times in a row: which session is present whenever others are waiting? Then look for disk and CPU stalls on the server.',
     },
     connecting: {
       when: ({ failures }) => failures.some((testCase) => dataNumber(testCase, 'connectMs') > dataNumber(testCase, 'statementMs')),
       title: 'The shared MySQL is slow to accept connections ({ms} ms)',
       firstCheck:
-        'Check whether MySQL looks up the names of its clients (`skip_name_resolve` is off and DNS is slow), its `init_connect`, and its load.',
+        'Check whether MySQL looks up the names of its clients (`skip_name_resolve` is off and DNS is slow). Then check its `init_connect` and its load.',
     },
   },
 } as const satisfies FindingDefinition;
@@ -292,7 +291,7 @@ export const databaseTableLocked = {
     },
     released: {
       when: someFailureHasCode('lock-released'),
-      title: 'MySQL table was locked for a moment: {tables}',
+      title: 'MySQL table was briefly locked: {tables}',
       severity: 'error',
       firstCheck: 'Look for a backup or a migration that ran at this time.',
     },

@@ -50,7 +50,7 @@ function missingRowFacts(match: Match): readonly (string | undefined)[] {
     factIfDefined`the canary row in the declared database is unknown to ${nodesWith('row-not-seen')}`,
     factIfDefined`a token that the declared database holds as active is unknown to ${nodesWith('token-unknown')}`,
     factIfDefined`a completion through ${nodesWith('usage-not-written')} wrote no usage row there`,
-    factIf(match.cases.filter(isFailedCase).some(knowsOldTokens), 'tokens that were there before are known'),
+    factIf(match.cases.filter(isFailedCase).some(knowsOldTokens), 'older tokens are still accepted'),
     rejectedTokensFact(match),
   ];
 }
@@ -72,7 +72,7 @@ export const nodeOnAnotherDatabase = {
   symptom: 'change-not-visible',
   fix: 'infrastructure',
   firstCheck:
-    "Compare the database section of {suspect}'s aisbf.json (type, host, name, user) with another node's, and check its start log for a fallback to SQLite.",
+    "Compare the database section of {suspect}'s aisbf.json (type, host, name, user) with another node's, and check its startup log for a fallback to SQLite.",
   detect: {
     component: 'node',
     where: missesSharedRow,
@@ -88,7 +88,7 @@ export const nodeOnAnotherDatabase = {
       next: identifyServer,
       title: '{suspect} uses a copy or a lagging replica of the shared database',
       firstCheck:
-        "Compare the address of the database in {suspect}'s aisbf.json (mysql_host, mysql_port) with another node's. If they differ, run `SHOW REPLICA STATUS` there: it is a replica or a copy.",
+        "Compare the database address in {suspect}'s aisbf.json (mysql_host, mysql_port) with another node's. If they differ, run `SHOW REPLICA STATUS` there: it is a replica or a copy.",
     },
     // With only one node, the run cannot tell the node from the whole cluster.
     'only-node': { when: ({ view }) => hasOneNode(view), attribution: 'aliased', rivals: () => [[wholeClusterSuspect]] },
@@ -124,7 +124,7 @@ export const noNodeUsesTheDatabase = {
   layer: 'database',
   symptom: 'change-not-visible',
   fix: 'infrastructure',
-  firstCheck: 'Read the start log of one node: which database backend did it register, and why not MySQL?',
+  firstCheck: 'Read the startup log of one node: which database backend did it register, and why not MySQL?',
   detect: {
     ...unusedDatabaseDetection,
     when: ({ view }) => !seesSeveralSchemas(view) && !isNodesAccountRejected(view),
@@ -132,28 +132,27 @@ export const noNodeUsesTheDatabase = {
       ...missingRowFacts(match),
       factIf(
         match.view.cells.some((testCase) => testCase.cell.part === 'schema' && isFailedCase(testCase)),
-        'tables that a node makes when it starts are missing in the declared database',
+        'tables that a node creates at startup are missing from the declared database',
       ),
-      factIfDefined`all ${countText(match.nodes, 'node')} agree with each other, so comparing them reveals nothing`,
+      factIfDefined`the nodes agree with each other, so comparing them reveals nothing`,
     ],
   },
   variants: {
     copy: {
       when: ({ failures }) => failures.every(knowsOldTokens),
       next: identifyServer,
-      title: 'No node sees new rows of the declared database, only older ones',
+      title: 'No node sees new rows in the declared database, only older ones',
       likely: [
         {
           cause: 'the cluster file names a copy of the database that the nodes use',
-          check: 'new rows of real users are missing in the declared database',
+          check: 'new rows of real users are missing from the declared database',
         },
         {
           cause: 'the nodes use a copy or a lagging replica',
           check: "`SHOW REPLICA STATUS` on the nodes' database host shows a lag, or its newest rows are old",
         },
       ],
-      firstCheck:
-        "Compare the address of the database in the nodes' aisbf.json (mysql_host, mysql_port) with `mysql.url` of the cluster file.",
+      firstCheck: "Compare the database address in the nodes' aisbf.json (mysql_host, mysql_port) with `mysql.url` in the cluster file.",
     },
     'account-unknown': {
       // The nodes' account is a rival suspect, because it may see a second schema. Only a login with that account can rule this out.
@@ -169,13 +168,13 @@ export const noNodeUsesTheDatabase = {
     'by-tokens': {
       when: isShownOnlyByTokens,
       attribution: 'ambiguous',
-      title: 'No node knows a token of the shared database',
+      title: 'No node recognises tokens from the shared database',
       likely: [
-        { cause: 'no node uses that database', check: 'the start log of a node names another backend than MySQL' },
+        { cause: 'no node uses that database', check: 'the startup log of a node names another backend than MySQL' },
         { cause: 'the tokens were changed, deactivated or deleted', check: 'user_api_tokens has no active rows for these users' },
       ],
       firstCheck:
-        'Run again with `--allow mutates`, which tries a new token and so tells these causes apart. Or read user_api_tokens, then the start log of a node.',
+        'Run again with `--allow mutates`, which tries a new token and so tells these causes apart. Or read user_api_tokens, then the startup log of a node.',
     },
   },
 } as const satisfies FindingDefinition;

@@ -1,5 +1,5 @@
 import { partition } from 'es-toolkit';
-import { dataFieldIs, dataString, failedWith, isChat, isOfCheck } from '../../../judge/result-queries.js';
+import { allOf, dataFieldIs, dataString, failedWith, isChat, isOfCheck } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { factIf, factIfDefined, highestInSeconds, joinDistinct } from '../../describe/fact-text.js';
 import { isUnknownRoute } from '../../facts/case-kinds.js';
@@ -93,8 +93,8 @@ export const nodeShowsChangesLate = {
   symptom: 'change-not-visible',
   fix: 'infrastructure',
   firstCheck: {
-    one: 'Compare the database host of {suspect} with the declared one: is it a replica, and how far does it lag? If only user configuration is late, restart the node: it caches what it once read.',
-    all: 'Compare the database host of the nodes with the declared one: is it a replica, and how far does it lag? If only user configuration is late, restart the node: it caches what it once read.',
+    one: 'Compare the database host of {suspect} with the declared one: is it a replica, and how far does it lag? If only user configuration is stale, restart the node: it caches that after the first read.',
+    all: 'Compare the database host of the nodes with the declared one: is it a replica, and how far does it lag? If only user configuration is stale, restart the node: it caches that after the first read.',
   },
   detect: {
     component: 'node',
@@ -121,7 +121,7 @@ export const nodeStaleUserConfig = {
   fix: 'infrastructure',
   firstCheck: {
     one: "Restart {suspect}: a node reads a user's configuration once, at that user's first request.",
-    all: "Restart the nodes, one after the other: each reads a user's configuration once, at that user's first request.",
+    all: "Restart the nodes one at a time: each reads a user's configuration once, at that user's first request.",
   },
   detect: {
     component: 'node',
@@ -134,19 +134,19 @@ export const nodeStaleUserConfig = {
       const [chats, listings] = partition(failures, isChat);
       return [
         factIfDefined`listings that differ from the database: ${joinDistinct(listings, ({ cell }) => cell.part)}`,
-        factIfDefined`user routes that only this node does not know: ${joinDistinct(chats, ({ cell }) => cell.route)}`,
-        factIf(isOnEveryNode, `all ${nodes.length} nodes agree, so comparing them reveals nothing`),
+        factIfDefined`user routes missing only on this node: ${joinDistinct(chats, ({ cell }) => cell.route)}`,
+        factIf(isOnEveryNode, `${allOf(nodes.length, 'node')} agree, so comparing them reveals nothing`),
       ];
     },
   },
   variants: {
     'lacks-row': {
-      title: "MySQL has a user's route that no node knows",
+      title: 'MySQL has a user route that no node has loaded',
       firstCheck:
-        'Restart the nodes, one after the other: each keeps the configuration that it first read for a user. Then find out who changed the row without that reload.',
+        'Restart the nodes one at a time: each keeps the configuration that it first read for a user. Then find out who changed the row without that reload.',
     },
     'other-database': {
-      title: "MySQL has a user's route that no node knows",
+      title: 'MySQL has a user route that no node has loaded',
       firstCheck: 'Make the nodes use the declared database first. Then restart them, so that they read the row.',
     },
   },

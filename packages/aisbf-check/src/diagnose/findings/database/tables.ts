@@ -102,7 +102,7 @@ export const databaseLosesRows = {
   symptom: 'change-not-visible',
   fix: 'infrastructure',
   firstCheck:
-    'Find who deletes from user_api_tokens: a job that manages tokens as code, an event (`SHOW EVENTS`), a second primary behind the same address.',
+    'Find out what deletes from user_api_tokens: a job that manages tokens as code, an event (`SHOW EVENTS`), a second primary behind the same address.',
   detect: { component: 'mysql', codes: ['row-vanished'], next: suggestSql('SHOW EVENTS; SHOW FULL PROCESSLIST') },
 } as const satisfies FindingDefinition;
 
@@ -113,7 +113,7 @@ export const schemaBehind = {
   layer: 'database',
   symptom: 'change-not-visible',
   fix: 'infrastructure',
-  firstCheck: 'Look for migration errors in the start logs of {nodes}.',
+  firstCheck: 'Look for migration errors in the startup logs of {nodes}.',
   detect: {
     component: 'mysql',
     codes: ['schema-incomplete', 'query-failed'],
@@ -155,8 +155,8 @@ export const schemaVisibleTwice = {
     },
     facts: ({ view, failures, cases }) => [
       factIfDefined`it sees ${joinDistinct(failures, 'schemas')}; a starting node looks for its tables in all of them and gives up on MySQL`,
-      factIfDefined`not using the shared database already: ${nodeNames(cases.filter((testCase) => isOnOtherDatabase(view, testCase)))}` ??
-        'the running nodes still use the database: they started before',
+      factIfDefined`already disconnected from the shared database: ${nodeNames(cases.filter((testCase) => isOnOtherDatabase(view, testCase)))}` ??
+        'the running nodes still use the database because they started earlier',
     ],
   },
   values: { count: ({ failures }) => countText(distinctValues(failures, 'schemas')) },

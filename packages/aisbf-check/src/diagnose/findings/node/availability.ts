@@ -76,7 +76,7 @@ export const nodeUnreachable = {
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   isStockAdvice: true,
-  firstCheck: "From the balancer's machine, check whether the process of {suspect} runs and listens at the declared address.",
+  firstCheck: "From the balancer's machine, check whether {suspect} is running and listening at the declared address.",
   outranks: ['node-drops-connections'],
   variants: {
     'no-address': { firstCheck: "Look up the host name of {suspect} on this machine and on the balancer's: it has no address here." },
@@ -86,7 +86,7 @@ export const nodeUnreachable = {
         'Compare the address of {suspect} in the cluster file with the one that clients use: it says https, and plain HTTP responds there.',
     },
     'only-from-here': {
-      title: '{suspect} serves through the balancer, but not directly from here',
+      title: '{suspect} responds through the balancer, but not directly from here',
       firstCheck:
         'Compare how the balancer connects to {suspect} with its declared address: port, firewall, and what its listener expects (PROXY protocol, TLS).',
     },
@@ -95,7 +95,10 @@ export const nodeUnreachable = {
       title: { one: '{suspect} does not respond from here', several: '{suspects} do not respond from here' },
       likely: [
         { cause: '{suspect} is down, and the balancer avoids it', check: "the balancer's statistics show it as down" },
-        { cause: 'a firewall or route keeps only this machine from {suspect}', check: "send GET / to it from the balancer's machine" },
+        {
+          cause: 'a firewall or route keeps only this machine from reaching {suspect}',
+          check: "send GET / to it from the balancer's machine",
+        },
       ],
     },
     'client-certificate': {
@@ -121,7 +124,7 @@ export const nodeComesAndGoes = {
   layer: 'node',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
-  firstCheck: 'Check whether the process of {suspects} has restarted during the run, and why.',
+  firstCheck: 'Check whether {suspects} restarted during the run, and why.',
   outranks: ['node-drops-connections', 'every-node-drops-connections'],
   detect: {
     component: 'node',
@@ -144,7 +147,7 @@ export const nodeComesAndGoes = {
   variants: {
     once: {
       when: wentDownOnce,
-      title: { one: '{suspect} was unreachable for a part of the run', several: '{suspects} were unreachable for a part of the run' },
+      title: { one: '{suspect} was unreachable for part of the run', several: '{suspects} were unreachable for part of the run' },
       likely: OUTAGE_CAUSES,
     },
     'for-good': {
@@ -154,7 +157,7 @@ export const nodeComesAndGoes = {
     },
     rolling: {
       when: isRollingUpdate,
-      title: '{suspects} were unreachable in turn, as in an update',
+      title: '{suspects} were unreachable in turn, as in a rolling update',
 
       firstCheck:
         'Check whether a deployment is running. If it is, run again when it has finished; if not, look at the restarts of {suspects}.',
@@ -180,14 +183,16 @@ export const nodeDropsConnections = {
       ...affectedBalancerChats(match, failsWith('no-answer', 'gateway-error')),
       ...affectedBalancerReads(match),
     ],
-    facts: ({ failures }) => [factIfDefined`${countText(failures, 'request')} to ${nodeNames(failures)} got no response while others did`],
+    facts: ({ failures }) => [
+      factIfDefined`${countText(failures, 'request')} to ${nodeNames(failures)} got no response, although others did`,
+    ],
     comparedWith: 'same-checks',
   },
   variants: {
     stopped: {
       when: ({ view, failures }) => failures.some((testCase) => nodePatternOf(view, testCase) === 'stopped'),
       title: '{suspect} stopped responding during the run',
-      firstCheck: 'Read the last lines of the log of {suspect}: a node that waits for MySQL or Redis responds to no request.',
+      firstCheck: 'Read the last lines of the log of {suspect}: a node stops responding while it waits for MySQL or Redis.',
     },
     hangs: {
       when: ({ view, failures }) =>
@@ -197,7 +202,7 @@ export const nodeDropsConnections = {
           return failurePattern !== undefined && failurePattern !== 'stopped';
         }),
       title: 'Some requests to {suspect} hang',
-      firstCheck: 'Read the log of {suspect} at one of these requests: what does it wait for?',
+      firstCheck: 'Read the log of {suspect} for one of these requests: what is it waiting for?',
     },
   },
 } as const satisfies FindingDefinition;
@@ -207,13 +212,16 @@ const OVERLOAD_FACTOR = 4;
 
 export const nodeRefusesWhenBusy = {
   id: 'node-refuses-when-busy',
-  title: { one: '{suspect} returns 503 beyond {limit} requests at once', several: '{suspects} return 503 beyond {limit} requests at once' },
+  title: {
+    one: '{suspect} returns 503 above {limit} concurrent requests',
+    several: '{suspects} return 503 above {limit} concurrent requests',
+  },
   severity: 'error',
   layer: 'node',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   firstCheck:
-    'Look for a concurrency limit of {suspects}: `--limit-concurrency` of uvicorn, connection or queue limits of a proxy or sidecar in front of it.',
+    "Look for a concurrency limit on {suspects}: uvicorn's `--limit-concurrency`, or the connection or queue limits of a proxy or sidecar in front of it.",
   detect: {
     component: 'node',
     codes: ['unexpected-status'],

@@ -1,5 +1,5 @@
 import { partition } from 'es-toolkit';
-import { dataFlag, dataObject, failsWith, hasRefusal, isFailedCase, isOfCheck, numberAtKey } from '../../../judge/result-queries.js';
+import { allOf, dataFlag, dataObject, failsWith, hasRefusal, isFailedCase, isOfCheck, numberAtKey } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
 import { factIf, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../../describe/fact-text.js';
 import { isTokenProbe, isUnknownToken, isUserCase } from '../../facts/case-kinds.js';
@@ -28,7 +28,7 @@ const skewFacts = ({ failures }: Match) =>
     // The clock belongs to a node or to a store. For a store, `part` is `mysql` or `redis`.
     const { node, part } = testCase.cell;
     const referenceClocks = joinDistinct(testCase, 'against');
-    return factIfDefined`by the Date of its responses ${node ?? part} is ${describeSkew(testCase)} ${referenceClocks}`;
+    return factIfDefined`judging by the time it reports, ${node ?? part} is ${describeSkew(testCase)} ${referenceClocks}`;
   });
 
 const effectsOfForeignNode = (match: Match): readonly JudgedCase[] => [
@@ -40,7 +40,7 @@ const effectsOfForeignNode = (match: Match): readonly JudgedCase[] => [
 
 function rejectedIdentitiesFact({ cases }: Match): string | undefined {
   const probes = cases.filter(isTokenProbe);
-  return factIfDefined`${nodeNames(probes)} rejects all ${probes.length} declared identities as unknown, global tokens and users alike; other nodes accept them`;
+  return factIfDefined`${nodeNames(probes)} rejects ${allOf(probes.length, 'declared identity')} as unknown, global tokens and users alike; other nodes accept them`;
 }
 
 function unprobedNeighboursFact({ view }: Match): string | undefined {
@@ -57,13 +57,13 @@ const getsTokenFromProxy = ({ view, cases }: Match): boolean =>
 export const nodeConfigDiffers = {
   id: 'node-config-differs',
   title: {
-    one: '{suspect} reports another configuration than the other nodes',
-    several: '{suspects} report another configuration than the rest',
+    one: '{suspect} reports a different configuration than the other nodes',
+    several: '{suspects} report a different configuration than the rest',
   },
   likely: [
     { cause: 'a change was saved or deployed on some nodes only', check: 'compare the checksums of the files' },
     {
-      cause: 'the files are equal, but some nodes were not restarted since they changed',
+      cause: 'the files are identical, but some nodes have not been restarted since they changed',
       check: "compare each process's start time with the files' dates",
     },
     { cause: 'a cache in front of {suspect} serves old responses', check: 'look for the headers Age and X-Cache' },
@@ -77,10 +77,13 @@ export const nodeConfigDiffers = {
     'no-majority': { title: '{suspects} report different configurations (no majority)', firstCheck: NO_MAJORITY_ADVICE },
     'fails-there': {
       title: {
-        one: '{suspect} differs from {working}, where requests work',
-        several: '{suspects} differ from {working}, where requests work',
+        one: '{suspect} fails, and its settings differ from those of {working}',
+        several: '{suspects} fail and have different settings',
       },
-      firstCheck: 'Copy the differing values of {setting} from {working} to {suspects}, and restart there. Leave {working} unchanged.',
+      firstCheck: {
+        one: 'Copy the differing values in {setting} from {working} to {suspects}, and restart it. Leave {working} unchanged.',
+        several: 'Copy the differing values in {setting} from {working} to {suspects}, and restart them. Leave {working} unchanged.',
+      },
     },
     // An {item} is a provider, rotation or autoselect. The {owners} are the nodes that have the item.
     'lacks-item': {
@@ -102,15 +105,18 @@ export const nodeOtherVersion = {
   layer: 'node',
   symptom: 'change-not-visible',
   fix: 'infrastructure',
-  firstCheck: 'Install the version of the other nodes on {suspect}, and restart.',
+  firstCheck: 'Switch {suspect} to the version that the other nodes run, then restart.',
   variants: {
     'no-majority': { title: '{suspects} run different versions, without a majority', firstCheck: NO_MAJORITY_ADVICE },
     'fails-there': {
       title: {
-        one: '{suspect} fails, and runs another version than {working}',
-        several: '{suspects} fail, and run another version than {working}',
+        one: '{suspect} fails and runs a different version than {working}',
+        several: '{suspects} fail and run a different version than {working}',
       },
-      firstCheck: 'Install the version of {working} on {suspects}, and restart there. Leave {working} unchanged.',
+      firstCheck: {
+        one: 'Switch {suspects} to the same version as {working}, and restart it. Leave {working} unchanged.',
+        several: 'Switch {suspects} to the same version as {working}, and restart them. Leave {working} unchanged.',
+      },
     },
   },
 } as const satisfies FindingDefinition;
@@ -137,7 +143,7 @@ export const notAsDeclared = {
 
 export const nodeOfAnotherEnvironment = {
   id: 'node-of-another-environment',
-  title: '{suspect} knows none of the declared tokens',
+  title: '{suspect} recognises none of the declared tokens',
   likely: [
     { cause: 'the address of {suspect} leads to a node of another environment', check: "compare the body of GET / with another node's" },
     {
@@ -153,7 +159,8 @@ export const nodeOfAnotherEnvironment = {
   layer: 'node',
   symptom: 'token-works-here-not-there',
   fix: 'infrastructure',
-  firstCheck: 'Find out who has the address of {suspect} now: DNS record, endpoints of the service, a reused pod or container address.',
+  firstCheck:
+    'Find out what the address of {suspect} points to now. Check the DNS record and the service endpoints, and look for a reused pod or container address.',
   detect: {
     component: 'node',
     where: (testCase, view) => isUnknownToken(testCase) && isTokenProbe(testCase) && passesOnSomeNode(view, testCase),
@@ -178,7 +185,7 @@ export const nodeOfAnotherEnvironment = {
       facts: (match) => [rejectedIdentitiesFact(match), 'other nodes report a missing token for such requests'],
     },
     'declared-neighbour': {
-      title: 'The address of {suspect} leads to a node of {environment}',
+      title: 'The address of {suspect} points to a node in {environment}',
       detect: {
         component: 'node',
         codes: ['of-neighbour'],
@@ -195,12 +202,12 @@ export const nodeOfAnotherEnvironment = {
 
 export const clockSkew = {
   id: 'clock-skew',
-  title: { one: 'The clock of {suspect} is {skew} others', several: 'The clocks of {suspects} disagree' },
+  title: { one: 'The clock on {suspect} is {skew} the others', several: 'The clocks of {suspects} disagree' },
   severity: 'error',
   layer: 'node',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: 'Check whether time synchronisation (chrony, ntpd) runs on the machine of {suspects}, and on that of any proxy in front.',
+  firstCheck: 'Check whether time synchronisation (chrony, ntpd) is running on {suspects} and on any proxy in between.',
   detect: {
     component: 'node-or-store',
     codes: ['clock-skewed'],
@@ -239,16 +246,16 @@ export const releaseDefect = {
     'user-routes': {
       title: 'AISBF {release} cannot serve user rotations or autoselects',
       fix: 'route-policy',
-      firstCheck: "Let the application call a global rotation, or one of the user's own providers (user-provider:ID).",
+      firstCheck: "Have the application call a global rotation, or one of the user's own providers (user-provider:ID).",
     },
     'ollama-streams': {
       title: 'AISBF {release} cannot stream from providers of type ollama',
-      firstCheck: "Set the type kilo for {suspects}, with Ollama's endpoint /v1, or let the application send plain chats.",
+      firstCheck: "Set the type kilo for {suspects}, with Ollama's endpoint /v1, or have the application send plain chats.",
     },
     endpoints: {
       title: 'AISBF {release} cannot serve this endpoint',
       fix: 'route-policy',
-      firstCheck: 'Let the application call the provider directly for this endpoint, or run a release without the defect.',
+      firstCheck: 'Have the application call the provider directly for this endpoint, or run a release without the defect.',
     },
   },
 } as const satisfies FindingDefinition;

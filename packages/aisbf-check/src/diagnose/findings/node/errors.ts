@@ -112,7 +112,7 @@ export const nodeCompletionsFail = {
   layer: 'node',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
-  firstCheck: 'Read the log of {suspect} at one failing completion: the same routes and providers work on other nodes.',
+  firstCheck: 'Read the log of {suspect} for one failed completion: the same routes and providers work on other nodes.',
   detect: {
     component: 'node',
     where: (testCase, view) => isFailedCase(testCase) && isChat(testCase) && failsEveryChat(view, testCase.cell.node),
@@ -122,7 +122,7 @@ export const nodeCompletionsFail = {
       return [
         factIfDefined`no completion through ${nodeNames(failing)} succeeded (${failureKinds(failing)})`,
         ...errorResponseFacts(view, failing),
-        factIfDefined`it fails over ${joinDistinct(failures, providerOf)}, which other nodes reach`,
+        factIfDefined`chats fail with every provider tried (${joinDistinct(failures, providerOf)}); other nodes reach them`,
       ];
     },
   },
@@ -165,7 +165,7 @@ export const nodeListingFails = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck:
-    "Request {listing} there, and read the node's log at that moment: one bad entry of a provider or rotation can break a whole listing.",
+    "Request {listing} there, and read the node's log at that moment: one bad provider or rotation entry can break a whole listing.",
   detect: {
     component: 'node',
     codes: ['unexpected-status', 'garbage'],
@@ -211,7 +211,7 @@ export const nodeMisdeliversResponses = {
         const recipient = dataString(testCase, 'identity');
         const rightfulRecipient = dataString(testCase, 'whose');
         const otherTarget = dataString(testCase, 'asked');
-        return factIfDefined`a request of ${recipient} to ${testCase.cell.node} got the response to a request that ${rightfulRecipient} sent to ${otherTarget} at the same time`;
+        return factIfDefined`a request from ${recipient} to ${testCase.cell.node} got the response to a request that ${rightfulRecipient} sent to ${otherTarget} at the same time`;
       }),
       factIfDefined`load: ${joinDistinct(failures, 'answers')} chats on a node, up to ${view.ctx.cluster.limits.perNode} at once`,
     ],
@@ -225,16 +225,19 @@ export const nodeProxyReturnsErrors = {
     several: "Requests to {suspects} get errors not in AISBF's format",
   },
   likely: [
-    { cause: 'a proxy or sidecar in front of {suspects} makes the errors', check: "its log has them, and the node's access log does not" },
-    { cause: 'a firewall or proxy near this machine makes them', check: "the same request succeeds from an application's machine" },
-    { cause: "the node's own server or a middleware makes them", check: "the node's access log shows the same status" },
+    {
+      cause: 'a proxy or sidecar in front of {suspects} generates the errors',
+      check: "its log has them, and the node's access log does not",
+    },
+    { cause: 'a firewall or proxy near this machine generates them', check: "the same request succeeds from an application's machine" },
+    { cause: "the node's own server or a middleware generates them", check: "the node's access log shows the same status" },
   ],
   severity: 'error',
   layer: 'node',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   adviceFits: [...UPSTREAM_ERRORS, 'forbidden', 'not-found'],
-  firstCheck: 'Read the error log of the proxy in front of {suspect} (sidecar, nginx on its machine) at one of these errors.',
+  firstCheck: 'Read the error log of the proxy in front of {suspect} (sidecar, nginx on its machine) for one of these errors.',
   variants: {
     'replaces-pages': {
       title: {
@@ -242,11 +245,10 @@ export const nodeProxyReturnsErrors = {
         several: 'Proxies in front of {suspects} replace their error responses',
       },
       adviceFits: 'any',
-      firstCheck:
-        "Switch the proxy's own error pages off for the API (nginx: `proxy_intercept_errors off`): clients need the JSON of the node.",
+      firstCheck: "Switch the proxy's own error pages off for the API (nginx: `proxy_intercept_errors off`): clients need the node's JSON.",
     },
     'closes-paths': {
-      title: 'Proxies in front of the nodes close paths that checks need',
+      title: 'Proxies in front of the nodes block paths that checks need',
       severity: 'warning',
       layer: null,
       symptom: null,
@@ -259,7 +261,7 @@ export const nodeProxyReturnsErrors = {
       layer: 'network',
       symptom: null,
       firstCheck:
-        "Send one of the failing requests from an application's machine: if it passes there, a firewall blocks this machine or its requests. If not, read the log of what stands in front of the nodes.",
+        "Send one of the failing requests from an application's machine: if it passes there, a firewall blocks this machine or its requests. If not, read the log of the proxy or firewall in front of the nodes.",
     },
     'success-page': {
       title: {

@@ -12,7 +12,7 @@ const listingsHang = (failures: readonly JudgedCase[]): boolean => failures.some
 
 export const nodeRequestsHang = {
   id: 'node-requests-hang',
-  title: '{suspect}: chats and listings of models hang',
+  title: '{suspect}: chats and model listings hang',
   likely: [
     { cause: '{suspect} cannot reach Redis', check: '`redis-cli PING` from its machine hangs' },
     {
@@ -25,7 +25,7 @@ export const nodeRequestsHang = {
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   firstCheck:
-    "From the machine of {suspect}, open a connection to the Redis of its aisbf.json (name, port, firewall), then to a provider's endpoint.",
+    "From {suspect}'s machine, open a connection to the Redis server in its aisbf.json (name, port, firewall), then to a provider's endpoint.",
   outranks: ['node-drops-connections'],
   detect: {
     component: 'node',
@@ -47,24 +47,24 @@ export const nodeRequestsHang = {
       const chats = failures.filter(isChat);
       const userLookups = userTokenProbes(view, cases);
       return [
-        factIfDefined`it accepted ${countText(chats, 'chat')} over ${joinDistinct(chats, providerOf)} and responded to none; every new connection was accepted`,
-        factIf(listingsHang(failures), 'its listings of models hang as well'),
-        factIf(userLookups.length > 0 && userLookups.every(isPassedCase), 'it looks users up, so the database is not the cause'),
+        factIfDefined`it accepted ${countText(chats, 'chat')} (${joinDistinct(chats, providerOf)}) and responded to none; every new connection was accepted`,
+        factIf(listingsHang(failures), 'its model listings hang as well'),
+        factIf(userLookups.length > 0 && userLookups.every(isPassedCase), 'user lookups work, so the database is not the cause'),
       ];
     },
   },
   variants: {
-    'chats-only': { when: ({ failures }) => !listingsHang(failures), title: '{suspect}: chats hang over every provider' },
+    'chats-only': { when: ({ failures }) => !listingsHang(failures), title: '{suspect}: chats hang with every provider' },
     stopped: {
       // The node responded at first and then never again. Even the checks of tokens time out, although they call no provider.
       when: ({ view, failures }) =>
         failures.some((testCase) => nodePatternOf(view, testCase) === 'stopped') &&
         failures.some((testCase) => isOfCheck(testCase, 'auth-matrix', 'identities')),
       facts: ({ failures }) => [
-        factIfDefined`${countText(failures, 'test case')} timed out, with and without a provider; it responded before, and never again`,
+        factIfDefined`${countText(failures, 'test case')} timed out, with and without a provider; the node responded at first, then stopped`,
       ],
       title: '{suspect} stopped responding during the run',
-      firstCheck: 'Read the last lines of the log of {suspect}: a node that waits for MySQL or Redis responds to no request.',
+      firstCheck: 'Read the last lines of the log of {suspect}: a node stops responding while it waits for MySQL or Redis.',
     },
   },
 } as const satisfies FindingDefinition;

@@ -91,7 +91,7 @@ export const nodeHasSeveralProcesses = {
   symptom: null,
   fix: 'harness',
   firstCheck:
-    "Are they workers? Then declare their number for each such node in the cluster file, as in workers: 2. Else the node's url leads to a balancer or to a stray process.",
+    "Are they workers? Then declare their number for each such node in the cluster file, as in workers: 2. Otherwise, the node's url leads to a balancer or to a stray process.",
   detect: {
     component: 'node',
     codes: ['several-processes'],
@@ -139,9 +139,9 @@ export const nodeHasSeveralProcesses = {
 
 export const nodeWorkersDiffer = {
   id: 'node-workers-differ',
-  title: { one: '{suspect} knows a user token only for some requests', several: '{suspects} know a user token only for some requests' },
+  title: { one: '{suspect} accepts a user token only intermittently', several: '{suspects} accept a user token only intermittently' },
   likely: [
-    { cause: 'one worker fell back to SQLite, or uses another database', check: 'the start log of each process names its database' },
+    { cause: 'one worker fell back to SQLite, or uses another database', check: 'the startup log of each process names its database' },
     {
       cause: 'a proxy spreads reads over a database and its lagging replica',
       check: 'repeat `SELECT @@hostname` on new connections to the database host of aisbf.json',
@@ -151,7 +151,7 @@ export const nodeWorkersDiffer = {
   layer: 'database',
   symptom: 'change-not-visible',
   fix: 'infrastructure',
-  firstCheck: 'List the processes that serve the address of {suspects}, and compare their start times and start logs.',
+  firstCheck: 'List the processes that serve the address of {suspects}, and compare their start times and startup logs.',
   outranks: ['node-has-several-processes'],
   detect: {
     component: 'node',
@@ -166,13 +166,13 @@ export const nodeWorkersDiffer = {
     'every-node': {
       when: ({ failures, isOnEveryNode }) => isOnEveryNode && failures.every((testCase) => dataFieldIs(testCase, 'differsIn', 'database')),
       suspects: () => [wholeClusterSuspect],
-      title: 'Every node knows a user token only for some requests',
+      title: 'Every node accepts a user token only intermittently',
       firstCheck:
         "Find out where the database address in the nodes' aisbf.json leads: from a node's machine, repeat `SELECT @@hostname, @@port` on new connections.",
       likely: [
         { cause: 'that address leads to several servers, or to a lagging replica', check: 'the results differ' },
         { cause: 'another client keeps changing the tokens', check: 'the rows of user_api_tokens change between two reads' },
-        { cause: 'a worker of each node fell back to SQLite', check: 'the start log of each process names its database' },
+        { cause: 'a worker of each node fell back to SQLite', check: 'the startup log of each process names its database' },
       ],
     },
     'by-path': {
@@ -195,32 +195,35 @@ export const nodeWorkersDiffer = {
           cause: 'a proxy or sidecar replaces the Authorization header on these paths',
           check: "the request succeeds on the node's own port",
         },
-        { cause: 'a proxy sends these paths to another service or environment', check: "the request is missing in the node's access log" },
+        {
+          cause: 'a proxy sends these paths to another service or environment',
+          check: "the request is missing from the node's access log",
+        },
       ],
     },
     configuration: {
       when: someFailureHasData('differsIn', 'configuration'),
-      facts: shareOfResponses('know other global tokens, providers or rotations than the others do'),
+      facts: shareOfResponses('show different global tokens, providers or rotations from the rest'),
       title: {
-        one: 'Part of {suspect} has another configuration than the rest',
-        several: 'Parts of {suspects} have another configuration than the rest',
+        one: 'The configuration of {suspect} varies between requests',
+        several: 'The configurations of {suspects} vary between requests',
       },
       layer: 'node',
     },
     errors: {
       when: someFailureHasData('differsIn', 'errors'),
       facts: (match) => [
-        ...shareOfResponses('to equal requests are errors of the server; no other node has any')(match),
+        ...shareOfResponses('to identical requests are server errors; no other node has any')(match),
         ...errorResponseFacts(match.view, match.cases.filter(isFailedCase)),
       ],
-      firstCheck: 'Read the log of {suspects} at one of these errors.',
+      firstCheck: 'Read the log of {suspects} for one of these errors.',
       likely: [
         {
           cause: 'the node runs short of something: file descriptors, memory, database connections',
           check: 'its log has the same exception for each error',
         },
         { cause: 'one of several workers is broken', check: 'all errors in the log come from one process id' },
-        { cause: 'a proxy in front makes the errors', check: "the failed requests are missing in the node's access log" },
+        { cause: 'a proxy in front generates the errors', check: "the failed requests are missing from the node's access log" },
       ],
       title: {
         one: '{suspect} returns errors for some identical requests',
@@ -254,7 +257,7 @@ export const nodesAreOneProcess = {
     ],
     facts: ({ failures }) => [
       isUnproven(failures)
-        ? factIfDefined`${joinDistinct(failures, 'nodes')} list methods in the same order, which each process draws when it starts`
+        ? factIfDefined`${joinDistinct(failures, 'nodes')} list methods in the same order, which each process picks at random on startup`
         : factIfDefined`failed logins of a made-up name that were sent to one of ${joinDistinct(failures, 'nodes')} locked it on the others, and that count is kept per process`,
       factIfDefined`they give ${joinDistinct(failures, 'origins')} as their own address`,
       'comparisons count them as one node',

@@ -2,12 +2,12 @@ import type { FindingDefinition } from '../definition.js';
 import { ENDPOINT_CHECK, providerCallsTitle } from './wording.js';
 
 const LINK_ADVICE =
-  'From the machine of {node}, connect to the endpoint of {provider} twenty times: name lookup, route, proxy. If all succeed, look at its status page.';
+  "From {node}'s machine, connect to the endpoint of {provider} twenty times: name lookup, route, proxy. If all succeed, look at its status page.";
 
 const CAUSES_OF_FAILED_CALLS = [
   { cause: 'The provider has an outage, or rejects the request', check: 'the request fails from other networks too; see its status page' },
   { cause: "The nodes' outbound proxy or firewall fails these calls", check: 'the request succeeds from a machine in another network' },
-  { cause: 'Its endpoint or type is configured wrongly', check: "compare them with the provider's documentation" },
+  { cause: 'Its endpoint or type is misconfigured', check: "compare them with the provider's documentation" },
 ] as const;
 
 const NAMED_ERROR_VARIANT = { title: providerCallsTitle('fail with {error}'), likely: CAUSES_OF_FAILED_CALLS } as const;
@@ -27,8 +27,8 @@ export const providerDown = {
     'named-by-rotations': {
       title: { one: 'Provider {suspect} fails on {count} nodes', several: 'Providers {suspects} fail on {count} nodes' },
       firstCheck: {
-        one: 'Probe the endpoint of {suspect} itself from the machine of {node}; until it responds, give its rotations another member.',
-        several: 'Probe the endpoints of {suspects} from the machine of {node}; until they respond, give their rotations another member.',
+        one: "Probe the endpoint of {suspect} itself from {node}'s machine; until it responds, give its rotations another member.",
+        several: "Probe the endpoints of {suspects} from {node}'s machine; until they respond, give their rotations another member.",
       },
     },
     'named-by-one-node': {
@@ -37,8 +37,8 @@ export const providerDown = {
         several: 'Providers {suspects} fail, or {node} cannot reach them',
       },
       firstCheck: {
-        one: 'Probe the endpoint of {suspect} itself from the machine of {node}; until it responds, give its rotations another member.',
-        several: 'Probe the endpoints of {suspects} from the machine of {node}; until they respond, give their rotations another member.',
+        one: "Probe the endpoint of {suspect} itself from {node}'s machine; until it responds, give its rotations another member.",
+        several: "Probe the endpoints of {suspects} from {node}'s machine; until they respond, give their rotations another member.",
       },
     },
   },
@@ -80,17 +80,17 @@ export const providerIntermittent = {
   symptom: null,
   fix: 'route-policy',
   likely: CAUSES_OF_SOME_FAILED_CALLS,
-  firstCheck: 'Count the errors of {suspect} in the logs of all nodes, and compare their times with its status page.',
+  firstCheck: 'Count the errors from {suspect} in the logs of all nodes, and compare their times with its status page.',
   outranks: ['node-cannot-reach-provider', 'node-disabled-provider', 'provider-down', 'provider-down-covered', 'node-drops-connections'],
   variants: {
     stopped: { title: 'Calls to provider {suspect} began to fail during the run', likely: CAUSES_OF_FAILED_CALLS },
-    once: { title: 'One call to provider {suspect} failed, and the others completed', severity: 'warning' },
+    once: { title: 'One call to provider {suspect} failed; the others succeeded', severity: 'warning' },
     slow: {
       title: 'Some calls to provider {suspect} are too slow',
       firstCheck: "Time twenty requests to the endpoint of {suspect} itself, and compare the slowest with the routes' limit.",
     },
     expensive: {
-      title: 'Some responses of provider {suspect} cost more than routes allow',
+      title: 'Some responses from provider {suspect} cost more than routes allow',
       firstCheck: "Compare the usage in several responses of {suspect} with the routes' limit.",
     },
     'not-compared': {
@@ -127,7 +127,7 @@ export const providerMalformedResponses = {
   fix: 'route-policy',
   likely: [
     { cause: 'A proxy or web filter responds in its place', check: 'the response is an error page or a login page' },
-    { cause: 'Its endpoint or type is configured wrongly', check: 'the response is a web page, or that of another API' },
+    { cause: 'Its endpoint or type is misconfigured', check: 'the response is a web page, or that of another API' },
     { cause: 'The provider sends broken responses', check: 'the response is the same from another network' },
   ],
   firstCheck: ENDPOINT_CHECK,
@@ -141,21 +141,21 @@ export const providerMalformedResponses = {
         "Send one request to the provider's endpoint itself and read the raw response. A rotation does not move on from an empty completion.",
     },
     streams: {
-      title: 'Streams of provider {suspect} end early; its plain chats complete',
+      title: 'Streams from provider {suspect} end early; its plain chats complete',
       adviceFits: ['broken-connection', 'timeout', 'server-error'],
       firstCheck: "Request a stream from the provider's endpoint itself and read the raw response to its end.",
     },
-    'rejected-streams': { title: 'Streams of provider {suspect} fail; its plain chats complete' },
+    'rejected-streams': { title: 'Streams from provider {suspect} fail; its plain chats complete' },
   },
 } as const satisfies FindingDefinition;
 
 export const providerProbeFails = {
   id: 'provider-probe-fails',
-  title: 'Chats over provider {suspect} fail on {where}',
+  title: 'Chats with provider {suspect} fail on {where}',
   severity: 'error',
   layer: 'provider',
   symptom: null,
   fix: null,
-  firstCheck: "Read a node's log for one such chat. It shows whether the node or {suspect} made the error.",
+  firstCheck: "Read a node's log for one such chat. It shows whether the node or {suspect} caused the error.",
   adviceFits: ['server-error'],
 } as const satisfies FindingDefinition;

@@ -15,11 +15,11 @@ export const providerSlow = {
   variants: {
     'blocks-nodes': {
       title: {
-        one: 'Provider {suspect} is slow, and nodes stand still while they wait for it',
-        several: 'Nodes stand still while they wait for {suspects}',
+        one: 'Provider {suspect} is slow, and nodes block while they wait for it',
+        several: 'Nodes block while they wait for {suspects}',
       },
       firstCheck:
-        'Give the routes over {suspects} a faster member, or let applications stream. A node serves no other request during a plain chat over such a provider.',
+        'Give the routes that use {suspects} a faster member, or let applications stream. A node serves no other request during a plain chat with such a provider.',
     },
   },
 } as const satisfies FindingDefinition;

@@ -34,13 +34,13 @@ export const nodeDisabledProvider = {
     "Compare GET /api/v1/providers/health of {node} with another node's; restart {node} if nothing in MySQL or Redis disables {provider}.",
   variants: {
     unconfirmed: {
-      title: '{node} reported {provider} as disabled, and other nodes used it',
+      title: '{node} reported {provider} as disabled, but other nodes used it',
       likely: [
         {
           cause: 'only {node} keeps {provider} disabled',
           check: 'the same chat through {node} is still rejected, and succeeds on another node',
         },
-        { cause: 'a cooldown of all nodes ended during the run', check: 'the same chat through {node} succeeds now' },
+        { cause: 'a cluster-wide cooldown ended during the run', check: 'the same chat through {node} succeeds now' },
       ],
     },
   },

@@ -40,7 +40,7 @@ export const providerRejectsCalls = {
       fix: null,
       likely: [
         { cause: 'The path of the endpoint is wrong', check: 'the list of models below that endpoint is not found either' },
-        { cause: 'The provider does not have the requested model', check: 'its list of models comes, and lacks that model' },
+        { cause: 'The provider does not have the requested model', check: 'its model list loads but lacks that model' },
       ],
       firstCheck:
         "Compare the path of the endpoint of {suspect} in {configuration} with the provider's documentation, then list its models.",
@@ -63,15 +63,15 @@ export const providerRejectsCalls = {
       },
       fix: 'credentials',
       firstCheck: {
-        one: 'Let the owner of {suspect} enter a valid key in the dashboard. It is stored in a row of user_providers, not on the nodes.',
+        one: 'Ask the owner of {suspect} to enter a valid key in the dashboard. It is stored in a row of user_providers, not on the nodes.',
         several:
-          'Look at the stored keys of {suspects} in the table user_providers: did a migration, a restore or a new encryption key spoil all of them?',
+          'Look at the stored keys of {suspects} in the table user_providers: did a migration, a restore or a new encryption key corrupt them all?',
       },
     },
     request: {
       title: { one: 'Provider {suspect} rejects the request with {error}', several: '{suspects} reject the request with {error}' },
       fix: null,
-      firstCheck: 'Compare the request with what the quoted error of {suspects} demands.',
+      firstCheck: 'Compare the request with what the quoted error from {suspects} asks for.',
       adviceFits: [],
     },
     forbidden: {
@@ -82,7 +82,7 @@ export const providerRejectsCalls = {
         { cause: 'An outbound proxy denies the call', check: "the response is the proxy's page, and its log has the request" },
       ],
       firstCheck:
-        "From a node's machine, send one request to {suspect}, and read whether the response is about a permission or the region.",
+        "From a node's machine, send one request to {suspect}, and check whether the response is about a permission or the region.",
     },
   },
 } as const satisfies FindingDefinition;
@@ -97,8 +97,8 @@ export const providerUnavailable = {
   firstCheck: 'Open the providers page of the dashboard: is {suspect} switched off, over a usage limit, or in cooldown?',
   variants: {
     hand: {
-      title: 'Provider {suspect} is switched off by hand on every node',
-      firstCheck: 'Switch {suspect} on again in the dashboard, or take it out of the routes and rotations that name it.',
+      title: 'Provider {suspect} is manually disabled on every node',
+      firstCheck: 'Re-enable {suspect} in the dashboard, or take it out of the routes and rotations that name it.',
     },
     'usage-limit': {
       title: 'Provider {suspect} has reached its usage limit',
@@ -114,7 +114,7 @@ export const providerUnavailable = {
     },
     cooldown: {
       title: 'Provider {suspect} is in cooldown on every node',
-      firstCheck: "Search the nodes' logs for the last errors of {suspect}: calls of applications failed before this run.",
+      firstCheck: "Search the nodes' logs for the last errors from {suspect}: calls from applications failed before this run.",
     },
   },
 } as const satisfies FindingDefinition;

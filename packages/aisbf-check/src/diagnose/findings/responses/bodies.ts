@@ -23,8 +23,8 @@ function sizeFacts({ failures }: Match): readonly (string | undefined)[] {
   const acceptedBytes = firstValue(failures, 'accepted');
   const declaredBytes = joinDistinct(failures, 'declared');
   return [
-    factIfDefined`a request of ${refusedBytes} bytes gets: ${firstValue(failures, 'response')}`,
-    factIfDefined`one of ${acceptedBytes} bytes is accepted; ${declaredBytes} bytes are declared (entry.maxBodyBytes)`,
+    factIfDefined`a request of ${refusedBytes} bytes gets ${firstValue(failures, 'response')}`,
+    factIfDefined`a request of ${acceptedBytes} bytes is accepted; the declared limit is ${declaredBytes} bytes (entry.maxBodyBytes)`,
   ];
 }
 
@@ -59,7 +59,7 @@ const endlessEvidence: Explanation = {
 
 export const requestSizeLimited = {
   id: 'request-size-limited',
-  title: 'Large requests are refused through the balancer, and not by the nodes',
+  title: 'Large requests are refused through the balancer but not by the nodes',
   likely: [
     { cause: 'the balancer limits request bodies, or cannot buffer them', check: 'its error log has a line for the refused request' },
     EDGE_BEFORE_BALANCER,
@@ -70,7 +70,7 @@ export const requestSizeLimited = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck:
-    "Read the balancer's limit for request bodies (nginx: client_max_body_size, 1 MB by default). It must be at least {declared} bytes.",
+    "Check the balancer's request body limit (nginx: client_max_body_size, 1 MB by default). It must be at least {declared} bytes.",
   detect: {
     component: 'balancer',
     codes: ['size-refused'],
@@ -85,7 +85,7 @@ export const requestSizeLimited = {
       },
       layer: 'node',
       firstCheck:
-        "Compare the limit for request bodies in front of {suspects} with the other nodes' (nginx or sidecar on the machine: client_max_body_size, 1 MB by default). It must be at least {declared} bytes.",
+        "Compare the request body limit in front of {suspects} with the other nodes' (nginx or sidecar on the machine: client_max_body_size, 1 MB by default). It must be at least {declared} bytes.",
       detect: {
         component: 'node',
         codes: ['size-refused'],
@@ -224,7 +224,7 @@ export const nodeLongResponsesStall = {
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
   firstCheck:
-    'From here, ping {suspects} with full packets that may not be fragmented (`ping -M do -s 1472 HOST`), then compare the MTU of every hop: VPN, overlay network, tunnel. If they are cut instead, look for a full disk or buffer of the proxy in front.',
+    "From here, ping {suspects} with full-size, unfragmented packets (`ping -M do -s 1472 HOST`), then compare the MTU of every hop: VPN, overlay network, tunnel. If responses are truncated rather than lost, look for a full disk or buffer on the node's proxy.",
   outranks: ['node-drops-connections'],
   detect: {
     component: 'node',
@@ -240,7 +240,7 @@ export const nodeLongResponsesStall = {
         const lostResponses = highestWithUnit(testCase, 'lost', 'response');
         const stalledBytes = joinDistinct(testCase, 'stalledBytes');
         const arrivedBytes = joinDistinct(testCase, 'arrivedBytes');
-        return factIfDefined`${lostResponses} of ${testCase.cell.node} with ${stalledBytes} bytes or more were truncated or lost; all others arrived, the longest with ${arrivedBytes} bytes`;
+        return factIfDefined`${lostResponses} from ${testCase.cell.node} with ${stalledBytes} bytes or more were truncated or lost; all others arrived, the longest with ${arrivedBytes} bytes`;
       }),
     next: ({ view, nodes: [node = ''] }) => longResponseCommand(view, node),
     comparedWith: 'same-checks',

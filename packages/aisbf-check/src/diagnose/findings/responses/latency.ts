@@ -36,7 +36,7 @@ import { someFailureHasData } from '../match-queries.js';
 const MIN_ERROR_DELAY_MS = 1000;
 
 const SLOW_NODE_CAUSES: Wording['likely'] = [
-  { cause: 'the machine of {suspect} is overloaded', check: "GET / is slow on the node's own machine too" },
+  { cause: "{suspect}'s machine is overloaded", check: "GET / is slow on the node's own machine too" },
   { cause: 'the link to {suspect} is slow: a VPN, a proxy, another region', check: "GET / is fast on the node's own machine" },
 ];
 
@@ -77,7 +77,7 @@ export const balancerSlow = {
   layer: 'balancer',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: "Look at the load of the balancer's machine, and at how long it waits for DNS, for a connection to a node, or in a queue.",
+  firstCheck: "Check the load on the balancer's machine, and how long it waits for DNS, for a connection to a node, or in a queue.",
   outranks: ['balancer-fails'],
   detect: {
     component: 'balancer',
@@ -89,7 +89,7 @@ export const balancerSlow = {
   variants: {
     later: {
       when: ({ failures, cases }) => !failures.some(isLongDelay) && cases.filter(failsWith('too-slow')).every(isBalancerReadsCase),
-      title: 'Responses come much later through the balancer than directly',
+      title: 'Responses are much slower through the balancer than directly',
 
       severity: 'warning',
     },
@@ -108,7 +108,7 @@ export const nodeSlow = {
   symptom: null,
   likely: SLOW_NODE_CAUSES,
   fix: 'infrastructure',
-  firstCheck: "Compare the load of {suspect}'s machine and its round trip time with those of the other nodes.",
+  firstCheck: "Compare the load on {suspect}'s machine and its round trip time with those of the other nodes.",
   detect: {
     component: 'node',
     codes: ['too-slow'],
@@ -120,7 +120,7 @@ export const nodeSlow = {
       const healthReasons = joinDistinct(healthFailures, ({ verdict }) => verdict.reason);
       if (healthReasons !== undefined) return [healthReasons];
       return [
-        factIfDefined`${countText(failures, 'response')} of ${nodeNames(failures)} took longer than the routes allow; other nodes respond to the same in time`,
+        factIfDefined`${countText(failures, 'response')} from ${nodeNames(failures)} took longer than the routes allow; other nodes respond to the same requests in time`,
       ];
     },
   },
@@ -128,22 +128,22 @@ export const nodeSlow = {
     later: {
       when: ({ failures }) =>
         failures.every((testCase) => isOfCheck(testCase, 'node-health') && !isLongDelay(testCase) && !hasDataField(testCase, 'delay')),
-      title: '{suspect} responds much later than the other nodes from here',
+      title: '{suspect} is much slower than the other nodes from here',
       severity: 'warning',
       likely: SLOW_NODE_CAUSES,
     },
     'long-responses': {
       when: someFailureHasData('onLongResponses', true),
-      title: 'Long responses of {suspect} arrive slowly',
+      title: 'Long responses from {suspect} arrive slowly',
       severity: 'warning',
       firstCheck:
-        'Measure the throughput between here and {suspect} (iperf3), and look for a limit of bandwidth, a full VPN or lost packets (`ip -s link`).',
+        'Measure the throughput between here and {suspect} (iperf3), and look for a bandwidth limit, a saturated VPN or packet loss (`ip -s link`).',
     },
     'new-connections': {
       when: someFailureHasData('onNewConnections', true),
       title: '{suspect} responds too slowly on each new connection',
       firstCheck:
-        "Look up the address of a client on {suspect}'s machine (`getent hosts ADDRESS`): a server that looks up its clients' names waits for DNS. Then look at the queue of connections that wait to be accepted (`ss -ltn`, Recv-Q).",
+        "Look up the address of a client on {suspect}'s machine (`getent hosts ADDRESS`): a server that looks up its clients' names waits for DNS. Then look at the accept queue (`ss -ltn`, Recv-Q).",
     },
   },
 } as const satisfies FindingDefinition;
@@ -171,7 +171,7 @@ export const everyNodeSlow = {
       ...affectedBalancerReads(match),
     ],
     facts: ({ view, failures }) => [
-      factIfDefined`${countText(failures, 'request')} came later than the routes allow, and none in time`,
+      factIfDefined`${countText(failures, 'request')} took longer than the routes allow; none finished in time`,
       singleIdentityFact(view, failures),
     ],
     // The run cannot tell slow nodes from slow providers.
@@ -183,20 +183,19 @@ export const everyNodeSlow = {
 
 export const nodePauses = {
   id: 'node-pauses',
-  title: '{suspect} responds late intermittently',
+  title: '{suspect} is intermittently slow',
   likely: [
     {
       cause: 'the process of {suspect} pauses: a busy machine, swapping, a blocking call',
-      check: "GET / is sometimes late on the node's own machine too",
+      check: "GET / is sometimes slow on the node's own machine too",
     },
-    { cause: 'the link to {suspect} loses or delays packets', check: "GET / is never late on the node's own machine" },
+    { cause: 'the link to {suspect} loses or delays packets', check: "GET / is never slow on the node's own machine" },
   ],
   severity: 'warning',
   layer: 'node',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck:
-    'On the machine of {suspect}, look for a lack of processor time (`vmstat 1`: columns r and st), for swapping, and for network errors (`ip -s link`).',
+  firstCheck: "On {suspect}'s machine, look for CPU starvation (`vmstat 1`: columns r and st), swapping and network errors (`ip -s link`).",
   detect: {
     component: 'node',
     codes: ['pauses'],
@@ -207,7 +206,7 @@ export const nodePauses = {
       const delayMs = joinDistinct(failures, 'ms');
       const timesLateOnOtherNodes = highestWithUnit(failures, 'elsewhere', 'time');
       return [
-        factIfDefined`it was late ${timesLate} in ${allResponses} to GET /, by up to ${delayMs} ms; other nodes ${timesLateOnOtherNodes}`,
+        factIfDefined`it was delayed ${timesLate} in ${allResponses} to GET /, by up to ${delayMs} ms; other nodes were delayed ${timesLateOnOtherNodes}`,
       ];
     },
     comparedWith: 'same-checks',
@@ -216,12 +215,12 @@ export const nodePauses = {
 
 export const requestsDelayed = {
   id: 'requests-delayed',
-  title: '{suspect} responds late to one kind of request',
+  title: '{suspect} responds slowly to one kind of request',
   severity: 'warning',
   layer: 'node',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: 'Time the quoted request on the machine of {suspect}, with and without the proxy in front of it.',
+  firstCheck: "Time the quoted request on {suspect}'s machine, with and without the proxy in front of it.",
   outranks: ['node-slow', 'node-drops-connections', 'node-requests-hang'],
   detect: {
     component: 'node',
@@ -238,16 +237,14 @@ export const requestsDelayed = {
   variants: {
     store: {
       when: ({ failures }) => failures.some((testCase) => dataStrings(testCase, 'needs').length > 0),
-      title: '{suspect} responds late to requests that need {needs}',
-      firstCheck:
-        'Measure the round trip time from the machine of {suspect} to {needs} for a minute, and compare it with that of another node.',
+      title: '{suspect} responds slowly to requests that need {needs}',
+      firstCheck: "Measure the round trip time from {suspect}'s machine to {needs} for a minute, and compare it with that of another node.",
     },
     'beyond-limits': { when: ({ cases }) => cases.some(isSlowOrTimedOut), severity: 'error' },
     balancer: {
       title: 'Some requests are delayed through the balancer',
       layer: 'balancer',
-      firstCheck:
-        "Look at the load of the balancer's machine, at reloads of its configuration, and at rules that inspect the quoted request.",
+      firstCheck: "Check the load on the balancer's machine, its configuration reloads, and any rules that inspect the quoted request.",
       detect: {
         component: 'balancer',
         codes: ['delayed'],

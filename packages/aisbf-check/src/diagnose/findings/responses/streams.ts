@@ -1,4 +1,4 @@
-import { failsWith, isPassedCase } from '../../../judge/result-queries.js';
+import { failsWith, isPassedCase, plural } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { factIfDefined, firstDistinctLines, joinDistinct } from '../../describe/fact-text.js';
 import { isThroughBalancer } from '../../facts/case-kinds.js';
@@ -25,13 +25,13 @@ const describeBufferedStream = (testCase: JudgedCase): string | undefined =>
 
 function describeTruncatedStream(view: RunView, testCase: JudgedCase): string {
   const arrivalsMs = decisiveExchange(view, testCase)?.http.arrivalsMs ?? [];
-  return `a stream ended after ${arrivalsMs.length} chunks and ${Math.round(arrivalsMs.at(-1) ?? 0)} ms, before it was complete`;
+  return `a stream ended after ${plural(arrivalsMs.length, 'chunk')} and ${Math.round(arrivalsMs.at(-1) ?? 0)} ms, before it was complete`;
 }
 
 function describeCompleteStream({ view, failures }: Match): readonly string[] {
   const passingCases = failures.flatMap((testCase) => sameCaseOnEachNode(view, testCase).find(isPassedCase) ?? []);
   const descriptions = passingCases.map(
-    (testCase) => factIfDefined`from ${testCase.cell.node} ${joinDistinct(testCase, 'pieces')} chunks arrived, and the stream was complete`,
+    (testCase) => factIfDefined`${testCase.cell.node} sent a complete stream of ${joinDistinct(testCase, 'pieces')} chunks`,
   );
   return firstDistinctLines(1, descriptions);
 }
@@ -58,7 +58,7 @@ export const balancerBuffersStreams = {
         MAX_BALANCER_EXAMPLES,
         failures.map(
           (testCase) =>
-            factIfDefined`through the balancer ${describeBufferedStream(testCase)}, directly over ${joinDistinct(testCase, 'elsewhereMs')} ms`,
+            factIfDefined`through the balancer, ${describeBufferedStream(testCase)}; sent directly, it was spread over ${joinDistinct(testCase, 'elsewhereMs')} ms`,
         ),
       ),
     next: suggestResendingChat,
@@ -91,7 +91,7 @@ export const nodeBuffersStreams = {
         MAX_NODE_EXAMPLES,
         failures.map(
           (testCase) =>
-            factIfDefined`from ${testCase.cell.node} ${describeBufferedStream(testCase)}, from other nodes over ${joinDistinct(testCase, 'elsewhereMs')} ms`,
+            factIfDefined`on ${testCase.cell.node}, ${describeBufferedStream(testCase)}; on other nodes, it was spread over ${joinDistinct(testCase, 'elsewhereMs')} ms`,
         ),
       ),
     next: suggestResendingChat,
@@ -110,14 +110,14 @@ export const balancerCutsStreams = {
   layer: 'balancer',
   symptom: null,
   fix: 'infrastructure',
-  firstCheck: "Compare the balancer's time limits for idle and for long responses, and its limit of response size, with a long stream.",
+  firstCheck: "Check that the balancer's idle timeout, response timeout and response size limit allow a long stream.",
   detect: {
     component: 'balancer',
     where: (testCase, view) => isCutStream(view, testCase) && isCausedByBalancer(testCase, view),
     facts: (match) => [
       ...firstDistinctLines(
         MAX_BALANCER_EXAMPLES,
-        match.failures.map((testCase) => `through the balancer ${describeTruncatedStream(match.view, testCase)}`),
+        match.failures.map((testCase) => `through the balancer, ${describeTruncatedStream(match.view, testCase)}`),
       ),
       ...describeCompleteStream(match),
     ],
@@ -128,8 +128,8 @@ export const balancerCutsStreams = {
 export const nodeCutsStreams = {
   id: 'node-cuts-streams',
   title: {
-    one: 'Streams from {suspect} end too early, from other nodes they do not',
-    several: 'Streams from {suspects} end too early, from others not',
+    one: 'Streams from {suspect} end too early, unlike those from other nodes',
+    several: 'Streams from {suspects} end too early',
   },
   severity: 'error',
   layer: 'node',
@@ -145,7 +145,7 @@ export const nodeCutsStreams = {
     facts: (match) => [
       ...firstDistinctLines(
         MAX_NODE_EXAMPLES,
-        match.failures.map((testCase) => `from ${testCase.cell.node} ${describeTruncatedStream(match.view, testCase)}`),
+        match.failures.map((testCase) => `on ${testCase.cell.node}, ${describeTruncatedStream(match.view, testCase)}`),
       ),
       ...describeCompleteStream(match),
     ],

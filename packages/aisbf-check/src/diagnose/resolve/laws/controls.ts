@@ -87,7 +87,7 @@ function claimAgainstProvider(view: RunView, provider: string, confined: readonl
     facts: [
       `${plural(failed.length, 'call')} to ${provider} failed through ${nodesIn(failed)}, and ${passed.length === 0 ? 'none passed' : `${passed.length} passed through ${nodesIn(passed)}`}`,
       ...errorResponseFacts(view, failures),
-      ...(isUndecided ? [`these calls are too few to tell whether it fails only ${suspectsLocationPhrase(suspects)}`] : []),
+      ...(isUndecided ? [`there were too few calls to tell whether it fails only ${suspectsLocationPhrase(suspects)}`] : []),
     ],
     next: failed[0] && uncachedChatCommand(view, failed[0].request),
     explains: [],
@@ -106,7 +106,7 @@ function withSilentNodeAsRival(view: RunView, claim: Claim, { inside, outside }:
   if (others.length > 0 || node === undefined || observation?.outcome.kind !== 'unanswered' || !showsStandstill(observation)) return claim;
   return withFacts(
     { ...claim, finding: { ...claim.finding, attribution: 'ambiguous', rivals: [...claim.finding.rivals, [nodeSuspect(node)]] } },
-    `only one call was lost, and ${node} did not respond to GET / meanwhile: the node itself may have stood still`,
+    `only one call was lost, and ${node} did not respond to GET / meanwhile: the node itself may have stalled`,
   );
 }
 

@@ -88,7 +88,7 @@ function factsOf(view: RunView, cause: Claim, failuresBy: (link: Link) => readon
     const subject = failure.cell.route ?? `spec "${failure.cell.part}"`;
     return chat === undefined
       ? []
-      : `${subject} fails with the response of ${answerersOf(view, chat).join(' or ')}, which stood in for ${providers}`;
+      : `${subject} fails on the response from ${answerersOf(view, chat).join(' or ')}, which stood in for ${providers}`;
   });
   const crashes = failuresBy('crash');
   const crashFacts = errorResponseFacts(view, crashes).map(

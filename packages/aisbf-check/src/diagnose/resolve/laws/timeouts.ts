@@ -84,7 +84,7 @@ function withCauseOfTimeouts(view: RunView, claims: readonly Claim[], claim: Cla
   if (failures.some((failure) => passesOnSomeNode(view, failure))) return claims;
   const providers = unique(failures.flatMap(providersOf));
   const cause = stallingStoreIn(view, others) ?? others.find((other) => intersection(suspectsOf(other, 'provider'), providers).length > 0);
-  const fact = `nodes could not be compared: requests to ${joinAllNames(nodes)} timed out, and no equal request passed on another node`;
+  const fact = `nodes could not be compared: requests to ${joinAllNames(nodes)} timed out, and no identical request passed on another node`;
   if (cause !== undefined) return under(claims, cause, [claim], fact);
   const rivals = providers.length === 0 ? [[wholeClusterSuspect]] : providers.map((provider) => [providerSuspect(provider)]);
   return replacing(claims, [claim], withFacts({ ...claim, finding: { ...claim.finding, attribution: 'ambiguous', rivals } }, fact));

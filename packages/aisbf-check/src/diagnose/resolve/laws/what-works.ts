@@ -154,7 +154,7 @@ function blameWhereItFails(view: RunView, claims: readonly Claim[], setting: Set
       ...errorResponseFacts(view, failures),
       ...(failures.length === 0
         ? [
-            `direct chats fail on ${failing.join(', ')}, and complete on ${working.join(', ')}: ${quoteResponses(failedCalls.filter(hasResponse))}`,
+            `direct chats fail on ${failing.join(', ')} but complete on ${working.join(', ')}: ${quoteResponses(failedCalls.filter(hasResponse))}`,
           ]
         : []),
     ],
