@@ -125,9 +125,9 @@ export const specFailsOnComponent = {
       firstCheck: "Look for the error from {anySuspect} in a node's log.",
     },
     'empty-answer': {
-      title: '{specsFail}: empty answer from {anySuspect}',
+      title: '{specsFail}: empty response from {anySuspect}',
       firstCheck:
-        'Send the request to the provider itself. If that answer is empty too, raise max_tokens, or change the prompt or the model.',
+        'Send the request to the provider itself. If that response is empty too, raise max_tokens, or change the prompt or the model.',
     },
     'no-response': {
       title: '{specsFail}: no response from {suspects}',
