@@ -12,6 +12,7 @@ import { chatsFor, costOfReads } from '../engine/cost-parts.js';
 import { globalIdentities, isEffectAllowed, probedNodes, testUserOf, userIdentities } from '../engine/nodes.js';
 import { declaredRouteOf, providerRoutingKind } from '../engine/probes/chat.js';
 import { toNode } from '../engine/probes/http.js';
+import { testsSpecStreams } from '../engine/streaming-specs.js';
 import { SPECS_CHECK } from '../model/spec.js';
 import type { TestCase } from '../model/test-case.js';
 import { concurrentClients } from './audit/isolation/clients.js';
@@ -24,6 +25,7 @@ import { mayInsertCanary } from './verify/shared-database/canary-row.js';
 import { usageProbe } from './verify/shared-database/usage-probe.js';
 import { usualSpecCost } from './verify/specs/check.js';
 import { specThatCalls } from './verify/specs/route-call.js';
+import { clientChats } from './watch/balancer-parity/client-headers.js';
 import { deliveryRequests } from './watch/delivery.js';
 import { WORKER_CONNECTIONS } from './watch/node-health/steady.js';
 import { watchRequests } from './watch/node-health/watch.js';
@@ -151,7 +153,7 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   ),
   'balancer-parity': ({ node }, ctx) =>
     node === undefined
-      ? [balancerRootCost(ctx), costOfReads(deliveryRequests(ctx, { kind: 'balancer' }).length)]
+      ? [balancerRootCost(ctx), costOfReads(deliveryRequests(ctx, { kind: 'balancer' }).length + clientChats(ctx).length)]
       : [connectionCost(node, ctx)],
   'private-responses': privateResponses,
   'request-size': () => [costOfReads(1)],
@@ -160,7 +162,7 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'duplicate-chats': ifSpending(routeChat),
   latency: ifSpending(routeChat),
   cost: ifSpending(routeChat),
-  streaming: ifSpending(() => [chatsFor('streams arrive whole and unbuffered', 1)]),
+  streaming: ifSpending((testCase) => (testsSpecStreams(testCase) ? [] : [chatsFor('streams arrive whole and unbuffered', 1)])),
   [SPECS_CHECK]: usualSpecCost,
 };
 

@@ -3,6 +3,7 @@ import { stageOf } from '../checks/stages.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Check, CheckContext, Cost } from '../engine/check.js';
 import { costCounter } from '../engine/cost-parts.js';
+import { testsSpecStreams } from '../engine/streaming-specs.js';
 import { caseId } from '../model/case-id.js';
 import type { TestCase } from '../model/test-case.js';
 import type { InapplicableCheck, Planned } from '../record/events.js';
@@ -46,6 +47,7 @@ export function isCaseSelected(selection: Selection | undefined, testCase: TestC
 /** A quick run never leaves out what the cluster file expects or requires. */
 export const isInQuickRun = (cluster: Cluster, testCase: TestCase): boolean =>
   stageOf(testCase) === 'verify' ||
+  testsSpecStreams(testCase) ||
   declaredSpecNameOf(cluster, testCase) !== undefined ||
   cluster.require?.includes(testCase.check) === true;
 

@@ -81,13 +81,15 @@ interface CurlOptions {
   readonly asThisTool?: boolean;
   /** Keeps the prompt of a chat, and so its key in the response cache. */
   readonly keepsPrompt?: boolean;
+  /** Unlike other clients, curl accepts compression only on request. */
+  readonly compressed?: boolean;
 }
 
 /** The command is safe to paste into a POSIX shell. It is undefined if the recorded cluster lacks the destination. */
 export function curlCommandFor(
   request: HttpRequest,
   cluster: Cluster,
-  { statusOnly, asThisTool, keepsPrompt }: CurlOptions = {},
+  { statusOnly, asThisTool, keepsPrompt, compressed }: CurlOptions = {},
 ): string | undefined {
   const address = targetAddressOf(request.to, cluster);
   if (address === undefined) return undefined;
@@ -96,6 +98,7 @@ export function curlCommandFor(
   const { requestTimeoutMs } = request.chat === undefined ? nonChatTimeouts(cluster.limits) : chatTimeouts(cluster.limits, cluster.routes);
   const timeoutMs = request.step?.timeoutMs ?? requestTimeoutMs.ms;
   const words = ['curl', '-sS', output, '--max-time', String(Math.ceil(timeoutMs / 1000)), ...target.words];
+  if (compressed) words.push('--compressed');
   if (asThisTool) words.push('-A', 'aisbf-check');
   if (request.method === 'HEAD') words.push('--head');
   else if (request.method !== 'GET') words.push('-X', request.method);

@@ -2,6 +2,7 @@ import { sortBy } from 'es-toolkit';
 import { type Exchange, httpExchanges } from '../../contracts/exchange.js';
 import { casesWithIds, failedWith, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { wasCompressed } from '../../model/compression.js';
 import type { Suspect } from '../../model/finding.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
@@ -72,7 +73,8 @@ function candidatesOf(view: RunView, { explains, finding: { culprits } }: Claim)
     .filter(statusShowsFailure);
 }
 
-export const repeatRequestCommand = (view: RunView, request: HttpRequest): string | undefined => curlCommandFor(request, view.ctx.cluster);
+export const repeatRequestCommand = (view: RunView, request: HttpRequest): string | undefined =>
+  curlCommandFor(request, view.ctx.cluster, { compressed: wasCompressed(view.seen.get(request.key)) });
 
 /** Returns the command for a read whose status was fine, but whose body was malformed on every attempt. */
 function malformedRead(view: RunView, { explains }: Claim): string | undefined {
@@ -105,7 +107,7 @@ export function failedRequestCommand(view: RunView, claim: Claim): string | unde
   const isIntermittent = failures < attempts;
   const command = curlCommandFor(exchange.request, view.ctx.cluster, {
     statusOnly: isIntermittent,
-    asThisTool: exchange.reading.isFromGateway,
+    asThisTool: exchange.reading.isFromGateway && exchange.request.headers?.['user-agent'] === undefined,
   });
   if (command === undefined) return undefined;
   const repeats = Math.min(MAX_REPEATS, Math.ceil((EXPECTED_FAILURES * attempts) / failures));

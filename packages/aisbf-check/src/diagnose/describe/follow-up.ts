@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { opensslProxy, proxyOption } from '../../cluster-file/proxy-arguments.js';
 import { globalIdentities, userIdentities } from '../../engine/nodes.js';
 import type { RunView } from '../../judge/run-view.js';
+import { wasCompressed } from '../../model/compression.js';
 import { destinationName } from '../../model/key.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
@@ -73,7 +74,8 @@ export function uncachedChatCommand(view: RunView, { key, to, path, bearer, body
   const json = `'${escapedStart}'$(date +%s%N)'"}]}'`;
   const timedCurl = curl(view, base, path, token).replace('-m 10', "-N -m 60 -w '\\n%{http_code} after %{time_total} s\\n'");
   const comment = commentOnFirstFailure(view, (request) => request.key === key);
-  return `${timedCurl} -H 'content-type: application/json' -d ${json}${comment}`;
+  const compressed = wasCompressed(view.seen.get(key)) ? ' --compressed' : '';
+  return `${timedCurl}${compressed} -H 'content-type: application/json' -d ${json}${comment}`;
 }
 
 export function responseLengthCommand(view: RunView, { to, path, bearer }: HttpRequest): string {

@@ -1,6 +1,7 @@
 import { maxBy, partition } from 'es-toolkit';
+import { testsSpecStreams } from '../../engine/streaming-specs.js';
 import { isTimingFailure, observationsOf } from '../../judge/observer/timing-failures.js';
-import { dataNumber, failedWith, groupedBy, plural, probedNodesOf, providersOf } from '../../judge/result-queries.js';
+import { dataNumber, dataString, failedWith, groupedBy, plural, probedNodesOf, providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
@@ -27,9 +28,12 @@ const MAX_QUEUED_CALLS = 4;
 
 const GATEWAY_TIMEOUT = 504;
 
+/** These streams took no longer than their controls, which arrived gradually. */
+const isProvenBuffer = (testCase: JudgedCase): boolean => testsSpecStreams(testCase.cell) || dataString(testCase, 'encoding') !== undefined;
+
 /** Pauses were already compared with those of other nodes, and a provider would delay all nodes alike. */
 const wasDelayed = (testCase: JudgedCase): boolean =>
-  (isTimingFailure(testCase) && !failedWith(testCase, 'pauses')) ||
+  (isTimingFailure(testCase) && !failedWith(testCase, 'pauses') && !isProvenBuffer(testCase)) ||
   testCase.verdict.flaky === true ||
   (failedWith(testCase, 'gateway-error') && dataNumber(testCase, 'status') === GATEWAY_TIMEOUT);
 

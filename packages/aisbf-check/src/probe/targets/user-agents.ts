@@ -1,11 +1,11 @@
 import { interpretResponse } from '../../contracts/reading.js';
 import { destinationName } from '../../model/key.js';
 import type { Outcome } from '../../model/observation.js';
+import { OPENAI_HEADERS } from '../../model/openai-headers.js';
 import { pathRoot } from '../../model/path-root.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
-/** The User-Agent of the OpenAI client for Python. */
-const CLIENT_USER_AGENT = 'OpenAI/Python 1.51.0';
+const CLIENT_USER_AGENT = OPENAI_HEADERS.Python['user-agent'];
 
 /** Firewall rules respond with these statuses. */
 const FIREWALL_STATUSES: readonly number[] = [400, 401, 403, 404, 406, 418, 451];

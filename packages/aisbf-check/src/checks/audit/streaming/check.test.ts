@@ -135,3 +135,18 @@ test('sends no stream that would harm a provider, and sends a direct chat before
     expect(own.map(({ chat }) => chat?.stream ?? false)).toEqual([false, true]);
   }
 });
+
+test.each([
+  ['in time', 220, 'chat-model', 'gzip'],
+  ['only after their node stood still', 12_000, 'chat-model', undefined],
+  ['from another model than the controls', 220, 'other-model', undefined],
+])('compressed streams that arrive in one piece %s', (_, arrivalMs, model, encoding) => {
+  const acceptsGzip: Where = (request, one) => isStream(request, one) && request.kind === 'http' && request.headers === undefined;
+  const held = patched(acceptsGzip, ({ headers, body }) => ({
+    headers: { ...headers, 'content-encoding': 'gzip' },
+    body: body.replaceAll('chat-model', model),
+    arrivalsMs: [arrivalMs],
+  }));
+  const result = rerun({ checks: [streaming], edits: [apart(isStream, 50), held] }).results.get(`streaming/${direct('aisbf-1')}`);
+  expect([result?.status, result?.data['encoding']]).toEqual([encoding === undefined ? 'pass' : 'fail', encoding]);
+});

@@ -1,16 +1,20 @@
 import { readCountBeforeChat, splitOffSharedReadCost } from '../../../engine/chat/chat-cases.js';
-import { type Check, defineCheck } from '../../../engine/check.js';
+import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
 import { missingSettingReason } from '../../../engine/declare.js';
 import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
 import { spendsNotAllowed } from '../../../engine/results.js';
+import { SPEC_STREAMS, streamingSpecs, testsSpecStreams } from '../../../engine/streaming-specs.js';
 import { judgeStreams } from './judge-streams.js';
 import type { StreamingKind } from './kind.js';
 import { streamPairs } from './pairs.js';
+import { judgeSpecStreams, MAX_CONFIRMING_STREAMS } from './spec-streams.js';
 import { MAX_TRIES } from './streams.js';
 
 const CHECK = 'streaming';
 /** A rotation is assumed to have at most this many providers. Each provider is tested with a direct chat before the rotation is streamed. */
 const MAX_PROVIDERS_PER_ROTATION = 16;
+
+const hasSpecStreams = (ctx: CheckContext): boolean => isEffectAllowed(ctx, 'spends') && streamingSpecs(ctx.cluster).length > 0;
 
 export const streaming: Check<StreamingKind> = defineCheck({
   id: CHECK,
@@ -20,18 +24,19 @@ export const streaming: Check<StreamingKind> = defineCheck({
   version: 1,
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
-    return streamPairs(ctx).length === 0
+    return streamPairs(ctx).length === 0 && !hasSpecStreams(ctx)
       ? missingSettingReason('streaming', 'needs a route that streams, or a direct route to a provider')
       : undefined;
   },
   needs: () => [['spends']],
   cells(ctx) {
-    const pairs = streamPairs(ctx).map((pair) => ({ check: CHECK, ...pair }));
+    const pairs = [...streamPairs(ctx).map((pair) => ({ check: CHECK, ...pair })), ...(hasSpecStreams(ctx) ? [SPEC_STREAMS] : [])];
     const direct = probedNodes(ctx.cluster).flatMap(({ id }) => pairs.map((pair) => ({ ...pair, node: id, entry: 'direct' as const })));
     return ctx.cluster.entry === undefined ? direct : [...direct, ...pairs.map((pair) => ({ ...pair, entry: 'balancer' as const }))];
   },
   worstCase(testCase, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
+    if (testsSpecStreams(testCase)) return { requests: MAX_CONFIRMING_STREAMS, completions: MAX_CONFIRMING_STREAMS };
     const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
     const modelKind = ctx.contract.parseModel(route?.model ?? '')?.kind;
     const isThroughBalancer = testCase.node === undefined;
@@ -42,11 +47,16 @@ export const streaming: Check<StreamingKind> = defineCheck({
     const chatsPerNode = directChats + 1;
     // A stream is sent up to `MAX_TRIES` times. The first try on a node is already part of `chatsPerNode`.
     const furtherStreams = isThroughBalancer ? MAX_TRIES : MAX_TRIES - 1;
-    const completions = chatsPerNode * nodeCount + furtherStreams;
+    const uncompressedControls = MAX_TRIES;
+    const completions = chatsPerNode * nodeCount + furtherStreams + uncompressedControls;
     return { requests: completions + probedNodes(ctx.cluster).length * readCountBeforeChat(ctx), completions };
   },
-  worstCaseParts: (testCase, ctx) => splitOffSharedReadCost(streaming.worstCase(testCase, ctx), testCase, ctx),
+  worstCaseParts(testCase, ctx) {
+    const cost = streaming.worstCase(testCase, ctx);
+    return testsSpecStreams(testCase) ? [cost] : splitOffSharedReadCost(cost, testCase, ctx);
+  },
   *judge(testCase, ctx) {
+    if (testsSpecStreams(testCase)) return yield* judgeSpecStreams(ctx, testCase);
     return isEffectAllowed(ctx, 'spends') ? yield* judgeStreams(ctx, testCase) : spendsNotAllowed('a stream is a completion');
   },
 });

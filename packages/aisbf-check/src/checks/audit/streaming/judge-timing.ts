@@ -2,15 +2,18 @@ import type { Chat } from '../../../engine/chat/identity-chat.js';
 import { routeAndChatOf } from '../../../engine/chat/route-chat.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { attempt, type Judging, together } from '../../../engine/judging.js';
-import { fail, notApplicable, pass, unknown } from '../../../engine/results.js';
+import { notApplicable, pass, unknown } from '../../../engine/results.js';
 import { fromExistingResponses } from '../../../engine/without-sending.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { TestCase } from '../../../model/test-case.js';
 import type { TestResult } from '../../../model/test-result.js';
+import { buffered } from './buffered.js';
+import { proveCompression } from './controls.js';
 import type { StreamingKind } from './kind.js';
 import { streamPairs } from './pairs.js';
 import { asStream, longestSpreadByNode, shortestSpreadByNode, streamThroughBalancer } from './streams.js';
 import {
+  arrivedAtOnce,
   arrivedGradually,
   type Comparison,
   compareBalancer,
@@ -118,11 +121,8 @@ export function* judgeTiming(
       ...data,
       because: 'nothing-to-compare-with',
     });
-  if (isHeld) {
-    const where = testCase.node === undefined ? 'directly from the nodes' : 'from other nodes';
-    const reason = `all chunks arrive within ${spreadMs} ms in ${streams.length} streams, but over ${elsewhereMs} ms ${where}`;
-    return fail('buffered', reason, evidence, data);
-  }
+  const compression = isHeld || streams.every(arrivedAtOnce) ? yield* proveCompression(streams) : undefined;
+  if (isHeld || compression !== undefined) return buffered(testCase, evidence, { ...data, ...compression });
   const isBalancerUndecided = testCase.node === undefined && elsewhereMs === undefined && !streams.some(arrivedGradually);
   if (isBalancerUndecided) {
     const otherRoutes = yield* conclusiveRoutes(ctx, testCase);

@@ -19,5 +19,7 @@ export interface StreamingKind {
     readonly maxGapMs: number;
     /** The `spreadMs` that this stream was compared with. It was measured on the other nodes, or on any node if the balancer is tested. */
     readonly elsewhereMs: number;
+    /** The compression that holds the stream back. `elsewhereMs` was then measured on the same path without it. */
+    readonly encoding: string;
   };
 }

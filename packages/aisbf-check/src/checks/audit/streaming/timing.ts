@@ -32,6 +32,11 @@ export const longestSpreadMs = (streams: readonly StreamTiming[]): number => Mat
 export const arrivedGradually = ({ spreadMs, maxGapMs }: StreamTiming): boolean =>
   spreadMs >= MIN_UNBUFFERED_SPREAD_MS && maxGapMs <= spreadMs / 2;
 
+export const arrivedAtOnce = ({ spreadMs }: StreamTiming): boolean => spreadMs < MIN_UNBUFFERED_SPREAD_MS;
+
+export const isHeldBeside = (streams: readonly StreamTiming[], controlSpreadMs: number): boolean =>
+  controlSpreadMs >= MIN_UNBUFFERED_SPREAD_MS && longestSpreadMs(streams) < controlSpreadMs * MIN_UNBUFFERED_RATIO;
+
 export interface Comparison {
   /** The spread on the other nodes. Undefined if there is nothing to compare with. */
   readonly elsewhereMs: number | undefined;

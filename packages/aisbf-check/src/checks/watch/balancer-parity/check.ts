@@ -8,6 +8,7 @@ import { toNode } from '../../../engine/probes/http.js';
 import { notApplicable, skippedForMissingSetting, withData } from '../../../engine/results.js';
 import { DELIVERY_REQUESTS, deliveryRequests, judgeDelivery } from '../delivery.js';
 import { requestsAfterPauses, sendRootsAfterPauses } from './after-pauses.js';
+import { judgeClientHeaders, MAX_CLIENT_REQUESTS } from './client-headers.js';
 import { maxDelayRequests, withDelayPattern } from './delays.js';
 import { freshClientRoots } from './fresh-clients.js';
 import type { BalancerParityKind } from './kind.js';
@@ -44,7 +45,8 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
     );
     // These requests count twice: if the balancer blocks `GET /`, they are repeated as empty chats.
     const rootRequests = 2 * balancerRootRequests(ctx).length;
-    const followUpRequests = freshClientRoots(ctx).length + requestsAfterPauses(ctx) + DELIVERY_REQUESTS + maxDelayRequests(ctx);
+    const followUpRequests =
+      freshClientRoots(ctx).length + requestsAfterPauses(ctx) + DELIVERY_REQUESTS + MAX_CLIENT_REQUESTS + maxDelayRequests(ctx);
     return { requests: directRequests + rootRequests + followUpRequests, completions: 0 };
   },
   *judge({ node }, ctx) {
@@ -66,13 +68,16 @@ export const balancerParity: Check<BalancerParityKind> = defineCheck({
     const nodes = probedNodes(ctx.cluster).map(({ id }) => toNode(id));
     const corrupted = result.status === 'pass' ? yield* judgeDelivery(ctx, { kind: entry }, nodes) : undefined;
     if (corrupted !== undefined) return corrupted;
-    if (traffic.closedRoot !== undefined) return withData(result, { isRootClosed: true });
+    const rejected = result.status === 'pass' ? yield* judgeClientHeaders(ctx) : undefined;
+    if (traffic.closedRoot !== undefined) return rejected ?? withData(result, { isRootClosed: true });
     if (result.status !== 'pass') return yield* withDelayPattern(ctx, result);
     // Some balancers fail only on connections that have been idle.
     const afterPauses = yield* sendRootsAfterPauses(ctx);
     const nodeFingerprints = traffic.prints;
     const requestsWithNodes = withServingNodes(nodeFingerprints, afterPauses);
     const resultAfterPauses = judgeResponses(ctx, { ...traffic, balanced: requestsWithNodes });
-    return yield* withDelayPattern(ctx, resultAfterPauses.status === 'fail' ? resultAfterPauses : result);
+    const overall = yield* withDelayPattern(ctx, resultAfterPauses.status === 'fail' ? resultAfterPauses : result);
+    // A rejected client is only a warning, so it must not hide another failure.
+    return overall.status === 'pass' ? (rejected ?? overall) : overall;
   },
 });

@@ -4,7 +4,14 @@ import type { DeliveryKind } from '../delivery.js';
 type FailureRate = { readonly failed: number; readonly of: number };
 
 export interface BalancerParityKind {
-  readonly code: 'node-not-reached' | 'unknown-upstream' | 'balancer-failed' | 'too-slow' | 'delayed' | DeliveryKind['code'];
+  readonly code:
+    | 'node-not-reached'
+    | 'unknown-upstream'
+    | 'balancer-failed'
+    | 'too-slow'
+    | 'delayed'
+    | 'client-rejected'
+    | DeliveryKind['code'];
   readonly data: FailureRate & {
     /** The fastest response time through the balancer, or the length of the delay. */
     readonly ms: number;

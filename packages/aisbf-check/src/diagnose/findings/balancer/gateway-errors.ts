@@ -49,6 +49,14 @@ export const balancerReturnsErrors = {
       firstCheck:
         'Look for a balancer rule that matches the rejected requests: allowed paths and methods, addresses, a web application firewall.',
     },
+    'rejects-clients': {
+      title: 'Requests of the openai package are rejected at the balancer',
+      severity: 'warning',
+      symptom: null,
+      adviceFits: 'any',
+      firstCheck: 'Look for a rule against bots in the balancer or its edge that matches the User-Agent OpenAI/ or x-stainless headers.',
+      detect: { component: 'balancer', codes: ['client-rejected'] },
+    },
     'one-upstream': {
       title: 'Some requests fail between the balancer and {suspect}',
       firstCheck: "From the balancer's machine, send twenty requests to {suspect} at the address in the balancer's configuration.",

@@ -1,4 +1,5 @@
-import { failsWith, isPassedCase, plural } from '../../../judge/result-queries.js';
+import { streamingSpecs, testsSpecStreams } from '../../../engine/streaming-specs.js';
+import { dataString, failsWith, isPassedCase, plural } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { factIfDefined, firstDistinctLines, joinDistinct } from '../../describe/fact-text.js';
 import { isThroughBalancer } from '../../facts/case-kinds.js';
@@ -36,6 +37,29 @@ function describeCompleteStream({ view, failures }: Match): readonly string[] {
   return firstDistinctLines(1, descriptions);
 }
 
+const isCompressed = (testCase: JudgedCase): boolean => dataString(testCase, 'encoding') !== undefined;
+
+/** The cluster file says that applications stream. */
+const needsStreams = ({ view: { ctx }, failures }: Match): boolean =>
+  ctx.cluster.routes.some(({ expect }) => expect.streaming === true) ||
+  (failures.some(({ cell }) => testsSpecStreams(cell)) && streamingSpecs(ctx.cluster).some(({ severity }) => severity !== 'warning'));
+
+const BY_COMPRESSION = {
+  when: ({ failures }: Match) => failures.some(isCompressed),
+  facts: ({ failures }: Match) => [
+    ...firstDistinctLines(
+      1,
+      failures
+        .filter(isCompressed)
+        .map(
+          (testCase) =>
+            factIfDefined`with ${joinDistinct(testCase, 'encoding')} ${describeBufferedStream(testCase)}; uncompressed, it arrived over ${joinDistinct(testCase, 'elsewhereMs')} ms`,
+        ),
+    ),
+    'browsers and the openai packages accept compression; curl does so only with --compressed',
+  ],
+} as const;
+
 export const balancerBuffersStreams = {
   id: 'balancer-buffers-streams',
   title: 'Streams through the balancer arrive all at once (buffered)',
@@ -52,7 +76,7 @@ export const balancerBuffersStreams = {
   detect: {
     component: 'balancer',
     codes: ['buffered'],
-    where: isCausedByBalancer,
+    where: (testCase, view) => (isCompressed(testCase) || passesOnSomeNode(view, testCase)) && !failsDirectlyToo(view, testCase),
     facts: ({ failures }) =>
       firstDistinctLines(
         MAX_BALANCER_EXAMPLES,
@@ -64,8 +88,12 @@ export const balancerBuffersStreams = {
     next: suggestResendingChat,
   },
   variants: {
-    // Buffering is an error if the cluster file declares that a route must stream.
-    declared: { when: ({ view }) => view.ctx.cluster.routes.some(({ expect }) => expect.streaming === true), severity: 'error' },
+    declared: { when: needsStreams, severity: 'error' },
+    compressed: {
+      ...BY_COMPRESSION,
+      title: 'Compression holds back streams through the balancer',
+      firstCheck: 'Exclude text/event-stream from compression in the balancer, or in the edge in front of it.',
+    },
   },
 } as const satisfies FindingDefinition;
 
@@ -84,7 +112,7 @@ export const nodeBuffersStreams = {
   detect: {
     component: 'node',
     codes: ['buffered'],
-    where: (testCase, view) => passesOnSomeNode(view, testCase),
+    where: (testCase, view) => isCompressed(testCase) || passesOnSomeNode(view, testCase),
     explains: ({ view }) => relayedByBalancer(view, failsWith('buffered')),
     facts: ({ failures }) =>
       firstDistinctLines(
@@ -95,6 +123,13 @@ export const nodeBuffersStreams = {
         ),
       ),
     next: suggestResendingChat,
+  },
+  variants: {
+    compressed: {
+      ...BY_COMPRESSION,
+      title: { one: 'Compression holds back streams from {suspect}', several: 'Compression holds back streams from {suspects}' },
+      firstCheck: 'Exclude text/event-stream from compression in the proxy in front of {suspects}.',
+    },
   },
 } as const satisfies FindingDefinition;
 

@@ -7,6 +7,7 @@ import type { Cluster, ClusterNode } from '../../../cluster-file/cluster.js';
 import { nonChatTimeouts, type Timeouts } from '../../../cluster-file/timeouts.js';
 import { LISTED_FIELDS } from '../../../contracts/listed-fields.js';
 import { isEventStream } from '../../../contracts/stream-events.js';
+import { acceptedEncodings } from '../../../model/compression.js';
 import { destinationName } from '../../../model/key.js';
 import type { HttpResponse, Outcome } from '../../../model/observation.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
@@ -238,8 +239,7 @@ export class HttpProbe {
     const headers: Record<string, string> = {
       traceparent,
       accept: request.form === undefined ? 'application/json' : 'text/html',
-      // Compression would cost time on both sides, and hide when the chunks of a stream were produced.
-      'accept-encoding': 'identity',
+      'accept-encoding': acceptedEncodings(request),
       'user-agent': this.userAgent,
     };
     if (request.body !== undefined) headers['content-type'] = 'application/json';

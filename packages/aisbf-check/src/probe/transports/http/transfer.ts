@@ -3,7 +3,7 @@ import { type Dispatcher, errors } from 'undici';
 import { type BodyDigest, BodyReader } from './body-reader.js';
 import { classifyHttpError } from './classify-http.js';
 import type { RequestAborted } from './deadline.js';
-import { decodeBody } from './decode-body.js';
+import { type Chunk, decodeBody } from './decode-body.js';
 import { type Extension, startExtendableTimer, type WasStarvedFor } from './extendable-timer.js';
 import { FirstTokenTimer } from './first-token.js';
 
@@ -62,6 +62,8 @@ export class Transfer implements Dispatcher.DispatchHandler {
   readonly #arrivals = new Arrivals();
   #firstToken: FirstTokenTimer | undefined;
   #body: BodyReader;
+  #encoding = 'identity';
+  readonly #encodedChunks: Chunk[] = [];
   #head: Head | undefined;
   #controller: Dispatcher.DispatchController | undefined;
   #headersWithinMs = 0;
@@ -124,13 +126,14 @@ export class Transfer implements Dispatcher.DispatchHandler {
     this.#head = { status, headers, headersMs: Math.round(performance.now() - this.#sentAt) };
     if (this.fields !== undefined && status === 200 && isPlainJson(headers)) this.#body = new BodyReader(this.maxBytes, this.fields);
     if (String(headers['content-type']).startsWith('text/event-stream')) this.#firstToken = new FirstTokenTimer();
+    this.#encoding = String(headers['content-encoding'] ?? 'identity');
     this.onHead(this.#head);
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
     const arrivalMs = performance.now() - this.#sentAt;
-    this.#arrivals.note(arrivalMs);
-    this.#firstToken?.add(chunk, arrivalMs);
+    if (this.#encoding === 'identity') this.#noteArrival({ bytes: chunk, arrivalMs });
+    else this.#encodedChunks.push({ bytes: chunk, arrivalMs });
     if (this.#body.add(chunk)) return;
     this.#settle({ kind: 'too-large', bytes: this.#body.bytes });
     // This closes the connection. The error that follows is ignored, because the promise is settled.
@@ -138,26 +141,32 @@ export class Transfer implements Dispatcher.DispatchHandler {
   }
 
   onResponseEnd(): void {
-    const body = this.#body.reduced() ?? this.#decoded();
-    if (body === undefined) this.#settle({ kind: 'too-large', bytes: this.#body.bytes, packed: true });
-    else this.#settle({ kind: 'whole', ...body });
+    this.#finish('whole');
   }
 
   onResponseError(_: Dispatcher.DispatchController, error: Error): void {
     this.#cancelHeadersTimer();
     const hasEndedEarly = this.#head !== undefined && EARLY_END_ERRORS.has(classifyHttpError(error).class);
-    if (hasEndedEarly) {
-      const partialBody = this.#body.reduced() ?? this.#decoded();
-      this.#settle({ kind: 'broken-off', text: partialBody?.text ?? '' });
-    } else {
-      this.#reject(error);
-    }
+    if (hasEndedEarly) this.#finish('broken-off');
+    else this.#reject(error);
   }
 
-  /** Returns undefined if the decoded body is too long. */
-  #decoded(): ReturnType<typeof decodeBody> {
-    const encoding = this.#head?.headers['content-encoding'];
-    return decodeBody(this.#body.buffer, typeof encoding === 'string' ? encoding : undefined, this.maxBytes);
+  #noteArrival({ bytes, arrivalMs }: Chunk): void {
+    this.#arrivals.note(arrivalMs);
+    this.#firstToken?.add(bytes, arrivalMs);
+  }
+
+  #finish(kind: 'whole' | 'broken-off'): void {
+    if (this.#encodedChunks.length > 0) this.#decode(kind).then((body) => this.#settle(body), this.#reject);
+    else this.#settle({ kind, ...(this.#body.reduced() ?? { text: this.#body.buffer.toString('utf8') }) });
+  }
+
+  async #decode(kind: 'whole' | 'broken-off'): Promise<ReceivedBody> {
+    const chunks = await decodeBody(this.#encodedChunks, this.#encoding, this.maxBytes);
+    if (chunks === 'too-large') return { kind: 'too-large', bytes: this.#body.bytes, packed: true };
+    if (chunks === 'undecodable') return { kind, text: this.#body.buffer.toString('utf8'), ...(kind === 'whole' && { undecodable: true }) };
+    for (const chunk of chunks) this.#noteArrival(chunk);
+    return { kind, text: Buffer.concat(chunks.map(({ bytes }) => bytes)).toString('utf8') };
   }
 
   #settle(body: Received['body']): void {
