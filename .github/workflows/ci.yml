@@ -20,6 +20,8 @@ jobs:
           path: reports/allure-history
           key: allure-history-ci-${{ github.run_id }}
           restore-keys: allure-history-ci-
+      # The fault node-clock-differs needs libfaketime, which the public image lacks.
+      - run: printf 'FROM node:22-slim\nRUN apt-get update && apt-get install -y libfaketime\n' | docker build --tag node:22-slim -
       - run: sudo -E env "PATH=$PATH" .ci/run
       - if: always()
         run: |
