@@ -1,3 +1,4 @@
+import { httpResponseOf } from '../../../contracts/http-response.js';
 import {
   balancerReadsCase,
   dataFlag,
@@ -22,8 +23,9 @@ import { balancerSuspect, settingSuspect } from '../../facts/suspects.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { someFailureHasData } from '../match-queries.js';
 
-const upstreamNames = ({ failures }: Match): string | undefined =>
-  joinDistinct(failures, (testCase) => dataString(testCase, 'servedRaw') ?? Object.keys(dataObject(testCase, 'upstreams')));
+const upstreamsOf = (testCase: JudgedCase) => dataString(testCase, 'servedRaw') ?? Object.keys(dataObject(testCase, 'upstreams'));
+
+const upstreamNames = ({ failures }: Match): string | undefined => joinDistinct(failures, upstreamsOf);
 
 /** Returns a command that sends 2 requests for each declared node, and 2 more for an undeclared one, through a round-robin balancer. */
 const probeEveryUpstream = ({ view }: Match): string => balancerLoopCommand(view, 2 * probedNodesOf(view).length + 2);
@@ -41,6 +43,16 @@ function chatsLostToUpstream({ view, cases }: Match): readonly JudgedCase[] {
   return cases
     .filter((testCase) => isChat(testCase) && isFailedCase(testCase) && servingNodeOf(testCase) === undefined)
     .filter((chat) => namesUndeclaredUpstream(chat) || isLostOnlyThroughBalancer(chat));
+}
+
+/** A response of the undeclared upstream says nothing about the balancer's own rules. */
+function answeredByUpstream({ view, cases, failures }: Match): readonly JudgedCase[] {
+  const upstreams = failures.flatMap(upstreamsOf);
+  const isFromUpstream = (key: string): boolean => {
+    const observation = view.seen.get(key);
+    return observation !== undefined && upstreams.some((name) => name === httpResponseOf(observation)?.servedBy?.raw);
+  };
+  return cases.filter(({ verdict: { evidence } }) => evidence.length > 0 && evidence.every(isFromUpstream));
 }
 
 /** A balancer pauses an upstream that failed, so its sample of reads may miss one that has answered chats. */
@@ -90,7 +102,7 @@ export const balancerKeepsDeadNode = {
     component: 'balancer',
     where: (testCase, view) =>
       failedWith(testCase, 'unknown-upstream') ? dataNumber(testCase, 'failed') > 0 : wasAnsweredByStranger(view, testCase),
-    explains: chatsLostToUpstream,
+    explains: (match) => [...chatsLostToUpstream(match), ...answeredByUpstream(match)],
     facts: (match) => [
       factIfDefined`${joinDistinct(match.failures, 'failed')} of ${joinDistinct(match.failures, 'of')} requests through the balancer failed`,
       ...upstreamFacts(match),
