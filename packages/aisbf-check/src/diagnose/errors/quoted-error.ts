@@ -1,14 +1,14 @@
 import { maxBy } from 'es-toolkit';
 import type { Author } from '../../contracts/author.js';
-import type { Exchange, ExchangeWithResponse } from '../../contracts/exchange.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { casesWithIds, didNotPass, groupedBy, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError, type QuotedErrorClass } from '../../model/error-classes.js';
 import type { FactorName, Fix } from '../../model/finding.js';
 import { quoteResponses } from '../describe/quote-responses.js';
-import { answerersOf, chatsOf, modelOfChat } from '../facts/answerers.js';
+import { isRuledOutByControl } from '../facts/answerers.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
-import { commonPermanentCause, failedCallsTo, isCompleted } from '../facts/provider-calls.js';
+import { failedCallsTo } from '../facts/provider-calls.js';
 import type { Claim } from '../rule.js';
 import { hasError } from '../specs/spec-cases.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
@@ -87,22 +87,12 @@ function partiesOf(errorClass: QuotedError['errorClass'], errors: readonly Excha
   }
 }
 
-const SETTING_ERRORS: readonly ReturnType<typeof commonPermanentCause>[] = ['model', 'not-found', 'credentials'];
-
 const FACTOR_OF_AUTHOR: Readonly<Partial<Record<Author, FactorName>>> = {
   provider: 'provider',
   balancer: 'entry',
   store: 'store',
   node: 'node',
 };
-
-/** True if these errors name a lasting cause, such as a wrong path, key or model, and an equal chat completed with the same provider. */
-function isRuledOutByControl(view: RunView, errors: readonly ExchangeWithResponse[]): boolean {
-  if (!SETTING_ERRORS.includes(commonPermanentCause(errors))) return false;
-  const callOf = (chat: Exchange): string => `${modelOfChat(chat)} ${chat.request.chat?.stream} ${answerersOf(view, chat)}`;
-  const completed = new Set(chatsOf(view).filter(isCompleted).map(callOf));
-  return errors.some((error) => error.reading.author === 'provider' && completed.has(callOf(error)));
-}
 
 function errorOfResponses(view: RunView, claim: Claim): QuotedError | undefined {
   const { adviceFits = 'any', finding } = claim;

@@ -5,7 +5,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { sentExchanges } from '../describe/expectation.js';
 import { errorTextOf } from '../errors/stated-error.js';
-import { isCompleted } from './provider-calls.js';
+import { commonPermanentCause, isCompleted } from './provider-calls.js';
 
 /** Returns the chats that were sent to this cluster, those of specs included. */
 export const chatsOf = memoizePerObject((view: RunView): readonly Exchange[] =>
@@ -84,4 +84,14 @@ export function answerersOf(view: RunView, chat: Exchange, candidates = reachabl
   };
   const remaining = candidates.filter(fits);
   return remaining.length > 0 ? remaining : countedProviders;
+}
+
+const SETTING_ERRORS: readonly ReturnType<typeof commonPermanentCause>[] = ['model', 'not-found', 'credentials'];
+
+/** True if these errors name a lasting cause, such as a wrong path, key or model, and an equal chat completed with the same provider. */
+export function isRuledOutByControl(view: RunView, errors: readonly Exchange[], controls = chatsOf(view)): boolean {
+  if (!SETTING_ERRORS.includes(commonPermanentCause(errors))) return false;
+  const callOf = (chat: Exchange): string => `${modelOfChat(chat)} ${chat.request.chat?.stream} ${answerersOf(view, chat)}`;
+  const completed = new Set(controls.filter(isCompleted).map(callOf));
+  return errors.some((error) => error.reading.author === 'provider' && completed.has(callOf(error)));
 }

@@ -6,6 +6,7 @@ import { failureText } from '../../model/failure-text.js';
 import type { Suspect } from '../../model/finding.js';
 import { uncachedChatCommand } from '../describe/follow-up.js';
 import { joinAllNames } from '../describe/suspect-names.js';
+import { isRuledOutByControl } from '../facts/answerers.js';
 import { providerControlsOf, providerStatuses, streamControlsOf, wentIntoCooldown } from '../facts/controls.js';
 import { patternOfSeries, requestSeriesOfComponent } from '../facts/failure-patterns.js';
 import { brokenNodes } from '../facts/node-states.js';
@@ -28,6 +29,16 @@ const isOnlyHangingProvider = (view: RunView, call: Exchange, provider: string):
 const failsEveryStream = (view: RunView, provider: string): boolean =>
   providerStatuses(streamControlsOf(view)).some((status) => status.provider === provider && status.working.length === 0);
 
+/** A known cause, such as a rejected key, is not intermittent, unless controls rule out the node, the user and a change during the run. */
+function hasLastingCause(view: RunView, failures: readonly Exchange[], completed: readonly Exchange[]): boolean {
+  const onSameNode = completed.filter(({ request }) => nodesIn(failures).includes(request.factors.node ?? ''));
+  const laterAsSameUser = completed.filter(({ request, fromMs }) =>
+    failures.some((failure) => failure.toMs <= fromMs && failure.request.factors.identity === request.factors.identity),
+  );
+  const isRuledOut = [onSameNode, laterAsSameUser].every((controls) => isRuledOutByControl(view, failures, controls));
+  return commonPermanentCause(failures) !== undefined && !isRuledOut;
+}
+
 function claimFor(view: RunView, provider: string): readonly Claim[] {
   const series = requestSeriesOfComponent(view, 'provider', provider);
   const calls = (series?.samples ?? [])
@@ -47,8 +58,7 @@ function claimFor(view: RunView, provider: string): readonly Claim[] {
   if (failsOnlyStreams && (failures.length > 1 || !providerReturnedErrors)) return [];
   // Failures on some nodes and completions on others are the matter of the rule `provider`.
   if (!alsoCompletesOnFailingNode) return [];
-  // A known cause, such as a rejected key, is not intermittent.
-  if (commonPermanentCause(failures) !== undefined) return [];
+  if (hasLastingCause(view, failures, completed)) return [];
   const explains = casesExplainedByProvider(view, provider).filter(
     (testCase) =>
       !isFailedCase(testCase) ||
