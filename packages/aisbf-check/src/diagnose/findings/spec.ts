@@ -48,7 +48,8 @@ export const specUnclear = {
   variants: {
     'call-ids': {
       title: '{place} got tool calls without unique ids',
-      firstCheck: 'Send the request to the provider itself. If its ids are also empty or duplicated, update that server or use another model.',
+      firstCheck:
+        'Send the request to the provider itself. If its ids are also empty or duplicated, update that server or use another model.',
     },
   },
 } as const satisfies FindingDefinition;
