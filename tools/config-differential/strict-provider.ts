@@ -4,7 +4,8 @@ import { portOf } from '../../packages/fake-aisbf/src/net/port-hold.js';
 import { providerListener } from '../../packages/fake-aisbf/src/upstreams/provider-server.js';
 import { ProviderState } from '../../packages/fake-aisbf/src/upstreams/provider-state.js';
 
-const SERVED_PATH = /^((\/gateway)?((\/v1)?\/(chat\/completions|responses)|\/api\/generate)$|\/v1beta\/)/;
+const SERVED_PATH =
+  /^((\/gateway)?((\/v1)?\/(chat\/completions|responses)|\/api\/generate)$|\/v1(beta)?\/.+:(generate|streamGenerate)Content)/;
 
 /** Starts a provider that answers chats at a fixed list of paths, so that it does not share the lab's idea of a wrong one. Returns its URL. */
 export async function startStrictProvider(id: string): Promise<string> {

@@ -38,8 +38,7 @@ const hasSpecResult = (judged: JudgedCase): judged is JudgedCase & { readonly ve
 export const NOT_IN_RUN: TestOutcome = { state: 'broken', message: 'no result: the run did not include this test' };
 
 /** The reason of a withheld test already says why it has no result. */
-const withoutResult = (code: string, reason: string): string =>
-  code === 'withheld' ? upperFirst(reason) : `no result: ${reason}`;
+const withoutResult = (code: string, reason: string): string => (code === 'withheld' ? upperFirst(reason) : `no result: ${reason}`);
 
 export class CaseOutcomes {
   readonly #cases: ReadonlyMap<CaseId, JudgedCase>;
