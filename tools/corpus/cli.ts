@@ -7,6 +7,7 @@ import { type Difference, differenceOf, differenceText } from './difference.js';
 import { judgeAll } from './judge-all.js';
 import { type Pack, readPacks, writeExpected } from './store.js';
 import type { Expectation } from './stored.js';
+import { traceOf } from './trace.js';
 
 /** Summarizes in how many records the diagnosis names every faulty component, and in how many it suspects a healthy one. */
 function summaryText(records: ReadonlyMap<string, Expectation>): string {
@@ -24,12 +25,17 @@ function summaryText(records: ReadonlyMap<string, Expectation>): string {
   ].join('\n');
 }
 
-/** Writes one record to a file below `folder`. @returns its path */
-function showRecord(packs: readonly Pack[], name: string, folder: string): string {
+function recordNamed(packs: readonly Pack[], name: string): string {
   const record = packs.flatMap(({ records }) => records.get(name) ?? []).at(0);
   if (record === undefined) {
     throw new Error(`Failed to show ${name}: there is no such record. Please take a name from fixtures/corpus/*.yaml.`);
   }
+  return record;
+}
+
+/** Writes one record to a file below `folder`. @returns its path */
+function showRecord(packs: readonly Pack[], name: string, folder: string): string {
+  const record = recordNamed(packs, name);
   mkdirSync(folder, { recursive: true });
   const file = join(folder, `${name}.ndjson`);
   writeFileSync(file, record);
@@ -63,6 +69,7 @@ Options:
                     worse
   --accept-worse    store them even if they became worse
   --show <name>     write one record to a file, for aisbf-check judge
+  --trace <name>    print what each pass of the diagnosis does to one record
   --add <dir>       add the records that aisbf-check score --records wrote
   --pack <name>     the pack that they are added to
   --corpus <dir>    where the records are (default: fixtures/corpus)
@@ -105,13 +112,14 @@ export async function main(args: readonly string[], root: string): Promise<numbe
       accept: { type: 'boolean', default: false },
       'accept-worse': { type: 'boolean', default: false },
       show: { type: 'string' },
+      trace: { type: 'string' },
       add: { type: 'string' },
       pack: { type: 'string' },
       corpus: { type: 'string', default: join(root, 'fixtures', 'corpus') },
       help: { type: 'boolean', short: 'h', default: false },
     },
   });
-  const { corpus, fifth, show, add, pack } = values;
+  const { corpus, fifth, show, trace, add, pack } = values;
   if (values.help) {
     print(HELP);
     return 0;
@@ -119,6 +127,10 @@ export async function main(args: readonly string[], root: string): Promise<numbe
   const packs = readPacks(corpus);
   if (show !== undefined) {
     print(`npx --no-install aisbf-check judge ${relative(process.cwd(), showRecord(packs, show, join(root, 'reports', 'corpus')))}`);
+    return 0;
+  }
+  if (trace !== undefined) {
+    print(traceOf(recordNamed(packs, trace)));
     return 0;
   }
   if (add !== undefined) {

@@ -5,9 +5,11 @@ import { departures } from './departures.js';
 import { errorsIn } from './errors-in.js';
 import { brokenFindingRules } from './finding-rules.js';
 import { eventsIn } from './pack.js';
+import { upheldPlantedBlame } from './planted-blame.js';
 import { snapshotOf } from './snapshot.js';
 import type { InForce, Said } from './stored.js';
 import { brokenVerdictRules } from './verdict-rules.js';
+import { tryWaivers } from './waiver-rules.js';
 import type { Wanted } from './wanted.js';
 
 const formatSuspects = (suspects: readonly Suspect[]): string =>
@@ -36,6 +38,7 @@ export function judgeText(text: string, faults: readonly InForce[], wanted?: Wan
   const { document, view, causes } = assessment;
   const { exitCode, findings } = document;
   const casesExplainedBy = (finding: Finding) => [...causes].flatMap(([id, explaining]) => (explaining.includes(finding) ? id : []));
+  const waived = findings.length === 0 ? { claims: [], wrong: [] } : tryWaivers(view, findings);
   return {
     says: [`exit code ${exitCode}`, ...findings.map(findingLine).toSorted()],
     wrong: [
@@ -43,6 +46,8 @@ export function judgeText(text: string, faults: readonly InForce[], wanted?: Wan
       ...brokenVerdictRules(assessment),
       ...brokenFindingRules(assessment),
       ...brokenLaws(assessment),
+      ...waived.wrong,
+      ...upheldPlantedBlame(view, waived.claims),
     ],
     fails: faults.length === 1 && wanted === undefined ? failuresIn(view) : undefined,
     snapshot: findings.flatMap((finding) => snapshotOf(finding, casesExplainedBy(finding))),

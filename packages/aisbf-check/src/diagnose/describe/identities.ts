@@ -6,7 +6,7 @@ import type { Claim } from '../rule.js';
 import { dnsNodeOf } from '../rules/dns-nodes.js';
 
 /** Returns the claims as they were proposed, before any of them replaced another. */
-const originsOf = (claim: Claim): readonly Claim[] =>
+export const originsOf = (claim: Claim): readonly Claim[] =>
   claim.replaced?.length ? uniqBy(claim.replaced.flatMap(originsOf), ({ finding }) => fingerprintOf(finding)) : [claim];
 
 /** The ids of the nodes of a DNS name change with each rollout. So a finding is about `node pods-*`, and a second equal one about `node pods-*2`. */

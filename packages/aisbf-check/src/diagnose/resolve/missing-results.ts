@@ -108,14 +108,17 @@ function explainerFor({ finding, cells }: ExplainingFinding, view: RunView): Exp
 
 const providersOfProbe = ({ question: { factors } }: Observation): readonly string[] => factors.candidates ?? [];
 
+export const metCooldown = (testCase: JudgedCase, view: RunView): boolean =>
+  hasCode(testCase, 'in-cooldown') ||
+  probesOf(testCase, view).some(
+    ({ question, outcome }) => outcome.kind !== 'withheld' && interpretResponse(question, outcome).meaning.code === 'in-cooldown',
+  );
+
 /** True if a chat of the test case met a provider's cooldown, or was not sent to avoid one. */
 const waitsForProvider = (testCase: JudgedCase, view: RunView): boolean =>
-  hasCode(testCase, 'withheld', 'in-cooldown') ||
-  probesOf(testCase, view).some(({ question, outcome }) =>
-    outcome.kind === 'withheld'
-      ? outcome.because === 'would-trip-cooldown'
-      : interpretResponse(question, outcome).meaning.code === 'in-cooldown',
-  );
+  hasCode(testCase, 'withheld') ||
+  metCooldown(testCase, view) ||
+  probesOf(testCase, view).some(({ outcome }) => outcome.kind === 'withheld' && outcome.because === 'would-trip-cooldown');
 
 /**
  * Returns the ids of further test cases that the findings explain. Such a test case has no result because a probe failed at a blamed component,

@@ -19,13 +19,14 @@ import { hearStores } from './laws/witnesses.js';
 import { locatedClaims } from './located-claims.js';
 import { mergeBySource } from './merge-by-source.js';
 import { missingResults } from './missing-results.js';
-import { dropGuesses } from './unknown-conclusions.js';
 import { detachUnrelatedCooldowns } from './unrelated-cooldowns.js';
 import { verifyClaims } from './verify.js';
 
 /** One step from the claims that the rules propose to those that are reported. */
 export interface Pass {
   readonly name: string;
+  /** A record of the corpus whose findings differ without this pass. `passes.test.ts` proves it, and changes some records first. */
+  readonly record: string;
   /**
    * - `choose` sees neither the claims of exclusive rules, nor their test cases.
    * - `locate` sees the run as the rules do.
@@ -46,26 +47,45 @@ const forSkippedRoutes: Law = (view, claims) => {
 
 /** The passes, in the order in which they run. `npm run corpus -- --trace RECORD` shows what each does to a record. */
 export const PASSES: readonly Pass[] = [
-  { name: 'drop-guesses', stage: 'choose', run: dropGuesses },
-  { name: 'detach-cooldowns', stage: 'choose', run: detachUnrelatedCooldowns },
-  { name: 'choose-causes', stage: 'choose', run: chooseCauses },
-  { name: 'merge-by-source', stage: 'choose', run: mergeBySource },
-  { name: 'common-cause', stage: 'choose', run: replaceWithCommonCause },
-  { name: 'exceeded-limits', stage: 'choose', run: adding((view, claims) => claimsForExceededLimits(view, explainedBy(claims))) },
-  { name: 'locate-rest', stage: 'locate', run: adding((view, claims) => locatedClaims(view, attributionsOf(view, explainedBy(claims)))) },
-  { name: 'common-slowness', stage: 'locate', run: withCommonSlowness },
-  { name: 'route-severity', stage: 'locate', run: (view, claims) => claims.map((claim) => withSeverityOfRoutes(view, claim)) },
-  { name: 'attach-specs', stage: 'settle', run: attachSpecsToClaims },
-  { name: 'failed-specs', stage: 'settle', run: adding((view, claims) => claimsForSpecs(view, explainedBy(claims))) },
-  { name: 'skipped-routes', stage: 'settle', run: adding(forSkippedRoutes) },
-  { name: 'flaky-tests', stage: 'settle', run: adding(claimsForFlakyTests) },
+  { name: 'detach-cooldowns', record: 'node-disabled-provider@aisbf-1-alpha', stage: 'choose', run: detachUnrelatedCooldowns },
+  { name: 'choose-causes', record: 'balancer-cuts-streams', stage: 'choose', run: chooseCauses },
+  { name: 'merge-by-source', record: 'node-flaps@aisbf-3', stage: 'choose', run: mergeBySource },
+  { name: 'common-cause', record: 'mysql-hangs-with-readme', stage: 'choose', run: replaceWithCommonCause },
+  {
+    name: 'exceeded-limits',
+    record: 'healthy-lab',
+    stage: 'choose',
+    run: adding((view, claims) => claimsForExceededLimits(view, explainedBy(claims))),
+  },
+  {
+    name: 'locate-rest',
+    record: 'billing-filter-crashes-for-user',
+    stage: 'locate',
+    run: adding((view, claims) => locatedClaims(view, attributionsOf(view, explainedBy(claims)))),
+  },
+  { name: 'common-slowness', record: 'healthy-lab', stage: 'locate', run: withCommonSlowness },
+  {
+    name: 'route-severity',
+    record: 'link-to-provider-stops',
+    stage: 'locate',
+    run: (view, claims) => claims.map((claim) => withSeverityOfRoutes(view, claim)),
+  },
+  { name: 'attach-specs', record: 'mysql-hangs-with-readme', stage: 'settle', run: attachSpecsToClaims },
+  {
+    name: 'failed-specs',
+    record: 'nodes-drop-response-format',
+    stage: 'settle',
+    run: adding((view, claims) => claimsForSpecs(view, explainedBy(claims))),
+  },
+  { name: 'skipped-routes', record: 'spare-without-key', stage: 'settle', run: adding(forSkippedRoutes) },
+  { name: 'flaky-tests', record: 'healthy-lab', stage: 'settle', run: adding(claimsForFlakyTests) },
   // A setting that differs where requests fail needs no counts, so this comes before the controls.
-  { name: 'what-works', stage: 'settle', run: preferWhatWorks },
-  { name: 'controls', stage: 'settle', run: requireControls },
-  { name: 'time-out-controls', stage: 'settle', run: requireControlsForTimeouts },
-  { name: 'hear-stores', stage: 'settle', run: hearStores },
-  { name: 'absorb-effects', stage: 'settle', run: absorbEffects },
-  { name: 'merge-equal', stage: 'settle', run: mergeEqualClaims },
-  { name: 'verify', stage: 'settle', run: verifyClaims },
-  { name: 'departed-nodes', stage: 'settle', run: withoutClaimsOnDeparted },
+  { name: 'what-works', record: 'new-address-on-one-node', stage: 'settle', run: preferWhatWorks },
+  { name: 'controls', record: 'error-in-every-second-200', stage: 'settle', run: requireControls },
+  { name: 'time-out-controls', record: 'healthy-lab', stage: 'settle', run: requireControlsForTimeouts },
+  { name: 'hear-stores', record: 'user-provider-renamed', stage: 'settle', run: hearStores },
+  { name: 'absorb-effects', record: 'error-in-every-second-200', stage: 'settle', run: absorbEffects },
+  { name: 'merge-equal', record: 'new-key-on-one-node', stage: 'settle', run: mergeEqualClaims },
+  { name: 'verify', record: 'node-disabled-provider@aisbf-1-alpha', stage: 'settle', run: verifyClaims },
+  { name: 'departed-nodes', record: 'node-flaps@aisbf-3', stage: 'settle', run: withoutClaimsOnDeparted },
 ];

@@ -13,6 +13,7 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { FactorName } from '../../model/finding.js';
+import { memoizePerObject } from '../../model/once.js';
 import { hasMainTitle } from '../describe/describe-finding.js';
 import { sentExchanges } from '../describe/expectation.js';
 import { chatsOf } from '../facts/answerers.js';
@@ -22,6 +23,8 @@ import type { FindingId } from '../findings/catalogue.js';
 import { attributedClaim } from '../locate/cases/attributed-claim.js';
 import { attributionsOf } from '../locate/cases/remainder.js';
 import type { Claim } from '../rule.js';
+import { withSpecsAsRouteCalls } from '../specs/route-calls.js';
+import { isSpecClaim } from '../specs/spec-claims.js';
 import { explainedBy, failuresOf, type Law, suspectsOf } from './laws/law.js';
 import { locatedClaims } from './located-claims.js';
 
@@ -102,7 +105,13 @@ function isTitleContradicted(view: RunView, claim: Claim): boolean {
   return [...successes].some((success) => success.fromMs > sinceMs && isAtSuspects(success));
 }
 
-const isRefuted = (view: RunView, claim: Claim): boolean => isRefutedByControls(view, claim) || isTitleContradicted(view, claim);
+const ruleViewOf = memoizePerObject((view: RunView) => withSpecsAsRouteCalls(view));
+
+/** Only the rules' view knows which providers the chat of a spec reaches, so their claims are verified in it. */
+export function isRefuted(whole: RunView, claim: Claim): boolean {
+  const view = isSpecClaim(claim) || failuresOf(ruleViewOf(whole), claim).length === 0 ? whole : ruleViewOf(whole);
+  return isRefutedByControls(view, claim) || isTitleContradicted(whole, claim);
+}
 
 /** The failures of a refuted claim stay as severe as they were. They are located by their rates, or else reported without a suspect. */
 function locateAgain(view: RunView, refuted: Claim, upheld: readonly Claim[]): readonly Claim[] {

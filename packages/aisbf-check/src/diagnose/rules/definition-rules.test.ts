@@ -31,13 +31,6 @@ it('a fact is left out where a record lacks its value', () => {
   expect(finding?.evidence.facts.join()).not.toMatch(/MySQL said|undefined/);
 });
 
-it('a result that no definition covers suppresses findings that rest on single responses', () => {
-  const unhealthy = failing({ check: 'node-health', node: 'aisbf-1' }, 'unexpected-status');
-  const named = (code: string) => found(unhealthy, failing({ check: 'revocation', node: 'aisbf-1' }, code)).map(({ id }) => id);
-  expect(named('unexpected-status')).toEqual(['node-unhealthy']);
-  expect(named('never-seen-before')).toEqual(['failures-correlate-with-node']);
-});
-
 it('the error that a store returned chooses the first check, and leaves the rest of the variant', () => {
   const diagnosedWith = (message: string) => found(failing({ check: 'shared-database', part: 'schema' }, 'query-failed', { message }))[0];
   const [galera, other] = [diagnosedWith('WSREP has not yet prepared node'), diagnosedWith('other words')];
