@@ -58,11 +58,13 @@ function hasSuspectLikeControls(view: RunView, claim: Claim, kind: FactorName, i
     return count === 0 ? 0 : count / (count + passed.filter(isCounted).length);
   };
   const ofControls = rateOf((levels) => levels.length > 0 && !levels.some((level) => suspects.includes(level)));
-  return suspects.some((suspect) => {
+  const isLikeControls = (suspect: string): boolean => {
     const isOfSuspect = (levels: readonly string[]): boolean => levels.includes(suspect);
     const rate = rateOf(isOfSuspect);
     return passed.some(isOfSuspect) ? rate <= ofControls : rate === 0 && ofControls > 0;
-  });
+  };
+  // Of several routes with the same broken member, some may still work on their spares.
+  return kind === 'route' ? suspects.every(isLikeControls) : suspects.some(isLikeControls);
 }
 
 /** A cause may show in its own evidence or in its effects, so both must speak against it. */
