@@ -36,9 +36,14 @@ function wrongResponses(view: RunView, failed: readonly JudgedCase[]): ReadonlyS
   // A success is wrong only if it alone decided the result, as a model's text or a listing does.
   const decisive = failed.flatMap((testCase) => decisiveObservation(view, testCase) ?? []);
   const evidence = failed.flatMap(({ verdict }) => verdict.evidence).flatMap((key) => view.seen.get(key) ?? []);
-  const errors = new Set([...decisive, ...evidence].flatMap((observation) => errorOf(observation) ?? []));
+  const errors = [...decisive, ...evidence].filter((observation) => errorOf(observation) !== undefined);
+  const texts = new Set(errors.map(errorOf));
+  // On a healthy node, the same error is the right response, such as 403 to an invalid token. The balancer passes on any node's errors.
+  const nodes = new Set([undefined, ...errors.map(({ question }) => question.factors.node)]);
   const keys = new Set(decisive.map(({ question }) => question.key));
-  return new Set(view.record.observations.filter((one) => keys.has(one.question.key) || errors.has(errorOf(one) ?? '')));
+  const hasSameError = (observation: Observation): boolean =>
+    nodes.has(observation.question.factors.node) && texts.has(errorOf(observation));
+  return new Set(view.record.observations.filter((one) => keys.has(one.question.key) || hasSameError(one)));
 }
 
 /** Returns how long the responses took that were late for these test cases, with the repeats that confirmed them. */
