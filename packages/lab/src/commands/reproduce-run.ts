@@ -79,7 +79,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
   const { config, engine, nodeKind } = options;
   for (const { finding } of recorded.findings) log(`recorded: ${finding.title}`);
   const madeUp = config === undefined ? shape.madeUp : (shape.departures ?? []);
-  if (madeUp.length > 0) log(config ? madeUp.join(' ') : `not in the record, so the lab's defaults apply: ${madeUp.join('; ')}`);
+  for (const note of madeUp) log(note);
 
   const folder = shortPath(resolve(options.out ?? defaultFolder(path, process.cwd())), process.cwd());
   const onFiles = config && (await reproduceOnFiles(assessment.view, plan, { config, engine, nodeKind, folder }, log));

@@ -109,10 +109,10 @@ test('derives a lab from the recorded cluster and lists what it had to invent', 
   expect(spec.routes.map(({ id }) => id)).toEqual(['chat', 'support', 'unlisted', 'direct', 'own']);
   expect({ undeclared, upstreamHeader }).toEqual({ undeclared: ['redis', 'neighbours'], upstreamHeader: false });
   expect(madeUp).toEqual([
-    'the members of the rotations unlisted',
-    expect.stringMatching(/^release \S+$/),
-    'without the draining nodes old',
-    "without the users' own routes mine",
+    'These rotations have simulated members: unlisted.',
+    'The lab leaves out draining nodes: old.',
+    expect.stringMatching(/AISBF \d/),
+    'The lab leaves out routes that belong to users: mine.',
   ]);
 });
 

@@ -15,7 +15,7 @@ export interface RecordedShape {
   readonly script?: readonly ScriptRule[];
   /** Whether the balancer names the node that responded. */
   readonly upstreamHeader: boolean;
-  /** Notes for the user on what the lab had to invent or omit. */
+  /** Sentences on what the lab had to invent or omit. */
   readonly madeUp: readonly string[];
   /** Sentences on where a lab of a cluster file differs from that file. */
   readonly departures?: readonly string[];
@@ -153,8 +153,8 @@ function environmentsOf({ environment, redis, neighbours: [neighbour] }: Cluster
   };
 }
 
-const noteOn = (label: string, items: readonly string[], suffix = ''): readonly string[] =>
-  items.length === 0 ? [] : [`${label} ${items.join(', ')}${suffix}`];
+const noteOn = (label: string, items: readonly string[]): readonly string[] =>
+  items.length === 0 ? [] : [`${label} ${items.join(', ')}.`];
 
 /** Returns the cluster as its file declared it, with the release that the run detected. */
 export function recordedCluster(view: RunView): Cluster {
@@ -195,9 +195,12 @@ export function labShapeFromListings(cluster: Cluster, listings: RecordedListing
     declaredRelease === undefined
       ? `Assuming AISBF ${release}; set release in the cluster file to change it.`
       : `The lab does not have AISBF ${declaredRelease}, so it uses ${release}.`;
+  // An autoselect that nobody calls exists only because a node needs one to start.
+  const isCalled = (id: string): boolean =>
+    cluster.routes.some((route) => route.identities.length > 0 && parseModel(route.model)?.id === id);
   const departures = [
     ...(declaredRelease === release ? [] : [releaseNote]),
-    ...noteOn('The lab leaves out routes that belong to users:', unsupportedRoutes, '.'),
+    ...noteOn('The lab leaves out routes that belong to users:', unsupportedRoutes),
   ];
   return {
     spec: {
@@ -217,12 +220,11 @@ export function labShapeFromListings(cluster: Cluster, listings: RecordedListing
     upstreamHeader: cluster.entry === undefined || cluster.entry.upstreamHeader !== undefined,
     departures,
     madeUp: [
-      ...(listings.providers.size === 0 ? ['the types of the providers'] : []),
-      ...noteOn('the members of the rotations', rotations.inventedIds),
-      ...noteOn('the choices of the autoselects', autoselects.inventedIds),
-      ...(declaredRelease === release ? [] : [`release ${release}`]),
-      ...noteOn('without the draining nodes', drainingNodes),
-      ...noteOn("without the users' own routes", unsupportedRoutes),
+      ...(listings.providers.size === 0 ? ['Providers are simulated, because the record does not list them.'] : []),
+      ...noteOn('These rotations have simulated members:', rotations.inventedIds),
+      ...noteOn('These autoselects have simulated choices:', autoselects.inventedIds.filter(isCalled)),
+      ...noteOn('The lab leaves out draining nodes:', drainingNodes),
+      ...departures,
     ],
   };
 }

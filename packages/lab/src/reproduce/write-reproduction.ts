@@ -95,7 +95,7 @@ ${trial.replays ? 'Recorded responses show the symptom. The cause is not known.'
 It needs \`vitest\`, and aisbf-check with its lab (\`aisbf-check explain install\`). To see a healthy cluster of this shape, empty \`faults\` and remove any \`replay\` and \`nodeRoutes\` in \`${LAB_FILE}\`.
 
 First check on the real cluster: ${firstCheck}
-${madeUp.length === 0 ? '' : `\nNot in the record, so the lab's defaults apply: ${madeUp.join('; ')}.\n`}`;
+${madeUp.length === 0 ? '' : `\n${madeUp.join(' ')}\n`}`;
 }
 
 /** No written file contains an address or a secret of the recorded cluster. */
