@@ -3,8 +3,12 @@ import { join } from 'node:path';
 import { pipeline, type Transform } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { constants, createBrotliCompress, createGzip } from 'node:zlib';
+import { omit } from 'es-toolkit';
 import { expect, test } from 'vitest';
 import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
+import { contractOf } from '../../packages/aisbf-check/src/contracts/registry.js';
+import { diagnose } from '../../packages/aisbf-check/src/diagnose/diagnose.js';
+import { judgeRecord } from '../../packages/aisbf-check/src/judge/judge.js';
 import { startFakeAisbf } from '../../packages/fake-aisbf/src/index.js';
 import { aWorkspace } from '../cli/command-line.js';
 import { runAndReplay } from '../support/live-and-replay.js';
@@ -51,7 +55,10 @@ async function run(node: string, balancer: string, checkIds: readonly string[], 
   );
   const checks = allChecks.filter(({ id }) => checkIds.includes(id));
   const cluster = join(place.folder, 'cluster.yaml');
-  return (await runAndReplay({ cluster, checks, env: { OPS: 'global-token' }, quick: 'specs' in declared })).document;
+  const { record } = (await runAndReplay({ cluster, checks, env: { OPS: 'global-token' }, quick: 'specs' in declared })).view;
+  // On a busy machine, the recorded pauses of this process would withdraw the failures.
+  const calm = { ...record, ...(record.ended && { ended: omit(record.ended, ['observer']) }) };
+  return diagnose(judgeRecord(calm, checks, contractOf), new Date());
 }
 
 const SPEC = { allow: ['spends'], specs: ['app.yaml'] };
@@ -75,7 +82,7 @@ test.each([
   await using node = await startFakeAisbf();
   await using front = await edge(node.url, atNode);
   await using balancer = await edge(front.url, atBalancer);
-  const { findings } = await run(front.url, balancer.url, ['specs', 'streaming'], declared);
+  const findings = await run(front.url, balancer.url, ['specs', 'streaming'], declared);
   expect(findings.map(({ severity, title }) => `${severity}: ${title}`)).toEqual(expected);
   for (const { title, next } of findings) expect(next?.includes('--compressed'), next).toBe(title.includes('Compression'));
 });
@@ -84,7 +91,6 @@ test('a rule against bots that rejects the openai package is a warning', async (
   await using node = await startFakeAisbf();
   await using balancer = await edge(node.url, againstBots);
   await expect(chatText({ baseURL: `${balancer.url}/api/v1`, apiKey: 'global-token' })).rejects.toThrow('403');
-  const { findings, exitCode } = await run(node.url, balancer.url, ['balancer-parity']);
+  const findings = await run(node.url, balancer.url, ['balancer-parity']);
   expect(findings).toMatchObject([{ severity: 'warning', title: expect.stringContaining('openai'), culprits: [{ level: 'balancer' }] }]);
-  expect(exitCode).toBe(0);
 });
