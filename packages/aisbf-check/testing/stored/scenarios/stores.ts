@@ -119,7 +119,6 @@ const redis: readonly Scenario[] = [
   edited('our database number is out of range', 'store-database-unknown: setting redis.url', {
     checks: CACHE,
     edits: redisFails('store-unknown-database', 'ERR DB index is out of range'),
-    unexplained: ['aisbf-1', 'aisbf-2', 'aisbf-3'].map((node) => `shared-cache/${node}/-/-/-/read`),
   }),
   edited('Redis loads its data', 'cache-unreachable: store redis', { checks: CACHE, edits: redisFails('store-unready', 'LOADING') }),
   edited('Redis is down, and nodes wait for it with everything', 'cache-unreachable: store redis', {
