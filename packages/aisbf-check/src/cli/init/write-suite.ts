@@ -57,6 +57,8 @@ export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
   const isIncluded = isConfig || (await vitestIncludes(path, io));
   if (isIncluded === true) return;
   const problem =
-    isIncluded === false ? `does not include ${name}, so vitest run passes without testing the cluster` : `may not include ${name}: vitest list failed`;
+    isIncluded === false
+      ? `does not include ${name}, so vitest run passes without testing the cluster`
+      : `may not include ${name}: vitest list failed`;
   io.stderr.write(`Warning: your Vitest configuration ${problem}. Please add the file to test.include, or move it to your other tests.\n`);
 }

@@ -1,5 +1,3 @@
-import { isTokenProbe } from '../../facts/case-kinds.js';
-import { timedOut } from '../../facts/node-states.js';
 import {
   directCasesOn,
   isFailedCase,
@@ -12,7 +10,9 @@ import {
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { CaseId } from '../../../model/case-id.js';
+import { isTokenProbe } from '../../facts/case-kinds.js';
 import { neededStores } from '../../facts/needed-stores.js';
+import { timedOut } from '../../facts/node-states.js';
 import { isCallOfSpec } from '../../specs/spec-cases.js';
 import { type Attribution, attributeRemainder, mergeBySuspects } from './attribution.js';
 import { isBlockedByCooldown, isFailure, isInformativeCase } from './observations.js';
@@ -53,7 +53,9 @@ function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly A
     directCasesOn(view, node).some((testCase) => isPassedCase(testCase) && isUser(view, testCase.cell.identity));
   const isDatabaseAtFault = nodes.length === probedNodesOf(view).length || nodes.every(servesSomeUser);
   if (callers.length < 2 || !isDatabaseAtFault) return [];
-  return [{ kind: 'attributed', culprits: [{ factor: 'store', level: 'mysql' }], rivals: [], doubtful: [], cells: [...errors, ...waiting] }];
+  return [
+    { kind: 'attributed', culprits: [{ factor: 'store', level: 'mysql' }], rivals: [], doubtful: [], cells: [...errors, ...waiting] },
+  ];
 }
 
 export function attributionsOf(view: RunView, explained: ReadonlySet<CaseId>): readonly Attribution[] {
