@@ -19,7 +19,7 @@ await main(() => {
   const spec = readFileSync(join(project, 'specs', 'support-bot.yaml'), 'utf8');
   process.stdout.write(`\nVitest runs this spec on three nodes, one of them with the wrong database.\n\n${spec}`);
   rmSync(join(root, record), { force: true });
-  const inside = [process.execPath, join(root, 'node_modules', 'vitest', 'vitest.mjs'), 'run', '--reporter=verbose', '--no-cache'];
+  const inside = [process.execPath, join(root, 'node_modules', 'vitest', 'vitest.mjs'), 'run', '--reporter=tree', '--no-cache'];
   const words = ['lab', '--cluster', 'aisbf-check.yaml', '--engine', 'native', '--fault', fault, '--', ...inside];
   // The lab's log and Vitest's errors would not fit on the screen.
   const lab = aisbfCheck(words, ['ignore', 'inherit', 'pipe'], project);

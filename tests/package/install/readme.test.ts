@@ -52,7 +52,7 @@ afterAll(async () => {
 
 describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest Vitest and msw', (manager) => {
   // Vitest's default of 5 s is too short on a machine that runs labs at the same time.
-  const vitest = `${manager === 'npm' ? 'npx' : 'pnpm exec'} vitest run --reporter=verbose --testTimeout=120000 --hookTimeout=120000`;
+  const vitest = `${manager === 'npm' ? 'npx' : 'pnpm exec'} vitest run --reporter=tree --testTimeout=120000 --hookTimeout=120000`;
   let project: string;
 
   async function write(name: string, text: string): Promise<void> {
@@ -100,11 +100,11 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
     const fault = await lab.inject('node-on-sqlite', { on: 'aisbf-3' });
     const red = await user.shell(`${vitest} specs`, project);
     await fault.revert();
-    for (const line of shown('README.md', '× specs/').trim().split('\n')) expect(red.output).toContain(line);
+    for (const line of shown('README.md', '× finding').trim().split('\n')) expect(red.output).toContain(line);
     expect(red.exitCode).toBe(1);
 
     const green = await succeed(vitest, project);
-    expect(green).toContain('✓ specs/support-bot.yaml > the bot looks up the order > on node-3');
+    expect(green).toContain('✓ the bot looks up the order > on node-3');
     expect(green).toContain('✓ src/port.test.ts');
     expect(green).toContain('✓ src/msw.test.ts > no other request gets out');
   });

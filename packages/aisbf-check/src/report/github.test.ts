@@ -40,7 +40,8 @@ test('text from a node cannot end a line, a title or a command', () => {
 });
 
 test('a waived finding gets no annotation', () => {
-  expect(render([aFinding({ waived: { reason: 'known', expires: '2030-01-01' } })])).toBe('');
+  const passed = viewOf([judged({ check: 'node-health', node: 'n1' }, 'pass', 'healthy')]);
+  expect(render([aFinding({ waived: { reason: 'known', expires: '2030-01-01' } })], passed)).toBe('');
 });
 
 test('a run that is inconclusive says which check has no result', () => {

@@ -17,10 +17,10 @@ function mayCall(tool: string, { tools, toolChoice, endsWithToolResult }: Comple
   return tools.includes(tool) && toolChoice !== 'none' && (!endsWithToolResult || when?.after !== undefined);
 }
 
-function scriptedAnswer({ when, text, json, toolCall }: ScriptRule, request: Completion): ChatAnswer | undefined {
+function scriptedAnswer({ when, text, json, toolCall, toolCalls = [] }: ScriptRule, request: Completion): ChatAnswer | undefined {
   if (text !== undefined) return { text };
   if (json !== undefined) return { text: JSON.stringify(json) };
-  const calls = [toolCall ?? []].flat().map((call) => ({ name: call.name, arguments: JSON.stringify(call.arguments ?? {}) }));
+  const calls = [toolCall ?? toolCalls].flat().map((call) => ({ name: call.name, arguments: JSON.stringify(call.arguments ?? {}) }));
   return calls.length > 0 && calls.every(({ name }) => mayCall(name, request, when)) ? { text: '', calls } : undefined;
 }
 

@@ -121,7 +121,8 @@ describe('embeddings', () => {
 });
 
 test.each([
-  [[{ text: 'a', json: 1 }], 'script[0]: a rule needs exactly one of text, json, toolCall, embedding'],
+  [[{ text: 'a', json: 1 }], 'script[0]: a rule needs exactly one of text, json, toolCall, toolCalls, embedding'],
+  [[{ toolCall: [{ name: 'a' }] }], 'script[0].toolCall: a list of calls belongs under toolCalls'],
   [[{ when: { prompt: 'a' }, text: 'a' }], 'script[0].when: Unrecognized key: "prompt"'],
   [[{ when: { provider: 'omega' }, text: 'a' }], 'there is no provider omega. Please use one of alpha.'],
 ])('the script %j is rejected', (script, message) => {

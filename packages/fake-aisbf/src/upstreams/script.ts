@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 const MAX_EMBEDDING_SIZE = 16_384;
-const REPLY_KEYS = ['text', 'json', 'toolCall', 'embedding'] as const;
+const REPLY_KEYS = ['text', 'json', 'toolCall', 'toolCalls', 'embedding'] as const;
 
 const conditionSchema = z.strictObject({
   provider: z.string().optional(),
@@ -15,7 +15,10 @@ const conditionSchema = z.strictObject({
 
 export const embeddingSizeSchema = z.int().min(1).max(MAX_EMBEDDING_SIZE);
 
-const toolCallSchema = z.strictObject({ name: z.string(), arguments: z.record(z.string(), z.json()).optional() });
+const toolCallSchema = z.strictObject(
+  { name: z.string(), arguments: z.record(z.string(), z.json()).optional() },
+  { error: ({ input }) => (Array.isArray(input) ? 'a list of calls belongs under toolCalls' : undefined) },
+);
 
 const ruleSchema = z
   .strictObject({
@@ -23,8 +26,9 @@ const ruleSchema = z
     text: z.string().optional(),
     /** The provider replies with this value, serialised as JSON. */
     json: z.json().optional(),
-    /** A list makes parallel calls. */
-    toolCall: z.union([toolCallSchema, z.array(toolCallSchema).min(1)]).optional(),
+    toolCall: toolCallSchema.optional(),
+    /** The provider makes these calls in parallel. */
+    toolCalls: z.array(toolCallSchema).min(1).optional(),
     embedding: z.union([z.array(z.number()), z.strictObject({ size: embeddingSizeSchema })]).optional(),
   })
   .refine((rule) => REPLY_KEYS.filter((key) => rule[key] !== undefined).length === 1, {

@@ -50,4 +50,3 @@ export const replaySchema = z.strictObject({
 export type Replay = z.infer<typeof replaySchema>;
 export type ReplayedResponse = z.infer<typeof responseSchema>;
 export type RequestKind = z.infer<typeof requestKindSchema>;
-export type ProviderRule = z.infer<typeof providerRuleSchema>;

@@ -110,9 +110,9 @@ test('derives a lab from the recorded cluster and lists what it had to invent', 
   expect({ undeclared, upstreamHeader }).toEqual({ undeclared: ['redis', 'neighbours'], upstreamHeader: false });
   expect(madeUp).toEqual([
     'These rotations have simulated members: unlisted.',
-    'The lab leaves out draining nodes: old.',
+    'The lab omits draining nodes: old.',
     expect.stringMatching(/AISBF \d/),
-    'The lab leaves out routes that belong to users: mine.',
+    'The lab omits routes that belong to users: mine.',
   ]);
 });
 

@@ -200,7 +200,7 @@ export function labShapeFromListings(cluster: Cluster, listings: RecordedListing
     cluster.routes.some((route) => route.identities.length > 0 && parseModel(route.model)?.id === id);
   const departures = [
     ...(declaredRelease === release ? [] : [releaseNote]),
-    ...noteOn('The lab leaves out routes that belong to users:', unsupportedRoutes),
+    ...noteOn('The lab omits routes that belong to users:', unsupportedRoutes),
   ];
   return {
     spec: {
@@ -223,7 +223,7 @@ export function labShapeFromListings(cluster: Cluster, listings: RecordedListing
       ...(listings.providers.size === 0 ? ['Providers are simulated, because the record does not list them.'] : []),
       ...noteOn('These rotations have simulated members:', rotations.inventedIds),
       ...noteOn('These autoselects have simulated choices:', autoselects.inventedIds.filter(isCalled)),
-      ...noteOn('The lab leaves out draining nodes:', drainingNodes),
+      ...noteOn('The lab omits draining nodes:', drainingNodes),
       ...departures,
     ],
   };

@@ -66,8 +66,8 @@ function callReplies(calls: readonly ModelCall[]): readonly ScriptRule[] {
   return calls
     .toSorted((left, right) => demandOf(right) - demandOf(left))
     .flatMap((call) => {
-      const [first, ...others] = callsNeededBy(call).map((needed) => madeUpCall(needed, call.tools));
-      return first === undefined ? [] : { toolCall: others.length === 0 ? first : [first, ...others] };
+      const toolCalls = callsNeededBy(call).map((needed) => madeUpCall(needed, call.tools));
+      return toolCalls.length === 0 ? [] : { toolCalls };
     });
 }
 

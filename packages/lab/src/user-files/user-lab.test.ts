@@ -73,7 +73,7 @@ test('a lab has an autoselect even if nothing names one, because released nodes 
 
 test('the providers give the responses that specs expect, the longest prompt first', async () => {
   expect(planLabFor((await load(CLUSTER)).cluster).options.script).toEqual([
-    { when: { contains: 'Where is order' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
+    { when: { contains: 'Where is order' }, toolCalls: [{ name: 'get_order', arguments: { id: 4711 } }] },
     { when: { contains: 'Where' }, text: 'here' },
     { when: { provider: 'own', model: 'embed', contains: '' }, embedding: { size: 1536 } },
   ]);

@@ -40,7 +40,3 @@ export function commandsOf(program: string, words: readonly string[] = []): Read
     ...children.map((name) => commandsOf(program, [...words, name])),
   );
 }
-
-/** Reads the lab's faults and their targets from the help of `lab`. */
-export const faultsOf = (program: string): readonly string[] =>
-  rowsOf(help(program, ['lab']), 'Faults').map(([term]) => term.split(' ')[0] ?? '');

@@ -3,7 +3,6 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { packagesOf, programOf } from './checkout.js';
-import { faultsOf } from './commands.js';
 
 /** The ids that users put into waivers, filters, dashboards and tickets. */
 export interface Ids {
@@ -20,6 +19,12 @@ function checksOf(checkout: string): readonly string[] {
     throw new Error(`Failed to find the checks in ${checkout}: it has no aisbf-check. Please name a checkout of it.`);
   const code = `const { allChecks } = await import(${JSON.stringify(pathToFileURL(index.code).href)}); console.log(JSON.stringify(allChecks.map(({ id }) => id)));`;
   return JSON.parse(execFileSync(process.execPath, ['--input-type=module', '-e', code], { encoding: 'utf8' }));
+}
+
+/** Reads the lab's faults and their targets from the list that users see. */
+function faultsOf(program: string): readonly string[] {
+  const page = execFileSync(process.execPath, [program, 'explain', 'faults'], { encoding: 'utf8', env: { ...process.env, NO_COLOR: '1' } });
+  return [...page.matchAll(/^ {2}\* ([\w:/-]+)(?: R)?$/gm)].map(([, usage = '']) => usage);
 }
 
 export const idsOf = (checkout: string): Ids => ({

@@ -193,7 +193,7 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
     name: 'a rejected request',
     isAboutRequest: true,
     firstCheck: ({ reporter, param, isGateway }) =>
-      `Compare ${param === undefined ? 'the request' : `the parameter ${param}`} with what the quoted error asks for. If the same request used to work, find what changed at ${reporter}: ${isGateway ? 'a rule or filter' : 'the model or its API'}.`,
+      `Compare ${param === undefined ? 'the request' : `the parameter ${param}`} with what the quoted error requires. If the same request used to work, find what changed at ${reporter}: ${isGateway ? 'a rule or filter' : 'the model or its API'}.`,
   },
   'not-found': {
     name: 'an unknown path',

@@ -23,7 +23,7 @@ export const specFails = {
       title: { one: 'Nodes drop {fields}, so spec "{name}" fails', several: 'Nodes drop {fields}, so several specs fail' },
       layer: 'node',
       firstCheck:
-        'No node of this release forwards {fields}, so changing the provider or route will not help. Ask for the same result in the prompt or with a tool, or have the application call the provider itself.',
+        'No node of this release forwards {fields}, so changing the provider or route will not help. Get the same result through the prompt or a tool, or have the application call the provider itself.',
     },
     varies: {
       title: { one: 'Spec "{name}" fails intermittently', several: 'Several specs fail intermittently' },

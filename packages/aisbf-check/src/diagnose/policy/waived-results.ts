@@ -1,9 +1,8 @@
-import { casesOfCheck, isPassedCase, providersOf } from '../../judge/result-queries.js';
+import { providersOf } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import { specNameOf } from '../../specs/short-forms.js';
 import { specOf } from '../../specs/spec-of.js';
-import { metCooldown } from '../resolve/missing-results.js';
 import { passedOnOtherTarget } from './declared-routes.js';
 import { isAbout } from './waivers.js';
 
@@ -26,16 +25,9 @@ function namesOnlyOtherSpecs(finding: Finding, { cell }: JudgedCase, { ctx: { cl
   return waivers.length > 0 && waivers.every(({ specs }) => specs?.includes(spec.name) === false);
 }
 
-/** Nodes share their cooldowns, so the waived failures of one node can stop a route that has just worked on another. */
-function workedUntilCooldown(view: RunView, testCase: JudgedCase): boolean {
-  const { check, route, node } = testCase.cell;
-  const isOfRoute = ({ cell }: JudgedCase): boolean => route !== undefined && cell.route === route && cell.node === node;
-  return metCooldown(testCase, view) && casesOfCheck(view, check).filter(isOfRoute).some(isPassedCase);
-}
-
 /**
- * A waived failure can keep declared tests from being sent. Its waiver covers such a test if the test needs the waived component, or if it
- * passed on another target, or if its route worked until a cooldown. Nothing is known of any other test.
+ * A waived failure can keep declared tests from being sent. Its waiver covers a spec only if the spec needs the waived component, or passed
+ * on another target. It covers each route that it stopped, because released waivers rely on that.
  * @param ownFindings the findings that list this test
  */
 export const waivesMissingResult = (
@@ -51,5 +43,5 @@ export const waivesMissingResult = (
         ownFindings.includes(finding) ||
         involvesEachKind(testCase, finding.culprits) ||
         passedOnOtherTarget(view, testCase) ||
-        workedUntilCooldown(view, testCase),
+        specOf(view.ctx.cluster, testCase.cell) === undefined,
     );

@@ -43,6 +43,6 @@ describe('chats over a rotation whose members are unknown', () => {
 
   it('are never sent without their group, because nothing could stop them', () => {
     const { sentinel: _sentinel, ...chat } = { ...chatTo(n1, 'alice', 'x').chat, kind: 'rotation' as const, providers: undefined };
-    expect(new ProviderGuard(false).forbids({ ...chatTo(n1, 'alice', 'x'), chat }, ['n1'])).toContain('is unknown');
+    expect(new ProviderGuard(false).forbids({ ...chatTo(n1, 'alice', 'x'), chat }, ['n1'])).toContain('are unknown');
   });
 });

@@ -6,7 +6,7 @@ import { describeMatch, describeResponse, findingRows, lostToolsLines, rows } fr
 import type { SearchOnFiles } from './reproduce-on-files.js';
 
 function whyNotReproduced({ best, otherNodes, test }: SearchOnFiles): string {
-  if (best === undefined) return 'the record has no failed spec to run on your files. Please write one, or leave out --config';
+  if (best === undefined) return 'the record has no failed spec to run on your files. Please write one, or omit --config';
   const { failed, likeness } = best.trial;
   if (failed !== undefined) return `the specs could not run in the lab: ${failed.replaceAll(/\s*\n\s*/g, ' ')}`;
   if (test !== undefined) return 'your files give only some of the findings';

@@ -63,7 +63,7 @@ export const providerRejectsCalls = {
       },
       fix: 'credentials',
       firstCheck: {
-        one: 'Ask the owner of {suspect} to enter a valid key in the dashboard. It is stored in a row of user_providers, not on the nodes.',
+        one: 'Have the owner of {suspect} enter a valid key in the dashboard. It is stored in a row of user_providers, not on the nodes.',
         several:
           'Look at the stored keys of {suspects} in the table user_providers: did a migration, a restore or a new encryption key corrupt them all?',
       },
@@ -71,7 +71,7 @@ export const providerRejectsCalls = {
     request: {
       title: { one: 'Provider {suspect} rejects the request with {error}', several: '{suspects} reject the request with {error}' },
       fix: null,
-      firstCheck: 'Compare the request with what the quoted error from {suspects} asks for.',
+      firstCheck: 'Compare the request with what the quoted error from {suspects} requires.',
       adviceFits: [],
     },
     forbidden: {
