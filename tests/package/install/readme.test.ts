@@ -106,7 +106,7 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
     const green = await succeed(vitest, project);
     expect(green).toContain('✓ the bot looks up the order > on node-3');
     expect(green).toContain('✓ src/port.test.ts');
-    expect(green).toContain('✓ src/msw.test.ts > no other request gets out');
+    expect(green).toContain('✓ no other request gets out');
   });
 
   test("the fake node's examples type-check, and print what they show", async () => {
