@@ -1,5 +1,6 @@
 import { configDefaults, defineConfig, type TestUserConfig } from 'vitest/config';
 import { isQuickRun, QUICK_FILES } from './tests/support/quick-files.js';
+import { drawSample } from './tests/support/sample.js';
 import { SlowFirst } from './tests/support/slow-first.js';
 
 // allure-vitest changes how tests are run (a runner and a set-up file of its own), so it is asked for.
@@ -30,6 +31,10 @@ const FAULTS = 'tests/diagnosis/faults/**/*.test.ts';
 
 /** `npm test -- --all` names the heavy files that it did not draw. */
 const NOT_DRAWN = process.env['AISBF_CHECK_NOT_DRAWN']?.split(',').filter(Boolean) ?? [];
+
+/** Fake nodes run all of these. A release does not change, so a run that draws takes one of them on released nodes. */
+const CONTRACTS = ['contract', 'outages', 'provider-types'].map((name) => `tests/contract/${name}.test.ts`);
+const RELEASED_CONTRACTS = NOT_DRAWN.length === 0 ? CONTRACTS : drawSample(CONTRACTS, 1, Number(process.env['AISBF_CHECK_SEED']));
 
 export default defineConfig({
   resolve: { tsconfigPaths: true },
@@ -92,7 +97,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'released',
-          include: [RELEASED, 'tests/contract/{contract,outages,provider-types,verify}.test.ts'],
+          include: [RELEASED, ...RELEASED_CONTRACTS, 'tests/contract/verify.test.ts'],
           exclude: [RELEASED_CONTAINERS],
           env: { AISBF_CHECK_REAL: '1', AISBF_CHECK_KIND: process.env['AISBF_CHECK_KIND'] ?? 'real' },
           maxWorkers: 1,

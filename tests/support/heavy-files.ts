@@ -11,7 +11,7 @@ interface Group {
 /** Catalogues of faults, records and inputs. They run as a sample, to keep `.ci/run` within its time. A user's path never belongs here. */
 export const HEAVY_FILES: Readonly<Record<string, Group>> = {
   nativeFaults: {
-    budgetSeconds: 200,
+    budgetSeconds: 150,
     files: {
       'diagnosis/faults/similar-faults': 150,
       'diagnosis/faults/closed-loop': 80,
@@ -35,7 +35,10 @@ export const HEAVY_FILES: Readonly<Record<string, Group>> = {
       'probe/bad-targets/every-check': 155,
       'diagnosis/corpus/first-finding': 270,
       'lab/init-files': 100,
-      'lab/released/faults': 180,
+      'package/install/peer-versions': 90,
+      // Released nodes have the machine to themselves, so each of these takes the whole budget.
+      'lab/released/faults': 270,
+      'lab/released/upgrade': 270,
     },
   },
 };

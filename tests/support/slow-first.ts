@@ -23,6 +23,9 @@ const SLOW_PATHS = [
   'tests/probe/grants',
   'tests/docs/shown-commands',
   'tests/cli/run',
+  'tests/cli/rollout',
+  'tests/package/compatibility/',
+  'tests/probe/simulation',
   'tests/integrations/reports/allure',
 ] as const;
 

@@ -8,13 +8,14 @@ import { aFinding } from '../../../packages/aisbf-check/testing/report/a-view.js
 import type { DrillReport } from '../../../packages/lab/src/drill/report.js';
 import { writeReproduction } from '../../../packages/lab/src/reproduce/write-reproduction.js';
 import { labSpec } from '../../../packages/lab/src/spec/lab-spec.js';
-import { drawSample } from '../../support/sample.js';
+import { drawSample, takesAllCases } from '../../support/sample.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
 import { type RootlessDocker, startRootlessDocker, whyRootlessIsUnavailable } from './support/rootless-docker.js';
 
 const MINUTES = 60_000;
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const SYMPTOMS = ['every-other-request-fails', 'dashboard-change-not-visible', 'cache-across-environments', 'token-works-here-not-there'];
+const SLOW_SYMPTOMS = ['dashboard-change-not-visible', 'cache-across-environments'];
+const SYMPTOMS = ['every-other-request-fails', 'token-works-here-not-there', ...(takesAllCases() ? SLOW_SYMPTOMS : [])];
 const RUN_SCENARIOS = `
 import { ScenarioRunner } from 'aisbf-check/lab/scenarios';
 const runner = new ScenarioRunner({ engine: 'auto' });
