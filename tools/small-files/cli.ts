@@ -57,7 +57,7 @@ interface Judged {
 }
 
 /** These findings say what fails, and name no cause. */
-const WITHOUT_CAUSE = ['spec-fails', 'everything-fails', 'unattributed', 'coverage-too-small'];
+const WITHOUT_CAUSE = ['spec-fails', 'everything-fails', 'every-chat-fails', 'unattributed', 'coverage-too-small'];
 
 /** A route has another id in each file. */
 const withoutRouteId = (component: string): string => component.replace(/^route .*/, 'route');

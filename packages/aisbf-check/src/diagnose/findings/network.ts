@@ -175,6 +175,7 @@ export const everyChatFails = {
       ],
       firstCheck: "From a node's machine, time one request to the endpoint of a provider, and compare it with a chat through that node.",
     },
+    timeouts: { title: 'Every chat is slow, and some time out' },
     'server-error': {
       title: 'Every chat fails with a server error on every node and provider',
       layer: 'node',

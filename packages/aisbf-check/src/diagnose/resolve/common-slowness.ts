@@ -3,16 +3,20 @@ import { casesWithIds, failsWith, isFailedCase, unique } from '../../judge/resul
 import type { RunView } from '../../judge/run-view.js';
 import { chatsIfAllAreSlow } from '../../patterns/standstills.js';
 import { sentExchanges } from '../describe/expectation.js';
+import { chatsOf } from '../facts/answerers.js';
+import { timedOut } from '../facts/node-states.js';
+import { isCompleted } from '../facts/provider-calls.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
 import { isAttributed } from '../locate/cases/attributed-claim.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
+import { failuresOf, type Law } from './laws/law.js';
 
 /** The quickest chats of all providers on all nodes are alike if they differ by at most this factor. */
 const MAX_SPREAD = 2;
 
 /** If all chats are slow alike, chance decides which of them exceed a limit. The claims about those chats are then one observation. */
-export function withCommonSlowness(view: RunView, claims: readonly Claim[]): readonly Claim[] {
+function withLateChatsAsOne(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const [aboutLateChats, others] = partition(claims, (claim) => {
     // A rule names a store only on that store's own evidence.
     if (!isAttributed(claim) && claim.finding.culprits.some(({ factor }) => factor === 'store')) return false;
@@ -38,3 +42,28 @@ export function withCommonSlowness(view: RunView, claims: readonly Claim[]): rea
   });
   return [...others, { ...claim, replaced: aboutLateChats }];
 }
+
+/** A chat that nearly timed out is no control for one that did. If there are no others, rates cannot locate the time-outs. */
+function withTimeoutsAsOne(view: RunView, claims: readonly Claim[]): readonly Claim[] {
+  const [aboutTimeouts, others] = partition(claims, (claim) => {
+    const failed = failuresOf(view, claim);
+    return isAttributed(claim) && failed.length > 0 && failed.every(timedOut);
+  });
+  const failures = aboutTimeouts.flatMap((claim) => failuresOf(view, claim));
+  if (unique(failures.flatMap(({ cell }) => cell.node ?? [])).length < 2) return claims;
+  const chatMs = new Map(chatsOf(view).map(({ request, tookMs }) => [request.key, tookMs]));
+  const completedMs = chatsOf(view).flatMap((chat) => (isCompleted(chat) ? chat.tookMs : []));
+  const fastestMs = Math.min(...completedMs);
+  const wasClose = (key: string): boolean => (chatMs.get(key) ?? Number.POSITIVE_INFINITY) <= MAX_SPREAD * fastestMs;
+  if (completedMs.length === 0 || !failures.every(({ verdict }) => verdict.evidence.some(wasClose))) return claims;
+  const claim = makeClaim('every-chat-fails', {
+    finding: { id: 'every-chat-fails', variants: ['slow', 'timeouts'], values: {} },
+    suspects: [wholeClusterSuspect],
+    facts: [`even the fastest chat took ${fastestMs} ms, more than half of the time limit`],
+    explains: aboutTimeouts.flatMap(({ explains }) => casesWithIds(view, explains)),
+    comparedWith: 'same-checks',
+  });
+  return [...others, { ...claim, replaced: aboutTimeouts }];
+}
+
+export const withCommonSlowness: Law = (view, claims) => withTimeoutsAsOne(view, withLateChatsAsOne(view, claims));
