@@ -9,6 +9,7 @@ import { dueAlerts } from '../../../packages/nightly/src/alerts/due-alerts.js';
 import { type FindDueAlerts, type NotifyTarget, sendAlertsToAllChannels } from '../../../packages/nightly/src/alerts/send-through-all.js';
 import type { FindingEpisode } from '../../../packages/nightly/src/history/episodes.js';
 import { HistoryStore } from '../../../packages/nightly/src/history/store.js';
+import { certificateFor } from '../../support/certificates.js';
 import { CLOSED_URL } from '../../support/closed-url.js';
 import { startForwardProxy } from '../../support/forward-proxy.js';
 import { startReceivers } from '../nightly/receivers.js';
@@ -203,12 +204,13 @@ test('silent servers block no other channel, and the next run delivers', async (
 test.each(['smtps', 'smtp'])('mail over %s is encrypted, and the certificate is verified', async (scheme) => {
   const encrypted: boolean[] = [];
   const server = new SMTPServer({
+    ...certificateFor('127.0.0.1', 1),
     secure: scheme === 'smtps',
     authOptional: true,
     disableReverseLookup: true,
     onData: (stream, { secure }, done) => void stream.resume().on('end', () => encrypted.push(secure) && done()),
   });
-  // The first client rejects the built-in certificate and disconnects.
+  // The first client rejects the self-signed certificate and disconnects.
   server.on('error', () => undefined).listen(0, '127.0.0.1');
   onTestFinished(() => new Promise<void>((resolve) => server.close(resolve)));
   await once(server.server, 'listening');
