@@ -57,7 +57,7 @@ test("README's path from a fresh clone: the spec is sent, passes, and fails on a
 
   await lab.inject('node-on-sqlite', { on: 'aisbf-3' });
   await writeFile(join(project, 'aisbf-check.yaml'), shownCluster.replace(/^nodes: .*/, `nodes: ${JSON.stringify(urls)}`));
-  const broken = await npx('vitest', 'run');
+  const broken = await npx('vitest', 'run', '--reporter=tree');
   for (const line of shownAfter('```text').split('\n')) expect(broken.stdout).toContain(line);
   expect(broken.exitCode).toBe(1);
 });
