@@ -121,5 +121,6 @@ test('the files at the top of README give the tests shown there', { timeout: 5 *
   const { tests } = await withFaults([fault.on(lab, target)], () => suite(folder, join(folder, 'aisbf-check.yaml')));
   const marks: Readonly<Record<string, string>> = { passed: '✓', failed: '×' };
   const shown = /^```text\n(.*?)\n```$/ms.exec(readme)?.[1];
-  expect(tests.map(({ status, name }) => `${marks[status]} ${name}`)).toEqual(shown?.split('\n'));
+  const lines = tests.map(({ status, name }) => `${marks[status]} ${name.replace('specs/support-bot.yaml > ', '')}`);
+  expect(lines).toEqual(shown?.split('\n'));
 });

@@ -44,7 +44,7 @@ const originals = [
 
 const script = [
   SPLIT_REPLY,
-  { when: { contains: 'both orders' }, toolCall: [{ name: 'get_order' }, { name: 'get_order' }] },
+  { when: { contains: 'both orders' }, toolCalls: [{ name: 'get_order' }, { name: 'get_order' }] },
   { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
   { when: { contains: 'status as JSON' }, json: { status: 'shipped' } },
   { when: { contains: 'Classify' }, json: { topic: 'shipping' } },
