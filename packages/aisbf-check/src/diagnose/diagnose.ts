@@ -102,7 +102,8 @@ export function diagnoseFully(
   }));
   const [implied, unclear] = partition(findingsOfUnclearSpecs(view), (finding) => hasComeTrue(finding, claims));
   const withoutClaim = [...findingsOfMissingNodes(cluster), ...coverageFindingsOf(view), ...unclear].map((finding) => ({ finding }));
-  const findings = applyWaivers(view, [...described, ...withoutClaim], now, implied);
+  const proposed = () => claimsByRules(ruleView, rules, []).map(({ finding }) => finding);
+  const findings = applyWaivers(view, [...described, ...withoutClaim], now, () => [...implied, ...proposed()]);
   // applyWaivers keeps the order and only appends findings, so each claim has the index of its finding.
   const causes = claims.flatMap((claim, index): readonly Cause[] => {
     const finding = findings[index];

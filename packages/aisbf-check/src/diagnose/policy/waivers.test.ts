@@ -34,6 +34,19 @@ describe('a waiver', () => {
     expect(longer?.waived?.daysLeft).toBe(27);
   });
 
+  it('covers a finding about the whole cluster only if it lists every node', () => {
+    const record = stored('database-name-leads-to-two-servers');
+    const id = 'node-workers-differ';
+    const nodes = record.started.cluster.nodes.map((node) => node.id);
+    expect(brief([waiver({ finding: id, culprits: nodes })], record)).toEqual([{ id, waived: true }]);
+    expect(brief([waiver({ finding: id, culprits: nodes.slice(1) })], record)).toEqual([{ id, waived: false }]);
+  });
+
+  it('is still in use if another finding explains its failure, but does not cover that finding', () => {
+    const record = stored('web-page-upstream-and-redis-password');
+    expect(brief([waiver({ finding: 'balancer-replaces-errors', culprits: ['balancer'] })], record)).toEqual(brief([], record));
+  });
+
   it('may name culprits with their factor', () => {
     expect(brief([waiver({ culprits: ['node:guwebalo'] })])).toEqual([{ ...down, waived: true }]);
   });

@@ -1,4 +1,4 @@
-import { intersection, isSubset, zip } from 'es-toolkit';
+import { difference, differenceBy, intersection, isEqual, isSubset, zip } from 'es-toolkit';
 import type { Cluster, Waiver } from '../../cluster-file/cluster.js';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { hostOf } from '../../cluster-file/dns-names.js';
@@ -11,6 +11,7 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import { specNameOf } from '../../specs/short-forms.js';
 import { describeFinding } from '../describe/describe-finding.js';
 import type { NamedFinding } from '../describe/named-finding.js';
+import { wholeClusterSuspect } from '../facts/suspects.js';
 import { catalogue, findDefinition } from '../findings/catalogue.js';
 import type { Claim } from '../rule.js';
 import { currentFindingId } from './finding-aliases.js';
@@ -73,6 +74,14 @@ function withNodeIds(waiver: Waiver, { culprits }: Named, { nodes }: Cluster): W
   return { ...waiver, culprits: waiver.culprits.flatMap(idsOf) };
 }
 
+/** A finding about every node blames the cluster as a whole. A waiver that lists every node means the same. */
+function withWholeCluster(waiver: Waiver, { culprits }: Named, { nodes }: Cluster): Waiver {
+  const isListed = (level = ''): boolean => waiver.culprits.some((written) => matchesSuspect(written, { factor: 'node', level }));
+  const isSame =
+    isEqual(culprits, [wholeClusterSuspect]) && nodes.length > 0 && nodes.every(({ id, dns }) => isListed(id) || isListed(dns));
+  return isSame ? { ...waiver, culprits: [wholeClusterSuspect.level] } : waiver;
+}
+
 /** A finding as waivers see it, with the findings that it replaced. */
 interface Subject extends Named, Pick<Finding, 'severity' | 'unmet'> {
   readonly failures?: readonly CaseId[];
@@ -88,7 +97,7 @@ function subjectOf(view: RunView, { finding, explains, replaced = [] }: Claim, w
 
 /** Returns the waivers that name the subject itself, and the failures of specs that they leave out. */
 function matchOf(cluster: Cluster, subject: Subject, written: readonly Waiver[]) {
-  const waivers = written.map((waiver) => withNodeIds(waiver, subject, cluster));
+  const waivers = written.map((waiver) => withWholeCluster(withNodeIds(waiver, subject, cluster), subject, cluster));
   const waiversOf = (failure: SpecFailure) =>
     waiversFor(
       subject,
@@ -167,13 +176,13 @@ function waiverFinding(finding: NamedFinding, waiver: Waiver): Finding {
 /**
  * Marks the findings that a waiver in the cluster file tolerates; they stay listed. Adds a finding for each waiver that has expired or
  * matches nothing. A waiver whose subject was not tested is not reported as unused.
- * @param implied findings that are not reported because another says as much. Their waivers count as used
+ * @param implied returns the findings that are not reported because another says as much. Their waivers count as used
  */
 export function applyWaivers(
   view: RunView,
   worded: readonly { readonly finding: Finding; readonly claim?: Claim }[],
   now: Date,
-  implied: readonly Finding[] = [],
+  implied: () => readonly Subject[] = () => [],
 ): readonly Finding[] {
   const { cluster } = view.ctx;
   if (cluster.waivers.length === 0) return worded.map(({ finding }) => finding);
@@ -195,8 +204,10 @@ export function applyWaivers(
     .map((waiver) =>
       waiverFinding({ id: 'waiver-expired', values: { finding: waiver.finding, date: waiver.expires, reason: waiver.reason } }, waiver),
     );
-  const used = [...subjects, ...implied].flatMap(withParts).flatMap((subject) => matchOf(cluster, subject, active).used);
-  const unusedWaivers = active.filter((waiver) => !used.includes(waiver) && !isUntested(view, waiver));
+  const usedBy = (all: readonly Subject[]): readonly Waiver[] => all.flatMap((subject) => matchOf(cluster, subject, active).used);
+  const reported = subjects.flatMap(withParts);
+  const unmatched = difference(active, usedBy(reported)).filter((waiver) => !isUntested(view, waiver));
+  const unusedWaivers = unmatched.length === 0 ? [] : difference(unmatched, usedBy(differenceBy(implied(), reported, fingerprintOf)));
   const unusedFindings = unusedWaivers.map((waiver) => waiverFinding({ id: 'waiver-unused', values: { finding: waiver.finding } }, waiver));
   return [...marked, ...expiredFindings, ...unusedFindings];
 }
