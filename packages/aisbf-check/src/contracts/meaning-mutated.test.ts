@@ -128,6 +128,11 @@ describe('a failure that is formatted as a completion', () => {
     expect(contract.chatSchema.safeParse(response.json).success).toBe(false);
   });
 
+  it('reached a provider if it quotes an error, although it counts no model as attempted', () => {
+    const body = Object.assign({}, response.json, { attempted_count: 0 });
+    expect(contract.meaningOf(jsonView(429, body)).reachedProvider).toBe(true);
+  });
+
   it('reached no provider if every member was already in cooldown', () => {
     expect(contract.meaningOf(viewOf(recorded('chat-all-fail', 'all-in-cooldown'))).reachedProvider).toBe(false);
     expect(contract.meaningOf(viewOf(recorded('chat-failures', 'all-in-cooldown-stream'))).reachedProvider).toBe(false);

@@ -60,11 +60,13 @@ function meaningOfCompletion(response: ResponseView): ChatMeaning | undefined {
   if (failed.success) {
     const text = failed.data.choices[0]?.message.content ?? '';
     // If there was no attempt, every member was already suspended after earlier failures, and no provider was called.
-    const hasAttempted = (failed.data.attempted_count ?? 0) > 0;
+    // The count leaves out a member whose first error began a cooldown, as a 429 does. That error is still quoted.
+    const failure = parseRotationFailure(text);
+    const hasAttempted = (failed.data.attempted_count ?? 0) > 0 || failure.lastError !== undefined;
     return meaning('all-providers-failed', hasAttempted, firstLine(text), {
       completionId: failed.data.id,
       text,
-      ...parseRotationFailure(text),
+      ...failure,
     });
   }
   if (response.status < 200 || response.status > 299) return undefined;

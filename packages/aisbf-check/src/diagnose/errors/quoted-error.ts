@@ -61,7 +61,9 @@ const areRelayed = (errorClass: QuotedError['errorClass'], errors: readonly Exch
 
 function partiesOf(errorClass: QuotedError['errorClass'], errors: readonly ExchangeWithResponse[]): Parties {
   const node = commonName(errors.map(({ request, http }) => request.factors.node ?? http.servedBy?.node)) ?? 'a node';
-  const provider = commonName(errors.map(({ request }) => request.factors.provider));
+  const provider =
+    commonName(errors.map(({ request }) => request.factors.provider)) ??
+    commonName(errors.flatMap(({ reading }) => reading.meaning.failedProviders));
   const target = 'the host in the error';
   const fields = errors.map(fieldsOf);
   const authors = errors.map(({ reading }) => reading.author);

@@ -83,6 +83,14 @@ describe('a rotation that lists the members which failed', () => {
     expect(claim?.finding.title).toBe(titleFor({ id: 'provider-down', variant: 'named-by-one-node', values: { node: one } }, 'fox', 'owl'));
   });
 
+  it.each([
+    [['fox'], 'provider-rate-limits'],
+    [['fox', 'owl'], 'provider-down'],
+  ])('with the members %j and a 429 as the last error gives %s', (members, id) => {
+    const headline = "All providers in rotation 'r' failed after 5 attempts.\n**Last error:**\nClient error '429 Too Many Requests'";
+    expect(claims([instead(chats(one, rotation), allFailed(headline, 0, members))])).toMatchObject([{ finding: { id } }]);
+  });
+
   it('treats a cooldown as an effect of the failure that started it', () => {
     expect(claims([inCooldown(one, rotation, ['fox'])])).toEqual([]);
     const [claim] = claims([exhausted(one, rotation, ['fox']), inCooldown(two, another, ['fox'])]);

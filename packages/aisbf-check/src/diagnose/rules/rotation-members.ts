@@ -2,8 +2,10 @@ import { casesOfCheck, dataString, dataStrings, directChats, failedWith, plural,
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { joinAllNames } from '../describe/suspect-names.js';
+import { majorityErrorClass } from '../errors/stated-error.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { providerControlsOf } from '../facts/controls.js';
+import { errorResponsesOf } from '../facts/error-responses.js';
 import { nodeSuspect } from '../facts/suspects.js';
 import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
@@ -46,11 +48,7 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
   const skippedChats = casesOfCheck(view, 'route-matrix').filter(
     (testCase) => stoppedRoutes.includes(testCase.cell.route ?? '') && isBlockedByOtherFailure(testCase),
   );
-  return makeClaim('rotation-members', {
-    finding:
-      nodes.length > 1
-        ? { id: 'provider-down', variant: 'named-by-rotations', values: { count: nodes.length, node } }
-        : { id: 'provider-down', variant: 'named-by-one-node', values: { node } },
+  const evidence = {
     suspects: suspects.map((provider): Suspect => ({ factor: 'provider', level: provider })),
     facts: [
       `responses from ${joinAllNames(nodes)} for ${joinAllNames(routes)} report that ${joinAllNames(suspects)} failed and name no member that succeeded`,
@@ -66,7 +64,19 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
     ],
     explains: [...cases, ...chatsInCooldown, ...skippedChats],
     ...(nodes.length > 1 ? {} : { attribution: 'aliased' as const, rivals: [nodes.map(nodeSuspect)] }),
+  };
+  const failing = makeClaim('rotation-members', {
+    ...evidence,
+    finding:
+      nodes.length > 1
+        ? { id: 'provider-down', variant: 'named-by-rotations', values: { count: nodes.length, node } }
+        : { id: 'provider-down', variant: 'named-by-one-node', values: { node } },
   });
+  // A rotation quotes only its last error, so that says how a member failed only if there is no other.
+  const hasOneMember = unique(cases.flatMap(failedMembersOf)).length === 1;
+  if (!hasOneMember || majorityErrorClass(errorResponsesOf(view, cases))?.id !== 'rate-limit') return failing;
+  const limited = makeClaim('rotation-members', { ...evidence, finding: { id: 'provider-rate-limits', variant: 'named-by-rotations' } });
+  return { ...limited, replaced: [failing] };
 }
 
 /** Proposes a finding for providers that appear only in a rotation's error response. They are not declared, so no chat tested them directly. */

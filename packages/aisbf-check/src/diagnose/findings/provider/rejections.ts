@@ -19,6 +19,7 @@ export const providerRateLimits = {
     },
   ],
   firstCheck: "Look at the provider's quota, and spread the load over other members of the rotations.",
+  variants: { 'named-by-rotations': { title: 'Provider {suspect} rate-limits requests' } },
 } as const satisfies FindingDefinition;
 
 /** The default texts are for a used-up quota. The variants cover the other reasons for a rejection. */
