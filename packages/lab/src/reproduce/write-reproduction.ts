@@ -80,7 +80,13 @@ services:
 `;
 }
 
-function renderReadme({ title, firstCheck }: Finding, { trial, shape: { madeUp } }: Reproduction): string {
+/** The diagnosis of a replay is about the lab. It may name a component that is healthy in the cluster. */
+const REPLAY_TEXTS = {
+  title: 'The recorded responses give the recorded failures',
+  firstCheck: 'See what `aisbf-check judge` says about the record. The findings of this lab may name other components.',
+};
+
+function renderReadme({ title, firstCheck }: Pick<Finding, 'title' | 'firstCheck'>, { trial, shape: { madeUp } }: Reproduction): string {
   const { likeness } = trial;
   return `# ${title}
 
@@ -103,6 +109,7 @@ export async function writeReproduction(folder: string, reproduction: Reproducti
   const { shape, trial, findings, replay } = reproduction;
   const [first] = findings;
   if (first === undefined) return;
+  const texts = trial.replays ? REPLAY_TEXTS : first;
   const { spec, undeclared, upstreamHeader, script = [] } = shape;
   const lab: LabFile = {
     version: 1,
@@ -115,7 +122,7 @@ export async function writeReproduction(folder: string, reproduction: Reproducti
   };
   await mkdir(folder, { recursive: true });
   await writeFile(join(folder, LAB_FILE), `${JSON.stringify(lab, null, 2)}\n`);
-  await writeFile(join(folder, 'repro.test.ts'), renderTest(first.title, reproduction));
+  await writeFile(join(folder, 'repro.test.ts'), renderTest(texts.title, reproduction));
   await writeFile(join(folder, 'compose.yaml'), renderCompose(folder, projectFolder(process.cwd())));
-  await writeFile(join(folder, 'README.md'), renderReadme(first, reproduction));
+  await writeFile(join(folder, 'README.md'), renderReadme(texts, reproduction));
 }
