@@ -1,4 +1,4 @@
-/** What the wait before a run saw, as the ids of the nodes. */
+/** A rollout lists the ids of the nodes that did and did not change during `gate --wait`. */
 export interface Rollout {
   /** These nodes appeared, were down for a while, or changed their version. */
   readonly changed: readonly string[];

@@ -43,7 +43,6 @@ export interface RunStarted {
   readonly unknownChecks?: readonly string[];
   /** The configuration of both clusters, if the run is a `gate --against`. */
   readonly compared?: ComparedClusters;
-  /** What `gate --wait` saw before the run. */
   readonly rollout?: Rollout;
 }
 

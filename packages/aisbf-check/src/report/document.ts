@@ -40,7 +40,6 @@ export interface Document {
   readonly inconclusive: readonly Inconclusive[];
   /** Observations that are not findings, such as a failed probe that changed no result. It is absent if there are none. */
   readonly remarks?: readonly string[];
-  /** What `gate --wait` saw before the run. */
   readonly rollout?: Rollout;
   /** What the run consumed. In a merged run, a request that several shards sent counts once. */
   readonly spent: { readonly requests: number; readonly completions: number; readonly tokens?: number; readonly cost?: number };

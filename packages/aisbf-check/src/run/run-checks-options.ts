@@ -66,7 +66,7 @@ export interface RunChecksOptions {
   readonly baseline?: Baseline | undefined;
   /** The configurations that `gate --against` read from this cluster and its reference. Their differences are part of the result. */
   readonly compared?: ComparedClusters | undefined;
-  /** What `gate --wait` saw before the run. The verdict says so if nodes did not change. */
+  /** The verdict says so if nodes did not change during the wait. */
   readonly rollout?: Rollout | undefined;
   /** Aborts the run after this many milliseconds, as `signal` does. The remaining test cases are skipped. By default there is no limit. */
   readonly timeoutMs?: number | undefined;

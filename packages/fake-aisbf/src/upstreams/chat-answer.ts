@@ -3,7 +3,7 @@ import type { ProviderState } from './provider-state.js';
 import type { ToolCall } from './response.js';
 import { matchingRules, type ScriptRule } from './script.js';
 
-/** What a fake provider replies to a chat: a text or tool calls. */
+/** A fake provider replies to a chat with a text or with tool calls. */
 export interface ChatAnswer {
   readonly text: string;
   readonly calls?: readonly ToolCall[];

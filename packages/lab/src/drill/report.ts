@@ -29,7 +29,7 @@ export interface Outcome {
   readonly status: 'pass' | 'fail' | 'unknown';
   readonly failure?: 'no-answer' | 'error' | 'expectation';
   readonly reason: string;
-  /** What the node left out of the chat because of the provider's type, if that explains the failure. */
+  /** The chat failed because nodes drop this part of it for the provider's type. */
   readonly dropped?: 'tools' | 'images';
   readonly httpStatus?: number;
   readonly streamed?: boolean;

@@ -15,7 +15,7 @@ export interface Side {
 
 /** A value on which two groups of nodes differ. */
 export interface ValueDifference {
-  /** What was compared, such as `rotations`. */
+  /** The compared item, such as `rotations`. */
   readonly item: string;
   /** The keys that lead to the value, joined by dots. */
   readonly path: string;

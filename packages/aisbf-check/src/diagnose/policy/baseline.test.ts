@@ -15,7 +15,7 @@ const now = new Date('2026-05-05T12:00:00Z');
 const { view: well } = diagnosed(healthy());
 const pods = { nodes: well.ctx.cluster.nodes.map((node) => ({ ...node, dns: 'pods' })) };
 
-/** Its finding is the same wherever tests fail, so only the tests tell two runs apart. */
+/** This rule gives the same finding for all failures, so only the tests tell two runs apart. */
 const blameAll: Rule = {
   id: 'all',
   propose: ({ cells }) => [

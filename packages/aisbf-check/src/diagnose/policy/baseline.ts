@@ -15,7 +15,7 @@ export interface Baseline {
   /** The display name of the file in which that run was recorded. */
   readonly name: string;
   readonly findings: readonly Finding[];
-  /** The results of that run. Without them, a known finding is tolerated on whichever nodes its tests fail. */
+  /** The results of that run. Without them, a known finding is tolerated even if more nodes fail now. */
   readonly view?: RunView;
 }
 

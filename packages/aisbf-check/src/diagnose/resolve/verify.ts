@@ -63,7 +63,7 @@ function hasSuspectLikeControls(view: RunView, claim: Claim, kind: FactorName, i
     const rate = rateOf(isOfSuspect);
     return passed.some(isOfSuspect) ? rate <= ofControls : rate === 0 && ofControls > 0;
   };
-  // Of several routes with the same broken member, some may still work on their spares.
+  // Some routes with the same broken member may still work, because they have spares.
   return kind === 'route' ? suspects.every(isLikeControls) : suspects.some(isLikeControls);
 }
 

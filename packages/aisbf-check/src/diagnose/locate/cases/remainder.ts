@@ -44,7 +44,7 @@ function databaseErrors(view: RunView, cases: readonly JudgedCase[]): readonly A
   const nodes = unique(errors.flatMap((testCase) => servingNodeOf(testCase) ?? []));
   const affectsMostNodes = nodes.length >= 2 && nodes.length > probedNodesOf(view).length / 2;
   if (!affectsMostNodes || !errors.every(needsDatabase)) return [];
-  // A node that waits for MySQL while it looks up a token keeps other callers waiting too, whichever store they need.
+  // A node that waits for MySQL while it looks up a token also blocks requests that do not need MySQL.
   const failsToLookUp = (node = ''): boolean => errors.some((error) => isTokenProbe(error) && error.cell.node === node);
   const waiting = cases.filter((testCase) => timedOut(testCase) && failsToLookUp(testCase.cell.node));
   const callers = unique([...errors.flatMap(({ cell }) => cell.identity ?? []), ...waiting.map(({ cell }) => cell.identity)]);
