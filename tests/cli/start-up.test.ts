@@ -65,6 +65,6 @@ describe('a command loads only what it needs', () => {
     const { packages, own, stdout } = await loadedBy('diagnose', '--json');
     expect(JSON.parse(stdout)).toMatchObject({ contract: 'aisbf-0.99', spent: { completions: 0 } });
     expect(packages).toEqual([...FOR_CHECKS, '@jmespath-community/jmespath', 'cli-table3', 'semver', 'undici', 'yaml'].toSorted());
-    expect(own).toBeLessThan(80);
+    expect(own).toBeLessThan(60);
   });
 });

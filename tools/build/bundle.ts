@@ -40,18 +40,24 @@ function externalPackages(folder: string): Plugin {
 
 const ALWAYS_LOADED = ['commander', 'fastest-levenshtein', 'find-up-simple'];
 
-function isCheapToLoad(id: string, context: ChunkingContext): boolean {
-  if (!id.endsWith('.ts')) return id.startsWith('node:') || ALWAYS_LOADED.includes(id);
-  return context.getModuleInfo(id)?.importedIds.every((imported) => isCheapToLoad(imported, context)) ?? false;
+function importsOnly(packages: readonly string[], id: string, context: ChunkingContext): boolean {
+  if (!id.endsWith('.ts')) return id.startsWith('node:') || packages.includes(id);
+  return context.getModuleInfo(id)?.importedIds.every((imported) => importsOnly(packages, imported, context)) ?? false;
 }
 
-/** Rolldown would make a file of each helper that several commands share, at 2 ms a file. `--help` loads this group too. */
-const SHARED_HELPERS: CodeSplittingGroup = {
+/** Rolldown would make a file of each helper that several commands share, at 2 ms a file. */
+const sharedHelpers = (name: string, packages: readonly string[]): CodeSplittingGroup => ({
   test: /aisbf-check[\\/]src[\\/](?!checks|diagnose.findings|report.outbound)/,
   minShareCount: 2,
-  debugName: 'helpers',
-  name: (id, context) => (isCheapToLoad(id, context) ? 'helpers' : null),
-};
+  debugName: name,
+  name: (id, context) => (importsOnly(packages, id, context) ? name : null),
+});
+
+/** `--help` loads only the first group. */
+const GROUPS = [
+  sharedHelpers('helpers', ALWAYS_LOADED),
+  sharedHelpers('run-helpers', [...ALWAYS_LOADED, 'es-toolkit', 'zod', 'eventsource-parser', 'fast-json-stable-stringify']),
+];
 
 /** Joins our own modules into a few files, because Node takes longer to load hundreds of modules than to test a small cluster. */
 export async function bundle(folder: string, entries: Entries): Promise<void> {
@@ -69,7 +75,7 @@ export async function bundle(folder: string, entries: Entries): Promise<void> {
     format: 'esm',
     chunkFileNames: 'chunks/[name].js',
     comments: false,
-    codeSplitting: { groups: [SHARED_HELPERS] },
+    codeSplitting: { groups: GROUPS },
   });
   await build.close();
 }
