@@ -12,6 +12,8 @@ export interface Assessment {
   readonly document: Document;
   /** The findings that explain each test case. A test case that no finding explains has no entry. */
   readonly causes: ReadonlyMap<CaseId, readonly Finding[]>;
+  /** The test cases that some finding explains, directly or as a consequence. */
+  readonly explained?: ReadonlySet<CaseId>;
   /** The standing of each test, from which the exit code follows. */
   readonly standings?: ReadonlyMap<CaseId, Standing>;
 }

@@ -15,7 +15,7 @@ import { summarizeChecks } from './check-summary.js';
 import { inconclusiveComparison } from './comparison/comparison-rows.js';
 import { convergenceOf } from './convergence.js';
 import { coverageOf } from './coverage.js';
-import { inconclusiveDnsChanges, remarksOnDnsChanges } from './dns-changes.js';
+import { inconclusiveDnsChange, remarksOnDnsChanges } from './dns-changes.js';
 import type { CheckSummary, Document } from './document.js';
 import { inconclusiveChecksOf } from './inconclusive.js';
 import { proxyDocument } from './proxy-text.js';
@@ -59,14 +59,12 @@ export function buildDocument(
   view: RunView,
   diagnosis: Diagnosis,
   options: DocumentOptions,
-  { tests, exitCode: exitCodeOfChecks }: Settlement = settle({ ...options, ...diagnosis, view }),
+  { tests, exitCode, nodeChange }: Settlement = settle({ ...options, ...diagnosis, view }),
 ): Document {
-  const { findings, explained } = diagnosis;
+  const { findings } = diagnosis;
   const { checks, comparison } = options;
   const blocking = tests.filter(({ standing }) => blocksRun(standing)).map(({ testCase }) => testCase);
-  const untested = [...inconclusiveDnsChanges(view, explained), ...inconclusiveComparison(comparison)];
-  // A run that would pass is inconclusive (exit code 2) if its nodes changed, or a required part of the comparison could not be made.
-  const exitCode = exitCodeOfChecks === 0 && untested.length > 0 ? 2 : exitCodeOfChecks;
+  const untested = [...inconclusiveDnsChange(nodeChange), ...inconclusiveComparison(comparison)];
   const { started, decided, ended } = view.record;
   const convergence = convergenceOf(view);
   const summaries = summarizeChecks(view, checks);

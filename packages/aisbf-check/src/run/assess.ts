@@ -7,7 +7,7 @@ import { contractOf } from '../contracts/registry.js';
 import { diagnoseFully } from '../diagnose/diagnose.js';
 import { findingsByCase } from '../diagnose/diagnosis.js';
 import { applyBaseline, type Baseline } from '../diagnose/policy/baseline.js';
-import { settle } from '../diagnose/policy/settle.js';
+import { type Settlement, type SettleOptions, settle } from '../diagnose/policy/settle.js';
 import type { Rule } from '../diagnose/rule.js';
 import type { Check } from '../engine/check.js';
 import { judgeRecord } from '../judge/judge.js';
@@ -80,10 +80,17 @@ export function assessWith(
   const { compared, cluster } = record.started;
   const comparison = compared === undefined ? undefined : compareClusters(compared, cluster);
   const findings = withComparisonFindings(diagnosis.findings, comparison, record.started);
-  const settlement = settle({ ...diagnosis, findings, view, checks, failOn: options.failOn });
+  const settlement = settle({ ...diagnosis, findings, view, checks, comparison, failOn: options.failOn });
   const document = buildDocument(view, { ...diagnosis, findings }, { checks, record: options.recordPath ?? null, comparison }, settlement);
   const standings = new Map(settlement.tests.map(({ testCase, standing }) => [testCase.id, standing]));
-  return { view, document, causes: findingsByCase(diagnosis.causes), standings };
+  return { view, document, causes: findingsByCase(diagnosis.causes), explained: diagnosis.explained, standings };
+}
+
+/** Returns the verdict of an assessed run for an entry point with options of its own. */
+export function settleAssessment({ view, document, causes, explained = new Set() }: Assessment, options: SettleOptions): Settlement {
+  const { findings, comparison } = document;
+  const causeList = [...causes].flatMap(([id, ofCase]) => ofCase.map((finding) => ({ finding, cells: [id] })));
+  return settle({ ...options, view, checks: view.checks ?? [], findings, comparison, explained, causes: causeList });
 }
 
 /** Assesses a stored run with the waivers that were valid when it started. This is used for an earlier run that serves as a comparison. */

@@ -1,9 +1,10 @@
 import { omit } from 'es-toolkit';
+import type { Comparison } from '../../changes/against/comparison.js';
 import type { Check } from '../../engine/check.js';
 import { notEvaluated } from '../../engine/results.js';
-import { hasCode, hasErrorClass, isFailedCase, isPassedCase } from '../../judge/result-queries.js';
+import { dataString, hasCode, hasErrorClass, isFailedCase, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { caseId } from '../../model/case-id.js';
+import { type CaseId, caseId } from '../../model/case-id.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { blocksRun, type Standing } from '../../model/standing.js';
 import type { Severity } from '../../model/test-case.js';
@@ -13,15 +14,26 @@ import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { specOf } from '../../specs/spec-of.js';
 import { type Cause, type Diagnosis, findingsByCase } from '../diagnosis.js';
 import { failsRun } from './exit-code.js';
+import { blockingNodeChange, type NodeChange } from './node-changes.js';
 import { isExcused, requiredChecks, unmetChecks } from './required-checks.js';
 import { waivesMissingResult } from './waived-results.js';
 
-interface DiagnosedRun extends Diagnosis {
+/** Every way in which the verdict differs between entry points. */
+export interface SettleOptions {
+  /** With `warning`, warnings fail the run too. */
+  readonly failOn?: Severity | undefined;
+  /** A check that ran must pass, even if it is only a warning or is not required. Suites with `clusterTests` rely on that. */
+  readonly failsOptionalChecks?: boolean;
+  /** The run does not pass if none of these tests ran for lack of a permission. Vitest sets it to the selected tests. */
+  readonly mustRunOneOf?: ReadonlySet<CaseId> | undefined;
+}
+
+interface DiagnosedRun extends Diagnosis, SettleOptions {
   readonly view: RunView;
   readonly causes?: readonly Cause[];
   readonly checks: readonly Check[];
-  /** With `warning`, warnings fail the run too. */
-  readonly failOn?: Severity | undefined;
+  /** The comparison with a second cluster (`gate --against`). */
+  readonly comparison?: Comparison | undefined;
 }
 
 export interface SettledTest {
@@ -33,13 +45,27 @@ export interface SettledTest {
 export interface Settlement {
   /** The test cases of the run, and the declared tests that it lacks. */
   readonly tests: readonly SettledTest[];
+  /** The tests of `mustRunOneOf` that lack a permission. It is empty if one of those tests ran. */
+  readonly forbidden: readonly JudgedCase[];
+  /** A change of the nodes during the run that keeps it from passing. */
+  readonly nodeChange: NodeChange | undefined;
   readonly exitCode: 0 | 1 | 2;
 }
 
 /** True if MySQL or Redis denied access to this tool's own account. The test case then stays inconclusive, even if a finding explains it. */
 const isDenied = (testCase: JudgedCase): boolean => hasCode(testCase, 'store-access') && hasErrorClass(testCase, 'store-denied');
 
-function settleResults({ view, findings, explained, causes = [], checks, failOn }: DiagnosedRun): readonly SettledTest[] {
+const STRICT_STANDINGS: Partial<Record<JudgedCase['verdict']['status'], Standing>> = { fail: 'failed', unknown: 'noResult' };
+
+function settleResults({
+  view,
+  findings,
+  explained,
+  causes = [],
+  checks,
+  failOn,
+  failsOptionalChecks,
+}: DiagnosedRun): readonly SettledTest[] {
   const { cluster } = view.ctx;
   const required = new Set(requiredChecks(view, checks));
   // Only the final findings know the baseline.
@@ -70,7 +96,9 @@ function settleResults({ view, findings, explained, causes = [], checks, failOn 
 
   return view.cells.map((testCase) => {
     const isDeclared = declaredSpecNameOf(cluster, testCase.cell) !== undefined;
-    return { testCase, isDeclared, standing: standingOf(testCase, isDeclared) };
+    const standing = standingOf(testCase, isDeclared);
+    const mustPass = failsOptionalChecks && standing !== 'waived' && specOf(cluster, testCase.cell) === undefined;
+    return { testCase, isDeclared, standing: mustPass ? (STRICT_STANDINGS[testCase.verdict.status] ?? standing) : standing };
   });
 }
 
@@ -87,20 +115,34 @@ function settleUnplanned({ view: { ctx, cells, record }, checks }: DiagnosedRun)
     .map((testCase) => ({ testCase, isDeclared: true, standing: isNarrowed ? 'deselected' : 'noResult' }));
 }
 
+export const lacksPermission = (testCase: JudgedCase): boolean =>
+  testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'effect-not-allowed';
+
+function forbiddenIfNoneRan({ view, mustRunOneOf }: DiagnosedRun): readonly JudgedCase[] {
+  const selected = view.cells.filter(({ id }) => mustRunOneOf?.has(id));
+  const hasRun = ({ verdict: { status } }: JudgedCase): boolean => status !== 'not-evaluated' && status !== 'not-applicable';
+  return selected.some(hasRun) ? [] : selected.filter(lacksPermission);
+}
+
 /**
  * Gives each test its standing, and the run its exit code. Every entry point takes its verdict from here.
  * - 1 if a finding fails the run
- * - 2 if a test still blocks the run, a shard or a required check is missing, or nothing was evaluated
+ * - 2 if a test still blocks the run, something required was not tested, or nothing was evaluated
  * - 0 otherwise
  */
 export function settle(run: DiagnosedRun): Settlement {
-  const { view, findings, checks, failOn } = run;
+  const { view, findings, explained, checks, comparison, failOn } = run;
   const tests = [...settleResults(run), ...settleUnplanned(run)];
-  if (findings.some((finding) => failsRun(finding, failOn))) return { tests, exitCode: 1 };
+  const forbidden = forbiddenIfNoneRan(run);
+  const nodeChange = blockingNodeChange(view, explained);
+  if (findings.some((finding) => failsRun(finding, failOn))) return { tests, forbidden, nodeChange, exitCode: 1 };
   const isComplete =
     !tests.some(({ standing }) => blocksRun(standing)) &&
+    forbidden.length === 0 &&
+    nodeChange === undefined &&
+    !comparison?.notCompared.some(({ effect }) => effect === 'inconclusive') &&
     missingShardsIn(view.record).length === 0 &&
     unmetChecks(view, checks).length === 0 &&
     view.cells.some((testCase) => isPassedCase(testCase) || isFailedCase(testCase));
-  return { tests, exitCode: isComplete ? 0 : 2 };
+  return { tests, forbidden, nodeChange, exitCode: isComplete ? 0 : 2 };
 }

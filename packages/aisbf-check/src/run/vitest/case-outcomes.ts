@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { once, upperFirst } from 'es-toolkit';
 import { rerunDiagnoseCommand } from '../../diagnose/describe/follow-up.js';
+import type { Settlement, SettleOptions } from '../../diagnose/policy/settle.js';
 import { failureFact } from '../../diagnose/specs/spec-claims.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
@@ -10,7 +11,7 @@ import { runnable } from '../../model/runnable.js';
 import { shellQuote } from '../../model/shell-quote.js';
 import type { Spec } from '../../model/spec.js';
 import type { SpecKind } from '../../model/spec-result.js';
-import type { Severity } from '../../model/test-case.js';
+import type { Standing } from '../../model/standing.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { Assessment } from '../../report/assessment.js';
 import { waivedText } from '../../report/finding-text.js';
@@ -18,17 +19,15 @@ import { isSpecCase, specOf, specOrShortFormOf } from '../../report/specs/spec-c
 import { caseFailure, type FailureDetails, failureDetails } from '../../report/specs/spec-failures.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
+import { settleAssessment } from '../assess.js';
 import { caseDetails } from './allure-details.js';
 import type { TestOutcome } from './test-outcome.js';
 
-export interface OutcomeOptions {
-  readonly failOn?: Severity | undefined;
+export interface OutcomeOptions extends SettleOptions {
   /** Adds the metadata for Allure. Building it takes longer than everything else, so it is done only if the Allure reporter is used. */
   readonly withAllure: boolean;
   /** Adds the failed source lines to each failure. This is needed without our Vitest plugin, because Vitest prints only files that it has loaded. */
   readonly withCodeFrame?: boolean;
-  /** Fails the test of a check that is only a warning, or is not required. Suites with `clusterTests` rely on that. */
-  readonly failsOptionalChecks?: boolean;
   /** True if Vitest itself can run a spec again, by its file and line. */
   readonly hasSpecFilesAsTests?: boolean;
 }
@@ -41,6 +40,8 @@ export const NOT_IN_RUN: TestOutcome = { state: 'broken', message: 'no result: t
 const withoutResult = (code: string, reason: string): string => (code === 'withheld' ? upperFirst(reason) : `no result: ${reason}`);
 
 export class CaseOutcomes {
+  readonly settlement: Settlement;
+  readonly #standings: ReadonlyMap<CaseId, Standing>;
   readonly #cases: ReadonlyMap<CaseId, JudgedCase>;
   /** The report's findings by fingerprint. These also count as waived if the baseline run had them. The findings in `assessment.causes` do not. */
   readonly #findings: ReadonlyMap<string, Finding>;
@@ -49,6 +50,8 @@ export class CaseOutcomes {
     readonly assessment: Assessment,
     readonly options: OutcomeOptions,
   ) {
+    this.settlement = settleAssessment(assessment, options);
+    this.#standings = new Map(this.settlement.tests.map(({ testCase, standing }) => [testCase.id, standing]));
     this.#cases = new Map(assessment.view.cells.map((judged) => [judged.id, judged]));
     this.#findings = new Map(assessment.document.findings.map((finding) => [fingerprintOf(finding), finding]));
   }
@@ -73,9 +76,7 @@ export class CaseOutcomes {
   }
 
   #checkOutcome(judged: JudgedCase): TestOutcome {
-    const hasRun = judged.verdict.status === 'fail' || judged.verdict.status === 'unknown';
-    const mustPass = hasRun && this.options.failsOptionalChecks === true && this.assessment.standings?.get(judged.id) !== 'waived';
-    const tolerated = mustPass ? undefined : this.#toleratedOutcome(judged);
+    const tolerated = this.#toleratedOutcome(judged);
     if (tolerated !== undefined) return tolerated;
     // The test shows the duration of the probe that decided it, whose key comes first in the evidence.
     const [probeKey] = judged.verdict.evidence;
@@ -143,7 +144,7 @@ export class CaseOutcomes {
 
   /** Returns the outcome of a test that did not pass, if its standing does not block the run. */
   #toleratedOutcome({ id, verdict: { reason } }: JudgedCase): TestOutcome | undefined {
-    const standing = this.assessment.standings?.get(id);
+    const standing = this.#standings.get(id);
     if (standing === 'skipped') return { state: 'skipped', message: terminalText(reason) };
     if (standing !== 'waived' && standing !== 'warning') return undefined;
     const [waiver] = (this.assessment.causes.get(id) ?? []).flatMap((finding) => this.#findings.get(fingerprintOf(finding))?.waived ?? []);

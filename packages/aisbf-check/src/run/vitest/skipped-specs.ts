@@ -1,15 +1,14 @@
 import { uniq } from 'es-toolkit';
+import { lacksPermission } from '../../diagnose/policy/settle.js';
 import { dataString, groupedBy, hasCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { decodePermissionSets } from '../../model/permission-sets.js';
 import { plural } from '../../report/words.js';
 import { declaredSpecNameOf, specNameOf } from '../../specs/short-forms.js';
+import type { CaseOutcomes } from './case-outcomes.js';
 import type { FindingTest } from './test-outcome.js';
 
 type Caller = 'aisbfCheck' | 'clusterTests';
-
-const lacksPermission = (testCase: JudgedCase): boolean =>
-  testCase.verdict.status === 'not-evaluated' && dataString(testCase, 'because') === 'effect-not-allowed';
 
 /** Returns the call that would run these tests. It keeps the present permissions, so that it can be copied. */
 function callThatAllows(testCases: readonly JudgedCase[], { ctx }: RunView, caller: Caller): string {
@@ -33,10 +32,11 @@ export function skippedSpecNotices(selected: readonly JudgedCase[], view: RunVie
 }
 
 /** Returns a failing test if no selected test ran for lack of a permission. Vitest itself passes a run of only skipped tests. */
-export function nothingSentTests(selected: readonly JudgedCase[], view: RunView, caller: Caller): readonly FindingTest[] {
-  const forbidden = selected.filter(lacksPermission);
-  const hasRun = ({ verdict: { status } }: JudgedCase): boolean => status !== 'not-evaluated' && status !== 'not-applicable';
-  if (forbidden.length === 0 || selected.some(hasRun)) return [];
+export function nothingSentTests(
+  { settlement: { forbidden }, assessment: { view } }: CaseOutcomes,
+  caller: Caller,
+): readonly FindingTest[] {
+  if (forbidden.length === 0) return [];
   const message = `Failed to run a spec: every selected test was skipped. Please use ${callThatAllows(forbidden, view, caller)}.`;
   return [{ name: 'at least one spec was sent', outcome: { state: 'broken', message }, cases: [] }];
 }

@@ -30,7 +30,8 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
     const why = ['the filters select no test case', ...reasons].join('; ');
     throw new Error(`Failed to define the tests: ${why}. Please change the filters or the cluster file.`);
   }
-  const outcomes = new CaseOutcomes(run.result, { failOn, withAllure: true, withCodeFrame: true, failsOptionalChecks: true });
+  const mustRunOneOf = selected.some(({ cell }) => cell.check === SPECS_CHECK) ? new Set(selected.map(({ id }) => id)) : undefined;
+  const outcomes = new CaseOutcomes(run.result, { failOn, withAllure: true, withCodeFrame: true, failsOptionalChecks: true, mustRunOneOf });
   const retry = createRetry(outcomes, (cases) =>
     runFollowUp(plan, run, (options) => ({ ...options, checks: onlyCases(plan.subject.checks, cases) })),
   );
@@ -38,8 +39,7 @@ export function defineSuiteTests(plan: SuitePlan, run: SuiteRun, namingStyle: Su
   // An inconclusive run may have only passed and skipped tests. This extra test makes the suite fail in that case.
   if (document.verdict === 'unknown') test('every required check was evaluated', () => expectNoFindings(document));
   for (const notice of skippedSpecNotices(selected, view, 'clusterTests')) process.stderr.write(`${notice}\n`);
-  if (selected.some(({ cell }) => cell.check === SPECS_CHECK))
-    for (const failing of nothingSentTests(selected, view, 'clusterTests')) defineFindingTest(failing, retry);
+  for (const failing of nothingSentTests(outcomes, 'clusterTests')) defineFindingTest(failing, retry);
   const ordered = sortBy(selected, [({ cell }) => filters['check']?.indexOf(cell.check) ?? 0]);
   for (const { id, cell } of ordered) {
     const name = namingStyle === 'sentence' ? terminalText(readableCaseName(cell, plan.subject.cluster)) : id;

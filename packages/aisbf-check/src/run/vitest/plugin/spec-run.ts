@@ -121,14 +121,10 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const baseline = await readBaseline(options.baseline, currentRun, { cwd: process.cwd() });
   const runOptions = { cluster, rollout, ...narrowed, record, failOn, timeoutMs, baseline, signal };
   const result = await runInSession(sessionFolder, runOptions);
-  const outcomes = new CaseOutcomes(result, { failOn, withAllure, hasSpecFilesAsTests: true });
   const selectedIds = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
+  const outcomes = new CaseOutcomes(result, { failOn, mustRunOneOf: selectedIds, withAllure, hasSpecFilesAsTests: true });
   const selectedCases = result.view.cells.filter(({ id }) => selectedIds.has(id));
-  const runTests = [
-    ...findingTests(outcomes),
-    ...inconclusiveTests(result.document),
-    ...nothingSentTests(selectedCases, result.view, 'aisbfCheck'),
-  ];
+  const runTests = [...findingTests(outcomes), ...inconclusiveTests(result.document), ...nothingSentTests(outcomes, 'aisbfCheck')];
   const findingsByFile = groupBy(runTests, (finding) => fileFor(finding, selected, job));
   const useColor = false;
   const unlimitedWidth = Number.POSITIVE_INFINITY;
