@@ -22,7 +22,7 @@ export default {
   categories: {
     rules: [
       { name: 'Explained by a finding', matchers: { labels: { finding: '.' } }, groupBy: [{ label: 'finding' }], groupByMessage: false },
-      { name: 'Could not be told', matchers: { labels: cells, statuses: ['broken'] } },
+      { name: 'Inconclusive', matchers: { labels: cells, statuses: ['broken'] } },
       { name: 'Red, and no finding explains it', matchers: { labels: cells, statuses: ['failed'] } },
     ],
   },

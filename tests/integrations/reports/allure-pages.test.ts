@@ -33,7 +33,7 @@ test('builds one page per results folder, and adds each run to its history once'
   await makePages(workspace.folder);
   const [faulty, healthy] = historyOf(workspace, 'shop').map((results) => new Map(Object.entries(results)));
   // A test case has the same id in both runs, and both runs contain every test case.
-  const [id] = [...(faulty ?? [])].find(([, { name }]) => name.endsWith('(shared-database/n3/-/-/-/-)')) ?? [''];
+  const [id] = [...(faulty ?? [])].find(([, { name }]) => name === 'every node uses the shared database > on n3') ?? [''];
   expect([faulty?.get(id)?.status, healthy?.get(id)?.status]).toEqual(['failed', 'passed']);
   expect(healthy?.size).toBe(resultsIn(join(workspace.folder, 'allure-results', 'shop')).size);
   expect(historyOf(workspace, 'other')).toHaveLength(1);

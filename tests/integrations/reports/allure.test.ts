@@ -57,11 +57,11 @@ describe('Allure results of a stored run on a faulty cluster', () => {
     expect(results.size).toBeGreaterThan(100);
   });
 
-  test('are named by title and id, and use only the id as label and history key', () => {
-    expect(resultOf('shared-database/n3/-/-/-/-').name).toBe('every node uses the shared database: n3 (shared-database/n3/-/-/-/-)');
+  test('have distinct titles without their id, and use only the id as label and history key', () => {
+    expect(resultOf('shared-database/n3/-/-/-/-').name).toBe('every node uses the shared database > on n3');
+    expect(new Set([...results.values()].map(({ name }) => name)).size).toBe(results.size);
     for (const result of results.values()) {
-      expect(result.name).toMatch(/^[^/]+ .*\)$/);
-      expect(result.name.endsWith(` (${result.historyId})`)).toBe(true);
+      expect(result.name).not.toContain(result.historyId);
       expect(pairs(result.labels)['id']).toBe(result.historyId);
       expect(result.testCaseId).toBe(`released-nodes/${result.historyId}`);
       expect(result.parameters.every(({ excluded }) => excluded === true)).toBe(true);

@@ -9,7 +9,7 @@ import { markdownText } from '../markdown-text.js';
 import { repeatCommand } from '../repeat.js';
 import { specDataOf, specOf } from '../specs/spec-cases.js';
 import { caseFailure, failureText } from '../specs/spec-failures.js';
-import { specTestName } from '../specs/test-name.js';
+import { specTestName, targetText } from '../specs/test-name.js';
 import { styleOf } from '../style.js';
 import { terminalText } from '../terminal-text.js';
 import { type AllureAttachment, responseAttachments } from './responses.js';
@@ -94,10 +94,10 @@ function labelsOf(judged: JudgedCase, check: Check | undefined, causes: readonly
   ]);
 }
 
-function nameOf({ id, cell }: JudgedCase, check: Check | undefined): string {
-  const qualifiers = [cell.node, cell.identity, cell.route, cell.entry, cell.part].filter((part) => part !== undefined).join(', ');
-  const title = check?.title ?? cell.check;
-  return `${qualifiers === '' ? title : `${title}: ${qualifiers}`} (${id})`;
+/** Returns a title such as `every node uses the shared database > on n3`. */
+function nameOf({ cell }: JudgedCase, check: Check | undefined): string {
+  const details = [cell.route && `route "${cell.route}"`, targetText(cell), cell.part && `(${cell.part})`].filter(Boolean).join(' ');
+  return [check?.title ?? cell.check, details].filter(Boolean).join(' > ');
 }
 
 /** A test case without a request gets the start of the run. */

@@ -9,8 +9,9 @@ const NO_TIMEOUT = { timeout: 0 };
 /** allure-vitest sets this global before the first test of a file. If the global is missing, every call of the Allure API prints a warning. */
 const usesAllure = (): boolean => 'allureTestRuntime' in globalThis;
 
-async function reportToAllure(details: AllureDetails): Promise<void> {
+async function reportToAllure(details: AllureDetails, testName: string): Promise<void> {
   const allure = await import('allure-js-commons');
+  if (details.title !== undefined && testName === details.historyId) await allure.displayName(details.title);
   await allure.historyId(details.historyId);
   await allure.testCaseId(details.testCaseId);
   if (details.description !== undefined) await allure.description(details.description);
@@ -31,7 +32,7 @@ function defineTest(name: string, firstOutcome: TestOutcome, outcomeOfRetry: (re
   vitest.test(name, NO_TIMEOUT, async (context) => {
     const retryNumber = context.task.result?.retryCount ?? 0;
     const outcome = retryNumber === 0 ? firstOutcome : await outcomeOfRetry(retryNumber);
-    if (retryNumber === 0 && outcome.allure !== undefined && usesAllure()) await reportToAllure(outcome.allure);
+    if (retryNumber === 0 && outcome.allure !== undefined && usesAllure()) await reportToAllure(outcome.allure, context.task.name);
     const flakyReason = retryNumber > 0 && outcome.state === 'passed' ? `passed on retry ${retryNumber}` : outcome.flaky;
     if (flakyReason !== undefined) await markFlaky(context, flakyReason);
     endTest(outcome, context);

@@ -9,6 +9,8 @@ export interface Position {
 }
 
 export interface AllureDetails {
+  /** Allure shows this in place of a test name that is only an id. */
+  readonly title?: string;
   readonly historyId: string;
   readonly testCaseId: string;
   readonly description?: string;
