@@ -11,6 +11,5 @@ export const ALLOWED: readonly AllowedPhrase[] = [
     text: ', asked for on every node',
     why: 'part of a key that stored records hold',
   },
-  { file: 'docs/internals/bad-targets.md', text: '1. empty body: answered', why: 'quotes the kinds of outcome that a record holds' },
   { file: 'packages/lab/src/start-lab.ts', text: 'disguise', why: 'a key of the options of startLab' },
 ];

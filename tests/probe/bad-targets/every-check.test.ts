@@ -92,12 +92,12 @@ describe(`from chats alone (${sampleText(cases.length, partly.length, seed)})`, 
   });
 });
 
-test('the results by check and target match docs/internals/bad-targets.md', async () => {
+test('the results by check and target match bad-targets.md', async () => {
   // `demand` holds for every check. The page pins the results of those that it lists, so that a new check need not touch it.
-  const stored = await readFile(new URL('../../../docs/internals/bad-targets.md', import.meta.url), 'utf8');
+  const stored = await readFile(new URL('./bad-targets.md', import.meta.url), 'utf8');
   const listed = allChecks.map(({ id }) => id).filter((id) => stored.includes(`| \`${id}\` |`));
   const page = renderTable(listed, results);
   process.stderr.write(page.slice(page.indexOf('| |')));
   expect(page).not.toContain('PASS');
-  await expect(page).toMatchFileSnapshot('../../../docs/internals/bad-targets.md');
+  await expect(page).toMatchFileSnapshot('./bad-targets.md');
 });

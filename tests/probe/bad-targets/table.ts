@@ -18,7 +18,7 @@ const markOf = (statuses: readonly ResultStatus[] | undefined): string => {
   return merged === undefined ? ' ' : MARK[merged];
 };
 
-/** The page docs/internals/bad-targets.md. */
+/** Renders the snapshot bad-targets.md. */
 export function renderTable(checks: readonly string[], results: Results): string {
   const numbers = badTargets.map((_, index) => String(index + 1));
   const rows = checks.map(

@@ -84,8 +84,8 @@ test('no page of a finding or symptom prints a placeholder', () => {
 test.each(['architecture', 'bad-targets', 'diagnosis-bench', 'full-results', 'performance'])(
   '%s leads to a page for contributors',
   (id) => {
-    const [, path = 'none'] = /docs\/(\S+)/.exec(movedNotice(id) ?? '') ?? [];
-    expect(existsSync(new URL(path, docs))).toBe(true);
+    const [, path = 'none'] = /(\S+\.md)/.exec(movedNotice(id) ?? '') ?? [];
+    expect(existsSync(new URL(`../${path}`, docs))).toBe(true);
     expect(page(id)).toBe('');
   },
 );

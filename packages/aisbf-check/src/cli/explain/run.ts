@@ -8,18 +8,20 @@ import type { Page } from './page.js';
 import { allPages, joinPages, pagesWithId } from './pages.js';
 import { findingsForError } from './quoted-errors.js';
 
-/** Earlier versions had these pages. Each entry maps the old page id to the name of its file in `docs/internals`. */
+const INTERNALS = 'docs/internals';
+
+/** Earlier versions had these pages. Each entry maps the old page id to its path in the source repository, without `.md`. */
 const MOVED_PAGES: ReadonlyMap<string, string> = new Map([
-  ['architecture', 'architecture'],
-  ['bad-targets', 'bad-targets'],
-  ['diagnosis-bench', 'diagnosis-bench'],
-  ['full-results', 'figures'],
-  ['performance', 'figures'],
+  ['architecture', `${INTERNALS}/architecture`],
+  ['bad-targets', 'tests/probe/bad-targets/bad-targets'],
+  ['diagnosis-bench', `${INTERNALS}/diagnosis-bench`],
+  ['full-results', `${INTERNALS}/figures`],
+  ['performance', `${INTERNALS}/figures`],
 ]);
 
 export function movedNotice(id: string): string | undefined {
   const page = MOVED_PAGES.get(id);
-  return page === undefined ? undefined : `This page is now docs/internals/${page}.md in the source repository.`;
+  return page === undefined ? undefined : `This page is now ${page}.md in the source repository.`;
 }
 
 const MAX_SUGGESTIONS = 6;
