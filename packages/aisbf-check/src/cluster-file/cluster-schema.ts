@@ -183,6 +183,7 @@ export function clusterSchema(sources: ValueSources) {
         }),
       ),
     ).describe('Set by a lab: the expectations for which it could not make up a response. One that is not met has no result.'),
+    recordedSpecs: optional(z.boolean()).describe('Set by a lab: the specs in this file come from a run record, and may not name a file.'),
     copyOf: optional(z.string()).describe(
       'Set by a lab in its copy of your cluster file: the path of that file. Its specs are read from there, so that failures name its lines.',
     ),

@@ -120,7 +120,7 @@ function readCluster(source: YamlSource, options: ParseOptions): ParsedCluster {
   if (parsed.success && problems.length === 0) {
     const warnings = [...unknownChecks, ...findDuplicateAddresses(parsed.data.nodes), ...likelyMistakes(parsed.data)];
     for (const warning of locateProblems(source, warnings)) options.warn?.(warning);
-    const { copyOf: _copyOf, ...file } = parsed.data;
+    const { copyOf: _copyOf, recordedSpecs: _recordedSpecs, ...file } = parsed.data;
     const cluster = withWrittenKeys(toCluster(file, sources), source.value);
     return { cluster, hasSpecs: file.specs !== undefined };
   }

@@ -1,4 +1,5 @@
 import type { BalancerUpstream } from '../net/balancer.js';
+import { safeName } from '../safe-name.js';
 import { readDockerFolderFile } from './settings.js';
 
 export interface BalancerState {
@@ -31,6 +32,8 @@ function fillTemplate(template: string, values: Readonly<Record<string, string>>
 }
 
 const indentLines = (indent: string, items: readonly string[]): string => items.map((item) => indent + item).join('\n');
+/** These characters would end the name, or start a variable or a comment, in the balancer's configuration. */
+const nameOf = ({ name }: BalancerUpstream): string => (/["'\\$#\p{Cc}]/u.test(name) ? safeName(name) : name);
 const addressOf = ({ endpoint }: BalancerUpstream): string => `${endpoint.host}:${endpoint.port}`;
 
 function nginxConfig(state: BalancerState): string {
@@ -42,7 +45,7 @@ function nginxConfig(state: BalancerState): string {
   // nginx lists every address that it tried. Each of these lines matches the last address of that list and maps it to the node's name.
   const nameMappings = upstreams.map((upstream) => {
     const escapedAddress = addressOf(upstream).replaceAll('.', '\\.');
-    return `"~(^|[ ,])${escapedAddress}$" "${upstream.name}";`;
+    return `"~(^|[ ,])${escapedAddress}$" "${nameOf(upstream)}";`;
   });
   return fillTemplate(readDockerFolderFile('nginx.conf.template'), {
     UPSTREAMS: indentLines('    ', servers),
@@ -69,7 +72,7 @@ function haproxyConfig(state: BalancerState): string {
   return fillTemplate(readDockerFolderFile('haproxy.cfg.template'), {
     UPSTREAMS: indentLines(
       '  ',
-      upstreams.map((upstream) => `server ${upstream.name} ${addressOf(upstream)}${state.ejecting ? HAPROXY_EJECT_OPTIONS : ''}`),
+      upstreams.map((upstream) => `server ${nameOf(upstream)} ${addressOf(upstream)}${state.ejecting ? HAPROXY_EJECT_OPTIONS : ''}`),
     ),
     RETRIES: state.retrying ? 'retries 1\n  option redispatch 1' : 'retries 0',
     // http-after-response also covers the 503 that HAProxy itself sends when a server does not respond.

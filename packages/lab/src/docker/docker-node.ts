@@ -7,6 +7,7 @@ import type { Endpoint } from '../net/endpoint.js';
 import type { NodeKind } from '../nodes/node-kind.js';
 import { omitUndefined } from '../omit-undefined.js';
 import { fakeNodeFiles } from '../process/package-mounts.js';
+import { safeName } from '../safe-name.js';
 import { send } from '../send.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 import { type LabContainer, startContainer } from './container.js';
@@ -57,7 +58,7 @@ export interface DockerNode extends LabNode {
 }
 
 export function dockerNodeHomeDir(folder: string, node: SpecNode): string {
-  return path.join(folder, 'nodes', node.id);
+  return path.join(folder, 'nodes', safeName(node.id));
 }
 
 /** The container runs as this process's user, so that the lab can delete the files it writes. */
@@ -117,8 +118,8 @@ export function createDockerNode(context: ContainerContext, options: DockerNodeO
       await container?.remove();
       const labFolder = context.warden.dir;
       container = await startContainer(labFolder, {
-        part: spec.id,
-        hostname: `${spec.id}.internal`,
+        part: safeName(spec.id),
+        hostname: `${safeName(spec.id)}.internal`,
         image: options.image,
         networks: front === undefined ? [network] : [network, front],
         command: launch.command,

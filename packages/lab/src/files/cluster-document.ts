@@ -64,6 +64,7 @@ export interface ClusterDocument {
   readonly convergence: { readonly withinSeconds: number; readonly inProduction: boolean };
   /** The side effects that checks may have: `spends` (provider tokens) and `mutates` (stored data). */
   readonly allow: readonly string[];
+  readonly recordedSpecs?: true;
   readonly specs?: LabSpec['specs'];
 }
 
@@ -215,7 +216,7 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
     // The environment is named production, but writing to it is safe because it is a lab.
     convergence: { withinSeconds: 5, inProduction: true },
     allow: ['spends', 'mutates', ...(spec.allowsHarm === true ? ['harm'] : [])],
-    ...omitUndefined({ specs: spec.specs }),
+    ...(spec.specs && { recordedSpecs: true, specs: spec.specs }),
   };
 }
 

@@ -8,6 +8,7 @@ import type { Endpoint } from '../net/endpoint.js';
 import type { NodeKind } from '../nodes/node-kind.js';
 import type { LabChildProcess } from '../process/child.js';
 import type { LabWatchdog } from '../process/warden.js';
+import { safeName } from '../safe-name.js';
 import type { LabSpec, SpecNode } from '../spec/spec.js';
 
 export interface NativeNodeOptions extends Pick<LabNode, 'home'> {
@@ -24,8 +25,8 @@ export interface NativeNodeOptions extends Pick<LabNode, 'home'> {
   readonly hold: PortHold;
 }
 
-export function nativeNodeHomeDir(watchdog: LabWatchdog, node: SpecNode): string {
-  return path.join(watchdog.dir, 'nodes', node.id);
+export function nativeNodeHomeDir(watchdog: Pick<LabWatchdog, 'dir'>, node: SpecNode): string {
+  return path.join(watchdog.dir, 'nodes', safeName(node.id));
 }
 
 export function createNativeNode(options: NativeNodeOptions): LabNode {

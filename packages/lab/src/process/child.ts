@@ -4,6 +4,7 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { omitUndefined } from '../omit-undefined.js';
+import { safeName } from '../safe-name.js';
 import { FOLDER_VARIABLE } from './lab-folder.js';
 import type { LabWatchdog } from './warden.js';
 
@@ -44,7 +45,7 @@ const POLL_INTERVAL_MS = 75;
 export async function startChild(options: ChildOptions): Promise<LabChildProcess> {
   const { name, warden } = options;
   mkdirSync(join(warden.dir, 'logs'), { recursive: true });
-  const logFile = join(warden.dir, 'logs', `${name}.log`);
+  const logFile = join(warden.dir, 'logs', `${safeName(name)}.log`);
   const spawned = await spawnLogged(options, logFile);
   const child = createHandle(name, spawned.process, spawned.pid, spawned.exited, logFile);
   try {

@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DEFAULT_RELEASE } from 'fake-aisbf/releases';
 import { adviceForRepositoryOrPackage, pathInDockerFolder } from '../process/package-files.js';
+import { safeName } from '../safe-name.js';
 import { cacheFolder } from './cache-folder.js';
 
 /** The file name under which tiktoken (a tokenizer library) caches its data: the SHA-1 of the download URL. */
@@ -39,7 +40,7 @@ export function places(): InstallPaths {
   const cache = join(cacheFolder(), 'real');
   const hash = createHash('sha256').update(readFileSync(requirementsFile())).digest('hex').slice(0, 12);
   const environment = join(cache, `environment-${hash}`);
-  const release = (version: string): string => join(cache, `aisbf-${version}`);
+  const release = (version: string): string => join(cache, `aisbf-${safeName(version)}`);
   const pythonVersion = pythonVersionOf(environment);
   return {
     cache,

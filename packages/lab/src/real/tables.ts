@@ -11,6 +11,7 @@ import { writeHome } from '../files/write-home.js';
 import type { NodeStart } from '../nodes/node-kind.js';
 import type { LabChildProcess } from '../process/child.js';
 import type { LabWatchdog } from '../process/warden.js';
+import { safeName } from '../safe-name.js';
 import type { LabSpec } from '../spec/spec.js';
 import type { Mariadb } from '../stores/mariadb.js';
 import { dumpSchema } from './dump-schema.js';
@@ -94,7 +95,7 @@ export async function realTables(options: TablesOptions): Promise<string> {
   const [row] = await options.server.root('SELECT VERSION() AS version');
   const serverVersion = String(row?.['version']).replaceAll(/[^\w.-]/g, '_');
   const { cache } = places();
-  const cacheFile = join(cache, `tables-${CACHE_FORMAT_VERSION}-${options.spec.release}-${serverVersion}.sql`);
+  const cacheFile = join(cache, `tables-${CACHE_FORMAT_VERSION}-${safeName(options.spec.release)}-${serverVersion}.sql`);
   if (existsSync(cacheFile)) return readFile(cacheFile, 'utf8');
   const sql = await dumpFirstStart(options);
   await mkdir(cache, { recursive: true });

@@ -74,7 +74,19 @@ const renameCase = (id: CaseId, rename: Rename): CaseId =>
     .map((field, index) => (index === 0 || index === 4 ? field : encodeURIComponent(rename(decodeURIComponent(field)))))
     .join('/');
 
-export function anonymise(plan: ReproductionPlan): ReproductionPlan {
+/** The name of a spec may quote its prompt, for example with `each`. The last field of a test case's id is that name. */
+function withoutNamesOfPassedSpecs(plan: ReproductionPlan): ReproductionPlan {
+  const { shape, recorded, failedSpecs } = plan;
+  if (shape.spec.specs === undefined) return plan;
+  const names = shape.spec.specs.map(({ name }) => String(name)).filter((name) => !failedSpecs.some((spec) => spec.name === name));
+  const pseudonyms = new Map(numbered('passed-spec', names));
+  const specs = shape.spec.specs.map(({ name, ...spec }) => ({ name: pseudonyms.get(String(name)) ?? name, ...spec }));
+  const passed = [...recorded.passed].map((id) => id.replace(/[^/]+$/, (name) => pseudonyms.get(decodeURIComponent(name)) ?? name));
+  return { ...plan, shape: { ...shape, spec: { ...shape.spec, specs } }, recorded: { ...recorded, passed: new Set(passed) } };
+}
+
+export function anonymise(named: ReproductionPlan): ReproductionPlan {
+  const plan = withoutNamesOfPassedSpecs(named);
   const { recorded, shape, leftOut } = plan;
   const pseudonyms = pseudonymsOf(shape.spec);
   // `ops` does not match inside the name `ops-2`, but a response may have it inside an id such as `chatcmpl-ops-2`.

@@ -1,12 +1,13 @@
 import type { Assessment, Cluster, Route, RunView } from 'aisbf-check';
 import { parseModel } from 'aisbf-check/runs';
-import { isEqual, partition, uniq, uniqBy, uniqWith } from 'es-toolkit';
+import { isEqual, partition, uniqBy, uniqWith } from 'es-toolkit';
 import type { ScriptRule } from 'fake-aisbf/upstreams';
 import type { Replay } from '../replay/replay.js';
 import type { LabSpec } from '../spec/spec.js';
 import { withAutoselect, withRole } from '../user-files/declared-shape.js';
 import { expectedResponses, promptOf } from '../user-files/expected-responses.js';
 import { modelCallsInSpecs, type Spec } from '../user-files/spec-calls.js';
+import { controlSpecs, sparingControls } from './control-specs.js';
 import { preferredMember, recordedNodeRoutes } from './node-routes.js';
 import { type RecordedFinding, type RecordedResults, recordedResults } from './recorded-findings.js';
 import { recordedListings } from './recorded-listings.js';
@@ -79,20 +80,6 @@ function replyOfOtherModel(view: RunView, lab: LabSpec, { testCase, spec, step }
   return { when: { ...member, contains: promptOf(call.messages) }, text: recordedText(view, testCase) ?? 'The reply of another model.' };
 }
 
-const MAX_CONTROLS = 3;
-
-/** Returns some chats that passed, without their expectations. In a run of specs alone, only they can show that a fault breaks too much. */
-function controlSpecs(view: RunView): readonly Spec[] {
-  const hasPassed = ({ name }: Spec): boolean =>
-    isEqual(uniq(view.cells.filter(({ cell }) => cell.part === name).map(({ verdict }) => verdict.status)), ['pass']);
-  const isOneChat = (spec: Spec): boolean =>
-    spec.steps.length === 1 && spec.steps[0]?.action.kind === 'chat' && modelCallsInSpecs([spec])[0]?.shouldSucceed === true;
-  return (view.ctx.cluster.specs ?? [])
-    .filter((spec) => hasPassed(spec) && isOneChat(spec) && whyNotRunnable(spec) === undefined)
-    .slice(0, MAX_CONTROLS)
-    .map((spec) => ({ ...spec, steps: spec.steps.map((step) => ({ ...step, expect: [], captures: [] })), cleanup: [] }));
-}
-
 /** Plans a lab in which each node has its recorded routes, and in which the failed specs of the record run. */
 export function planReproduction(assessment: Assessment): ReproductionPlan {
   const { view } = assessment;
@@ -124,7 +111,8 @@ export function planReproduction(assessment: Assessment): ReproductionPlan {
     leftOut: dropped.map((spec) => `Spec "${spec.name}" cannot run in the lab: ${whyNotRunnable(spec)}.`),
     replayOf(findings, depth) {
       const failed = findings.flatMap((finding) => finding.cases);
-      return recordedReplay(view, failed, specs, depth);
+      const replay = recordedReplay(view, failed, failedSpecs, depth);
+      return specs.length > failedSpecs.length ? sparingControls(replay) : replay;
     },
   };
 }

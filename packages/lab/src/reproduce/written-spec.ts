@@ -1,3 +1,4 @@
+import { omit } from 'es-toolkit';
 import { omitUndefined } from '../omit-undefined.js';
 import type { WrittenSpec } from '../spec/spec.js';
 import { type Assertion, type ExpectedCall, requiredCalls, type Spec, type Step } from '../user-files/spec-calls.js';
@@ -11,10 +12,17 @@ function writtenBody(body: Body): WrittenSpec {
   return { multipart: Object.fromEntries(body.fields.map(({ name, value }) => [name, value])) };
 }
 
+/** A logged request may have fields of these names. Nodes drop them, and in a spec file they mean something else. */
+const OWN_CHAT_KEYS = ['file', 'prompt'];
+
 function writtenAction({ action, effect }: Step): WrittenSpec {
   switch (action.kind) {
     case 'chat':
-      return { chat: { model: action.model, ...action.fields }, cache: action.allowsCache && 'allow', forceStream: action.forceStream };
+      return {
+        chat: { model: action.model, ...omit(action.fields, OWN_CHAT_KEYS) },
+        cache: action.allowsCache && 'allow',
+        forceStream: action.forceStream,
+      };
     case 'request': {
       const { method, path, headers, query, body } = action;
       return { request: `${method} ${path}`, headers, query, ...(body && writtenBody(body)), effect };

@@ -4,10 +4,12 @@ import type { LabSpec } from './spec.js';
 
 const environmentName = z.enum(['production', 'staging']);
 const node = z.strictObject({ id: z.string(), name: z.string(), environment: environmentName, host: z.string() });
+/** The name goes into SQL statements and an option file without quotes. */
+const sqlName = z.string().regex(/^\w+$/);
 const environment = z.strictObject({
   name: z.string(),
-  schema: z.string(),
-  account: z.string(),
+  schema: sqlName,
+  account: sqlName,
   cachePrefix: z.string(),
   responsePrefix: z.string(),
 });

@@ -4,6 +4,7 @@ import { holdPort, LOOPBACK } from 'fake-aisbf/net';
 import type { Endpoint } from '../net/endpoint.js';
 import { startChild } from '../process/child.js';
 import type { LabWatchdog } from '../process/warden.js';
+import { safeName } from '../safe-name.js';
 import { copyTemplate, mysqlDataTemplate } from './data-template.js';
 import { findMysqlProgram } from './mysql-program.js';
 import { queryAsRoot } from './mysql-root.js';
@@ -49,7 +50,7 @@ export async function startMariadb(watchdog: LabWatchdog, options: MariadbOption
   // The port stays reserved until the lab ends, so that the server can be restarted on it.
   const reservedPort = await holdPort(options.port);
   watchdog.onRelease(reservedPort.release);
-  const folder = join(watchdog.dir, name);
+  const folder = join(watchdog.dir, safeName(name));
   const dataDir = join(folder, 'data');
   const socketPath = join(folder, 's.sock');
   await mkdir(join(folder, 'tmp'), { recursive: true });

@@ -4,6 +4,7 @@ import { holdPort, LOOPBACK } from 'fake-aisbf/net';
 import type { Endpoint } from '../net/endpoint.js';
 import { startChild } from '../process/child.js';
 import type { LabWatchdog } from '../process/warden.js';
+import { safeName } from '../safe-name.js';
 import { findBinary } from './find-binary.js';
 import { sendRedis } from './redis-commands.js';
 
@@ -49,7 +50,7 @@ export async function startRedis(watchdog: LabWatchdog, options: RedisOptions): 
   const reservedPort = await holdPort(options.port);
   watchdog.onRelease(reservedPort.release);
   const { port } = reservedPort;
-  const folder = join(watchdog.dir, name);
+  const folder = join(watchdog.dir, safeName(name));
   await mkdir(folder, { recursive: true });
 
   const endpoint: Endpoint = { host: LOOPBACK, port };

@@ -18,6 +18,7 @@ import type { Endpoint } from '../net/endpoint.js';
 import { type LabChildProcess, startChild } from '../process/child.js';
 import { fakeAisbfScriptPath } from '../process/package-files.js';
 import type { LabWatchdog } from '../process/warden.js';
+import { safeName } from '../safe-name.js';
 import { ProviderSettings } from './provider-settings.js';
 
 /** The fake AI providers that the nodes call. They run in one process, each on its own port. */
@@ -57,7 +58,7 @@ export async function startUpstreams(
   names: readonly string[],
   processName = 'upstreams',
 ): Promise<StartedUpstreams> {
-  const portsFile = join(watchdog.dir, `${processName}.json`);
+  const portsFile = join(watchdog.dir, `${safeName(processName)}.json`);
   const child = await startChild({
     name: processName,
     command: process.execPath,

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, win32 } from 'node:path';
 import type { S3Bucket } from './s3-bucket.js';
 
 /** Matches the default name of a run record, such as `shop-2026-12-22T02-00-00-000Z.ndjson`, and captures the cluster's name. */
@@ -20,7 +20,9 @@ export function latestOf(names: readonly string[]): readonly string[] {
 /** Existing files are skipped, because records never change. */
 export async function downloadLatestRecords(bucket: S3Bucket, folder: string): Promise<void> {
   await mkdir(folder, { recursive: true });
-  for (const name of latestOf(await bucket.list())) {
+  // Others write to the bucket, so a key with a slash or backslash must not become a path.
+  const names = (await bucket.list()).filter((name) => win32.basename(name) === name);
+  for (const name of latestOf(names)) {
     const path = join(folder, name);
     // A record must be readable only by its owner.
     if (!existsSync(path)) await writeFile(path, await bucket.get(name), { mode: 0o600 });

@@ -1,5 +1,4 @@
-import { existsSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
+import { basename } from 'node:path';
 import { minBy } from 'es-toolkit';
 import { addressesOf, isSameCluster } from '../../cluster-file/addresses.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
@@ -17,6 +16,7 @@ import { shortPath } from '../output/short-path.js';
 import { UsageError } from '../process/exit-codes.js';
 import { onInterrupt } from '../process/interrupt.js';
 import type { Io } from '../process/io.js';
+import { recordedClusterFile } from './recorded-cluster-file.js';
 import { type ReplayedCase, replayedCase } from './replayed-case.js';
 import { successorsOf } from './successors.js';
 
@@ -61,11 +61,6 @@ function isWanted({ id, cell }: JudgedCase, options: ReplayOptions): boolean {
   return matchesId && matchesNode && matchesVia;
 }
 
-function recordedClusterFile({ started: { cluster } }: RunRecord, { env, cwd }: Io): string | undefined {
-  const isUsable = cluster.file !== undefined && env['AISBF_CHECK_CLUSTER'] === undefined && existsSync(resolve(cwd, cluster.file));
-  return isUsable ? cluster.file : undefined;
-}
-
 /** @throws {UsageError} if the record has several and none is chosen, or it lacks the chosen one */
 function selectRun(record: RunRecord, vantage: string | undefined): RunRecord {
   const runs = record.merged?.by === 'vantage' ? record.merged.parts : [record];
@@ -101,7 +96,7 @@ function assertSameCluster({ started }: RunRecord, cluster: Cluster, { otherClus
 export async function runReplay(path: string, options: ReplayOptions, io: Io): Promise<void> {
   const record = selectRun(await readNamedRecord(path, io.cwd), options.vantage);
   const { cluster, checks } = await subjectOf({
-    cluster: options.cluster ?? recordedClusterFile(record, io),
+    cluster: options.cluster ?? (await recordedClusterFile(record.started.cluster.file, path, io)),
     allow: options.allow,
     env: io.env,
   });

@@ -9,8 +9,13 @@ import { compileJsonSchema } from '../json-schema.js';
 import type { Field } from './field.js';
 import { withReferencedSchemas } from './schema-references.js';
 
+/** A lab puts large requests into such files, beside its cluster file. */
+const REQUEST_FILE_OF_LAB = /^recorded-request-\w+\.json$/;
+
 /** The path is relative to the folder of the spec file. */
 export function readReferencedFile(field: Field, path: string): Buffer | undefined {
+  if (field.source.isFromRecord && !REQUEST_FILE_OF_LAB.test(path))
+    return field.fail('a spec from a run record may not name a file, so the file was not read');
   const file = resolve(dirname(field.source.file), path.replaceAll('\\', '/'));
   field.source.referencedFiles.add(file);
   try {

@@ -3,6 +3,7 @@ import { locateProblems } from '../../cluster-file/problems-in.js';
 import type { Path, YamlSource } from '../../cluster-file/yaml-source.js';
 import type { ValidationError } from '../../cluster-file/zod-problems.js';
 import type { JsonSchema, SourceLocation, SpecWarning } from '../../model/spec.js';
+import { isMap } from './variables.js';
 
 /** The run record stores the source line of every expectation. It is truncated, because a minified file is one long line. */
 const MAX_LINE_LENGTH = 500;
@@ -22,6 +23,11 @@ export class SpecSource {
     readonly file: string,
     readonly yaml: YamlSource,
   ) {}
+
+  /** Whether a lab wrote these specs from a run record, which may be somebody else's. */
+  get isFromRecord(): boolean {
+    return isMap(this.yaml.value) && this.yaml.value['recordedSpecs'] === true;
+  }
 
   /** Returns the position of a value, or that of its key if the value begins on a later line. */
   locate(path: Path): SourceLocation {

@@ -1,0 +1,35 @@
+import type { RunView } from 'aisbf-check';
+import { isEqual, pick, uniq } from 'es-toolkit';
+import type { Replay } from '../replay/replay.js';
+import { modelCallsInSpecs, type Spec, type Step } from '../user-files/spec-calls.js';
+import { whyNotRunnable } from './written-spec.js';
+
+const MAX_CONTROLS = 3;
+const CONTROL_PROMPT = 'aisbf-check-control-chat';
+
+/** The request of a spec may be a customer's data, and a control needs only its route. */
+function asControl(step: Step): Step {
+  const { action } = step;
+  if (action.kind !== 'chat') return step;
+  const fields = { ...pick(action.fields, ['stream']), messages: [{ role: 'user', content: CONTROL_PROMPT }] };
+  return { ...step, action: { ...action, fields }, expect: [], captures: [] };
+}
+
+/** Returns some chats that passed, without their texts and expectations. In a run of specs alone, only they can show that a fault breaks too much. */
+export function controlSpecs(view: RunView): readonly Spec[] {
+  const hasPassed = ({ name }: Spec): boolean =>
+    isEqual(uniq(view.cells.filter(({ cell }) => cell.part === name).map(({ verdict }) => verdict.status)), ['pass']);
+  const isOneChat = (spec: Spec): boolean =>
+    spec.steps.length === 1 && spec.steps[0]?.action.kind === 'chat' && modelCallsInSpecs([spec])[0]?.shouldSucceed === true;
+  return (view.ctx.cluster.specs ?? [])
+    .filter((spec) => hasPassed(spec) && isOneChat(spec) && whyNotRunnable(spec) === undefined)
+    .slice(0, MAX_CONTROLS)
+    .map((spec) => ({ ...spec, steps: spec.steps.map(asControl), cleanup: [] }));
+}
+
+/** Without a rule that names their prompt, the controls would get the recorded responses of other chats. */
+export function sparingControls(replay: Replay): Replay {
+  const { requests = [] } = replay;
+  const rules = requests.slice(0, 1).map(({ kind }) => ({ kind: { ...kind, contains: CONTROL_PROMPT }, turns: [null] }));
+  return { ...replay, requests: [...requests, ...rules] };
+}
