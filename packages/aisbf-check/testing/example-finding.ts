@@ -1,8 +1,8 @@
-import { factIfDefined, highestWithUnit } from '../src/diagnose/describe/fact-text.js';
 import { cacheCasesBlockedByRedis } from '../src/diagnose/facts/look-ups.js';
 import type { FindingDefinition } from '../src/diagnose/findings/definition.js';
 import { someFailureHasData } from '../src/diagnose/findings/match-queries.js';
 import { suggestRedisCli } from '../src/diagnose/findings/next-commands.js';
+import { factIfDefined, highestWithUnit } from '../src/diagnose/phrases/fact-text.js';
 
 export const cacheLosesKeys = {
   id: 'cache-loses-keys',

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { curlCommandFor } from '../../../packages/aisbf-check/src/diagnose/describe/curl.js';
+import { curlCommandFor } from '../../../packages/aisbf-check/src/diagnose/phrases/curl.js';
 import { shellQuote, shellSecret } from '../../../packages/aisbf-check/src/model/shell-quote.js';
 import { CANARY, cluster, httpRequest } from '../../../packages/aisbf-check/testing/report/a-view.js';
 

@@ -7,12 +7,12 @@ import type { Repetition } from '../record/events.js';
 import { claimsByRules, diagnoseFully } from './diagnose.js';
 import { isProviderCode } from './facts/controls.js';
 import { neededStores } from './facts/needed-stores.js';
+import { specCases } from './facts/spec-cases.js';
 import { CASE_COMPARISON_OPTIONS } from './locate/cases/attribution.js';
 import { observationsOf } from './locate/cases/observations.js';
 import { attributionsOf, unexplainedCasesOf } from './locate/cases/remainder.js';
 import { informativeRequests } from './locate/next-requests.js';
 import { withSpecsAsRouteCalls } from './specs/route-calls.js';
-import { specCases } from './specs/spec-cases.js';
 import { specTestsToRepeat } from './specs/tests-to-repeat.js';
 
 /** At most this many requests are sent before the results are evaluated again. */

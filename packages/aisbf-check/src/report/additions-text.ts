@@ -1,4 +1,4 @@
-import { rerunDiagnoseCommand, rerunGateCommand } from '../diagnose/describe/follow-up.js';
+import { rerunDiagnoseCommand, rerunGateCommand } from '../diagnose/phrases/follow-up.js';
 import type { RunView } from '../judge/run-view.js';
 import { isFilteredOrShard } from '../record/gaps.js';
 import type { Addition } from './additions.js';

@@ -1,6 +1,6 @@
 import { didYouMean } from '../cluster-file/did-you-mean.js';
 import { readLegacyReason } from '../compat/legacy-reasons.js';
-import { testsDeclaredRoute } from '../diagnose/policy/declared-routes.js';
+import { testsDeclaredRoute } from '../diagnose/claims/declared-routes.js';
 import { requiredChecks, type UnmetCheck, unmetChecks } from '../diagnose/policy/required-checks.js';
 import type { Check } from '../engine/check.js';
 import { isSkippedForMissingSetting } from '../engine/results.js';

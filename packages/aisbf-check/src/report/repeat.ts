@@ -1,6 +1,6 @@
 import type { Cluster } from '../cluster-file/cluster.js';
-import { curlCommandFor } from '../diagnose/describe/curl.js';
 import { redisCommandOf, sqlTextOf } from '../diagnose/describe/store-commands.js';
+import { curlCommandFor } from '../diagnose/phrases/curl.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-request.js';
 import { opensslCommandOf } from './openssl-command.js';

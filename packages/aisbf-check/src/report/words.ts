@@ -1,5 +1,5 @@
-import { describeAlternatives } from '../diagnose/describe/alternatives-text.js';
-import { countsSentence, leadsWithCounts } from '../diagnose/describe/counts-sentence.js';
+import { describeAlternatives } from '../diagnose/phrases/alternatives-text.js';
+import { countsSentence, leadsWithCounts } from '../diagnose/phrases/counts-sentence.js';
 import type { Finding, Fix, Symptom } from '../model/finding.js';
 import type { ResultStatus } from '../model/test-result.js';
 

@@ -1,5 +1,5 @@
-import { describeFinding } from '../../diagnose/describe/describe-finding.js';
-import type { NamedFinding } from '../../diagnose/describe/named-finding.js';
+import { describeFinding } from '../../diagnose/claims/describe-finding.js';
+import type { NamedFinding } from '../../diagnose/claims/named-finding.js';
 import type { Finding } from '../../model/finding.js';
 import { shellQuote } from '../../model/shell-quote.js';
 import type { RunStarted } from '../../record/events.js';

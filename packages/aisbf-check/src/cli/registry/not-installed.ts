@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import { joinAllNames } from '../../diagnose/describe/suspect-names.js';
+import { joinAllNames } from '../../diagnose/phrases/suspect-names.js';
 import { EXIT } from '../process/exit-codes.js';
 
 /** The packages of this project. It does not own their names on the npm registry, so `npm install NAME` could fetch a stranger's code. */

@@ -1,12 +1,12 @@
 import { isEqual, omit, pick } from 'es-toolkit';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
+import { describeFinding, hasPlural } from '../claims/describe-finding.js';
+import { errorResponseFacts } from '../phrases/quote-responses.js';
+import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import { OWN_VALUES, wordingIn } from '../resolve/laws/equal-claims.js';
 import { failuresOf, suspectsOf } from '../resolve/laws/law.js';
 import type { Claim } from '../rule.js';
-import { describeFinding, hasPlural } from './describe-finding.js';
-import { errorResponseFacts } from './quote-responses.js';
-import { joinAllNames, joinNamesShort } from './suspect-names.js';
 
 /** The evidence of further suspects would only repeat that of these. */
 const MAX_SUSPECTS_WITH_FACTS = 3;

@@ -6,9 +6,9 @@ import type { Suspect } from '../../model/finding.js';
 import type { BracketRequest, HttpRequest, ProbeRequest, SqlRequest } from '../../model/probe-request.js';
 import { CONTROL_CHARACTER, shellQuote } from '../../model/shell-quote.js';
 import { involvesSuspects } from '../facts/factors.js';
+import { curlCommandFor } from '../phrases/curl.js';
+import { repeatRequestCommand } from '../phrases/failed-request.js';
 import type { Claim } from '../rule.js';
-import { curlCommandFor } from './curl.js';
-import { repeatRequestCommand } from './failed-request.js';
 import { redisCommandOf, sqlTextOf } from './store-commands.js';
 
 interface Failure {

@@ -1,5 +1,5 @@
 import { isSubset } from 'es-toolkit';
-import { joinNamesShort } from './suspect-names.js';
+import { joinNamesShort } from '../phrases/suspect-names.js';
 import type { Side, ValueDifference } from './value-differences.js';
 
 const MAX_TITLE_LENGTH = 70;

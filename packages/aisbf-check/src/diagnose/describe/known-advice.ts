@@ -3,16 +3,16 @@ import { refusalText } from '../../contracts/refusals.js';
 import { dataString, servingNodeOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
-import { differingResponses, requestLine } from '../errors/both-responses.js';
-import { isBareServerError } from '../errors/stated-error.js';
+import { hasStockAdvice } from '../claims/describe-finding.js';
 import { decisiveChat, modelOfChat } from '../facts/answerers.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import { isCompleted } from '../facts/provider-calls.js';
+import { isBareServerError } from '../facts/stated-error.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import { failuresOf, suspectsOf } from '../resolve/laws/law.js';
 import type { Claim } from '../rule.js';
 import { possibleAnswerers } from '../specs/equal-requests.js';
-import { hasStockAdvice } from './describe-finding.js';
-import { joinAllNames } from './suspect-names.js';
+import { differingResponses, requestLine } from './both-responses.js';
 
 const HANGS_UP =
   'accepts connections and closes them. Look for a port forward with nothing behind it, a firewall, or a listener that expects TLS or PROXY protocol.';

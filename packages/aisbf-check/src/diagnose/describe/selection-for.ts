@@ -2,8 +2,8 @@ import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.j
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import type { TestCase } from '../../model/test-case.js';
+import type { Selection } from '../phrases/follow-up.js';
 import type { Claim } from '../rule.js';
-import type { Selection } from './follow-up.js';
 
 /** These control checks show that nodes respond, identities are accepted and chats complete. Many findings need them for comparison. */
 const CONTROL_CHECKS = ['node-health', 'identities', 'route-matrix'];

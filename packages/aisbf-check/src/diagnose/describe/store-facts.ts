@@ -1,9 +1,9 @@
 import type { RunView } from '../../judge/run-view.js';
 import { isUsersProvider } from '../facts/provider-calls.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import { suspectsOf } from '../resolve/laws/law.js';
 import { type OwnItem, unknownItemsOf } from '../resolve/laws/witnesses.js';
 import type { Claim } from '../rule.js';
-import { joinAllNames } from './suspect-names.js';
 
 function rowFact({ name, table, username, storedIds, isStored }: OwnItem): string {
   if (storedIds === undefined) return `${table} in MySQL was not read: if it has ${name} of ${username}, the nodes keep an old copy`;

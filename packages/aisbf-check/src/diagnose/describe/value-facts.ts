@@ -1,7 +1,7 @@
 import { compact } from 'es-toolkit';
 import type { RunView } from '../../judge/run-view.js';
+import { joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
-import { joinNamesShort } from './suspect-names.js';
 import { type Side, type ValueDifference, valueDifferencesOf } from './value-differences.js';
 
 const MAX_DIFFERENCES = 4;

@@ -3,9 +3,9 @@ import type { Exchange } from '../../contracts/exchange.js';
 import { groupedBy } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import { sentExchanges } from '../describe/expectation.js';
-import { errorTextOf } from '../errors/stated-error.js';
+import { sentExchanges } from './expectation.js';
 import { commonPermanentCause, isCompleted } from './provider-calls.js';
+import { errorTextOf } from './stated-error.js';
 
 /** Returns the chats that were sent to this cluster, those of specs included. */
 export const chatsOf = memoizePerObject((view: RunView): readonly Exchange[] =>

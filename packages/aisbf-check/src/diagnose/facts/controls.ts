@@ -18,8 +18,8 @@ import { classifyError } from '../../model/error-classes.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import { memoizePerObject } from '../../model/once.js';
-import { errorTextOf, quotedStatusIn } from '../errors/stated-error.js';
 import { decisiveExchange } from './gateway-responses.js';
+import { errorTextOf, quotedStatusIn } from './stated-error.js';
 
 /**
  * A control is a direct call to one provider through one node. Like the control in an experiment, it isolates one variable: it shows whether

@@ -3,8 +3,8 @@ import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { groupedBy, hasCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { shortenInMiddle } from '../../model/shortened.js';
-import { errorTextOf, majorityErrorClass } from '../errors/stated-error.js';
 import { decisiveExchange } from './gateway-responses.js';
+import { errorTextOf, majorityErrorClass } from './stated-error.js';
 
 /** The reason may stand anywhere in an error, so an error is quoted at greater length than a body that is merely unexpected. */
 const MAX_LENGTH = { error: 500, body: 160 } as const;

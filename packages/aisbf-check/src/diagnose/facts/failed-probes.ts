@@ -5,7 +5,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { Observation } from '../../model/observation.js';
 import type { Diagnosis } from '../diagnosis.js';
-import { metCooldown } from '../resolve/missing-results.js';
+import { metCooldown } from './missing-results.js';
 
 function isFailedProbe({ question, outcome }: Observation): boolean {
   if (outcome.kind !== 'answered') return outcome.kind === 'unanswered';

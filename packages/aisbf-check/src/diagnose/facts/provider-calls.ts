@@ -4,9 +4,9 @@ import { groupedBy, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError } from '../../model/error-classes.js';
 import { memoizePerObject } from '../../model/once.js';
-import { fieldsOf, quotedStatusIn } from '../errors/stated-error.js';
 import { exchangesWith } from './gateway-responses.js';
 import { brokenNodes } from './node-states.js';
+import { fieldsOf, quotedStatusIn } from './stated-error.js';
 
 /**
  * True for a chat that is addressed to one provider. A streamed chat can also break between the node and this tool, so it counts only if

@@ -2,8 +2,8 @@ import { isSubset } from 'es-toolkit';
 import { type DataField, type DataValue, dataFieldIs, failsWith, type ResultCode } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { joinDistinct } from '../describe/fact-text.js';
 import { nodeSuspect } from '../facts/suspects.js';
+import { joinDistinct } from '../phrases/fact-text.js';
 import type { Match } from './definition.js';
 
 export const someFailureHasCode =

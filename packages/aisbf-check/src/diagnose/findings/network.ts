@@ -1,13 +1,13 @@
 import { dataString, failsWith, hasCode, isChat, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
-import { countText, factIfDefined, firstDistinctLines, listFromFailures, reasonsOf } from '../describe/fact-text.js';
-import { singleIdentityFact } from '../describe/identity-text.js';
 import { hasNode, isDirect, isThroughBalancer } from '../facts/case-kinds.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { areOnEveryWorkingNode } from '../facts/node-comparisons.js';
 import { hasOneNode, isOnBrokenNode } from '../facts/node-of-case.js';
 import { timedOut } from '../facts/node-states.js';
 import { settingSuspect } from '../facts/suspects.js';
+import { countText, factIfDefined, firstDistinctLines, listFromFailures, reasonsOf } from '../phrases/fact-text.js';
+import { singleIdentityFact } from '../phrases/identity-text.js';
 import type { FindingDefinition } from './definition.js';
 import { affectedBalancerReads, blockedCases, failuresOfNodes } from './effects.js';
 import { someFailureHasData } from './match-queries.js';

@@ -1,6 +1,6 @@
 import { probedNodesOf } from '../../judge/result-queries.js';
-import { healthCommand, redisCli, rerunDoctorCommand, uncachedChatCommand } from '../describe/follow-up.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
+import { healthCommand, redisCli, rerunDoctorCommand, uncachedChatCommand } from '../phrases/follow-up.js';
 import type { Match } from './definition.js';
 
 export const suggestDoctor = ({ view }: Match): string => rerunDoctorCommand(view);

@@ -1,13 +1,13 @@
 import { dataFieldIs, dataObject, failedWith, failsWith, numberAtKey } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../describe/fact-text.js';
-import { singleIdentityFact } from '../describe/identity-text.js';
 import { isDirect, isThroughBalancer } from '../facts/case-kinds.js';
 import { areOnEveryWorkingNode, areSpecificToNode } from '../facts/node-comparisons.js';
 import { hasOneNode, isOnBrokenNode } from '../facts/node-of-case.js';
 import { isClientRateLimited } from '../facts/partial-failures.js';
 import { nodeSuspect, settingSuspect } from '../facts/suspects.js';
+import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../phrases/fact-text.js';
+import { singleIdentityFact } from '../phrases/identity-text.js';
 import type { FindingDefinition, Match } from './definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases } from './effects.js';
 import { someFailureHasCode } from './match-queries.js';

@@ -2,10 +2,10 @@ import { intersection } from 'es-toolkit';
 import { failedWith, isChat, isFailedCase, isOfCheck, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import { countText, factIfDefined, joinDistinct } from '../describe/fact-text.js';
 import { isUnknownRoute } from '../facts/case-kinds.js';
 import { declaredItems, itemName, kindsThatNoNodeHas } from '../facts/node-listings.js';
 import { settingSuspect } from '../facts/suspects.js';
+import { countText, factIfDefined, joinDistinct } from '../phrases/fact-text.js';
 import type { FindingDefinition, Match } from './definition.js';
 import { blockedCases } from './effects.js';
 

@@ -1,6 +1,6 @@
 import { dataFlag, unique } from '../../judge/result-queries.js';
-import { factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../describe/fact-text.js';
-import { showCertificateCommand } from '../describe/follow-up.js';
+import { factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../phrases/fact-text.js';
+import { showCertificateCommand } from '../phrases/follow-up.js';
 import type { FindingDefinition, Match } from './definition.js';
 
 const REISSUE_CHECK =

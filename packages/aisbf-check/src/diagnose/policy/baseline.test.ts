@@ -5,9 +5,9 @@ import { healthy } from '../../../testing/stored/records.js';
 import { withResults } from '../../../testing/stored/with-results.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { isFailedCase } from '../../judge/result-queries.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { diagnoseFully } from '../diagnose.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 import { applyBaseline } from './baseline.js';
 

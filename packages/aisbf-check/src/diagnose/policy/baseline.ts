@@ -5,9 +5,9 @@ import type { Finding, SpecFailure } from '../../model/finding.js';
 import { identify, knownFormsOf } from '../../model/fingerprint.js';
 import { severityRank } from '../../model/severity.js';
 import { specOf } from '../../specs/spec-of.js';
+import { expectationName, withUncovered } from '../describe/spec-failures.js';
 import type { Cause } from '../diagnosis.js';
 import { newFailuresOf } from './new-failures.js';
-import { expectationName, withUncovered } from './spec-failures.js';
 import { waivedPartsOf } from './waivers.js';
 
 /** An earlier run whose findings are already known. */

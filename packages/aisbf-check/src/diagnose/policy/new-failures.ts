@@ -3,9 +3,9 @@ import { groupedBy, isFailedCase, isPassedCase } from '../../judge/result-querie
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
+import { mustHaveResult, wasSpared } from '../claims/declared-routes.js';
 import { caseKeyBy } from '../facts/factors.js';
-import { isUnrelatedToCluster } from '../resolve/missing-results.js';
-import { mustHaveResult, wasSpared } from './declared-routes.js';
+import { isUnrelatedToCluster } from '../facts/missing-results.js';
 
 /** Names a test without its target. */
 const testOf = ({ cell }: JudgedCase): string => caseKeyBy(['check', 'identity', 'route', 'part'], cell);

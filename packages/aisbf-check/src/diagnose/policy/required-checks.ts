@@ -6,8 +6,8 @@ import type { Allowance, Effect } from '../../model/effect.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import { isFilteredOrShard, isLeftOut, missingShardsIn } from '../../record/gaps.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
-import { specOfCase } from '../specs/spec-cases.js';
-import { testsDeclaredRoute } from './declared-routes.js';
+import { testsDeclaredRoute } from '../claims/declared-routes.js';
+import { specOfCase } from '../facts/spec-cases.js';
 
 const isAllowed = (effect: Effect, allow: readonly Allowance[]): boolean => effect === 'read' || allow.includes(effect);
 

@@ -2,8 +2,8 @@ import type { Waiver } from '../../cluster-file/cluster.js';
 import { dataString } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { isFilteredOrShard, missingShardsIn } from '../../record/gaps.js';
+import { casesBySpec } from '../facts/spec-cases.js';
 import { findDefinition } from '../findings/catalogue.js';
-import { casesBySpec } from '../specs/spec-cases.js';
 import { currentFindingId } from './finding-aliases.js';
 import { QUICK_FINDINGS } from './quick-findings.js';
 

@@ -3,7 +3,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import { specNameOf } from '../../specs/short-forms.js';
 import { specOf } from '../../specs/spec-of.js';
-import { passedOnOtherTarget } from './declared-routes.js';
+import { passedOnOtherTarget } from '../claims/declared-routes.js';
 import { isAbout } from './waivers.js';
 
 /** A store or a setting is shared by all tests. A test through the balancer may reach any node. */

@@ -9,13 +9,13 @@ import type { Finding, SpecFailure, Suspect } from '../../model/finding.js';
 import { fingerprintOf } from '../../model/fingerprint.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { specNameOf } from '../../specs/short-forms.js';
-import { describeFinding } from '../describe/describe-finding.js';
-import type { NamedFinding } from '../describe/named-finding.js';
+import { describeFinding } from '../claims/describe-finding.js';
+import type { NamedFinding } from '../claims/named-finding.js';
+import { expectationName, specFailuresIn, withUncovered } from '../describe/spec-failures.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
 import { catalogue, findDefinition } from '../findings/catalogue.js';
 import type { Claim } from '../rule.js';
 import { currentFindingId } from './finding-aliases.js';
-import { expectationName, specFailuresIn, withUncovered } from './spec-failures.js';
 import { isUntested } from './untested-waivers.js';
 
 const utcDateOf = (time: Date): string => time.toISOString().slice(0, 'YYYY-MM-DD'.length);

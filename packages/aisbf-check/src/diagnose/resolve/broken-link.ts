@@ -1,8 +1,8 @@
 import { casesWithIds, hasCode, isConclusive, type ResultCode, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, VantageView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
-import type { NamedFinding } from '../describe/named-finding.js';
-import { makeClaim } from '../make-claim.js';
+import { makeClaim } from '../claims/make-claim.js';
+import type { NamedFinding } from '../claims/named-finding.js';
 import type { Claim } from '../rule.js';
 
 /** Rules report these findings when a component does not respond. From a single machine, a broken link looks the same. */

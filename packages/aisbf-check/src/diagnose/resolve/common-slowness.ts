@@ -2,13 +2,13 @@ import { partition, uniqBy } from 'es-toolkit';
 import { casesWithIds, failsWith, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { chatsIfAllAreSlow } from '../../patterns/standstills.js';
-import { sentExchanges } from '../describe/expectation.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { chatsOf } from '../facts/answerers.js';
+import { sentExchanges } from '../facts/expectation.js';
 import { timedOut } from '../facts/node-states.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
 import { isAttributed } from '../locate/cases/attributed-claim.js';
-import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 import { failuresOf, type Law } from './laws/law.js';
 

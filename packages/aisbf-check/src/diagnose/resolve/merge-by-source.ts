@@ -14,10 +14,10 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { failuresIn } from '../../patterns/sample.js';
 import type { RequestSeries } from '../../patterns/series.js';
 import { failureOriginsIn } from '../../patterns/sources.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { blamesSuspectsOf, isBasedOnFailureIn, patternOfSeries, requestSeriesOfRun, suspectsOfSeries } from '../facts/failure-patterns.js';
 import { neededStores } from '../facts/needed-stores.js';
-import { makeClaim } from '../make-claim.js';
 import type { Claim } from '../rule.js';
 
 // A source is a component or link at which requests fail. If it fails only some requests, each kind of test case gets its own claim, and these must be

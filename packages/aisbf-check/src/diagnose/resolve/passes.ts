@@ -1,5 +1,6 @@
+import { withSeverityOfRoutes } from '../claims/declared-routes.js';
+import { missingResults } from '../facts/missing-results.js';
 import { attributionsOf } from '../locate/cases/remainder.js';
-import { withSeverityOfRoutes } from '../policy/declared-routes.js';
 import { withoutClaimsOnDeparted } from '../rules/dns-nodes.js';
 import { claimsForExceededLimits } from '../rules/exceeded-limits.js';
 import { claimsForFlakyTests } from '../rules/flaky-tests.js';
@@ -18,7 +19,6 @@ import { preferWhatWorks } from './laws/what-works.js';
 import { hearStores } from './laws/witnesses.js';
 import { locatedClaims } from './located-claims.js';
 import { mergeBySource } from './merge-by-source.js';
-import { missingResults } from './missing-results.js';
 import { detachUnrelatedCooldowns } from './unrelated-cooldowns.js';
 import { verifyClaims } from './verify.js';
 

@@ -1,8 +1,8 @@
 import { probedNodesOf } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { balancerLoopCommand } from '../describe/follow-up.js';
+import { type ClaimParts, makeClaim } from '../claims/make-claim.js';
 import { balancerSuspect } from '../facts/suspects.js';
-import { type ClaimParts, makeClaim } from '../make-claim.js';
+import { balancerLoopCommand } from '../phrases/follow-up.js';
 import type { Claim } from '../rule.js';
 
 type BalancerClaimParts = Pick<ClaimParts, 'finding' | 'facts' | 'explains'> & Partial<Omit<ClaimParts, 'finding'>>;

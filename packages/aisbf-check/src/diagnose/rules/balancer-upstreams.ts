@@ -11,10 +11,10 @@ import {
   servingNodeOf,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { balancerVsDirectFacts } from '../describe/balancer-text.js';
-import { balancerLoopCommand } from '../describe/follow-up.js';
 import { balancerChatsExplainedBy, balancerReadsExplainedBy, isBlockedByOtherFailure } from '../facts/consequences.js';
 import { balancerSuspect, nodeSuspect } from '../facts/suspects.js';
+import { balancerVsDirectFacts } from '../phrases/balancer-text.js';
+import { balancerLoopCommand } from '../phrases/follow-up.js';
 import type { Claim, Rule } from '../rule.js';
 import { claimAgainstBalancer } from './balancer-claim.js';
 

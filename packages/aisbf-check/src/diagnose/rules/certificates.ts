@@ -14,9 +14,8 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { TestCase } from '../../model/test-case.js';
-import { showCertificateCommand } from '../describe/follow-up.js';
-import type { NamedFinding } from '../describe/named-finding.js';
-import { joinNamesShort } from '../describe/suspect-names.js';
+import { makeClaim } from '../claims/make-claim.js';
+import type { NamedFinding } from '../claims/named-finding.js';
 import {
   balancerChatsExplainedBy,
   balancerReadsExplainedBy,
@@ -25,7 +24,8 @@ import {
   isBlockedByOtherFailure,
 } from '../facts/consequences.js';
 import { balancerSuspect, nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
+import { showCertificateCommand } from '../phrases/follow-up.js';
+import { joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 /** Selects the wording of a finding by who presents the certificate. Undefined means that only some nodes present it. */

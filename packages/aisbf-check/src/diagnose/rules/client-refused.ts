@@ -7,12 +7,12 @@ import { didNotPass, directCasesOn, isOfCheck, plural, probedNodesOf, unique } f
 import type { RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import { pathRoot } from '../../model/path-root.js';
-import { quoteResponses } from '../describe/quote-responses.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { casesWithoutPeerNodes } from '../facts/consequences.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
 import { isClientRateLimited } from '../facts/partial-failures.js';
 import { nodeSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
+import { quoteResponses } from '../phrases/quote-responses.js';
 import type { Claim, Rule } from '../rule.js';
 
 const BALANCER = 'balancer';

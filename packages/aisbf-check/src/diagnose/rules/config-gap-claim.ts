@@ -9,13 +9,13 @@ import {
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import type { NamedFinding } from '../describe/named-finding.js';
-import { joinAllNames, joinNamesShort } from '../describe/suspect-names.js';
+import { makeClaim } from '../claims/make-claim.js';
+import type { NamedFinding } from '../claims/named-finding.js';
 import type { ConfigGap } from '../facts/config-gaps.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { itemName } from '../facts/node-listings.js';
 import { nodeSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
+import { joinAllNames, joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 
 /**

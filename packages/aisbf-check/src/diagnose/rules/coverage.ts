@@ -3,7 +3,7 @@ import { DECLARATIONS } from '../../engine/declare.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import { isFilteredOrShard } from '../../record/gaps.js';
-import { describeFinding } from '../describe/describe-finding.js';
+import { describeFinding } from '../claims/describe-finding.js';
 
 /** Only requests of users need the database. Without a user identity, a node that fell back to its own SQLite file looks healthy. */
 export function coverageFindingsOf({ ctx: { cluster }, record }: RunView): readonly Finding[] {

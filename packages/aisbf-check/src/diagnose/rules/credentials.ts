@@ -16,15 +16,15 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Refusal } from '../../model/refusal.js';
-import { identityProbeCommand } from '../describe/follow-up.js';
-import type { NamedFinding } from '../describe/named-finding.js';
-import { joinAllNames } from '../describe/suspect-names.js';
+import { makeClaim } from '../claims/make-claim.js';
+import type { NamedFinding } from '../claims/named-finding.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
 import { acceptedIdentities, nodesOnOtherDatabase, nodesWithAuthSignal } from '../facts/node-states.js';
 import { mysqlSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { ownerFacts, ownerOf } from '../facts/token-owners.js';
-import { makeClaim } from '../make-claim.js';
+import { identityProbeCommand } from '../phrases/follow-up.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 import { claimsForSwappedTokens } from './exchanged-tokens.js';
 

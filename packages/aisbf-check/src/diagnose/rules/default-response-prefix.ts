@@ -1,8 +1,8 @@
 import { casesOfCheck, dataString, dataStrings, failedWith, isPassedCase } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { scanKeysCommand } from '../describe/follow-up.js';
-import { joinAllNames } from '../describe/suspect-names.js';
-import { makeClaim } from '../make-claim.js';
+import { makeClaim } from '../claims/make-claim.js';
+import { scanKeysCommand } from '../phrases/follow-up.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Rule } from '../rule.js';
 
 // Two environments that keep the default prefix in one Redis share their responses.

@@ -4,9 +4,9 @@ import { failing } from '../../../testing/stored/given-results.js';
 import { healthy } from '../../../testing/stored/records.js';
 import { type Given, withResults } from '../../../testing/stored/with-results.js';
 import { failsWith } from '../../judge/result-queries.js';
-import { listFromFailures } from '../describe/fact-text.js';
 import { diagnose } from '../diagnose.js';
 import { someFailureHasData } from '../findings/match-queries.js';
+import { listFromFailures } from '../phrases/fact-text.js';
 
 const found = (...given: readonly Given[]) => diagnose(withResults(diagnosed(healthy()).view, given), new Date());
 

@@ -1,11 +1,11 @@
 import { mapValues, pickBy } from 'es-toolkit';
 import { didNotPass, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { reasonsOf } from '../describe/fact-text.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
 import { type CatalogueEntry, catalogue } from '../findings/catalogue.js';
 import { detectionsOf, type Explanation, type Match } from '../findings/definition.js';
-import { makeClaim } from '../make-claim.js';
+import { reasonsOf } from '../phrases/fact-text.js';
 import type { Claim, Rule } from '../rule.js';
 import { findMatches } from './matches.js';
 

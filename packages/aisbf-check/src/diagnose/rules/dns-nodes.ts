@@ -5,7 +5,7 @@ import { departedNodes } from '../../judge/departed-nodes.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import { shellQuote } from '../../model/shell-quote.js';
-import { describeFinding } from '../describe/describe-finding.js';
+import { describeFinding } from '../claims/describe-finding.js';
 import type { Claim } from '../rule.js';
 
 /** A node that is not in DNS gets no test case, so nothing else would show that it is missing. */

@@ -1,10 +1,10 @@
 import { groupBy } from 'es-toolkit';
 import { directChats, hasCode, isFailedCase, isPassedCase, plural } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { joinAllNames } from '../describe/suspect-names.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { type ConfigItem, declaredItems, itemName, itemStateIn, nodeListings } from '../facts/node-listings.js';
-import { makeClaim } from '../make-claim.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 function claimIfEmpty(view: RunView, item: ConfigItem, routes: readonly string[]): readonly Claim[] {

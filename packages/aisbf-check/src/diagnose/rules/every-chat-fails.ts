@@ -1,14 +1,14 @@
 import { directChats, failedWith, hasCode, isPassedCase, plural, probedNodesOf, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { failureCounts } from '../describe/fact-text.js';
-import { errorResponseFacts } from '../describe/quote-responses.js';
-import { joinAllNames } from '../describe/suspect-names.js';
-import { majorityErrorClass } from '../errors/stated-error.js';
+import { type ClaimParts, makeClaim } from '../claims/make-claim.js';
 import { balancerReadsExplainedBy, isBlockedByOtherFailure } from '../facts/consequences.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
 import { brokenNodes, timedOut } from '../facts/node-states.js';
+import { majorityErrorClass } from '../facts/stated-error.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
-import { type ClaimParts, makeClaim } from '../make-claim.js';
+import { failureCounts } from '../phrases/fact-text.js';
+import { errorResponseFacts } from '../phrases/quote-responses.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 const FAILURE_CODES = [

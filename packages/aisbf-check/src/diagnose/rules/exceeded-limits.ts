@@ -10,7 +10,7 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
-import { makeClaim } from '../make-claim.js';
+import { makeClaim } from '../claims/make-claim.js';
 import type { Claim } from '../rule.js';
 
 /** `key` is the name of the limit in a route's `expect`. `field` is the field of a test result that holds the measured value. */

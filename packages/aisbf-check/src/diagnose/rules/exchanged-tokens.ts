@@ -1,8 +1,8 @@
 import { casesWithIds, identityOf, probedNodesOf, unique, wasRejectedAs } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { identityProbeCommand } from '../describe/follow-up.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { ownerOf } from '../facts/token-owners.js';
-import { makeClaim } from '../make-claim.js';
+import { identityProbeCommand } from '../phrases/follow-up.js';
 import type { Claim } from '../rule.js';
 
 /**

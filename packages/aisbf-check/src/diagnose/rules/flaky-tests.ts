@@ -3,10 +3,10 @@ import { failedOnlyByTiming } from '../../judge/observer/timing-failures.js';
 import { casesOfCheck, casesWithIds, dataNumber, groupedBy, providersOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { FactorName, Suspect } from '../../model/finding.js';
-import { joinAllNames } from '../describe/suspect-names.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { involvesSuspects } from '../facts/factors.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 
 const MIN_FLAKY_TESTS = 4;

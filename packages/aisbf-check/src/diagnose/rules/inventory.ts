@@ -15,7 +15,8 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
-import type { NamedFinding } from '../describe/named-finding.js';
+import { makeClaim } from '../claims/make-claim.js';
+import type { NamedFinding } from '../claims/named-finding.js';
 import { configGaps } from '../facts/config-gaps.js';
 import {
   balancerChatsExplainedBy,
@@ -25,7 +26,6 @@ import {
 } from '../facts/consequences.js';
 import { nodesWithoutAuth } from '../facts/node-states.js';
 import { nodeSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 import { configGapClaim, differencesOf } from './config-gap-claim.js';
 

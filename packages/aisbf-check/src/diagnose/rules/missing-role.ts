@@ -1,8 +1,8 @@
 import { casesOfCheck, failedWith, groupedBy, identityOf, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { joinAllNames } from '../describe/suspect-names.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
-import { makeClaim } from '../make-claim.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 /** Returns what a declared route calls, such as `rotation quick`. It falls back to the route's id. */

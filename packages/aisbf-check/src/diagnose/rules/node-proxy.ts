@@ -13,8 +13,7 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { pathRoot } from '../../model/path-root.js';
-import { quoteResponses } from '../describe/quote-responses.js';
-import { scopeFacts } from '../describe/scope-text.js';
+import { makeClaim } from '../claims/make-claim.js';
 import {
   balancerChatsExplainedBy,
   balancerReadsExplainedBy,
@@ -25,7 +24,8 @@ import { mostFrequentResponse } from '../facts/error-responses.js';
 import { scopeOfErrors } from '../facts/failure-scope.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
 import { nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
+import { quoteResponses } from '../phrases/quote-responses.js';
+import { scopeFacts } from '../phrases/scope-text.js';
 import type { Claim, Rule } from '../rule.js';
 
 /** Body size limits and rate limits have separate findings. */

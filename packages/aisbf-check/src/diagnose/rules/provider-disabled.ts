@@ -1,12 +1,12 @@
 import { directChats } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
-import { joinAllNames } from '../describe/suspect-names.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { type ProviderStatus, providerControlsOf, providerStatuses } from '../facts/controls.js';
 import { brokenNodes, nodesFailingEveryChat } from '../facts/node-states.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { nodeSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 function directCallsTo(view: RunView, provider: string, nodes: readonly string[]): readonly Observation[] {

@@ -1,18 +1,18 @@
 import { isFailedCase, plural, probedNodesOf, type ResultCode, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { failureList } from '../../model/failure-text.js';
-import type { NamedFinding } from '../describe/named-finding.js';
-import { errorResponseFacts, quoteResponses } from '../describe/quote-responses.js';
-import { joinAllNames } from '../describe/suspect-names.js';
-import { ERROR_ADVICE } from '../errors/error-advice.js';
-import { majorityErrorClass } from '../errors/stated-error.js';
+import { routesReachingProviders } from '../claims/declared-routes.js';
+import { makeClaim } from '../claims/make-claim.js';
+import type { NamedFinding } from '../claims/named-finding.js';
 import type { ProviderStatus } from '../facts/controls.js';
 import { commonPermanentCause, commonStatusOf, failedCallsTo, isUsersProvider, modelsOf } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { isCoveredByRotations, routesCallingDirectly, routesSurviveWithout, routesWithoutProvider } from '../facts/rotations.js';
+import { majorityErrorClass } from '../facts/stated-error.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
-import { routesReachingProviders } from '../policy/declared-routes.js';
+import { ERROR_ADVICE } from '../phrases/error-advice.js';
+import { errorResponseFacts, quoteResponses } from '../phrases/quote-responses.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 
 /** A provider gets the first finding whose `codes` include all of its failures. */

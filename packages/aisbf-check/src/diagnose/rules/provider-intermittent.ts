@@ -4,8 +4,7 @@ import { dataString, failedWith, isFailedCase, unique } from '../../judge/result
 import type { RunView } from '../../judge/run-view.js';
 import { failureText } from '../../model/failure-text.js';
 import type { Suspect } from '../../model/finding.js';
-import { uncachedChatCommand } from '../describe/follow-up.js';
-import { joinAllNames } from '../describe/suspect-names.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { isRuledOutByControl } from '../facts/answerers.js';
 import { providerControlsOf, providerStatuses, streamControlsOf, wentIntoCooldown } from '../facts/controls.js';
 import { patternOfSeries, requestSeriesOfComponent } from '../facts/failure-patterns.js';
@@ -14,7 +13,8 @@ import { commonPermanentCause, isCompleted, providerStatusOf } from '../facts/pr
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
 import { nodeSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
+import { uncachedChatCommand } from '../phrases/follow-up.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] =>

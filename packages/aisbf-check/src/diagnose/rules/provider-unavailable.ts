@@ -10,14 +10,14 @@ import {
   sameChatOnEachNode,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { uncachedChatCommand } from '../describe/follow-up.js';
-import { quoteResponses } from '../describe/quote-responses.js';
+import { asWarningIfSpareServes } from '../claims/declared-routes.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { type ProviderStatus, providerControlsOf, providerStatuses } from '../facts/controls.js';
 import { directCallsToProvider } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesCallingDirectly, routesSurviveWithout } from '../facts/rotations.js';
-import { makeClaim } from '../make-claim.js';
-import { asWarningIfSpareServes } from '../policy/declared-routes.js';
+import { uncachedChatCommand } from '../phrases/follow-up.js';
+import { quoteResponses } from '../phrases/quote-responses.js';
 import type { Claim, Rule } from '../rule.js';
 
 /** @param broken all providers that complete no chat through any node */

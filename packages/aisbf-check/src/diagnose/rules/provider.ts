@@ -1,16 +1,16 @@
 import { failedWith, isFailedCase, plural } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
 import { failureList } from '../../model/failure-text.js';
-import { errorResponseFacts } from '../describe/quote-responses.js';
-import { joinAllNames } from '../describe/suspect-names.js';
+import { asWarningIfSpareServes } from '../claims/declared-routes.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { type ProviderStatus, providerControlsOf, providerStatuses, separateOverpriced, streamControlsOf } from '../facts/controls.js';
 import { brokenNodes } from '../facts/node-states.js';
 import { isOwnError } from '../facts/own-error.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { nodeSuspect, providerSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
-import { asWarningIfSpareServes } from '../policy/declared-routes.js';
+import { errorResponseFacts } from '../phrases/quote-responses.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 import { failingProvidersClaim, groupsByCause } from './provider-failures.js';
 

@@ -6,6 +6,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isTimeout } from '../../model/lost-connection.js';
 import type { Observation } from '../../model/observation.js';
 import { SLOW_CHAT_MS, showsStandstill } from '../../patterns/standstills.js';
+import { makeClaim } from '../claims/make-claim.js';
 import {
   type BlockingProvider,
   blockingProviders,
@@ -18,7 +19,6 @@ import {
   wasSentOverHttp,
 } from '../facts/blocking-providers.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
-import { makeClaim } from '../make-claim.js';
 import type { Claim, Rule } from '../rule.js';
 
 // A node can stand still while it waits for a slow provider (a blocker), so that unrelated requests queue up.

@@ -13,16 +13,16 @@ import {
   unique,
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { quoteResponses } from '../describe/quote-responses.js';
-import { joinNamesShort } from '../describe/suspect-names.js';
+import { routesReachingProviders } from '../claims/declared-routes.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { decisiveExchange, exchangesWith } from '../facts/gateway-responses.js';
 import { jsonFrom } from '../facts/node-listings.js';
 import { directCallsToProvider } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
-import { makeClaim } from '../make-claim.js';
-import { routesReachingProviders } from '../policy/declared-routes.js';
+import { quoteResponses } from '../phrases/quote-responses.js';
+import { joinNamesShort } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 const RULE = 'release-defects';

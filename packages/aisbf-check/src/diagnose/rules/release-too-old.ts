@@ -10,9 +10,9 @@ import {
 import { dataString, failedWith, hasCode, plural, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { isMissingTableOrColumnError } from '../../model/mysql-missing.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { exchangesWith } from '../facts/gateway-responses.js';
 import { unreachableNodes } from '../facts/node-states.js';
-import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
 /** Returns the unsupported old releases that a node's version endpoint reports. The list is empty if the node runs a supported release. */

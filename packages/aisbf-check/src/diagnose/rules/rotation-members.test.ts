@@ -4,8 +4,8 @@ import { checksNamed } from '../../../testing/stored/checks-named.js';
 import { diagnosedRerun } from '../../../testing/stored/diagnosed.js';
 import { type Edit, http, httpOf, instead, patched, type Where } from '../../../testing/stored/edits.js';
 import { healthy } from '../../../testing/stored/records.js';
-import { describeFinding } from '../describe/describe-finding.js';
-import type { NamedFinding } from '../describe/named-finding.js';
+import { describeFinding } from '../claims/describe-finding.js';
+import type { NamedFinding } from '../claims/named-finding.js';
 import { rotationMembers } from './rotation-members.js';
 
 const [one, two, three] = ['aisbf-1', 'aisbf-2', 'aisbf-3'];

@@ -1,13 +1,13 @@
 import { casesOfCheck, dataString, dataStrings, directChats, failedWith, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
-import { joinAllNames } from '../describe/suspect-names.js';
-import { majorityErrorClass } from '../errors/stated-error.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { providerControlsOf } from '../facts/controls.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
+import { majorityErrorClass } from '../facts/stated-error.js';
 import { nodeSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 // If all members of a rotation fail, its error response names them.

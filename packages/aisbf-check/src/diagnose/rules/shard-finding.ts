@@ -2,10 +2,10 @@ import { didNotPass, isFailedCase, unique } from '../../judge/result-queries.js'
 import type { RunView } from '../../judge/run-view.js';
 import type { Finding } from '../../model/finding.js';
 import type { Shard } from '../../record/events.js';
-import { describeFinding } from '../describe/describe-finding.js';
-import { failureCounts } from '../describe/fact-text.js';
-import type { NamedFinding } from '../describe/named-finding.js';
+import { describeFinding } from '../claims/describe-finding.js';
+import type { NamedFinding } from '../claims/named-finding.js';
 import type { Cause, Diagnosis } from '../diagnosis.js';
+import { failureCounts } from '../phrases/fact-text.js';
 import { findingsOfMissingNodes } from './dns-nodes.js';
 
 function findingFor(shard: Shard, failureCount: number): NamedFinding {

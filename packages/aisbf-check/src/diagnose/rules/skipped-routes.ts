@@ -4,19 +4,19 @@ import type { RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { failureList } from '../../model/failure-text.js';
 import { destinationName } from '../../model/key.js';
-import { sentExchanges } from '../describe/expectation.js';
-import { repeatRequestCommand } from '../describe/failed-request.js';
-import { quoteResponses } from '../describe/quote-responses.js';
-import { joinAllNames } from '../describe/suspect-names.js';
+import { isSkippedForProvider, mustHaveResult, routesReachingProviders } from '../claims/declared-routes.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { mayHaveFailedAtProvider } from '../facts/answerers.js';
+import { sentExchanges } from '../facts/expectation.js';
 import { nodesFailingEveryChat } from '../facts/node-states.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesSurviveWithout } from '../facts/rotations.js';
-import { makeClaim } from '../make-claim.js';
-import { isSkippedForProvider, mustHaveResult, routesReachingProviders } from '../policy/declared-routes.js';
+import { specCases } from '../facts/spec-cases.js';
+import { repeatRequestCommand } from '../phrases/failed-request.js';
+import { quoteResponses } from '../phrases/quote-responses.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
-import { specCases } from '../specs/spec-cases.js';
 
 const nodesIn = (calls: readonly Exchange[]): readonly string[] => unique(calls.map(({ request }) => destinationName(request.to)));
 

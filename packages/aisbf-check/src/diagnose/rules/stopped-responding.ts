@@ -1,9 +1,9 @@
 import { failedWith, hasCode, isFailedCase, plural, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../facts/consequences.js';
 import { wholeClusterSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
 import type { Rule } from '../rule.js';
 
 /** Fewer unanswered requests may all belong to one short outage that had not ended yet. */

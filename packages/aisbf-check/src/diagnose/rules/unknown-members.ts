@@ -1,10 +1,10 @@
 import { intersection, partition } from 'es-toolkit';
 import { hasCode, isFailedCase, unique } from '../../judge/result-queries.js';
 import type { RunView } from '../../judge/run-view.js';
-import { joinAllNames } from '../describe/suspect-names.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { type ConfigItem, declaredItems, kindsThatNoNodeHas, nodeListings } from '../facts/node-listings.js';
-import { makeClaim } from '../make-claim.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
 /** A member with one of these provider names refers to another rotation or to an autoselect. */

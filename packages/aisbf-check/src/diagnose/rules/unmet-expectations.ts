@@ -1,9 +1,9 @@
 import { casesOfCheck, dataString, groupedBy, isFailedCase, isOfCheck, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { repeatRequestCommand } from '../describe/failed-request.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
-import { makeClaim } from '../make-claim.js';
+import { repeatRequestCommand } from '../phrases/failed-request.js';
 import type { Claim, Rule } from '../rule.js';
 
 const MAX_EXAMPLES = 2;

@@ -16,7 +16,7 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { failureList } from '../../model/failure-text.js';
-import { dnsLookupCommand, healthCommand } from '../describe/follow-up.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { balancerTrafficCases } from '../facts/case-kinds.js';
 import {
   balancerChatsExplainedBy,
@@ -28,7 +28,7 @@ import {
 } from '../facts/consequences.js';
 import { unreachableNodes } from '../facts/node-states.js';
 import { nodeSuspect, wholeClusterSuspect } from '../facts/suspects.js';
-import { makeClaim } from '../make-claim.js';
+import { dnsLookupCommand, healthCommand } from '../phrases/follow-up.js';
 import type { Claim, Rule } from '../rule.js';
 
 const errorClassesOn = (view: RunView, node: string): readonly string[] =>

@@ -2,12 +2,12 @@ import { droppedFields, droppedForOllama } from '../../contracts/release-limits.
 import { dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Expected } from '../../model/spec.js';
-import { joinNamesShort } from '../describe/suspect-names.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
+import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
+import { joinNamesShort } from '../phrases/suspect-names.js';
 import { cachedResponseOf } from './cached-responses.js';
 import { answersTo, areOfOneEach, failedAssertionOf, hasWrongAnswer, possibleAnswerers } from './equal-requests.js';
 import { rateOfRepeats } from './repeat-counts.js';
-import { casesBySpec, specOfCase } from './spec-cases.js';
 
 /** Returns what the nodes dropped from all these chats, if that fits what the tests missed. */
 export function droppedPartOf(view: RunView, failures: readonly JudgedCase[]): 'tools' | 'images' | undefined {

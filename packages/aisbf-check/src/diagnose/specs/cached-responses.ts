@@ -6,7 +6,7 @@ import { groupedBy, hasCode, isFailedCase } from '../../judge/result-queries.js'
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
-import { specCases } from './spec-cases.js';
+import { specCases } from '../facts/spec-cases.js';
 
 /** Some servers give every completion the same short id. */
 const GENERATED_ID = /[0-9a-z]{8}/i;

@@ -6,8 +6,8 @@ import { memoizePerObject } from '../../model/once.js';
 import type { Action, Assertion, Spec } from '../../model/spec.js';
 import { ROUTE_EXPECTATIONS } from '../../specs/run-on-members.js';
 import { answerersOf, decisiveChat } from '../facts/answerers.js';
+import { specCases, specOfCase } from '../facts/spec-cases.js';
 import { attemptsOf } from './repeat-counts.js';
-import { specCases, specOfCase } from './spec-cases.js';
 
 // Tests that send the same request to different routes are each other's controls.
 

@@ -13,9 +13,9 @@ import {
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { isTimeout } from '../../model/lost-connection.js';
+import { isOnUnknownNode, nodesOfFailedStep } from '../facts/spec-cases.js';
 import { balancerSuspect, nodeSuspect, providerSuspect } from '../facts/suspects.js';
 import { attemptsOf, failsSometimes, isConfirmed, mayVary } from './repeat-counts.js';
-import { isOnUnknownNode, nodesOfFailedStep } from './spec-cases.js';
 
 /** A scope names the components that the failed tests of a spec share and its passed tests lack. */
 export interface FailureScope {

@@ -16,11 +16,11 @@ import {
 } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
+import { isSkippedForProvider } from '../claims/declared-routes.js';
 import { isProviderCode } from '../facts/controls.js';
 import { involvesSuspects } from '../facts/factors.js';
-import { isSkippedForProvider } from '../policy/declared-routes.js';
+import { casesBySpec, hasError, isOnUnknownNode, mayBeCausedByNodes, nodesOfFailedStep, specOfCase } from '../facts/spec-cases.js';
 import type { Claim } from '../rule.js';
-import { casesBySpec, hasError, isOnUnknownNode, mayBeCausedByNodes, nodesOfFailedStep, specOfCase } from './spec-cases.js';
 import { claimsForFailedTests } from './spec-claims.js';
 
 /** A wrong clock or certificate does not change any response. Failures of these checks therefore cannot explain a wrong response. */

@@ -17,8 +17,8 @@ import { chatsOf, decisiveChat, isProviderError, modelOfChat, reachableBy } from
 import { jsonFrom } from '../facts/node-listings.js';
 import { timedOut } from '../facts/node-states.js';
 import { commonPermanentCause, isCompleted } from '../facts/provider-calls.js';
+import { casesBySpec, hasError, specCases } from '../facts/spec-cases.js';
 import { cachedResponseOf } from './cached-responses.js';
-import { casesBySpec, hasError, specCases } from './spec-cases.js';
 
 /** Returns the model of a chat that should complete, on the target and as the identity of its test. */
 function modelOfStep({ action, expect, on, as }: SpecStep): unknown {

@@ -1,6 +1,6 @@
 import { isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import { nodesOfFailedStep, specOfCase } from './spec-cases.js';
+import { nodesOfFailedStep, specOfCase } from '../facts/spec-cases.js';
 
 /** A test through the balancer lists the members of all nodes, so it cannot show which node differs. */
 const isDirect = ({ cell }: JudgedCase): boolean => cell.entry === 'direct';

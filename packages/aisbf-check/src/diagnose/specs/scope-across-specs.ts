@@ -1,12 +1,12 @@
 import { partition } from 'es-toolkit';
 import { dataStrings, groupedBy, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import { casesBySpec } from '../facts/spec-cases.js';
 import { balancerSuspect, nodeSuspect, providerSuspect, wholeClusterSuspect } from '../facts/suspects.js';
 import { cachedResponseOf } from './cached-responses.js';
 import { providersAtFault } from './equal-requests.js';
 import { type FailureScope, type ScopedFailures, scopesOf } from './failure-scope.js';
 import { nodesWithOtherMembers } from './route-drift.js';
-import { casesBySpec } from './spec-cases.js';
 
 /** A spec may fail on the nodes for a reason of its own, so any spec that got the same copy serves as the control. */
 function passesOnNodes(view: RunView, failures: readonly JudgedCase[]): boolean {

@@ -3,11 +3,12 @@ import { dataNumber, dataString, groupedBy, isFailedCase, unique } from '../../j
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { suspectsName } from '../../model/fingerprint.js';
-import { repeatRequestCommand } from '../describe/failed-request.js';
-import { rerunDiagnoseCommand } from '../describe/follow-up.js';
-import { joinAllNames } from '../describe/suspect-names.js';
+import { makeClaim } from '../claims/make-claim.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
-import { makeClaim } from '../make-claim.js';
+import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
+import { repeatRequestCommand } from '../phrases/failed-request.js';
+import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 import { answerFacts, cacheFacts, droppedFieldsOf, droppedPartOf, repeatFacts } from './answer-facts.js';
 import { cachedResponseOf } from './cached-responses.js';
@@ -15,7 +16,6 @@ import { hasWrongAnswer, possibleAnswerers } from './equal-requests.js';
 import type { FailureScope, ScopedFailures } from './failure-scope.js';
 import { failsSometimes } from './repeat-counts.js';
 import { scopesAcrossSpecs } from './scope-across-specs.js';
-import { casesBySpec, specOfCase } from './spec-cases.js';
 
 const RULE = 'specs';
 const MAX_FACTS = 4;

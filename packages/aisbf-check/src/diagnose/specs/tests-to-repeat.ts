@@ -10,10 +10,10 @@ import { maxCostOnMembers, onlyChatOf } from '../../specs/run-on-members.js';
 import type { Cause } from '../diagnosis.js';
 import { decisiveChat } from '../facts/answerers.js';
 import { isDirect } from '../facts/case-kinds.js';
+import { casesBySpec, specCases, specOfCase } from '../facts/spec-cases.js';
 import { cachedResponseOf } from './cached-responses.js';
 import { hasWrongAnswer, providersAtFault } from './equal-requests.js';
 import { failsSometimes, isConfirmed, mayBeChance, passedAtFirst, rateOfRepeats } from './repeat-counts.js';
-import { casesBySpec, specCases, specOfCase } from './spec-cases.js';
 
 const MAX_ROUNDS = 5;
 const MAX_ROUNDS_ON_MEMBERS = 4;

@@ -4,10 +4,10 @@ import { groupedBy } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { Spec, SpecWarning } from '../../model/spec.js';
-import { describeFinding } from '../describe/describe-finding.js';
-import { rerunDiagnoseCommand } from '../describe/follow-up.js';
+import { describeFinding } from '../claims/describe-finding.js';
+import { casesBySpec } from '../facts/spec-cases.js';
+import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
 import type { Claim } from '../rule.js';
-import { casesBySpec } from './spec-cases.js';
 
 const storedWarnings = z
   .array(z.object({ line: z.number(), column: z.number(), message: z.string(), cause: z.literal('call-ids').exactOptional() }))

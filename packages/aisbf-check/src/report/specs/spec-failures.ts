@@ -1,4 +1,4 @@
-import { rerunDiagnoseCommand } from '../../diagnose/describe/follow-up.js';
+import { rerunDiagnoseCommand } from '../../diagnose/phrases/follow-up.js';
 import { MAX_COMMAND_LENGTH } from '../../diagnose/specs/spec-claims.js';
 import { toJson } from '../../engine/json.js';
 import { groupedBy, unique } from '../../judge/result-queries.js';

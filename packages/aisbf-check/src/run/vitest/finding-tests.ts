@@ -1,5 +1,5 @@
 import { groupBy } from 'es-toolkit';
-import { rerunDiagnoseCommand } from '../../diagnose/describe/follow-up.js';
+import { rerunDiagnoseCommand } from '../../diagnose/phrases/follow-up.js';
 import { failsRun } from '../../diagnose/policy/exit-code.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding } from '../../model/finding.js';

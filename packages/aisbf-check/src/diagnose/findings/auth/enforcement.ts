@@ -1,10 +1,10 @@
 import { failedWith, failsWith, hasRefusal, isOfCheck, wasRejectedAs } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { countText, factIfDefined, joinDistinct, nodeNames } from '../../describe/fact-text.js';
 import { hasAcceptedIdentity, isFailedOrBlocked, isTokenProbe, isUnknownRoute, isUserCase } from '../../facts/case-kinds.js';
 import { isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { isOnNodeWithoutAuth, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
 import { settingSuspect } from '../../facts/suspects.js';
+import { countText, factIfDefined, joinDistinct, nodeNames } from '../../phrases/fact-text.js';
 import type { Explanation, FindingDefinition } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, failuresOfNodes } from '../effects.js';
 import { areAllAmongFailures } from '../match-queries.js';

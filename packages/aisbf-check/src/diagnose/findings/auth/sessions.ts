@@ -1,7 +1,7 @@
 import { dataStrings, failedWith } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { factIfDefined, joinDistinct, nodeNames } from '../../describe/fact-text.js';
 import { wholeClusterSuspect } from '../../facts/suspects.js';
+import { factIfDefined, joinDistinct, nodeNames } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
 /** True for the sub-test that tries the sessions of other nodes on one node. Its result field `honours` lists the nodes whose sessions worked. */

@@ -1,5 +1,9 @@
 import { failedWith, failsWith } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
+import { hasAcceptedIdentity, isGlobalCase, isTokenProbe, isUnknownToken, isUserCase } from '../../facts/case-kinds.js';
+import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../../facts/consequences.js';
+import { passesOnSomeNode } from '../../facts/node-comparisons.js';
+import { isUserTokenUnknown } from '../../facts/other-database.js';
 import {
   countText,
   distinctValues,
@@ -8,11 +12,7 @@ import {
   joinDistinct,
   listFromFailures,
   nodeNames,
-} from '../../describe/fact-text.js';
-import { hasAcceptedIdentity, isGlobalCase, isTokenProbe, isUnknownToken, isUserCase } from '../../facts/case-kinds.js';
-import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../../facts/consequences.js';
-import { passesOnSomeNode } from '../../facts/node-comparisons.js';
-import { isUserTokenUnknown } from '../../facts/other-database.js';
+} from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases } from '../effects.js';
 

@@ -1,10 +1,10 @@
 import { partition } from 'es-toolkit';
 import { dataString, hasRefusal, isChat, isFailedCase, isList } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import { factIfDefined, joinDistinct, joinDistinctWithAnd } from '../../describe/fact-text.js';
-import { misdeliveryCommand } from '../../describe/follow-up.js';
 import { isBalancerReachCase, isBalancerReadsCase } from '../../facts/case-kinds.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
+import { factIfDefined, joinDistinct, joinDistinctWithAnd } from '../../phrases/fact-text.js';
+import { misdeliveryCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from './likely-causes.js';
 

@@ -14,12 +14,12 @@ import {
   servingNodeOf,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { balancerVsDirectFacts } from '../../describe/balancer-text.js';
-import { factIfDefined, highestValue, joinDistinct, nodeNames } from '../../describe/fact-text.js';
-import { balancerLoopCommand } from '../../describe/follow-up.js';
 import { chatPassesDirectly, failsDirectlyToo, passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { isOnUnreachableNode } from '../../facts/node-of-case.js';
 import { balancerSuspect, settingSuspect } from '../../facts/suspects.js';
+import { balancerVsDirectFacts } from '../../phrases/balancer-text.js';
+import { factIfDefined, highestValue, joinDistinct, nodeNames } from '../../phrases/fact-text.js';
+import { balancerLoopCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { someFailureHasData } from '../match-queries.js';
 

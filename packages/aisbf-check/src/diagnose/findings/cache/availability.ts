@@ -9,12 +9,12 @@ import {
   probedNodesOf,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { factIf, factIfDefined, highestInSeconds, highestWithUnit, joinDistinct } from '../../describe/fact-text.js';
-import { storeErrors, storeMessages } from '../../describe/store-text.js';
 import { isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { cacheCasesBlockedByRedis, casesDelayedByStore, casesDelayedOrBlockedByStore, unresponsiveStoreOf } from '../../facts/look-ups.js';
 import { timedOut } from '../../facts/node-states.js';
 import { isAccessError, isRedisClusterError, storeErrorMatches } from '../../facts/store-errors.js';
+import { factIf, factIfDefined, highestInSeconds, highestWithUnit, joinDistinct } from '../../phrases/fact-text.js';
+import { storeErrors, storeMessages } from '../../phrases/store-text.js';
 import type { FindingDefinition, Wording } from '../definition.js';
 import { suggestRedisCli } from '../next-commands.js';
 import { hasRedisFailurePattern, isCacheMiss, isRedisHealth } from './redis-cases.js';

@@ -1,6 +1,6 @@
 import { dataFlag, dataObject, dataString, failsWith } from '../../../judge/result-queries.js';
-import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures } from '../../describe/fact-text.js';
-import { scanKeysCommand } from '../../describe/follow-up.js';
+import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures } from '../../phrases/fact-text.js';
+import { scanKeysCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 
 const strayPrefixes = ({ failures }: Match): readonly string[] =>

@@ -9,12 +9,12 @@ import {
   isPassedCase,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { countText, factIfDefined, joinDistinct, listFromFailures, nodeNames, reasonsOf } from '../../describe/fact-text.js';
-import { scanKeysCommand } from '../../describe/follow-up.js';
 import { isCacheRead, isFailedOrBlocked } from '../../facts/case-kinds.js';
 import { hasOneNode } from '../../facts/node-of-case.js';
 import { isRedisLosingKeys } from '../../facts/store-errors.js';
 import { nodeSuspect, settingSuspect } from '../../facts/suspects.js';
+import { countText, factIfDefined, joinDistinct, listFromFailures, nodeNames, reasonsOf } from '../../phrases/fact-text.js';
+import { scanKeysCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedCacheReads } from '../effects.js';
 import { faultyNode } from '../match-queries.js';

@@ -1,7 +1,7 @@
 import { casesOfCheck, dataFieldIs, dataNumber, dataString, failedWith, failsWith } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import { factIfDefined, highestInSeconds, highestWithUnit, joinDistinct } from '../../describe/fact-text.js';
 import { cacheCasesBlockedByRedis } from '../../facts/look-ups.js';
+import { factIfDefined, highestInSeconds, highestWithUnit, joinDistinct } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { someFailureHasData } from '../match-queries.js';
 import { suggestRedisCli } from '../next-commands.js';

@@ -1,8 +1,6 @@
 import { dataFieldIs, dataString, failedWith, hasErrorClass, isNodesOwnError } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import type { ErrorClass } from '../../../model/observation.js';
-import { countText, factIfDefined, joinDistinct, joinDistinctWithAnd, listFromFailures, nodeNames } from '../../describe/fact-text.js';
-import { failedLookUpsFact, storeMessages } from '../../describe/store-text.js';
 import { effectsOfFailedDbLookups, failedDatabaseLookups, isErrorOfEveryNode, userCasesIfNonePassed } from '../../facts/look-ups.js';
 import {
   isAccessError,
@@ -13,6 +11,8 @@ import {
   storeNameOf,
 } from '../../facts/store-errors.js';
 import { mysqlSuspect, nodesAccountSuspect, settingSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
+import { countText, factIfDefined, joinDistinct, joinDistinctWithAnd, listFromFailures, nodeNames } from '../../phrases/fact-text.js';
+import { failedLookUpsFact, storeMessages } from '../../phrases/store-text.js';
 import type { Detection, Explanation, FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
 import { suggestDoctor } from '../next-commands.js';

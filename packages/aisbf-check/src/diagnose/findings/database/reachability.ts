@@ -10,9 +10,6 @@ import {
   isPassedCase,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { countText, distinctValues, factIf, factIfDefined, nodeNames } from '../../describe/fact-text.js';
-import { identityProbeCommand } from '../../describe/follow-up.js';
-import { storeErrors } from '../../describe/store-text.js';
 import { hasNode, isDirect, isTokenProbe, isUserCase, userTokenProbes } from '../../facts/case-kinds.js';
 import { casesWithoutPeerNodes, isBlockedByOtherFailure } from '../../facts/consequences.js';
 import {
@@ -29,6 +26,9 @@ import { isOnUnreachableNode } from '../../facts/node-of-case.js';
 import { requestEndTimesOf } from '../../facts/partial-failures.js';
 import { isFailedStatement, isMissingInSchema, isMysqlIntermittent, isMysqlServing, storeErrorMatches } from '../../facts/store-errors.js';
 import { mysqlSuspect, nodesAccountSuspect } from '../../facts/suspects.js';
+import { countText, distinctValues, factIf, factIfDefined, nodeNames } from '../../phrases/fact-text.js';
+import { identityProbeCommand } from '../../phrases/follow-up.js';
+import { storeErrors } from '../../phrases/store-text.js';
 import type { FindingDefinition, Match, PossibleCause, Wording } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads } from '../effects.js';
 import { suggestDoctor } from '../next-commands.js';

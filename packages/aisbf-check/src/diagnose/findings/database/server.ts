@@ -11,12 +11,12 @@ import {
   isPassedCase,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { factIfDefined, highestWithUnit, joinDistinct, listFromFailures } from '../../describe/fact-text.js';
-import { failedLookUpsFact } from '../../describe/store-text.js';
 import { hasNode } from '../../facts/case-kinds.js';
 import { effectsOfFailedDbLookups, failedDatabaseLookups, isSlowOrTimedOut, unresponsiveStoreOf } from '../../facts/look-ups.js';
 import { storeErrorMatches } from '../../facts/store-errors.js';
 import { settingSuspect } from '../../facts/suspects.js';
+import { factIfDefined, highestWithUnit, joinDistinct, listFromFailures } from '../../phrases/fact-text.js';
+import { failedLookUpsFact } from '../../phrases/store-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
 import { areAllAmongFailures, someFailureHasCode, someFailureHasData } from '../match-queries.js';

@@ -8,12 +8,12 @@ import {
   type ResultCode,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { countText, factIf, factIfDefined, nodeNames } from '../../describe/fact-text.js';
 import { hasNode, isTokenProbe, userTokenProbes } from '../../facts/case-kinds.js';
 import { passesOnMostNodes } from '../../facts/node-comparisons.js';
 import { hasOneNode, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
 import { isEffectOfOtherDatabase, isUserTokenUnknown, probesIfAllUsersUnknown } from '../../facts/other-database.js';
 import { nodesAccountSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
+import { countText, factIf, factIfDefined, nodeNames } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads } from '../effects.js';
 import { areAllAmongFailures } from '../match-queries.js';

@@ -1,11 +1,11 @@
 import { partition } from 'es-toolkit';
 import { allOf, dataFieldIs, dataString, failedWith, isChat, isOfCheck } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { factIf, factIfDefined, highestInSeconds, joinDistinct } from '../../describe/fact-text.js';
 import { isUnknownRoute } from '../../facts/case-kinds.js';
 import { isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { isOnOtherDatabase, isOnTokenCheckingNode } from '../../facts/node-of-case.js';
+import { factIf, factIfDefined, highestInSeconds, joinDistinct } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads } from '../effects.js';
 

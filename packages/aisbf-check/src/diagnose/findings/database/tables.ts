@@ -1,7 +1,5 @@
 import { failedWith, hasCode, hasDataField, isNodesOwnError, isUser, probedNodesOf } from '../../../judge/result-queries.js';
 import { shellQuote } from '../../../model/shell-quote.js';
-import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../../describe/fact-text.js';
-import { uncachedChatCommand } from '../../describe/follow-up.js';
 import { hasNode } from '../../facts/case-kinds.js';
 import { exchangesWith } from '../../facts/gateway-responses.js';
 import { isErrorOfEveryNode, userCasesIfNonePassed } from '../../facts/look-ups.js';
@@ -9,6 +7,8 @@ import { isOnOtherDatabase } from '../../facts/node-of-case.js';
 import { isEffectOfOtherDatabase, isUserTokenUnknown } from '../../facts/other-database.js';
 import { isFailedStatement, isMissingInSchema, isMysqlIntermittent } from '../../facts/store-errors.js';
 import { nodesAccountSuspect } from '../../facts/suspects.js';
+import { countText, distinctValues, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../../phrases/fact-text.js';
+import { uncachedChatCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { blockedCases } from '../effects.js';
 import { faultyNode } from '../match-queries.js';

@@ -13,13 +13,13 @@ import {
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { memoizePerObject } from '../../../model/once.js';
 import { areStaggered } from '../../../patterns/outages.js';
-import { countText, factIfDefined, highestValue, highestWithUnit, joinDistinct, lowestValue, nodeNames } from '../../describe/fact-text.js';
-import { concurrentRequestsCommand, nodeLoopCommand } from '../../describe/follow-up.js';
 import { isThroughBalancer } from '../../facts/case-kinds.js';
 import { areSpecificToNode } from '../../facts/node-comparisons.js';
 import { isOnBrokenNode, nodePatternOf } from '../../facts/node-of-case.js';
 import { timedOut } from '../../facts/node-states.js';
 import { isCutByOutage, requestEndTimesOf } from '../../facts/partial-failures.js';
+import { countText, factIfDefined, highestValue, highestWithUnit, joinDistinct, lowestValue, nodeNames } from '../../phrases/fact-text.js';
+import { concurrentRequestsCommand, nodeLoopCommand } from '../../phrases/follow-up.js';
 import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases, casesServedByNodes, effectsOfLostRequests } from '../effects.js';
 import { someFailureHasData } from '../match-queries.js';

@@ -1,9 +1,9 @@
 import { partition } from 'es-toolkit';
 import { allOf, dataFlag, dataObject, failsWith, hasRefusal, isFailedCase, isOfCheck, numberAtKey } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import { factIf, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../../describe/fact-text.js';
 import { isTokenProbe, isUnknownToken, isUserCase } from '../../facts/case-kinds.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
+import { factIf, factIfDefined, joinDistinct, listFromFailures, nodeNames } from '../../phrases/fact-text.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads, failuresOfNodes } from '../effects.js';
 import { areAllAmongFailures } from '../match-queries.js';

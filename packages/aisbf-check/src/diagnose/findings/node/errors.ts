@@ -2,10 +2,6 @@ import { hasResponse } from '../../../contracts/exchange.js';
 import { dataString, directChatsOn, isChat, isFailedCase, isOfCheck, isPassedCase, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { failureList } from '../../../model/failure-text.js';
-import { distinctValues, factIf, factIfDefined, failureKinds, joinDistinct, nodeNames } from '../../describe/fact-text.js';
-import { healthLoopCommand, uncachedChatCommand } from '../../describe/follow-up.js';
-import { errorResponseFacts, quoteResponses } from '../../describe/quote-responses.js';
-import { joinAllNames } from '../../describe/suspect-names.js';
 import { isCacheRead, providerOf } from '../../facts/case-kinds.js';
 import { casesWithoutPeerNodes } from '../../facts/consequences.js';
 import { areMadeByGateway, decisiveExchange, exchangesWith } from '../../facts/gateway-responses.js';
@@ -13,6 +9,10 @@ import { failsRepeatedly, passesOnSomeNode } from '../../facts/node-comparisons.
 import { hasOneNode, isOnNodeWithoutAuth } from '../../facts/node-of-case.js';
 import { failedControlChats, nodesFailingEveryChat, showsWhetherNodeResponds } from '../../facts/node-states.js';
 import { providerSuspect } from '../../facts/suspects.js';
+import { distinctValues, factIf, factIfDefined, failureKinds, joinDistinct, nodeNames } from '../../phrases/fact-text.js';
+import { healthLoopCommand, uncachedChatCommand } from '../../phrases/follow-up.js';
+import { errorResponseFacts, quoteResponses } from '../../phrases/quote-responses.js';
+import { joinAllNames } from '../../phrases/suspect-names.js';
 import { UPSTREAM_ERRORS } from '../balancer/likely-causes.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import {

@@ -1,10 +1,10 @@
 import { failedWith, failsWith, isChat, isOfCheck, isPassedCase } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import { countText, factIf, factIfDefined, joinDistinct } from '../../describe/fact-text.js';
 import { providerOf, userTokenProbes } from '../../facts/case-kinds.js';
 import { passesOnSomeNode, spanSeveralProviders } from '../../facts/node-comparisons.js';
 import { hasOneNode, nodePatternOf } from '../../facts/node-of-case.js';
 import { acceptsConnections, timedOut } from '../../facts/node-states.js';
+import { countText, factIf, factIfDefined, joinDistinct } from '../../phrases/fact-text.js';
 import type { FindingDefinition } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, affectedCacheReads, blockedCases } from '../effects.js';
 

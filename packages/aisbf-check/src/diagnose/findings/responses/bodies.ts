@@ -1,5 +1,6 @@
 import { casesOfCheck, dataFieldIs, dataString, failsWith, hasCode } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
+import { hasNode, isDirect } from '../../facts/case-kinds.js';
 import {
   factIfDefined,
   firstDistinctLines,
@@ -8,9 +9,8 @@ import {
   joinDistinct,
   listFromFailures,
   lowestValue,
-} from '../../describe/fact-text.js';
-import { longResponseCommand, responseLengthCommand } from '../../describe/follow-up.js';
-import { hasNode, isDirect } from '../../facts/case-kinds.js';
+} from '../../phrases/fact-text.js';
+import { longResponseCommand, responseLengthCommand } from '../../phrases/follow-up.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-causes.js';
 import type { Explanation, FindingDefinition, Match } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases, casesServedByNodes, effectsOfLostRequests } from '../effects.js';

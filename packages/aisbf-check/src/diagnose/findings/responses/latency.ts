@@ -10,16 +10,6 @@ import {
   isOfCheck,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase } from '../../../judge/run-view.js';
-import {
-  countText,
-  distinctValues,
-  factIfDefined,
-  highestWithUnit,
-  joinDistinct,
-  listFromFailures,
-  nodeNames,
-} from '../../describe/fact-text.js';
-import { singleIdentityFact } from '../../describe/identity-text.js';
 import { isBalancerReadsCase, isDirect, isThroughBalancer, providerOf } from '../../facts/case-kinds.js';
 import { isBlockedByOtherFailure } from '../../facts/consequences.js';
 import { isSlowOrTimedOut } from '../../facts/look-ups.js';
@@ -28,6 +18,16 @@ import { hasOneNode, isOnBrokenNode } from '../../facts/node-of-case.js';
 import { acceptsConnections, timedOut } from '../../facts/node-states.js';
 import { failsRegardlessOfRequest } from '../../facts/partial-failures.js';
 import { balancerSuspect, nodeSuspect, providerSuspect } from '../../facts/suspects.js';
+import {
+  countText,
+  distinctValues,
+  factIfDefined,
+  highestWithUnit,
+  joinDistinct,
+  listFromFailures,
+  nodeNames,
+} from '../../phrases/fact-text.js';
+import { singleIdentityFact } from '../../phrases/identity-text.js';
 import type { FindingDefinition, Match, Wording } from '../definition.js';
 import { affectedBalancerChats, affectedBalancerReads, blockedCases, casesServedByNodes, streamsHiddenByDelay } from '../effects.js';
 import { someFailureHasData } from '../match-queries.js';

@@ -1,11 +1,11 @@
 import { streamingSpecs, testsSpecStreams } from '../../../engine/streaming-specs.js';
 import { dataString, failsWith, isPassedCase, plural } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { factIfDefined, firstDistinctLines, joinDistinct } from '../../describe/fact-text.js';
 import { isThroughBalancer } from '../../facts/case-kinds.js';
 import { isCutStream } from '../../facts/cut-stream.js';
 import { decisiveExchange } from '../../facts/gateway-responses.js';
 import { failsDirectlyToo, passesOnSomeNode, sameCaseOnEachNode } from '../../facts/node-comparisons.js';
+import { factIfDefined, firstDistinctLines, joinDistinct } from '../../phrases/fact-text.js';
 import { EDGE_BEFORE_BALANCER, PROXY_BEHIND_BALANCER } from '../balancer/likely-causes.js';
 import type { FindingDefinition, Match } from '../definition.js';
 import { suggestResendingChat } from '../next-commands.js';

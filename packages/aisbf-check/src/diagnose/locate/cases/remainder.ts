@@ -13,7 +13,7 @@ import type { CaseId } from '../../../model/case-id.js';
 import { isTokenProbe } from '../../facts/case-kinds.js';
 import { neededStores } from '../../facts/needed-stores.js';
 import { timedOut } from '../../facts/node-states.js';
-import { isCallOfSpec } from '../../specs/spec-cases.js';
+import { isCallOfSpec } from '../../facts/spec-cases.js';
 import { type Attribution, attributeRemainder, mergeBySuspects } from './attribution.js';
 import { isBlockedByCooldown, isFailure, isInformativeCase } from './observations.js';
 

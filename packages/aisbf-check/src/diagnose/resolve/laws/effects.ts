@@ -2,9 +2,6 @@ import type { Member } from '../../../contracts/contract.js';
 import type { Exchange } from '../../../contracts/exchange.js';
 import { casesWithIds, isFailedCase, plural, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { errorResponseFacts } from '../../describe/quote-responses.js';
-import { joinAllNames } from '../../describe/suspect-names.js';
-import { isBareServerError } from '../../errors/stated-error.js';
 import {
   answerersOf,
   chatsOf,
@@ -20,7 +17,10 @@ import {
 } from '../../facts/answerers.js';
 import { nodeListings } from '../../facts/node-listings.js';
 import { isCompleted } from '../../facts/provider-calls.js';
+import { isBareServerError } from '../../facts/stated-error.js';
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
+import { errorResponseFacts } from '../../phrases/quote-responses.js';
+import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
 import { failedAssertionOf } from '../../specs/equal-requests.js';
 import { isSpecClaim } from '../../specs/spec-claims.js';

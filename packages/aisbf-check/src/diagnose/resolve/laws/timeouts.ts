@@ -3,15 +3,15 @@ import type { Exchange } from '../../../contracts/exchange.js';
 import { wasGivenUp } from '../../../contracts/given-up.js';
 import { casesWithIds, failedWith, plural, probedNodesOf, providersOf, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { sentExchanges } from '../../describe/expectation.js';
-import { joinAllNames } from '../../describe/suspect-names.js';
+import { makeClaim } from '../../claims/make-claim.js';
 import { chatsOf, nodeOfChat, reachableBy } from '../../facts/answerers.js';
+import { sentExchanges } from '../../facts/expectation.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { timedOut, unreachableNodes } from '../../facts/node-states.js';
 import { isCompleted } from '../../facts/provider-calls.js';
 import { nodeSuspect, providerSuspect, wholeClusterSuspect } from '../../facts/suspects.js';
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
-import { makeClaim } from '../../make-claim.js';
+import { joinAllNames } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
 import { absorbing, failuresOf, type Law, replacing, suspectsOf, withFacts } from './law.js';
 

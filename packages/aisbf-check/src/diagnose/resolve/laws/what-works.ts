@@ -11,15 +11,15 @@ import {
   unique,
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
-import { uncachedChatCommand } from '../../describe/follow-up.js';
-import { errorResponseFacts, quoteResponses } from '../../describe/quote-responses.js';
-import { joinNamesShort } from '../../describe/suspect-names.js';
+import { makeClaim } from '../../claims/make-claim.js';
 import { chatsOf, decisiveChat, isProviderError, modelOfChat, nodeOfChat, reachableBy } from '../../facts/answerers.js';
 import { isDirect } from '../../facts/case-kinds.js';
 import { sameCaseOnEachNode } from '../../facts/node-comparisons.js';
 import { isCompleted } from '../../facts/provider-calls.js';
 import { nodeSuspect } from '../../facts/suspects.js';
-import { makeClaim } from '../../make-claim.js';
+import { uncachedChatCommand } from '../../phrases/follow-up.js';
+import { errorResponseFacts, quoteResponses } from '../../phrases/quote-responses.js';
+import { joinNamesShort } from '../../phrases/suspect-names.js';
 import type { Claim } from '../../rule.js';
 import { absorbing, failuresOf, type Law, replacing, suspectsOf } from './law.js';
 

@@ -4,9 +4,9 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Evidence, Suspect } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
 import { caseKeyBy, fieldsIndependentOf, hasFactorsOf, involvesSuspects, levelsOf, type NameField } from '../facts/factors.js';
+import { countsSentence, leadsWithCounts } from '../phrases/counts-sentence.js';
 import type { Claim } from '../rule.js';
 import { describeCountedTests } from './counted-tests.js';
-import { countsSentence, leadsWithCounts } from './counts-sentence.js';
 
 const tally = (cases: readonly JudgedCase[]) => ({ failed: cases.filter(isFailedCase).length, of: cases.length });
 

@@ -2,9 +2,9 @@ import { compact } from 'es-toolkit';
 import type { Finding, Suspect } from '../../model/finding.js';
 import { definitionOf } from '../findings/catalogue.js';
 import { PLACEHOLDER, type Text, type Variant, type Wording } from '../findings/definition.js';
+import { joinAllNames, joinNamesShort, suspectNames } from '../phrases/suspect-names.js';
 import type { ChosenWording } from '../rule.js';
 import { type NamedFinding, wordingOf } from './named-finding.js';
-import { joinAllNames, joinNamesShort, suspectNames } from './suspect-names.js';
 
 export type Description = Pick<Finding, 'id' | 'title' | 'severity' | 'symptom' | 'layer' | 'fix' | 'likely' | 'firstCheck'>;
 

@@ -5,15 +5,15 @@ import { casesWithIds, didNotPass, groupedBy, isFailedCase, unique } from '../..
 import type { RunView } from '../../judge/run-view.js';
 import { classifyError, type QuotedErrorClass } from '../../model/error-classes.js';
 import type { FactorName, Fix } from '../../model/finding.js';
-import { quoteResponses } from '../describe/quote-responses.js';
 import { isRuledOutByControl } from '../facts/answerers.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
+import { hasError } from '../facts/spec-cases.js';
+import { errorTextOf, fieldsOf, majorityErrorClass, quotedStatusIn } from '../facts/stated-error.js';
+import { ERROR_ADVICE, type Parties } from '../phrases/error-advice.js';
+import { quoteResponses } from '../phrases/quote-responses.js';
 import type { Claim } from '../rule.js';
-import { hasError } from '../specs/spec-cases.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
-import { ERROR_ADVICE, type Parties } from './error-advice.js';
-import { errorTextOf, fieldsOf, majorityErrorClass, quotedStatusIn } from './stated-error.js';
 import { storeRepliesOf } from './store-replies.js';
 
 /** The error that stands for the failures of a claim. */

@@ -16,7 +16,7 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Observation } from '../../model/observation.js';
 import { specOf } from '../../specs/spec-of.js';
-import { joinAllNames } from '../describe/suspect-names.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 
 /** True if the test case tests what the user declared for a route: its chat, its limits, or its stream. */

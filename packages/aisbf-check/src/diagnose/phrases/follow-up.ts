@@ -8,8 +8,8 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { Secret } from '../../model/secret.js';
 import { shellQuote, shellRedisUrl, shellSecret } from '../../model/shell-quote.js';
 import type { TestCase } from '../../model/test-case.js';
+import { commentOnFirstFailure } from '../facts/expectation.js';
 import { curlTarget } from './curl.js';
-import { commentOnFirstFailure } from './expectation.js';
 
 // The commands refer to secrets by variable or file, so they run as printed.
 

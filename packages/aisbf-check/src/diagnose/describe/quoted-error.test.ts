@@ -3,7 +3,7 @@ import { checksNamed } from '../../../testing/stored/checks-named.js';
 import { diagnosedRerun } from '../../../testing/stored/diagnosed.js';
 import { http, patched } from '../../../testing/stored/edits.js';
 import { classifyError } from '../../model/error-classes.js';
-import { fieldsInText } from './stated-error.js';
+import { fieldsInText } from '../facts/stated-error.js';
 
 it.each([
   ['[Errno -2] Name or service not known', 'name-resolution'],

@@ -3,8 +3,8 @@ import { casesOfCheck, groupedBy, identityOf, isConclusive, isUser, plural } fro
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { SPECS_CHECK } from '../../model/spec.js';
 import { involvesSuspects } from '../facts/factors.js';
+import type { Counted } from '../phrases/counts-sentence.js';
 import type { Claim } from '../rule.js';
-import type { Counted } from './counts-sentence.js';
 
 /** These checks send the token or password of a user, although their test cases have no user in the field `identity`. */
 const USER_CHECKS: readonly CheckId[] = ['shared-database', 'revocation', 'dashboard-session'];

@@ -1,8 +1,8 @@
-import type { JudgedCase } from '../judge/run-view.js';
-import type { Finding, Suspect } from '../model/finding.js';
-import { adviceFitsOf, describeFinding } from './describe/describe-finding.js';
-import { type MatchedFinding, type NamedFinding, wordingOf } from './describe/named-finding.js';
-import type { Claim } from './rule.js';
+import type { JudgedCase } from '../../judge/run-view.js';
+import type { Finding, Suspect } from '../../model/finding.js';
+import type { Claim } from '../rule.js';
+import { adviceFitsOf, describeFinding } from './describe-finding.js';
+import { type MatchedFinding, type NamedFinding, wordingOf } from './named-finding.js';
 
 export interface ClaimParts {
   /** Selects the finding's definition, and supplies the values for its texts. */
