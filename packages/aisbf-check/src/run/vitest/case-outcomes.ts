@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { once, upperFirst } from 'es-toolkit';
-import { rerunDiagnoseCommand } from '../../diagnose/describe/follow-up.js';
+import { rerunDiagnoseCommand } from '../../diagnose/phrases/follow-up.js';
 import type { Settlement, SettleOptions } from '../../diagnose/policy/settle.js';
 import { failureFact } from '../../diagnose/specs/spec-claims.js';
 import type { JudgedCase } from '../../judge/run-view.js';
