@@ -51,27 +51,34 @@ describe('a quick run', () => {
     clusterKeys: `routes: [{ id: main, model: "rotation:support", identities: [ops], ${keys} }]`,
   });
 
-  test("counts a spec's chat as the route's call, and sends one brief control chat to each provider", async () => {
+  test("counts a spec's chat as the route's call, and sends one control chat to each provider", async () => {
     const { exitCode, results, chats } = await run(spec('hi'), withRoute());
     expect({ exitCode, results: results.map(({ status }) => status) }).toEqual({ exitCode: 0, results: Array(6).fill('pass') });
     expect(chats.map(({ model, maxTokens }) => `${model} ${maxTokens}`).sort()).toEqual([
-      'alpha/m 16',
-      'beta/m 16',
-      ...Array(3).fill('rotation/support 256'),
+      'alpha/m undefined',
+      'beta/m undefined',
+      ...Array(3).fill('rotation/support undefined'),
     ]);
   });
 
+  test('adds the limit of the cluster file to every chat that has none of its own', async () => {
+    const own = [spec('old', undefined, ', max_tokens: 5'), spec('new', undefined, ', max_completion_tokens: 5')];
+    const { chats } = await run([spec('hi'), ...own].join('\n'), { quick: true, clusterKeys: 'limits: { maxAnswerTokens: 40 }' });
+    const limits = chats.map(({ prompt, isBuiltIn, maxTokens }) => `${isBuiltIn ? 'control' : prompt} ${maxTokens}`);
+    expect(new Set(limits)).toEqual(new Set(['control 40', 'hi 40', 'old 5', 'new undefined']));
+  });
+
   test.each([
-    ['is of another identity', spec('hi').replace('ops', 'alice'), withRoute(), 16],
-    ['runs on one node', spec('hi').replace('as:', 'on: [n1], as:'), withRoute(), 16],
-    ['may be served from the cache', spec('hi').replace('as:', 'cache: allow, as:'), withRoute(), 16],
-    ['is skipped', spec('hi').replace('as:', 'skip: later, as:'), withRoute(), 16],
-    ['is not selected', spec('hi'), { ...withRoute(), checks: [routeMatrix] }, 16],
-    ['cannot show what the route expects', spec('hi'), withRoute('expect: { content: ok }'), 64],
-    ['is part of a full run', spec('hi'), { ...withRoute(), quick: false }, 64],
-  ])('calls the route itself if the spec %s', async (_, specFile, options, maxTokens) => {
+    ['is of another identity', spec('hi').replace('ops', 'alice'), withRoute()],
+    ['runs on one node', spec('hi').replace('as:', 'on: [n1], as:'), withRoute()],
+    ['may be served from the cache', spec('hi').replace('as:', 'cache: allow, as:'), withRoute()],
+    ['is skipped', spec('hi').replace('as:', 'skip: later, as:'), withRoute()],
+    ['is not selected', spec('hi'), { ...withRoute(), checks: [routeMatrix] }],
+    ['cannot show what the route expects', spec('hi'), withRoute('expect: { content: ok }')],
+    ['is part of a full run', spec('hi'), { ...withRoute(), quick: false }],
+  ])('calls the route itself if the spec %s', async (_, specFile, options) => {
     const { ownChats } = await run(specFile, options);
-    expect(ownChats('rotation/support').map((chat) => chat.maxTokens)).toEqual(Array(3).fill(maxTokens));
+    expect(ownChats('rotation/support')).toHaveLength(3);
   });
 
   test('finds a dead spare, and spares it as a full run does', async () => {

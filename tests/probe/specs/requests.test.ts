@@ -124,7 +124,7 @@ test('within fails when the time has run out', async () => {
   expect(results[0]).toMatchObject({ status: 'fail', reason: 'expected ready to be true, got no field ready (still after 0.1 s)' });
 });
 
-test('each chat has its own marker and a token limit, unless the spec allows the cache', async () => {
+test('each chat has its own marker unless the spec allows the cache, and only its own token limit', async () => {
   const specFile = `- { name: fresh, as: ops, chat: { model: alpha/m, prompt: hello } }
 - { name: cached, as: ops, cache: allow, chat: { model: alpha/m, prompt: cached, max_tokens: 5 } }`;
   const { received, exitCode } = await runSpecs(specFile, () => completion({ content: 'hi' }), { allow: ['spends'] });
@@ -133,7 +133,7 @@ test('each chat has its own marker and a token limit, unless the spec allows the
   expect(exitCode).toBe(0);
   expect(new Set(prompts.filter((prompt) => /^hello\s+$/.test(prompt))).size).toBe(3);
   expect(prompts.filter((prompt) => prompt === 'cached')).toHaveLength(3);
-  expect(bodies.map(({ max_tokens }) => max_tokens).toSorted()).toEqual([256, 256, 256, 5, 5, 5]);
+  expect(bodies.map(({ max_tokens }) => max_tokens).toSorted()).toEqual([5, 5, 5, undefined, undefined, undefined]);
 });
 
 const call = (name: string, args: string) => ({ content: null, tool_calls: [{ function: { name, arguments: args } }] });

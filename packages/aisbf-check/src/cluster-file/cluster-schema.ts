@@ -64,6 +64,9 @@ const limits = z.strictObject({
     .default(10_000)
     .describe('Minimum time for which a run with the permission spends observes the nodes. It sees only outages within that time.'),
   minCertificateDays: limit(14).describe('A certificate that expires in fewer days causes a warning.'),
+  maxAnswerTokens: optional(positiveInteger).describe(
+    'Sent as max_tokens with every chat that has no limit of its own. Set it only if all your models accept that field.',
+  ),
 });
 
 const expectation = z.strictObject({
@@ -111,7 +114,7 @@ const route = z.strictObject({
   timeoutMs: optional(positiveInteger).describe('How long to wait for one chat of this route. Default: 60000.'),
   survives: optional(survivesSchema).describe('The outages in which aisbf-check drill requires the route to work.'),
   forceStream: optional(z.boolean()).describe(
-    'true: send the stream of expect.streaming even if it may put an Ollama provider into cooldown on all nodes.',
+    'true: stream even if that may start a cooldown on all nodes, as with an Ollama provider, or a direct route without expect.streaming.',
   ),
 });
 

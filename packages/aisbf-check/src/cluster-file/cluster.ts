@@ -192,6 +192,8 @@ export interface Limits {
   readonly observeMs: number;
   /** A certificate that expires in fewer days causes a warning. */
   readonly minCertificateDays: number;
+  /** Sent as `max_tokens` with every chat that has no limit of its own. */
+  readonly maxAnswerTokens?: number;
 }
 
 /** The settings of the checks that change the cluster and wait for the nodes to show the change. */

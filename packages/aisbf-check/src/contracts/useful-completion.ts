@@ -1,11 +1,8 @@
 import { z } from 'zod';
 import type { Content } from './schemas.js';
 
-/** A built-in chat asks for at most this many tokens: enough for a short sentence. The number is part of the response cache's key. */
-export const MAX_TOKENS = 64;
-
-/** The limit of a chat that only has to complete. Some providers reject a lower one. */
-export const BRIEF_MAX_TOKENS = 16;
+/** Older versions added these limits to built-in chats and to those of specs. The probe keys of their records depend on them. */
+export const LEGACY_MAX_TOKENS = { usual: 64, brief: 16, spec: 256 } as const;
 
 /** A message may hold these fields in place of text: tool calls, a refusal, the thoughts of a reasoning model, or audio. */
 const FIELDS_INSTEAD_OF_TEXT = ['tool_calls', 'function_call', 'refusal', 'reasoning_content', 'reasoning', 'audio'] as const;
@@ -35,12 +32,12 @@ const hasValue = (value: unknown): boolean =>
 const hasPartsBesideText = (content: Content): boolean => Array.isArray(content) && content.some(({ type }) => (type ?? 'text') !== 'text');
 
 /**
- * Whether the usage shows that the model spent its tokens on reasoning: it reached the limit, or it reports reasoning tokens.
+ * Whether the usage shows that the model spent its tokens on reasoning: it reached a usual limit, or it reports reasoning tokens.
  * The finish reason cannot show that, because AISBF always reports `stop` for some provider types.
  */
 function spentTokensOnThinking(usage: Usage | null | undefined): boolean {
   const tokens = usage?.completion_tokens ?? 0;
-  return tokens === BRIEF_MAX_TOKENS || tokens >= MAX_TOKENS || reasoningUsage.safeParse(usage).success;
+  return tokens === LEGACY_MAX_TOKENS.brief || tokens >= LEGACY_MAX_TOKENS.usual || reasoningUsage.safeParse(usage).success;
 }
 
 /** A completion is useful if it has text, a tool call, or a stated reason for having neither. A stream is useful if one of its chunks is. */

@@ -25,8 +25,8 @@ export interface CheckContext {
   readonly legacyWrites?: true;
   /** Set for the record of an older version, which sent no stream to a route that has an Ollama provider as a spare. */
   readonly legacyStreams?: true;
-  /** Set in a quick run. A built-in chat then asks for fewer tokens, unless its answer is judged. */
-  readonly briefChats?: true;
+  /** Set for the record of an older version, which added `max_tokens` to every chat. The chats of its quick runs were brief. */
+  readonly legacyChats?: { readonly areBrief: boolean };
   /**
    * Set in a quick run until a chat fails. One control chat for each provider then serves all nodes, and the chat of one of these specs may
    * count as the call of a route.

@@ -5,7 +5,7 @@ import type { CheckContext } from './check.js';
 import { soleCallersIn } from './sole-callers.js';
 
 /** A record states this number. Increase it when the checks send other probes, and keep the former ones for older records. */
-export const PROBE_REVISION = 2;
+export const PROBE_REVISION = 3;
 
 interface Start {
   readonly probes?: number | undefined;
@@ -18,7 +18,7 @@ interface PlannedCases {
   readonly sharesChats?: boolean;
 }
 
-type Choices = Pick<CheckContext, 'soleCallers' | 'legacyStreams' | 'briefChats' | 'sharedChats'>;
+type Choices = Pick<CheckContext, 'soleCallers' | 'legacyStreams' | 'legacyChats' | 'sharedChats'>;
 
 const specNamesIn = ({ cells }: PlannedCases): ReadonlySet<string> =>
   new Set(cells.flatMap(({ check, part }) => (check === SPECS_CHECK ? (part ?? []) : [])));
@@ -28,7 +28,7 @@ export function recordedChoices({ probes = 1, quick }: Start, planned: PlannedCa
   return {
     ...omitUndefined({ soleCallers: planned && soleCallersIn(planned) }),
     ...(probes < 2 && { legacyStreams: true }),
-    ...(probes >= 2 && quick === true && { briefChats: true }),
+    ...(probes < 3 && { legacyChats: { areBrief: probes === 2 && quick === true } }),
     ...(planned?.sharesChats === true && { sharedChats: { specs: specNamesIn(planned) } }),
   };
 }

@@ -4,7 +4,7 @@ import { parseJson } from '../model/json-text.js';
 import type { Outcome } from '../model/observation.js';
 import type { HttpRequest } from '../model/probe-request.js';
 
-/** An upper bound for the tokens of a chat that a built-in check sends, prompt and completion together. */
+/** The tokens that a plan and a budget assume for a built-in chat, prompt and answer together. */
 export const RESERVED_TOKENS_PER_CHAT = 256;
 
 const requestBodySchema = z.looseObject({ max_tokens: z.int().nonnegative() });
@@ -13,9 +13,10 @@ const responseBodySchema = z.looseObject({ usage: z.looseObject({ total_tokens: 
 /** With these errors no connection was made, so no tokens were used. */
 const NEVER_SENT: ReadonlySet<string> = new Set(['refused', 'connect-timeout', 'dns', 'tls', 'unreachable', 'proxy', 'observer']);
 
-/** Returns the most tokens that a chat can use: one for each byte of the request, plus its `max_tokens`. */
-export function tokensReserved({ body }: HttpRequest): number {
-  const maxCompletionTokens = requestBodySchema.safeParse(body).data?.max_tokens ?? 0;
+/** Returns one token for each byte of the request, plus its `max_tokens`. Without that limit, the answer may take more than is reserved. */
+export function tokensReserved({ body, step, chat }: HttpRequest): number {
+  const assumedTokens = step === undefined || chat?.isOtherInference ? 0 : RESERVED_TOKENS_PER_CHAT;
+  const maxCompletionTokens = requestBodySchema.safeParse(body).data?.max_tokens ?? assumedTokens;
   const maxPromptTokens = Buffer.byteLength(JSON.stringify(body ?? ''));
   return Math.max(RESERVED_TOKENS_PER_CHAT, maxPromptTokens + maxCompletionTokens);
 }

@@ -29,6 +29,8 @@ export interface PlanDocument {
   /** If a failure has several explanations, the run repeats requests to find the cause. This is the upper bound of those requests. */
   readonly repeats: { readonly requests: number };
   readonly budget: Budget | null;
+  /** The limit that chats without their own get. Without it, the tokens and the cost of `worstCase` are estimates. */
+  readonly maxAnswerTokens?: number;
   /** The number of completions needed to test every identity on every node. It is present only if the budget is smaller. */
   readonly completionsForAll?: number;
   /** The HTTP proxy that would be used for each target. It is absent if no proxy is declared. */

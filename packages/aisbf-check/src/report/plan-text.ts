@@ -97,6 +97,15 @@ function budgetLine({ budget, worstCase }: PlanDocument): string {
   return `budget: ${limitsText}; ${fitText}`;
 }
 
+function answerLimitLine({ worstCase, maxAnswerTokens }: PlanDocument): readonly string[] {
+  if (worstCase.completions === 0) return [];
+  return maxAnswerTokens === undefined
+    ? [
+        'The run adds no max_tokens to chats, so the number of tokens is an estimate. If all your models accept that field, you can set limits.maxAnswerTokens.',
+      ]
+    : [`Chats without a limit of their own get max_tokens ${maxAnswerTokens} (limits.maxAnswerTokens).`];
+}
+
 const identityBudgetLine = ({ completionsForAll }: PlanDocument): readonly string[] =>
   completionsForAll === undefined
     ? []
@@ -125,6 +134,7 @@ export function renderPlan(document: PlanDocument, options: TerminalOptions): st
       contractLine,
       `allowed: ${allowed}`,
       budgetLine(document),
+      ...answerLimitLine(document),
       ...identityBudgetLine(document),
       ...(document.proxy === undefined ? [] : [`proxy: ${proxyText(document.proxy)}`]),
       ...unknownProvidersLine(document),

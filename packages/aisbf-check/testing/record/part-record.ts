@@ -1,3 +1,4 @@
+import { pick } from 'es-toolkit';
 import { allChecks } from '../../src/checks/registry.js';
 import type { Cluster } from '../../src/cluster-file/cluster.js';
 import { contractOf } from '../../src/contracts/registry.js';
@@ -6,6 +7,7 @@ import { CheckDriver } from '../../src/engine/check-driver.js';
 import { judgeCase } from '../../src/engine/judge-case.js';
 import type { Responses } from '../../src/engine/judging.js';
 import { notSentPlaceholder } from '../../src/engine/not-sent.js';
+import { recordedChoices } from '../../src/engine/recorded-choices.js';
 import type { Observation } from '../../src/model/observation.js';
 import type { ProbeRequest } from '../../src/model/probe-request.js';
 import { planRun } from '../../src/probe/plan.js';
@@ -67,6 +69,7 @@ export function partRecord(
     cluster: { ...started.cluster, ...cluster },
     contract: contractOf('aisbf-0.99', decided.release, decided.quirks),
     seed: shard === undefined ? RUN : `${RUN}-${shard.index}`,
+    ...pick(recordedChoices(started, undefined), ['legacyChats']),
   };
   const { cells, notApplicable, worstCase, share } = planRun(checks, ctx, undefined, fail, shard);
   const unrecordedReads = sameForSamePrompt((outcome) => outcome.kind === 'withheld' && outcome.because === 'not-asked');

@@ -1,3 +1,4 @@
+import { pick } from 'es-toolkit';
 import { allChecks } from '../../src/checks/registry.js';
 import type { Cluster } from '../../src/cluster-file/cluster.js';
 import { contractOf } from '../../src/contracts/registry.js';
@@ -6,6 +7,7 @@ import { CheckDriver } from '../../src/engine/check-driver.js';
 import { judgeCase } from '../../src/engine/judge-case.js';
 import type { Judging, Responses } from '../../src/engine/judging.js';
 import { notSentPlaceholder } from '../../src/engine/not-sent.js';
+import { recordedChoices } from '../../src/engine/recorded-choices.js';
 import { caseId } from '../../src/model/case-id.js';
 import type { Observation } from '../../src/model/observation.js';
 import type { ProbeRequest } from '../../src/model/probe-request.js';
@@ -58,6 +60,7 @@ export function contextOf({ started, decided }: RunRecord = healthy(), cluster: 
     cluster: { ...started.cluster, ...cluster },
     contract,
     seed: started.seed,
+    ...pick(recordedChoices(started, undefined), ['legacyChats']),
     ...(started.salt !== undefined && { salt: started.salt }),
   };
 }

@@ -41,7 +41,7 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
   });
   const isWholeRun = shard === undefined;
   const mayRepeatRequests = disambiguate ?? isWholeRun;
-  const tokens = plan.worstCase.completions * RESERVED_TOKENS_PER_CHAT;
+  const tokens = plan.worstCase.completions * (RESERVED_TOKENS_PER_CHAT + (cluster.limits.maxAnswerTokens ?? 0));
   const priceOfTokens = costOf(tokens, cluster.budget ?? {});
   const proxy = proxyDocument(cluster);
   return {
@@ -62,6 +62,7 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
     purposes: usual.purposes,
     repeats: { requests: mayRepeatRequests ? MAX_REPEATED_REQUESTS : 0 },
     budget: cluster.budget ?? null,
+    ...pick(cluster.limits, ['maxAnswerTokens']),
     ...pick(plan, ['completionsForAll']),
     ...omitUndefined({ proxy }),
     sentinelFirst: routesNeedingSentinel(cluster, contract),

@@ -2,7 +2,7 @@ import { groupBy } from 'es-toolkit';
 import type { Cluster, Identity, Route } from '../../cluster-file/cluster.js';
 import { hasChosenTimeout } from '../../cluster-file/timeouts.js';
 import type { CacheKeyParts, ChatTarget, ModelRef } from '../../contracts/contract.js';
-import { BRIEF_MAX_TOKENS, MAX_TOKENS } from '../../contracts/useful-completion.js';
+import { LEGACY_MAX_TOKENS } from '../../contracts/useful-completion.js';
 import { cacheMarker, saltedSeed } from '../../model/cache-marker.js';
 import { destinationName, digest, requestKey } from '../../model/key.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
@@ -10,8 +10,6 @@ import { memoizePerObject } from '../../model/once.js';
 import type { Bearer, ChatHarm, Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
 import { factorsOf } from './http.js';
-
-export { MAX_TOKENS };
 
 const NONCE_LENGTH = 20;
 
@@ -32,7 +30,7 @@ export interface ChatOptions {
   /** Repeats the exact prompt of another chat. By default a unique prompt is generated. */
   readonly prompt?: string;
   /** The token limit of that other chat, which is part of its cache key. */
-  readonly maxTokens?: number;
+  readonly maxTokens?: number | undefined;
   /** A route's `expect.prompt`: it replaces the usual words after the unique prefix. */
   readonly routePrompt?: string;
   readonly stream?: true;
@@ -103,10 +101,15 @@ export const judgesAnswer = ({ limits }: Cluster, route: Route): boolean => {
   return (prompt ?? content ?? maxTokens ?? maxLatencyMs) !== undefined || hasChosenTimeout(limits, route);
 };
 
-/** A node is blocked while its model writes, so a quick run asks for a short answer where nothing depends on its length. */
-export function tokenLimitOf(ctx: CheckContext, { model, stream, prompt }: Pick<ChatOptions, 'model' | 'stream' | 'prompt'>): number {
-  if (ctx.briefChats !== true || stream === true || prompt !== undefined) return MAX_TOKENS;
-  return routesByModel(ctx)[modelName(model)]?.some((route) => judgesAnswer(ctx.cluster, route)) ? MAX_TOKENS : BRIEF_MAX_TOKENS;
+/** Some models reject `max_tokens`, and one rejected call can start a cooldown. So only the cluster file sets a limit. */
+export function tokenLimitOf(
+  ctx: CheckContext,
+  { model, stream, prompt }: Pick<ChatOptions, 'model' | 'stream' | 'prompt'>,
+): number | undefined {
+  if (ctx.legacyChats === undefined) return ctx.cluster.limits.maxAnswerTokens;
+  const { usual, brief } = LEGACY_MAX_TOKENS;
+  if (!ctx.legacyChats.areBrief || stream === true || prompt !== undefined) return usual;
+  return routesByModel(ctx)[modelName(model)]?.some((route) => judgesAnswer(ctx.cluster, route)) ? usual : brief;
 }
 
 export const declaredRouteOf = (
@@ -130,7 +133,7 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
   const promptOptions = { to: options.promptOf ?? to, identity, model, ...omitUndefined({ nth }) };
   const prompt = options.prompt ?? withCustomPrompt(ctx, promptFor(ctx, promptOptions), options);
   const maxTokens = options.maxTokens ?? tokenLimitOf(ctx, options);
-  const body = { model: target.model, messages: messagesOf(prompt), max_tokens: maxTokens, ...(stream ? { stream: true } : {}) };
+  const body = { model: target.model, messages: messagesOf(prompt), ...omitUndefined({ max_tokens: maxTokens, stream }) };
   const httpFields = { to, bearer, method: 'POST' as const, path: target.path, body };
   const promptSource = options.promptOf === undefined ? undefined : destinationName(options.promptOf);
   // The variant tells apart chats that differ only in their prompts.
@@ -169,6 +172,6 @@ export function cacheKeyOf(ctx: CheckContext, options: Pick<ChatOptions, 'to' | 
     endpoint,
     model: options.model.kind === 'provider' ? options.model.model : options.model.id,
     messages: messagesOf(promptFor(ctx, options)),
-    maxTokens: tokenLimitOf(ctx, options),
+    ...omitUndefined({ maxTokens: tokenLimitOf(ctx, options) }),
   });
 }

@@ -26,7 +26,7 @@ const add = (first: Usage, second: Usage): Usage => ({
 
 /**
  * Enforces the budget of the cluster file on HTTP requests. Statements on MySQL and Redis are free.
- * A chat reserves its worst-case number of tokens before it is sent. `settle` later replaces the reservation with the real number.
+ * A chat reserves an estimate of its tokens before it is sent. `settle` later replaces the reservation with the real number.
  */
 export class BudgetLedger {
   #used = NO_USAGE;

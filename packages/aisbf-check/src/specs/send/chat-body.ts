@@ -1,3 +1,5 @@
+import { LEGACY_MAX_TOKENS } from '../../contracts/useful-completion.js';
+import type { CheckContext } from '../../engine/check.js';
 import { cacheMarker, MARKER_IN_JSON, MARKER_LENGTH, saltedSeed } from '../../model/cache-marker.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import { destinationName } from '../../model/key.js';
@@ -7,12 +9,13 @@ import type { StepCall } from '../step-call.js';
 
 export type JsonFields = { readonly [field: string]: Json };
 
-/** The limit for a chat that sets none. It is enough for a tool call or a short JSON response. */
-const DEFAULT_MAX_TOKENS = 256;
-
-/** Adds `max_tokens` if it is missing. A `max_completion_tokens` is copied into `max_tokens`, because AISBF nodes drop that field. */
-export const withTokenLimit = (fields: JsonFields): JsonFields =>
-  'max_tokens' in fields ? fields : { ...fields, max_tokens: fields['max_completion_tokens'] ?? DEFAULT_MAX_TOKENS };
+/** Adds the limit of the cluster file, if it sets one, to a chat without a limit of its own. */
+export function withTokenLimit(fields: JsonFields, { cluster, legacyChats }: CheckContext): JsonFields {
+  if ('max_tokens' in fields) return fields;
+  if (legacyChats !== undefined) return { ...fields, max_tokens: fields['max_completion_tokens'] ?? LEGACY_MAX_TOKENS.spec };
+  const limit = cluster.limits.maxAnswerTokens;
+  return limit === undefined || 'max_completion_tokens' in fields ? fields : { ...fields, max_tokens: limit };
+}
 
 function lastTextOf(content: Json | undefined): string {
   if (typeof content === 'string') return content;

@@ -12,7 +12,7 @@ import { sendInference } from './send-inference.js';
 
 function sendTo(target: ChatTarget, action: ChatAction, call: StepCall): Judging<SentStep> {
   const filled = fillJson(action.fields, call.variables);
-  const fields = withTokenLimit({ ...(isJsonObject(filled) ? filled : {}), model: target.model });
+  const fields = withTokenLimit({ ...(isJsonObject(filled) ? filled : {}), model: target.model }, call.ctx);
   return sendInference(
     { ...call, id: `${call.id} ${target.model}` },
     {

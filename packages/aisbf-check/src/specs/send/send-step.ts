@@ -45,7 +45,7 @@ function* sendInferenceRequest(parts: RequestParts, call: StepCall): Judging<Sen
   const options = isChat ? call.options : { ...call.options, mayFailProvider: true as const };
   const partsFor = (targetCall: StepCall): RequestParts => {
     if (!isChat || fields === undefined) return parts;
-    return isJsonList(fields['messages']) ? { ...parts, body: withUniqueMarker(withTokenLimit(fields), targetCall) } : parts;
+    return isJsonList(fields['messages']) ? { ...parts, body: withUniqueMarker(withTokenLimit(fields, call.ctx), targetCall) } : parts;
   };
   return yield* sendInference({ ...call, options }, { model, isChat, isStream: fields?.['stream'] === true, forceStream: false, partsFor });
 }
