@@ -16,6 +16,10 @@ const BENCHMARKS: Tasks = {
     description: 'findings for the faults that a chat meets, with the small cluster files that people write',
     steps: [BUILD_STEP, ['tools/small-files/run.mjs']],
   },
+  'specs-alone': {
+    description: 'suspects for each fault of the catalogue, with routes and with a spec in place of each route',
+    steps: [BUILD_STEP, ['tools/specs-alone/run.mjs']],
+  },
   reproduce: {
     description: 'how many records of `aisbf-check score --records DIR` are enough to reproduce their fault',
     steps: [BUILD_STEP, ['scripts/closed-loop.mjs']],
