@@ -63,7 +63,7 @@ describe.each(['diagnose', 'gate'])('%s', (command) => {
     const ran = await place.run(command, '--cluster', file);
     expect(ran.exitCode).toBe(0);
     expect(ran.stdout.replace(/\s+/g, ' ')).toMatch(
-      /^WARN \[one node only\] 1 warning; \d+ tests passed in \d+ of \d+ checks\. Not tested: database, cache, balancer, routes, inventory\./,
+      /^WARN \[one node only\] 1 warning; \d+ tests passed in \d+ of \d+ checks\. Not tested: database, cache, balancer, routes, provider lists\./,
     );
     expect((await place.run(command, '--cluster', file, '--fail-on', 'warning')).exitCode).toBe(1);
   });

@@ -103,7 +103,7 @@ test('other checks run only if the options name them', async () => {
 });
 
 test('quick leaves out the later stages and says so, also for a wrong response that they cannot explain', async () => {
-  const leftOut = expect.stringMatching(/^Not tested: audit and watch /);
+  const leftOut = expect.stringMatching(/^Not tested: security and intermittent failures /);
   expect((await run('name: a, request: GET /', '', { quick: true })).notices).toContainEqual(leftOut);
   const failed = await run(FAILING, '', { quick: true });
   expect(failed.outcome.state).toBe('failed');

@@ -1,5 +1,6 @@
 import { groupBy, isEqual, mapKeys, mapValues } from 'es-toolkit';
 import { addressesOf } from '../cluster-file/addresses.js';
+import { routesOf } from '../engine/declared-routes.js';
 import type { RunView } from '../judge/run-view.js';
 import { withoutDigests } from '../model/redacted.js';
 import { factKey, withIdsOf } from './pair-nodes.js';
@@ -35,7 +36,7 @@ export function stateOf(view: RunView): ClusterState {
     facts: Object.fromEntries(steady),
     nodes: cluster.nodes.map(({ id }) => id),
     ...(cluster.dns && { dnsNodes: cluster.nodes.flatMap(({ id, dns, url }) => (dns === undefined ? [] : [{ id, dns, url }])) }),
-    routes: cluster.routes.map(({ id, model }) => ({ id, calls: contract.parseModel(model)?.id ?? model })),
+    routes: routesOf(view.ctx).map(({ id, model }) => ({ id, calls: contract.parseModel(model)?.id ?? model })),
   };
 }
 

@@ -9,6 +9,7 @@ import { usualControlChatsCost, usualRouteChatCost } from '../engine/chat/chat-c
 import type { CheckContext, CostPart } from '../engine/check.js';
 import { whyChangesAreForbidden } from '../engine/convergence.js';
 import { chatsFor, costOfReads } from '../engine/cost-parts.js';
+import { routesOf, specRouteTo } from '../engine/declared-routes.js';
 import { globalIdentities, isEffectAllowed, probedNodes, testUserOf, userIdentities } from '../engine/nodes.js';
 import { declaredRouteOf, providerRoutingKind } from '../engine/probes/chat.js';
 import { toNode } from '../engine/probes/http.js';
@@ -20,6 +21,7 @@ import { CHATS_PER_CLIENT } from './audit/isolation/marked-chats.js';
 import { protectedPaths } from './audit/private-responses/protected-paths.js';
 import { protectedPathRound, sendingOrderOf } from './audit/private-responses/rounds.js';
 import { CONNECTIONS } from './audit/separate-processes/workers.js';
+import { needsSpecRoute } from './spec-route-cases.js';
 import { cacheWritingChats } from './verify/shared-cache/writers.js';
 import { mayInsertCanary } from './verify/shared-database/canary-row.js';
 import { usageProbe } from './verify/shared-database/usage-probe.js';
@@ -86,7 +88,7 @@ const identities: Estimate = ({ node, part }) => {
 
 const routeChat: Estimate = (testCase, ctx) => {
   const { node, route } = testCase;
-  const model = ctx.contract.parseModel(ctx.cluster.routes.find(({ id }) => id === route)?.model ?? '');
+  const model = ctx.contract.parseModel(routesOf(ctx).find(({ id }) => id === route)?.model ?? '');
   // Each provider of a rotation or an autoselect first gets a direct chat as a control.
   const needsControls = node !== undefined && model !== undefined && providerRoutingKind(model) !== 'direct';
   return [usualRouteChatCost(testCase), ...(needsControls ? usualControlChatsCost(ctx, node) : [])];
@@ -103,10 +105,28 @@ const sharedDatabase: Estimate = ({ node }, ctx) => {
 const sharedCache: Estimate = (testCase, ctx) => {
   if (testCase.part === 'read') return [chatsFor('each node reads the cached response of another; no provider is called', 1)];
   const [writer] = cacheWritingChats(ctx);
-  const route = writer && declaredRouteOf(ctx, writer);
+  const route = writer && (declaredRouteOf(ctx, writer) ?? specRouteTo(ctx, writer.model));
   const call = writer && route && { ...testCase, identity: writer.identity.id, route: route.id };
-  if (call === undefined || specThatCalls(ctx, call) === undefined) return [];
+  if (call === undefined || !(route?.isFromSpecs || specThatCalls(ctx, call))) return [];
   return [{ ...usualRouteChatCost(call), purpose: 'each node writes to the response cache' }];
+};
+
+/** The chat through the balancer is first sent to each node. `route-matrix` pays for all of them, except on a spec's route. */
+const duplicateChats: Estimate = (testCase, ctx) => {
+  if (!needsSpecRoute(ctx, testCase)) return routeChat(testCase, ctx);
+  const calls = [testCase, ...probedNodes(ctx.cluster).map(({ id }) => ({ ...testCase, node: id }))];
+  return calls.map((call) => ({ ...usualRouteChatCost(call), purpose: 'a chat through the balancer is executed once' }));
+};
+
+const isolation: Estimate = ({ node }, ctx) => {
+  // The test cases without a node compare chats of other checks.
+  if (node === undefined) return [];
+  const purpose = 'concurrent users get their own answers';
+  const clients = concurrentClients(ctx);
+  const controls = clients
+    .filter(({ model }) => specRouteTo(ctx, model) !== undefined)
+    .map(({ identity, route }) => ({ ...usualRouteChatCost({ node, identity: identity.id, route }), purpose }));
+  return [chatsFor(purpose, clients.length * CHATS_PER_CLIENT), ...controls];
 };
 
 const privateResponses: Estimate = ({ part }, ctx) => {
@@ -147,10 +167,7 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'prefix-isolation': ifSpending(({ part }) =>
     part === 'declared' || part === 'strays' ? [] : [costOfReads(1), chatsFor('each neighbour caches under its own prefix', 1)],
   ),
-  // The test cases without a node compare chats of other checks.
-  isolation: ifSpending(({ node }, ctx) =>
-    node === undefined ? [] : [chatsFor('concurrent users get their own answers', concurrentClients(ctx).length * CHATS_PER_CLIENT)],
-  ),
+  isolation: ifSpending(isolation),
   'balancer-parity': ({ node }, ctx) =>
     node === undefined
       ? [balancerRootCost(ctx), costOfReads(deliveryRequests(ctx, { kind: 'balancer' }).length + clientChats(ctx).length)]
@@ -159,7 +176,7 @@ const ESTIMATES: Readonly<Record<string, Estimate>> = {
   'request-size': () => [costOfReads(1)],
   'cross-origin': () => [costOfReads(1)],
   'route-matrix': ifSpending((testCase, ctx) => (specThatCalls(ctx, testCase) === undefined ? routeChat(testCase, ctx) : [])),
-  'duplicate-chats': ifSpending(routeChat),
+  'duplicate-chats': ifSpending(duplicateChats),
   latency: ifSpending(routeChat),
   cost: ifSpending(routeChat),
   streaming: ifSpending((testCase) => (testsSpecStreams(testCase) ? [] : [chatsFor('streams arrive whole and unbuffered', 1)])),

@@ -146,6 +146,8 @@ export interface Route {
   readonly timeoutMs?: number;
   /** If true, the streamed chat is sent even if it may make the nodes suspend an Ollama provider for a while (a cooldown). */
   readonly forceStream?: boolean;
+  /** True if `routes` lacks the route, and the chat of a spec declares it. */
+  readonly isFromSpecs?: true;
   /** The outages in which a drill requires the route to work. */
   readonly survives?: readonly OutageKind[];
 }

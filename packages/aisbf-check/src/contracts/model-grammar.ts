@@ -33,3 +33,6 @@ export function parseModel(text: string): ModelRef | undefined {
   if (slash <= 0 || slash === text.length - 1) return undefined;
   return { kind: 'provider', id: text.slice(0, slash), model: text.slice(slash + 1) };
 }
+
+export const modelName = (model: ModelRef): string =>
+  model.kind === 'provider' ? `${model.id}/${model.model}` : `${model.kind}/${model.id}`;

@@ -1,4 +1,4 @@
-import type { Cluster } from '../cluster-file/cluster.js';
+import type { Cluster, Route } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
 import type { Effect } from '../model/effect.js';
 import type { Layer, Severity, TestCase } from '../model/test-case.js';
@@ -32,6 +32,8 @@ export interface CheckContext {
    * count as the call of a route.
    */
   readonly sharedChats?: { readonly specs: ReadonlySet<string> };
+  /** The routes that only specs declare, as a record states them. By default they are worked out from `cluster`. */
+  readonly specRoutes?: readonly Route[];
   /** Set while a test case runs again, to tell the possible causes of a failure apart. */
   readonly isRepetition?: true;
   /** Set instead while a spec is sent again as it is: 2 for the first repeat. Only its own requests are new. */

@@ -110,13 +110,14 @@ export function judgeRecord(
     const partViews = merged.parts.map((part) => judgeRecord(part, checks, contractOf));
     return mergedView(record, merged, partViews);
   }
-  const { cluster, seed, salt } = record.started;
+  const { cluster, seed, salt, specRoutes = [] } = record.started;
   const contract = contractOf(contractIdOf(record), record.decided?.release ?? cluster.release ?? '', record.decided?.quirks);
   // The checks must get the same context as during the run.
   const ctx: CheckContext = {
     cluster,
     contract,
     seed,
+    specRoutes,
     ...omitUndefined({ salt }),
     ...recordedChoices(record.started, record.planned),
     ...(hasLegacyWrites(record.started) ? { legacyWrites: true } : {}),

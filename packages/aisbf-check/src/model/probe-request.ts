@@ -50,6 +50,8 @@ export interface ChatHarm {
   readonly sentinel?: string;
   /** Set on the call of a declared route or a spec. `call` is equal for the same test on all targets. */
   readonly declared?: { readonly route: string; readonly call: string };
+  /** True for a built-in chat on a route that only specs declare. */
+  readonly isOnSpecRoute?: true;
   /** The latency limit of the chat's routes, if they have one. A provider that exceeds the limit gets no further chats. */
   readonly lateAfterMs?: number;
   /** The same chat with another prompt. It is sent right after a slow response, because one slow response may be chance. */

@@ -4,6 +4,7 @@ import { allChecks } from '../checks/registry.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { Contract } from '../contracts/contract.js';
 import type { Check, CheckContext } from '../engine/check.js';
+import { specRoutesOf } from '../engine/declared-routes.js';
 import { judgeCase } from '../engine/judge-case.js';
 import { PROBE_REVISION, recordedChoices } from '../engine/recorded-choices.js';
 import { type CaseId, caseId } from '../model/case-id.js';
@@ -17,6 +18,7 @@ import type { TestDataEvent } from '../model/test-data.js';
 import type { TestResult } from '../model/test-result.js';
 import { type Planned, RECORD_VERSION, type RunEnded, type RunEvent, type RunRecord, type RunStarted } from '../record/events.js';
 import { redactResult } from '../record/redact-stored.js';
+import { budgetReserve } from './budget-reserve.js';
 import { type ContractChoice, contractRequests, decidedEvent, declaredContract, detectContract, testsTokens } from './detect-contract.js';
 import { HeldOutput } from './held-output.js';
 import type { RunSnapshot, RunSnapshotReader } from './interim.js';
@@ -119,6 +121,7 @@ async function executeRun(
   const salt = randomBytes(10).toString('hex');
   const userChecks = new Set(checks.filter((check) => !allChecks.includes(check)));
   const checkVersions = checks.map(({ id, version }) => ({ id, version }));
+  const specRoutes = specRoutesOf(cluster);
   const started = {
     tool: toolVersion,
     at: begin.toISOString(),
@@ -126,6 +129,7 @@ async function executeRun(
     salt,
     probes: PROBE_REVISION,
     cluster: omit(cluster, ['notify']),
+    ...(specRoutes.length > 0 && { specRoutes }),
     checks: checkVersions,
     ...(selection ? { selection } : {}),
     ...omitUndefined({ vantage, replayOf, quick: findDoubt && true }),
@@ -159,6 +163,8 @@ async function executeRun(
     const isRequired = (cell: TestCase): boolean => isInQuickRun(cluster, cell) || options.namedChecks?.includes(cell.check) === true;
     session.depth = new OptionalDepth(session.ledgers, session.signal, options.timeoutMs, isRequired);
     const plan = planRun(checks, planningContext, selection, (text) => session.problem(text), shard);
+    if (specRoutes.length > 0 && cluster.budget !== undefined)
+      session.budget.reserve(budgetReserve(checks, planningContext, runStarted), session.ledgers.specProbes);
     const { cells, notApplicable, worstCase, share } = plan;
     const planned: Planned = {
       type: 'planned',

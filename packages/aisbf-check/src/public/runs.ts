@@ -26,6 +26,7 @@ export { interpretResponse } from '../contracts/reading.js';
 export { checksThatShow } from '../diagnose/diagnose.js';
 export { locate } from '../diagnose/locate/locate.js';
 export { droppedPartOf } from '../diagnose/specs/answer-facts.js';
+export { routesOf } from '../engine/declared-routes.js';
 export { classifyError } from '../model/error-classes.js';
 export type { Finding, Suspect } from '../model/finding.js';
 export { identify, knownFormsOf, standsFor } from '../model/fingerprint.js';

@@ -144,6 +144,11 @@ export const startedShape = z.looseObject({
   salt: z.string().exactOptional(),
   probes: z.number().exactOptional(),
   cluster: z.looseObject({}),
+  specRoutes: z
+    .array(
+      z.looseObject({ id: z.string(), model: z.string(), identities: z.array(z.string()), expect: z.looseObject({ status: z.number() }) }),
+    )
+    .exactOptional(),
   checks: z.array(z.looseObject({ id: z.string(), version: z.number() })),
   selection: z.record(z.string(), z.array(z.string())).exactOptional(),
   shard: z.looseObject({ index: z.int().min(1), of: z.int().min(1), run: z.string() }).exactOptional(),

@@ -1,4 +1,4 @@
-import type { Cluster } from '../cluster-file/cluster.js';
+import type { Cluster, Route } from '../cluster-file/cluster.js';
 import type { DnsChange } from '../cluster-file/resolve-nodes.js';
 import type { CaseId } from '../model/case-id.js';
 import type { ComparedClusters } from '../model/configuration-snapshot.js';
@@ -28,6 +28,8 @@ export interface RunStarted {
   /** The revision of the probes that the run sent. Older records have none. */
   readonly probes?: number;
   readonly cluster: Cluster;
+  /** The routes that only specs declare. The checks of older versions used none, and the specs of an export no longer show them. */
+  readonly specRoutes?: readonly Route[];
   readonly checks: readonly { readonly id: string; readonly version: number }[];
   /** The filters of the command line. It is absent if the run covers everything. */
   readonly selection?: Readonly<Record<string, readonly string[]>>;

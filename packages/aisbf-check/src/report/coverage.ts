@@ -1,11 +1,13 @@
+import { needsSpecRoute } from '../checks/spec-route-cases.js';
 import { stageOf } from '../checks/stages.js';
 import { settingMissingForCanary } from '../checks/verify/shared-database/canary-row.js';
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { CheckContext } from '../engine/check.js';
 import { declaresSeveralWorkers, isAuthenticationOff, isResponseCacheInMysql } from '../engine/choices.js';
 import { declarationWithKey, isDeclarationName } from '../engine/declare.js';
+import { specCalls } from '../engine/spec-calls.js';
 import { wasCutShort } from '../judge/cut-short.js';
-import { dataStrings } from '../judge/result-queries.js';
+import { dataStrings, groupedBy } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { Allowance } from '../model/effect.js';
 import type { TestCase } from '../model/test-case.js';
@@ -13,6 +15,7 @@ import { type Coverage, EVERY_IDENTITY, type NotCovered } from './coverage-summa
 import type { CheckSummary } from './document.js';
 import { needsSetting } from './remedies.js';
 import { untestedForms } from './request-forms.js';
+import { isOverBudget, isStoreUntested, withUntestedStore } from './untested-stores.js';
 import { plural } from './words.js';
 
 const needsPermission = (area: string, allow: Allowance): NotCovered => ({
@@ -69,9 +72,9 @@ const redisCoverage = (cases: readonly JudgedCase[]): readonly NotCovered[] =>
     return command === undefined ? [] : untestable(area, `the account in redis.url may not send ${command}`, 'grants');
   });
 
-function routeCoverage({ routes, specs = [], allow }: Cluster, cases: readonly JudgedCase[]): readonly NotCovered[] {
-  const hasChatSpec = specs.some(({ steps }) => steps.some(({ action }) => action.kind === 'chat'));
-  if (routes.length === 0) return hasChatSpec ? [] : [needsSetting('routes', 'routes')];
+function routeCoverage(cluster: Cluster, cases: readonly JudgedCase[]): readonly NotCovered[] {
+  const { routes, allow } = cluster;
+  if (routes.length === 0) return specCalls(cluster).some(({ isChat }) => isChat) ? [] : [needsSetting('routes', 'routes')];
   if (!allow.includes('spends')) return [needsPermission('routes', 'spends')];
   return missingSettingOf('routes', cases);
 }
@@ -90,11 +93,27 @@ function identityCoverage({ record: { planned, started } }: RunView): readonly N
   ];
 }
 
+/** Returns the checks that the budget kept from calling a spec's route, unless a sentence about their store says so. */
+function budgetCoverage(view: RunView): readonly NotCovered[] {
+  const leftOut = view.cells.filter((testCase) => isOverBudget(view, testCase) && needsSpecRoute(view.ctx, testCase.cell));
+  return [...groupedBy(leftOut, ({ cell }) => cell.check)]
+    .filter(([check]) => !isStoreUntested(view, check))
+    .map(([check, { length }]) => ({
+      area: `${plural(length, 'test case')} of the check ${check}`,
+      declare: 'the budget is too small',
+      example: 'aisbf-check gate --plan',
+      remedy: null,
+    }));
+}
+
+const STAGE_AREAS = { audit: 'security', watch: 'intermittent failures' } as const;
+
 function skippedBy(option: string, skipped: readonly TestCase[], example: string): readonly NotCovered[] {
   if (skipped.length === 0) return [];
   const area = [...new Set(skipped.map(stageOf))]
     .filter((stage) => stage !== 'verify')
     .sort()
+    .map((stage) => STAGE_AREAS[stage])
     .join(' and ');
   return [{ area, declare: `${option} skipped ${plural(skipped.length, 'test case')}`, example, remedy: null }];
 }
@@ -128,13 +147,14 @@ export function coverageOf(view: RunView, summaries: readonly CheckSummary[]): C
     of: summaries.length,
     notCovered: [
       ...stageCoverage(view),
-      ...databaseCoverage(view.ctx),
-      ...cacheCoverage(cluster, casesOfCheck('shared-cache')),
+      ...withUntestedStore(view, 'shared-database', databaseCoverage(view.ctx)),
+      ...withUntestedStore(view, 'shared-cache', cacheCoverage(cluster, casesOfCheck('shared-cache'))),
       ...redisCoverage(casesOfCheck('redis-health')),
       ...(hasBalancer ? missingSettingOf('nodes behind the balancer', nodeViaBalancerCases) : [needsSetting('balancer', 'entry')]),
       ...routeCoverage(cluster, casesOfCheck('route-matrix')),
       ...identityCoverage(view),
-      ...onlyIf(!hasGlobalToken, needsSetting('inventory', 'global')),
+      ...budgetCoverage(view),
+      ...onlyIf(!hasGlobalToken, needsSetting('provider lists', 'global')),
       ...missingSettingOf('large requests', casesOfCheck('request-size')),
       ...untestedForms(view),
       ...onlyIf(

@@ -83,7 +83,11 @@ describe('coverage in the headline', () => {
       'every identity on every node (budget of 100 completions)',
       { cluster: { budget: { completions: 100 } }, completionsForAll: 288 },
     ],
-    ['a global identity', 'inventory (add a global token)', { cluster: { identities: identities.filter(({ kind }) => kind === 'user') } }],
+    [
+      'a global identity',
+      'provider lists (add a global token)',
+      { cluster: { identities: identities.filter(({ kind }) => kind === 'user') } },
+    ],
     ['a test user', 'database writes (add a test user)', { cluster: { identities: shop.identities } }],
   ])('without %s: %s', (_name, missing, one) => {
     const declared = one.cluster?.routes === undefined ? ' Declared tests: 1 of 1 passed.' : '';
@@ -100,7 +104,9 @@ describe('coverage in the headline', () => {
       withResult(reach, skippedForMissingSetting('upstreamHeader', 'no header')),
       withResult(write, skippedForMissingSetting('routes', 'no route')),
     ];
-    expect(lineOf(cases)).toContain('Not tested: cache (add routes:), nodes behind the balancer (add entry.upstreamHeader:).');
+    expect(lineOf(cases)).toContain(
+      'Not tested: nodes behind the balancer (add entry.upstreamHeader:). Nothing tested that the nodes use Redis',
+    );
   });
 
   it('asks for a user token, and not for a global one, if a check lacks a user', () => {

@@ -1,9 +1,8 @@
 import { compact, sum, sumBy } from 'es-toolkit';
 import { readLegacyReason } from '../compat/legacy-reasons.js';
 import type { Gap } from '../record/gaps.js';
-import type { NotCovered } from './coverage-summary.js';
 import type { CheckSummary, Document } from './document.js';
-import { declarationLabel } from './remedies.js';
+import { notTestedSentences } from './not-tested.js';
 import { rolloutText } from './rollout-text.js';
 import { lackingPermissionText } from './specs/spec-rows.js';
 import { plural } from './words.js';
@@ -12,24 +11,6 @@ export interface Headline {
   /** `PART` is one shard of a run. `INCOMPLETE` is a merged run that lacks shards. */
   readonly word: 'PASS' | 'WARN' | 'INCONCLUSIVE' | 'PART' | 'INCOMPLETE';
   readonly text: string;
-}
-
-function remedyOf({ remedy, declare, example }: NotCovered): string | null {
-  if (remedy !== undefined) return remedy;
-  // The document was written by an older version.
-  if (readLegacyReason(declare).isOption) return declare;
-  const { setting } = readLegacyReason(example);
-  return setting === undefined ? null : declarationLabel(setting);
-}
-
-function notTestedText({ coverage }: Document, brief: boolean): string {
-  const areas = coverage.notCovered.map((gap) => {
-    const remedy = remedyOf(gap);
-    const { area, declare } = gap;
-    if (remedy === null) return `${area} (${declare})`;
-    return brief ? area : `${area} (add ${remedy})`;
-  });
-  return areas.length === 0 ? '' : ` Not tested: ${areas.join(', ')}.`;
 }
 
 const NOT_PASSED_LABELS = [
@@ -50,6 +31,8 @@ export function declaredTestsText({ tests }: Document): readonly string[] {
   return [`Declared tests: ${[`${declared.passed} of ${total} passed`, ...others].join(', ')}.`];
 }
 
+const passedNoDeclaredTest = ({ tests }: Document): boolean => tests?.declared.passed === 0 && sum(Object.values(tests.declared)) > 0;
+
 function coveredText(document: Document, brief = false): string {
   const { coverage, checks } = document;
   const passed = sumBy(checks, ({ cells }) => cells.pass);
@@ -58,7 +41,7 @@ function coveredText(document: Document, brief = false): string {
   const madeUp = document.madeUpRoutes ? ', on routes that the lab made up (add --config DIR to test yours)' : '';
   const counts = `${plural(passed, 'test')} passed in ${coverage.evaluated} of ${plural(coverage.of, 'check')}${madeUp}${waived}.`;
   const sentences = compact([counts, ...declaredTestsText(document), rolloutText(document.rollout), skippedSpecsText]);
-  return `${sentences.join(' ')}${notTestedText(document, brief)}`;
+  return [...sentences, ...notTestedSentences(document, brief)].join(' ');
 }
 
 function incompleteChecksText({ checks }: Document): string {
@@ -112,7 +95,7 @@ export function headlineOf(document: Document, brief = false): Headline | undefi
     };
   }
   return {
-    word: verdict === 'warn' ? 'WARN' : 'PASS',
-    text: `${warnings}${coveredText(document, brief)}${brief ? '' : incompleteChecksText(document)}`,
+    word: verdict === 'warn' || passedNoDeclaredTest(document) ? 'WARN' : 'PASS',
+    text: `${passedNoDeclaredTest(document) ? 'None of your declared tests passed. ' : ''}${warnings}${coveredText(document, brief)}${brief ? '' : incompleteChecksText(document)}`,
   };
 }

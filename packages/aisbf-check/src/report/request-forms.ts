@@ -78,13 +78,13 @@ const REQUEST_FORMS: readonly RequestForm[] = [
     missingSetting: (view) => casesOfCheck(view, 'streaming').length === 0 && 'streaming',
   },
   {
-    name: 'chat contents',
+    name: 'your own prompts',
     isTested: (traffic) => testedCustomPrompt(traffic) || testedSpecPrompt(traffic),
     applies: hasChats,
     missingSetting: (view) => routesWithPrompt(view).length === 0 && 'prompt',
   },
   {
-    name: 'usage rows',
+    name: 'logging of token usage',
     isTested: countsUsage,
     applies: (traffic) => hasChats(traffic) && traffic.view.ctx.cluster.mysql !== undefined,
     missingSetting: ({ ctx }) => chatThatWritesUsage(ctx) === undefined && 'directRoute',

@@ -8,6 +8,7 @@ import type { CheckContext } from '../engine/check.js';
 import { nodeEndpoint } from '../engine/endpoint.js';
 import { attempt, type Judging } from '../engine/judging.js';
 import { identityOf, probedNodes, routesExpectedToSucceed } from '../engine/nodes.js';
+import { specCalls } from '../engine/spec-calls.js';
 import { memoizePerObject } from '../model/once.js';
 import type { Assertion, SourceLocation, SpecStep } from '../model/spec.js';
 import { allOf, type Evaluation, MET, metWithWarning, mismatch } from './expect/mismatch.js';
@@ -36,17 +37,10 @@ function modelNameOf({ action }: SpecStep): string | undefined {
 const routeOf = (model: ModelRef) => ({ ...model, kind: model.kind.replace(/^user-/, '') });
 
 /** The models that a route or a spec expects to work. Their own tests fail if they do not exist. */
-const workingModels = memoizePerObject(({ cluster, contract }: CheckContext): readonly ModelRef[] => {
-  const steps = (cluster.specs ?? []).filter(({ skip }) => skip === undefined).flatMap((spec) => spec.steps);
-  const succeeding = steps.filter(({ expect }) =>
-    expect.every(
-      (expected) =>
-        expected.kind !== 'refused' && (expected.kind !== 'status' || expected.accepted.every((status) => String(status).startsWith('2'))),
-    ),
-  );
-  const names = [...routesExpectedToSucceed(cluster).map(({ model }) => model), ...succeeding.flatMap((step) => modelNameOf(step) ?? [])];
-  return [...new Set(names)].flatMap((name) => contract.parseModel(name) ?? []);
-});
+const workingModels = memoizePerObject(({ cluster, contract }: CheckContext): readonly ModelRef[] => [
+  ...routesExpectedToSucceed(cluster).flatMap(({ model }) => contract.parseModel(model) ?? []),
+  ...specCalls(cluster).map(({ model }) => model),
+]);
 
 const LIST_OF_KIND = { provider: 'providers', rotation: 'rotations', autoselect: 'autoselect' } as const;
 

@@ -61,6 +61,7 @@ export function contextOf({ started, decided }: RunRecord = healthy(), cluster: 
     contract,
     seed: started.seed,
     ...pick(recordedChoices(started, undefined), ['legacyChats']),
+    specRoutes: started.specRoutes ?? [],
     ...(started.salt !== undefined && { salt: started.salt }),
   };
 }

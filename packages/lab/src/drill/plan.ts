@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import process from 'node:process';
 import type { Route } from 'aisbf-check';
-import { loadClusterWithoutSecrets } from 'aisbf-check/runs';
+import { loadClusterWithoutSecrets, routesOf } from 'aisbf-check/runs';
 import { difference, groupBy, mapValues, omit, pick, uniq } from 'es-toolkit';
 import { RELEASES, releaseLike } from 'fake-aisbf/releases';
 import { chooseById } from '../choose-by-id.js';
@@ -122,11 +122,13 @@ function rowsOf(
       .map((spec) => ({ spec, label: spec.name, isInLab: true, needsStream: false })),
   ];
   const hasRequirement = ({ survives = [] }: Spec): boolean => survives.length > 0;
+  const declaresRoute = (spec: Spec): boolean =>
+    userFile !== undefined && routesOf({ cluster: { ...userFile.cluster, routes: [], specs: [spec] } }).length > 0;
   const planned = rows
     .filter(({ spec, isInLab }) => isInLab || hasRequirement(spec))
     .map((row) => ({
       ...row,
-      isDrilled: hasChat(row.spec) || hasRequirement(row.spec),
+      isDrilled: hasChat(row.spec) || declaresRoute(row.spec) || hasRequirement(row.spec),
       upstreams: upstreamsOf(nodes.flatMap((node) => membersOf(lab, node, row.spec))),
       standIns: row.isInLab ? difference(standInsReachedBy(row.spec, lab, nodes), assume) : [],
     }));

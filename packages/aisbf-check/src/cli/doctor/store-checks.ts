@@ -1,6 +1,7 @@
 import { missingColumns } from '../../checks/verify/migration-level/columns.js';
 import { type Check, type CheckContext, defineCheck } from '../../engine/check.js';
 import { missingSettingReason, type SkipReason } from '../../engine/declare.js';
+import { routesOf } from '../../engine/declared-routes.js';
 import { type Judging, observe, observeAll } from '../../engine/judging.js';
 import { fail, pass } from '../../engine/results.js';
 import { withoutResponse } from '../../engine/without-response.js';
@@ -112,7 +113,7 @@ export const mysqlRights: Check<DoctorKind> = defineCheck<DoctorKind>({
   notApplicable: skipUnlessDeclared('url'),
   cells: () => [{ check: 'mysql-reads' }],
   worstCase: (_testCase, { cluster }) => ({
-    requests: MAX_FIXED_READS + cluster.identities.length + 2 * cluster.routes.length,
+    requests: MAX_FIXED_READS + cluster.identities.length + 2 * routesOf({ cluster }).length,
     completions: 0,
   }),
   *judge(_testCase, ctx) {

@@ -41,6 +41,7 @@ export function filteredEvents(record: RunRecord, filter: WordFilter): readonly 
         'seed',
         'salt',
         'probes',
+        'specRoutes',
         'checks',
         'selection',
         'quick',

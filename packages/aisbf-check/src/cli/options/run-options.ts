@@ -134,7 +134,10 @@ export const withShardOption = (command: Command): Command =>
   command.option('--shard <i/n>', 'only part i of n, to run the others on other machines and merge the records; needs --seed', parseShard);
 
 export const quickOption = (): Option =>
-  new Option('--quick', 'skip the stages audit and watch, unless a failure needs them').conflicts(['shard', 'vantage']);
+  new Option('--quick', 'skip the tests for security and intermittent failures, unless a failure needs them').conflicts([
+    'shard',
+    'vantage',
+  ]);
 
 /** Builds the option that ends a run at its first finding. It conflicts with `--shard`, because a shard names no root cause. */
 export const stopAtFirstOption = (flag: '--first' | '--bail'): Option =>

@@ -1,3 +1,4 @@
+import { needsSpecRoute } from '../../checks/spec-route-cases.js';
 import type { Check, CheckContext } from '../../engine/check.js';
 import { isSkippedForMissingSetting } from '../../engine/results.js';
 import { casesOfCheck, dataString } from '../../judge/result-queries.js';
@@ -104,6 +105,8 @@ export function isExcused(testCase: JudgedCase, view: RunView): boolean {
     const lacksPermission = skipReason === 'effect-not-allowed';
     return isOptional || (lacksPermission && !isRequired);
   }
+  // The spec decides whether its route works. The report names what a check could not test on that route.
+  if (!isRequired && needsSpecRoute(view.ctx, testCase.cell)) return true;
   const lacksDeclaration = isSkippedForMissingSetting(testCase.verdict);
   return lacksDeclaration && !isRequired && !testsDeclaredRoute(view, testCase);
 }

@@ -4,6 +4,7 @@ import type { ModelRef } from '../../contracts/contract.js';
 import type { Exchange } from '../../contracts/exchange.js';
 import { isGeneralEvidence } from '../../contracts/spec-traffic.js';
 import { mayLackRole, rootListing } from '../../engine/chat/role.js';
+import { routeIdFor, routesOf, specRouteTo } from '../../engine/declared-routes.js';
 import { modelName } from '../../engine/probes/chat.js';
 import { groupedBy, hasCode, identityOf, isFailedCase, isPassedCase, probedNodesOf, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -30,7 +31,8 @@ function modelOfStep({ action, expect, on, as }: SpecStep): unknown {
 }
 
 /** Returns the route that all steps of a spec call. A declared route with that model lends its id. */
-function routeOf({ ctx: { cluster, contract } }: RunView, spec: Spec): { readonly route: Route; readonly model: ModelRef } | undefined {
+function routeOf({ ctx }: RunView, spec: Spec): { readonly route: Route; readonly model: ModelRef } | undefined {
+  const { cluster, contract } = ctx;
   const [name, ...others] = unique(spec.steps.map(modelOfStep));
   if (typeof name !== 'string' || others.length > 0 || name.includes('{{') || spec.severity !== 'error') return undefined;
   const model = contract.parseModel(name);
@@ -39,7 +41,7 @@ function routeOf({ ctx: { cluster, contract } }: RunView, spec: Spec): { readonl
     const other = contract.parseModel(route.model);
     return other !== undefined && modelName(other) === modelName(model) && route.expect.status === 200;
   });
-  const id = model.kind === 'provider' || cluster.routes.some((route) => route.id === model.id) ? modelName(model) : model.id;
+  const id = specRouteTo(ctx, model)?.id ?? routeIdFor(model, routesOf(ctx));
   return { model, route: declared ?? { id, model: name, identities: spec.identities, expect: { status: 200 } } };
 }
 
@@ -122,10 +124,10 @@ export function withSpecsAsRouteCalls<V extends RunView>(view: V): V {
   const calls = called.flatMap((one) => one.calls);
   const keys = new Set(calls.flatMap((call) => [call.verdict, ...(call.repeats ?? [])]).flatMap(({ evidence }) => evidence));
   const observations = [...seen.all()].filter((one) => keys.has(one.question.key) || isGeneralEvidence(one));
-  const routes = uniqBy([...ctx.cluster.routes, ...called.map(({ route }) => route)], ({ id }) => id);
+  const routes = uniqBy([...ctx.cluster.routes, ...called.map(({ route }) => route), ...routesOf(ctx)], ({ id }) => id);
   return {
     ...view,
-    ctx: { ...ctx, cluster: { ...ctx.cluster, routes } },
+    ctx: { ...ctx, specRoutes: [], cluster: { ...ctx.cluster, routes } },
     cells: [...view.cells.filter(({ cell }) => cell.check !== SPECS_CHECK), ...calls],
     seen: { get: (key: string) => seen.get(key), all: () => observations },
     ...(view.vantages && { vantages: view.vantages.map(withSpecsAsRouteCalls) }),

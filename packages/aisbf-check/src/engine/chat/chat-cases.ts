@@ -3,6 +3,7 @@ import { hasChosenTimeout } from '../../cluster-file/timeouts.js';
 import type { TestCase } from '../../model/test-case.js';
 import type { CheckContext, Cost, CostPart } from '../check.js';
 import { chatsFor, costOfReads } from '../cost-parts.js';
+import { routesOf } from '../declared-routes.js';
 import { globalIdentities, identityOf, isEffectAllowed, probedNodes } from '../nodes.js';
 
 /** The assumed maximum number of providers behind one route. */
@@ -26,7 +27,7 @@ export const readCountBeforeChat = ({ cluster }: CheckContext): number => global
 /** Returns the maximum cost of a chat test case, with its control chats. */
 export function chatCost(ctx: CheckContext, testCase: TestCase): Cost {
   if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
-  const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
+  const route = routesOf(ctx).find(({ id }) => id === testCase.route);
   const model = ctx.contract.parseModel(route?.model ?? '');
   const identity = identityOf(ctx.cluster, testCase.identity ?? '');
   const kind = model?.kind;

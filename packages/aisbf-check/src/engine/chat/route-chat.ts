@@ -7,9 +7,10 @@ import type { Destination, Factors, HttpRequest } from '../../model/probe-reques
 import type { TestCase } from '../../model/test-case.js';
 import type { TestResult } from '../../model/test-result.js';
 import type { CheckContext } from '../check.js';
+import { callerOf, routesOf } from '../declared-routes.js';
 import { nodeEndpoint } from '../endpoint.js';
 import { type Attempt, attempt, type Judging, observe, together } from '../judging.js';
-import { identityOf, nodesReachedThrough, probedNodes } from '../nodes.js';
+import { nodesReachedThrough, probedNodes } from '../nodes.js';
 import { toNode } from '../probes/http.js';
 import { isSkippedForMissingSetting, needMissing, withData } from '../results.js';
 import { sharedAcrossCases } from '../shared.js';
@@ -30,8 +31,8 @@ export interface RouteAndChat {
 const kindOf = (model: ModelRef): string => (model.kind === 'provider' ? 'direct' : model.kind);
 
 export function routeAndChatOf(ctx: CheckContext, testCase: Pick<TestCase, 'route' | 'identity'>): RouteAndChat | undefined {
-  const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
-  const identity = identityOf(ctx.cluster, testCase.identity ?? '');
+  const route = routesOf(ctx).find(({ id }) => id === testCase.route);
+  const identity = route && callerOf(ctx.cluster, route, testCase.identity ?? '');
   const model = route === undefined ? undefined : ctx.contract.parseModel(route.model);
   if (route === undefined || identity === undefined || model === undefined) return undefined;
   const promptOption = route.expect.prompt === undefined ? {} : { routePrompt: route.expect.prompt };

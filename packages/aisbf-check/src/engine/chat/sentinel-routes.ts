@@ -1,5 +1,6 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
 import type { Contract } from '../../contracts/contract.js';
+import { routesOf } from '../declared-routes.js';
 import { globalIdentities } from '../nodes.js';
 
 const DIRECT_MODEL_KINDS: readonly string[] = ['provider', 'user-provider'];
@@ -20,7 +21,7 @@ export function routesNeedingSentinel(
     // No listing has the providers of a user's own route, and only a global identity may list those of the other routes.
     return kind.startsWith('user-') || globalIdentities(cluster).length === 0;
   };
-  const routes = cluster.routes
+  const routes = routesOf({ cluster })
     .filter(({ model }) => hasUnknownProviders(contract.parseModel(model)?.kind ?? 'provider'))
     .map(({ id }) => id);
   return { routes, failoverShows: cluster.redis !== undefined };

@@ -3,12 +3,14 @@ import type { Cluster, Identity, Route } from '../../cluster-file/cluster.js';
 import { hasChosenTimeout } from '../../cluster-file/timeouts.js';
 import type { CacheKeyParts, ChatTarget, ModelRef } from '../../contracts/contract.js';
 import { LEGACY_MAX_TOKENS } from '../../contracts/useful-completion.js';
+import { modelName } from '../../contracts/model-grammar.js';
 import { cacheMarker, saltedSeed } from '../../model/cache-marker.js';
 import { destinationName, digest, requestKey } from '../../model/key.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { Bearer, ChatHarm, Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
+import { specRouteTo } from '../declared-routes.js';
 import { factorsOf } from './http.js';
 
 const NONCE_LENGTH = 20;
@@ -43,8 +45,7 @@ export interface ChatOptions {
 /** Returns a cluster-wide name for a user's provider, by which the runner tracks its failures. Two users may use the same provider id. */
 export const userProviderName = (identity: Identity, id: string): string => `user/${identity.username ?? identity.id}/${id}`;
 
-export const modelName = (model: ModelRef): string =>
-  model.kind === 'provider' ? `${model.id}/${model.model}` : `${model.kind}/${model.id}`;
+export { modelName };
 
 /** Returns a prompt that is unique to this run. The same destination, identity, model and `nth` always give the same prompt. */
 export function promptFor(ctx: CheckContext, options: Pick<ChatOptions, 'to' | 'identity' | 'model' | 'nth'>): string {
@@ -160,6 +161,7 @@ export function chatRequest(ctx: CheckContext, options: ChatOptions): HttpReques
       providers: options.providers,
       ...omitUndefined({ sentinel, declared, lateAfterMs, again }),
       ...(stream ? { stream } : {}),
+      ...(to.kind !== 'neighbour' && specRouteTo(ctx, model) !== undefined && { isOnSpecRoute: true }),
       ...(options.mayEndEarly ? { mayEndEarly: true } : {}),
       ...(variant === '' ? {} : { variant }),
     },

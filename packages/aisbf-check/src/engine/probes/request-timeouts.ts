@@ -3,6 +3,7 @@ import { chatTimeouts, nonChatTimeouts, specTimeouts, type Timeouts } from '../.
 import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
+import { specRouteTo } from '../declared-routes.js';
 import { modelName, routesByModel } from './chat.js';
 
 const timeoutsByModel = memoizePerObject((ctx: CheckContext) => {
@@ -12,6 +13,8 @@ const timeoutsByModel = memoizePerObject((ctx: CheckContext) => {
   return memoize((requestedModel: string): Timeouts => {
     const model = contract.parseModel(requestedModel);
     const routes = model === undefined ? undefined : routesByModel(ctx)[modelName(model)];
+    const specRoute = model && specRouteTo(ctx, model);
+    if (specRoute?.timeoutMs !== undefined) return specTimeouts(specRoute.timeoutMs);
     return routes === undefined ? timeoutsOfAllRoutes : chatTimeouts(cluster.limits, routes);
   });
 });

@@ -1,4 +1,5 @@
 import type { Budget } from '../../cluster-file/cluster.js';
+import type { Cost } from '../../engine/check.js';
 import type { Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { Spent } from '../../record/events.js';
@@ -30,11 +31,24 @@ const add = (first: Usage, second: Usage): Usage => ({
  */
 export class BudgetLedger {
   #used = NO_USAGE;
+  #reserve: { readonly cost: Cost; readonly specProbes: ReadonlySet<string> } | undefined;
 
   constructor(readonly limit: Budget = {}) {}
 
+  /** Keeps a part of the budget from the built-in chats on a spec's route, except those that a spec itself needs as controls. */
+  reserve(cost: Cost, specProbes: ReadonlySet<string>): void {
+    this.#reserve = { cost, specProbes };
+  }
+
+  #reservedFrom(probeRequests: readonly HttpRequest[]): Usage {
+    if (this.#reserve === undefined) return NO_USAGE;
+    const { cost, specProbes } = this.#reserve;
+    const extraChat = probeRequests.find(({ chat, key }) => chat?.isOnSpecRoute && !specProbes.has(key));
+    return extraChat === undefined ? NO_USAGE : { ...cost, tokens: cost.completions * tokensReserved(extraChat) };
+  }
+
   shortfallFor(probeRequests: readonly HttpRequest[]): string | undefined {
-    const { requests, completions, tokens } = probeRequests.map(usageOf).reduce(add, this.#used);
+    const { requests, completions, tokens } = probeRequests.map(usageOf).reduce(add, add(this.#used, this.#reservedFrom(probeRequests)));
     const { limit } = this;
     if (limit.requests !== undefined && requests > limit.requests) {
       return `the budget of ${limit.requests} requests is used up (${this.#used.requests} sent)`;

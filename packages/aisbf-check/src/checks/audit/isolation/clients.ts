@@ -3,7 +3,7 @@ import type { ModelRef } from '../../../contracts/contract.js';
 import { whyChatIsImpossible } from '../../../engine/chat/send-chat.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { missingSettingReason, type SkipReason } from '../../../engine/declare.js';
-import { identityOf, routesExpectedToSucceed } from '../../../engine/nodes.js';
+import { callableRoutes, callerOf } from '../../../engine/declared-routes.js';
 import { chatRequest, directProvidersOf } from '../../../engine/probes/chat.js';
 import { toNode } from '../../../engine/probes/http.js';
 import { memoizePerObject } from '../../../model/once.js';
@@ -11,6 +11,7 @@ import type { HttpRequest } from '../../../model/probe-request.js';
 
 /** A run has at most this many chats in flight, so more clients would not help. */
 const MAX_CLIENTS = 4;
+const MIN_CLIENTS = 2;
 
 /** A sender of concurrent chats. Each client needs a different provider, because a run sends a provider only one chat at a time. */
 export interface ConcurrentClient {
@@ -23,23 +24,29 @@ export interface ConcurrentClient {
 /** Picks at most one client for each identity, from its first route to a provider that is still unused. */
 export const concurrentClients = memoizePerObject((ctx: CheckContext): readonly ConcurrentClient[] => {
   const clientsByIdentity = new Map<string, ConcurrentClient>();
-  for (const route of routesExpectedToSucceed(ctx.cluster)) {
+  let listedCount = 0;
+  for (const route of callableRoutes(ctx)) {
+    // The routes of specs come last, and are not needed if the others give enough clients.
+    if (route.isFromSpecs && listedCount >= MIN_CLIENTS) break;
     const model = ctx.contract.parseModel(route.model);
     if (model === undefined || route.expect.streaming === true) continue;
     for (const id of route.identities) {
-      const identity = identityOf(ctx.cluster, id);
+      const identity = callerOf(ctx.cluster, route, id);
       if (identity === undefined || clientsByIdentity.has(id)) continue;
       if (whyChatIsImpossible(ctx, { identity, model }) !== undefined) continue;
       const [provider] = directProvidersOf(model, identity) ?? [];
       const isProviderTaken = [...clientsByIdentity.values()].some((client) => client.provider === provider);
       if (provider !== undefined && !isProviderTaken) clientsByIdentity.set(id, { identity, model, provider, route: route.id });
     }
+    if (!route.isFromSpecs) listedCount = clientsByIdentity.size;
   }
   return [...clientsByIdentity.values()].slice(0, MAX_CLIENTS);
 });
 
 export const whyNoConcurrentClients = (ctx: CheckContext): SkipReason | undefined =>
-  concurrentClients(ctx).length < 2 ? missingSettingReason('company', 'needs two users with routes to different providers') : undefined;
+  concurrentClients(ctx).length < MIN_CLIENTS
+    ? missingSettingReason('company', 'needs two users with routes to different providers')
+    : undefined;
 
 /** Returns an ordinary chat that shows whether the client's provider works on this node. The check `route-matrix` sends the same chat. */
 export const clientControlChat = (

@@ -1,6 +1,7 @@
 import type { Route } from '../../../cluster-file/cluster.js';
 import type { ModelRef } from '../../../contracts/contract.js';
 import type { CheckContext } from '../../../engine/check.js';
+import { routesOf } from '../../../engine/declared-routes.js';
 import { sqlRequest } from '../../../engine/probes/sql.js';
 import type { Outcome } from '../../../model/observation.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
@@ -15,7 +16,7 @@ export interface GlobalRoute {
 }
 
 export const globalRoutesOf = (ctx: CheckContext): readonly GlobalRoute[] =>
-  ctx.cluster.routes.flatMap((route) => {
+  routesOf(ctx).flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     return model?.kind === 'rotation' || model?.kind === 'autoselect' ? [{ route, model }] : [];
   });

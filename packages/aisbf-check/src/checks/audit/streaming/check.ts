@@ -1,6 +1,7 @@
 import { readCountBeforeChat, splitOffSharedReadCost } from '../../../engine/chat/chat-cases.js';
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
 import { missingSettingReason } from '../../../engine/declare.js';
+import { routesOf } from '../../../engine/declared-routes.js';
 import { isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
 import { spendsNotAllowed } from '../../../engine/results.js';
 import { SPEC_STREAMS, streamingSpecs, testsSpecStreams } from '../../../engine/streaming-specs.js';
@@ -37,7 +38,7 @@ export const streaming: Check<StreamingKind> = defineCheck({
   worstCase(testCase, ctx) {
     if (!isEffectAllowed(ctx, 'spends')) return { requests: 0, completions: 0 };
     if (testsSpecStreams(testCase)) return { requests: MAX_CONFIRMING_STREAMS, completions: MAX_CONFIRMING_STREAMS };
-    const route = ctx.cluster.routes.find(({ id }) => id === testCase.route);
+    const route = routesOf(ctx).find(({ id }) => id === testCase.route);
     const modelKind = ctx.contract.parseModel(route?.model ?? '')?.kind;
     const isThroughBalancer = testCase.node === undefined;
     // A stream through the balancer is first sent to every node.

@@ -1,5 +1,5 @@
 import type { CheckContext } from '../../../engine/check.js';
-import { identityOf } from '../../../engine/nodes.js';
+import { callerOf, cheapestOf, routesOf } from '../../../engine/declared-routes.js';
 import type { TestCase } from '../../../model/test-case.js';
 
 /** Each test case adds a wait of about one chat's duration to the run, so their number is limited. */
@@ -11,21 +11,22 @@ const MAX_TEST_CASES = 2;
  */
 export function casesWithOneUsageRow(ctx: CheckContext, check: string): readonly TestCase[] {
   const { cluster, contract } = ctx;
-  const candidates = cluster.routes.flatMap(({ id, model: modelName, identities, expect }) => {
+  const candidates = routesOf(ctx).flatMap((route) => {
+    const { id, model: modelName, identities, expect } = route;
     const model = contract.parseModel(modelName);
     if (model?.kind !== 'provider' && model?.kind !== 'user-provider') return [];
     if (expect.streaming === true || expect.status !== 200) return [];
     return identities.flatMap((identityId) => {
-      const identity = identityOf(cluster, identityId);
+      const identity = callerOf(cluster, route, identityId);
       if (identity?.kind !== 'user' || identity.username === undefined) return [];
       const isServed = contract.chatTarget(model, identity) !== undefined && contract.serves(model, identity);
       const isOwnProvider = model.kind === 'user-provider';
       const mayCallProvider = isOwnProvider || identity.role === 'admin';
       if (!isServed || !mayCallProvider) return [];
-      return [{ testCase: { check, identity: identityId, route: id, entry: 'balancer' as const }, isOwnProvider }];
+      return [{ testCase: { check, identity: identityId, route: id, entry: 'balancer' as const }, isOwnProvider, route }];
     });
   });
-  return candidates
+  return cheapestOf(candidates)
     .toSorted((a, b) => Number(b.isOwnProvider) - Number(a.isOwnProvider))
     .slice(0, MAX_TEST_CASES)
     .map(({ testCase }) => testCase);

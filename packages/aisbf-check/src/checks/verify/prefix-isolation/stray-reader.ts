@@ -1,5 +1,6 @@
 import type { Chat } from '../../../engine/chat/identity-chat.js';
 import type { CheckContext, Cost } from '../../../engine/check.js';
+import { routesOf } from '../../../engine/declared-routes.js';
 import { type Judging, observe } from '../../../engine/judging.js';
 import { identityOf, isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
 import { chatRequest } from '../../../engine/probes/chat.js';
@@ -27,7 +28,7 @@ const nodesToTest = ({ cluster }: CheckContext): readonly string[] =>
 
 function findSingleProviderChat(ctx: CheckContext): Chat | undefined {
   if (!isEffectAllowed(ctx, 'spends')) return undefined;
-  return ctx.cluster.routes.flatMap((route) => {
+  return routesOf(ctx).flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     const identity = route.identities.map((id) => identityOf(ctx.cluster, id)).find((candidate) => candidate?.kind === 'global');
     return model?.kind === 'provider' && identity !== undefined ? { identity, model } : [];

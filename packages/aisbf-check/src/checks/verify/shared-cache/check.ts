@@ -2,6 +2,7 @@ import { type Check, type CheckContext, type Cost, defineCheck } from '../../../
 import { isResponseCacheInMysql } from '../../../engine/choices.js';
 import { costOfChats } from '../../../engine/cost-parts.js';
 import { missingSettingReason } from '../../../engine/declare.js';
+import { routesOf } from '../../../engine/declared-routes.js';
 import { globalIdentities, isEffectAllowed, probedNodes } from '../../../engine/nodes.js';
 import { spendsNotAllowed } from '../../../engine/results.js';
 import { judgeReadAndWriter } from './faulty-node.js';
@@ -31,7 +32,7 @@ function writeCost(ctx: CheckContext, nodesProbed: number): Cost {
   const writers = cacheWritingChats(ctx);
   // Before a rotation is called, a direct control chat tests each of its providers: at most one for each declared route.
   const hasIndirectWriter = writers.some(({ model }) => model.kind !== 'provider' && model.kind !== 'user-provider');
-  const controls = hasIndirectWriter ? ctx.cluster.routes.length : 0;
+  const controls = hasIndirectWriter ? routesOf(ctx).length : 0;
   const tokenProbes = globalIdentities(ctx.cluster).length * nodesProbed;
   const reads = tokenProbes + LISTINGS_BEFORE_CHAT + ctx.cluster.neighbours.length;
   return { requests: reads + MAX_WRITERS * REQUESTS_PER_WRITER + controls + SEARCH_REQUESTS, completions: writers.length + controls };

@@ -1,7 +1,8 @@
 import type { Identity } from '../../../cluster-file/cluster.js';
 import type { ModelRef } from '../../../contracts/contract.js';
 import type { CheckContext } from '../../../engine/check.js';
-import { identityOf, routesExpectedToSucceed } from '../../../engine/nodes.js';
+import { callableRoutes, callerOf } from '../../../engine/declared-routes.js';
+import { globalIdentities } from '../../../engine/nodes.js';
 import { providerRoutingKind } from '../../../engine/probes/chat.js';
 import { specThatCalls } from '../specs/route-call.js';
 import type { CachedModel } from './cache-endpoint.js';
@@ -17,16 +18,25 @@ function rankOf(model: ModelRef, isExtraChat: boolean): number {
   return model.kind === 'user-provider' ? 1 : 2;
 }
 
+const RANK_COUNT = 6;
+
+/** A spec's route follows all others. The cache key of a direct chat holds the provider's endpoint, which only a global token can read. */
+function rankOfSpecRoute({ cluster }: CheckContext, model: ModelRef): number {
+  const isKeyUnknown = model.kind === 'provider' && globalIdentities(cluster).length === 0;
+  return RANK_COUNT + (isKeyUnknown ? RANK_COUNT : rankOf(model, false));
+}
+
 /** Returns the chats ("writers") that can put an entry into the response cache: one identity for each declared route, direct routes first. */
 export function cacheWritingChats(ctx: CheckContext): readonly CachedModel[] {
-  const writers = routesExpectedToSucceed(ctx.cluster).flatMap((route) => {
+  const writers = callableRoutes(ctx).flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     if (model === undefined) return [];
-    const identities = route.identities.flatMap((id) => identityOf(ctx.cluster, id) ?? []);
+    const identities = route.identities.flatMap((id) => callerOf(ctx.cluster, route, id) ?? []);
     const canCallModel = (caller: Identity): boolean =>
       ctx.contract.chatTarget(model, caller) !== undefined && ctx.contract.serves(model, caller);
     const identity = identities.find(canCallModel);
     if (identity === undefined) return [];
+    if (route.isFromSpecs) return [{ writer: { identity, model }, rank: rankOfSpecRoute(ctx, model) }];
     const isExtraChat = specThatCalls(ctx, { route: route.id, identity: identity.id }) !== undefined;
     return [{ writer: { identity, model }, rank: rankOf(model, isExtraChat) }];
   });

@@ -1,7 +1,8 @@
 import type { Identity } from '../../../cluster-file/cluster.js';
 import type { ModelRef } from '../../../contracts/contract.js';
 import type { CheckContext } from '../../../engine/check.js';
-import { identityOf, isEffectAllowed, routesExpectedToSucceed } from '../../../engine/nodes.js';
+import { callableRoutes, callerOf, cheapestOf } from '../../../engine/declared-routes.js';
+import { isEffectAllowed } from '../../../engine/nodes.js';
 import { sqlRequest } from '../../../engine/probes/sql.js';
 import { omitUndefined } from '../../../model/omit-undefined.js';
 import type { SqlRequest } from '../../../model/probe-request.js';
@@ -30,17 +31,18 @@ export const usageCountRequest = ({ identity, model }: CountedChat, nth?: string
   });
 
 export function chatThatWritesUsage(ctx: CheckContext): CountedChat | undefined {
-  const candidates = routesExpectedToSucceed(ctx.cluster).flatMap((route): readonly CountedChat[] => {
+  const candidates = callableRoutes(ctx).flatMap((route) => {
     const model = ctx.contract.parseModel(route.model);
     if (model?.kind !== 'provider' && model?.kind !== 'user-provider') return [];
     return route.identities.flatMap((id) => {
-      const identity = identityOf(ctx.cluster, id);
+      const identity = callerOf(ctx.cluster, route, id);
       if (identity?.kind !== 'user' || identity.username === undefined) return [];
       const canCallModel = ctx.contract.chatTarget(model, identity) !== undefined && ctx.contract.serves(model, identity);
-      return canCallModel ? [{ identity, model }] : [];
+      return canCallModel ? [{ route, chat: { identity, model } }] : [];
     });
   });
-  return candidates.find(({ model }) => model.kind === 'user-provider') ?? candidates[0];
+  const chats = cheapestOf(candidates).map(({ chat }) => chat);
+  return chats.find(({ model }) => model.kind === 'user-provider') ?? chats[0];
 }
 
 /** Counting needs `mutates` too: only a canary row proves that a node uses the declared database, and so must log its chats in it. */
