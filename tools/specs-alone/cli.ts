@@ -27,7 +27,13 @@ interface Options {
   readonly gate: typeof runChecks;
 }
 
-const outcomeSchema = z.object({ exitCode: z.number(), findings: z.array(z.string()), suspects: z.array(z.string()) });
+const outcomeSchema = z.object({
+  exitCode: z.number(),
+  findings: z.array(z.string()),
+  suspects: z.array(z.string()),
+  /** Whether the suspects and the exit code are those that the catalogue states for the fault. */
+  isAsExpected: z.boolean(),
+});
 type Outcome = z.infer<typeof outcomeSchema>;
 
 function storedOutcome(folder: string, { id }: Fault, spelling: Spelling): Outcome | undefined {
@@ -38,13 +44,18 @@ function storedOutcome(folder: string, { id }: Fault, spelling: Spelling): Outco
 async function runGate(labs: ReusableLab, request: Fault, spelling: Spelling, { folder, gate }: Options): Promise<void> {
   const lab = await labs.get();
   const { fault, target } = findFault(request, lab.spec);
-  await withFaults([fault.on(lab, target)], async () => {
+  const injected = fault.on(lab, target);
+  await withFaults([injected], async () => {
     const cluster = join(lab.internals.warden.dir, 'spelled.yaml');
     const path = join(folder, `${fault.id}.${spelling}`);
     writeFileSync(cluster, spelledWith(spelling, lab.clusterFile), { mode: 0o600 });
     const { document } = await gate({ cluster, env: lab.env, record: `${path}.ndjson` });
     const findings = document.findings.map(({ id }) => id);
-    const outcome = { exitCode: document.exitCode, findings, suspects: suspectsIn(document, lab.clusterFile) };
+    const { exitCode } = document;
+    const suspects = suspectsIn(document, lab.clusterFile);
+    const expected = suspectsIn({ findings: [injected.expected] }, lab.clusterFile);
+    const isAsExpected = findings.length > 0 && exitCode === injected.expected.exitCode && isEqual(suspects, expected);
+    const outcome: Outcome = { exitCode, findings, suspects, isAsExpected };
     writeFileSync(`${path}.json`, JSON.stringify(outcome));
   });
 }
@@ -53,8 +64,8 @@ async function runMissingGates(queue: Fault[], options: Options): Promise<void> 
   await using labs = new ReusableLab({ engine: 'native' });
   for (let fault = queue.shift(); fault !== undefined; fault = queue.shift()) {
     try {
-      for (const spelling of SPELLINGS)
-        if (storedOutcome(options.folder, fault, spelling) === undefined) await runGate(labs, fault, spelling, options);
+      if (storedOutcome(options.folder, fault, 'specs') === undefined) await runGate(labs, fault, 'specs', options);
+      if (gradeOf(options.folder, fault) === 'not run') await runGate(labs, fault, 'routes', options);
     } catch (error) {
       say(`${fault.id}: ${error}`);
       await labs.drop();
@@ -62,7 +73,10 @@ async function runMissingGates(queue: Fault[], options: Options): Promise<void> 
   }
 }
 
-function gradeOf(withRoutes: Outcome | undefined, withSpecs: Outcome | undefined) {
+/** If specs alone give the catalogue's own suspects, routes can do no better, so that gate is saved. */
+function gradeOf(folder: string, fault: Fault) {
+  const [withRoutes, withSpecs] = SPELLINGS.map((spelling) => storedOutcome(folder, fault, spelling));
+  if (withSpecs?.isAsExpected) return 'same suspects';
   if (withRoutes === undefined || withSpecs === undefined) return 'not run';
   if (withRoutes.findings.length === 0) return 'not found with routes';
   if (withSpecs.findings.length === 0 || (withRoutes.exitCode === 1 && withSpecs.exitCode !== 1)) return 'missed';
@@ -87,7 +101,7 @@ export async function main(args: readonly string[], root: string): Promise<numbe
   await Promise.all(range(jobs).map(() => runMissingGates(queue, { folder, gate: product.runChecks })));
   const grades = faults.map((fault) => {
     const [withRoutes, withSpecs] = SPELLINGS.map((spelling) => storedOutcome(folder, fault, spelling));
-    const grade = gradeOf(withRoutes, withSpecs);
+    const grade = gradeOf(folder, fault);
     if (grade !== 'same suspects' && grade !== 'not run')
       say(`${fault.id}: ${grade}\n  routes ${JSON.stringify(withRoutes)}\n  specs  ${JSON.stringify(withSpecs)}`);
     return grade;

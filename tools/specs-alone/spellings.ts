@@ -1,7 +1,7 @@
-import type { Document } from 'aisbf-check';
 import { pick, uniq } from 'es-toolkit';
 import { parse } from 'yaml';
 import { z } from 'zod';
+import type { Expected } from '../../packages/lab/src/lab.js';
 
 /** The two ways in which a cluster file can declare the same routes. */
 export const SPELLINGS = ['routes', 'specs'] as const;
@@ -25,7 +25,10 @@ export function spelledWith(spelling: Spelling, clusterFile: string): string {
 }
 
 /** Returns the suspects of all findings. A route gets the name of its model, as it has without `routes`. */
-export function suspectsIn({ findings }: Document, clusterFile: string): readonly string[] {
+export function suspectsIn(
+  { findings }: { readonly findings: readonly Pick<Expected, 'culprits'>[] },
+  clusterFile: string,
+): readonly string[] {
   const { routes } = labFile.parse(parse(clusterFile));
   const names = new Map(routes.map(({ id, model }) => [id, model.replace(/^.*:/, '')]));
   const suspects = findings.flatMap(({ culprits }) => culprits);

@@ -78,7 +78,7 @@ const REQUEST_FORMS: readonly RequestForm[] = [
     missingSetting: (view) => casesOfCheck(view, 'streaming').length === 0 && 'streaming',
   },
   {
-    name: 'your own prompts',
+    name: 'chat contents',
     isTested: (traffic) => testedCustomPrompt(traffic) || testedSpecPrompt(traffic),
     applies: hasChats,
     missingSetting: (view) => routesWithPrompt(view).length === 0 && 'prompt',
