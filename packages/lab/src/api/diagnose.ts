@@ -6,6 +6,7 @@ import { LabUsageError } from '../errors.js';
 import type { Lab } from '../lab.js';
 import type { DiagnoseOptions, Diagnosis, LabFinding } from './diagnosis.js';
 import { parseOptions } from './options.js';
+import { unordered } from './unordered-names.js';
 
 const optionsSchema = z.strictObject({
   checks: z.array(z.string()).min(1).optional(),
@@ -26,7 +27,8 @@ async function loadChecker() {
 
 export function withSuspects(finding: Finding): LabFinding {
   const byKind = groupBy(finding.culprits, ({ factor }) => factor);
-  return { ...finding, suspects: mapValues(byKind, (suspects) => suspects.map(({ level }) => level)) };
+  const suspects = mapValues(byKind, (ofKind) => unordered(ofKind.map(({ level }) => level)));
+  return { ...finding, suspects, ...(finding.specs && { specs: unordered(finding.specs) }) };
 }
 
 export async function diagnose(lab: Lab, options: DiagnoseOptions = {}): Promise<Diagnosis> {

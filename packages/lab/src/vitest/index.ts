@@ -1,4 +1,5 @@
-import { type TestAPI, test, vi } from 'vitest';
+import { expect, type TestAPI, test, vi } from 'vitest';
+import { equalsInAnyOrder } from '../api/unordered-names.js';
 import { LabUsageError } from '../errors.js';
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
@@ -22,7 +23,7 @@ const DEFAULT_TIMEOUT_MS = 300_000;
 
 /**
  * Returns Vitest's `test` with the fixture `lab`. The lab starts with the first test that uses it and stops after the file's last test.
- * Faults are reverted after each test, whether it passed or failed.
+ * Faults are reverted after each test, whether it passed or failed. `expect` ignores the order of a finding's `specs` and `suspects`.
  *
  * ```ts
  * const test = testWithLab({ nodes: 2 });
@@ -35,6 +36,8 @@ const DEFAULT_TIMEOUT_MS = 300_000;
 export function testWithLab({ timeoutMs = DEFAULT_TIMEOUT_MS, ...options }: LabTestOptions = {}): TestAPI<LabFixtures> {
   // Vitest counts the setup of a fixture against the test, and its default of 5 s is too short for a lab.
   vi.setConfig({ testTimeout: timeoutMs, hookTimeout: timeoutMs });
+  // Released versions of `reproduce` wrote tests that list the specs of a finding, each version in another order.
+  expect.addEqualityTesters([equalsInAnyOrder]);
   return test.extend<LabFixtures & { sharedLab: SharedLab }>({
     sharedLab: [
       // biome-ignore lint/correctness/noEmptyPattern: Vitest reads the dependencies of a fixture from this pattern.

@@ -16,9 +16,11 @@ export function withExplainedSpecs<T extends FindingsWithCauses>(diagnosis: T, v
     for (const { id } of notPassed) specNameByCase.set(id, spec.name);
   }
   if (specNameByCase.size === 0) return diagnosis;
+  const namesAsDeclared = uniq([...specNameByCase.values()]);
   const findingsWithSpecs = new Map<Finding, Finding>();
   for (const { finding, cells } of diagnosis.causes) {
-    const specs = uniq(cells.map((id) => specNameByCase.get(id)).filter((name) => name !== undefined));
+    const explained = new Set(cells.map((id) => specNameByCase.get(id)));
+    const specs = namesAsDeclared.filter((name) => explained.has(name));
     if (specs.length > 0) findingsWithSpecs.set(finding, { ...finding, specs });
   }
   const withSpecs = (finding: Finding): Finding => findingsWithSpecs.get(finding) ?? finding;
