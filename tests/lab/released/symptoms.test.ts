@@ -1,5 +1,4 @@
-import { testSymptoms } from '../../symptoms/support/test-symptoms.js';
+import '../../symptoms/symptoms.test.js';
 import { oneAtATime } from './machine-lock.js';
 
 oneAtATime();
-testSymptoms({ engine: 'native', nodeKind: 'real' });

@@ -57,7 +57,7 @@ function describeFinding(finding: ExpectedFinding): string {
   return `{ ${fields.join(', ')} }`;
 }
 
-function toScenarioFinding({ id, symptom, layer, fix, culprits }: ComparedFinding): ExpectedFinding {
+export function toScenarioFinding({ id, symptom, layer, fix, culprits }: ComparedFinding): ExpectedFinding {
   const suspects = culprits.map(({ factor, level }) => `${factor} ${level}`);
   return { id, symptom: symptom ?? undefined, layer: layer ?? undefined, fix: fix ?? undefined, suspects };
 }

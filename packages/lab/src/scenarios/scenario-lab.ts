@@ -3,9 +3,11 @@ import { dirname, join, resolve } from 'node:path';
 import { allChecks, type Check, type Cluster, loadCluster, loadOwnChecks } from 'aisbf-check';
 import { loadClusterWithoutSecrets, loadSpecsNamedIn } from 'aisbf-check/runs';
 import { resolveConfig } from '../config/with-config.js';
+import { clearResponseCaches } from '../faults/delete-redis-keys.js';
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
 import { omitUndefined } from '../omit-undefined.js';
+import { send } from '../send.js';
 import { ALL_PERMISSIONS, type UserClusterFile, writeLabClusterFile } from '../user-files/lab-cluster-file.js';
 import { planLabFor } from '../user-files/user-lab.js';
 import type { Scenario } from './scenario-file.js';
@@ -37,12 +39,23 @@ export async function writeClusterFile(lab: Lab, userFile: UserClusterFile | und
   return file;
 }
 
-/** Each run loads these anew, because a fault may change the lab's cluster file. */
-export async function loadClusterAndChecks(
+async function sendStagingChats(lab: Lab, { stagingChats, path }: Scenario): Promise<void> {
+  const token = lab.token(lab.spec.stagingIdentity.id);
+  for (const json of stagingChats) {
+    const { status, text } = await send(`${lab.staging.url}/api/v1/chat/completions`, { token, json });
+    if (status !== 200)
+      throw new Error(`Failed to send a chat of ${path} to staging: it returned ${status} ${text}. Please correct stagingChats.`);
+  }
+}
+
+/** Leaves only staging's chats in the cache. Loads the cluster and the checks anew, because a fault may change the lab's cluster file. */
+export async function prepareRun(
   lab: Lab,
   scenario: Scenario,
-  { userFile }: ScenarioLab,
+  userFile?: UserClusterFile,
 ): Promise<{ readonly cluster: Cluster; readonly checks: readonly Check[] }> {
+  await clearResponseCaches(lab);
+  await sendStagingChats(lab, scenario);
   const file = await writeClusterFile(lab, userFile);
   const cluster = await withScenarioSpecs(await loadCluster(file, lab.env), scenario);
   return {

@@ -5,11 +5,10 @@ import { withFaults } from '../faults/with-faults.js';
 import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
 import { logInTests } from '../log-in-tests.js';
-import { send } from '../send.js';
 import { labSpecForOptions, startLab } from '../start-lab.js';
 import { failureDifferences, findingDifferences, healthyDifferences, specResultsOf } from './differences.js';
 import { readScenario, type Scenario } from './scenario-file.js';
-import { loadClusterAndChecks, planScenarioLab, type ScenarioLab } from './scenario-lab.js';
+import { planScenarioLab, prepareRun, type ScenarioLab } from './scenario-lab.js';
 
 export interface ScenarioOptions extends Pick<LabOptions, 'engine' | 'containers' | 'nodeKind' | 'repair' | 'log'> {
   /** The function that performs each run. The default is `runChecks` of aisbf-check. */
@@ -23,15 +22,6 @@ function assertNoDifferences({ path }: Scenario, state: string, differences: rea
   if (differences.length === 0) return;
   const lines = differences.map((difference) => `\n  ${difference}`).join('');
   throw new Error(`Failed to confirm the scenario ${path} ${state}:${lines}\nPlease correct the scenario or its specs.`);
-}
-
-async function sendStagingChats(lab: Lab, { stagingChats, path }: Scenario): Promise<void> {
-  const token = lab.token(lab.spec.stagingIdentity.id);
-  for (const json of stagingChats) {
-    const { status, text } = await send(`${lab.staging.url}/api/v1/chat/completions`, { token, json });
-    if (status !== 200)
-      throw new Error(`Failed to send a chat of ${path} to staging: it returned ${status} ${text}. Please correct stagingChats.`);
-  }
 }
 
 /** Runs the checks against the lab. Without an argument, every check runs. With a selection, only the selected specs run. */
@@ -104,9 +94,7 @@ export class ScenarioRunner implements AsyncDisposable {
 
   async #runIn(lab: Lab, scenario: Scenario, plan: ScenarioLab, assertions: LabAssertions | undefined): Promise<void> {
     const runChecksOnLab: RunChecksOnLab = async (specSelection) => {
-      await clearResponseCaches(lab);
-      await sendStagingChats(lab, scenario);
-      const { cluster, checks } = await loadClusterAndChecks(lab, scenario, plan);
+      const { cluster, checks } = await prepareRun(lab, scenario, plan.userFile);
       const selection = specSelection === undefined ? { checks } : { checks: checks.filter(({ id }) => id === 'specs'), ...specSelection };
       return (this.#options.runChecks ?? runChecks)({ cluster, env: lab.env, ...selection });
     };

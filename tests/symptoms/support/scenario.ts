@@ -1,0 +1,56 @@
+import assert from 'node:assert';
+import { join } from 'node:path';
+import type { RunChecksResult } from 'aisbf-check';
+import type { Lab } from 'aisbf-check/lab';
+import { readScenario, type Scenario } from 'aisbf-check/lab/scenarios';
+import { expect } from 'vitest';
+import { dockerEngine } from '../../../packages/lab/src/docker/docker-engine.js';
+import { specResultsOf, toScenarioFinding } from '../../../packages/lab/src/scenarios/differences.js';
+import { prepareRun } from '../../../packages/lab/src/scenarios/scenario-lab.js';
+import { runUntilNotBusy, scenarioSeed } from '../../diagnosis/clusters/diagnose-lab.js';
+import { drawSample } from '../../support/sample.js';
+
+/** The Vitest project `released` runs the symptoms again, on released nodes. */
+const nodeKind = process.env['AISBF_CHECK_REAL'] === '1' ? 'real' : 'fake';
+const mayUseDocker = nodeKind === 'fake' && process.env['AISBF_CHECK_SYMPTOMS_ENGINE'] !== 'native';
+
+/** CI fails without Docker, so there the symptoms always run in containers. */
+export const engine = mayUseDocker && (await dockerEngine.available()) === true ? 'docker' : 'native';
+
+/** Only fake nodes can be made to throw in every chat. A released node gets a proxy that rejects them. */
+function forNodeKind(scenario: Scenario): Scenario {
+  if (nodeKind === 'fake' || !scenario.fault.includes('node-errors:aisbf-2')) return scenario;
+  return {
+    ...scenario,
+    fault: ['node-rejects-posts:aisbf-2'],
+    fails: scenario.fails.map((failure) => ({ ...failure, because: '503' })),
+    finding: scenario.finding.map((finding) => ({ ...finding, id: 'node-proxy-returns-errors' })),
+  };
+}
+
+export async function loadScenario(file: string) {
+  const scenario = forNodeKind(await readScenario(join(import.meta.dirname, '../../../fixtures/scenarios', file)));
+  // One of the scenario's faults is drawn, because the fault catalogue tests them all.
+  const [faultName] = drawSample(scenario.fault, 1, scenarioSeed());
+  assert(faultName !== undefined && typeof scenario.cluster === 'object');
+  const failedSpecs = scenario.fails.flatMap(({ spec, on, because }) =>
+    on.map((node) => ({ spec, on: node, status: 'fail', reason: expect.stringContaining(because) })),
+  );
+  return { ...scenario, nodes: scenario.cluster.nodes, nodeKind, faultName, failedSpecs } as const;
+}
+
+const summarize = ({ view, document }: RunChecksResult) => ({
+  exitCode: document.exitCode,
+  failedSpecs: specResultsOf(view.cells).filter(({ status }) => status !== 'pass'),
+  findings: document.findings.map(toScenarioFinding),
+});
+
+/** Runs the scenario's specs and every built-in check. */
+export async function runGate(lab: Lab, scenario: Scenario) {
+  return summarize(await runUntilNotBusy({ ...(await prepareRun(lab, scenario)), env: lab.env }));
+}
+
+export async function runSpecs(lab: Lab, scenario: Scenario) {
+  const { cluster, checks } = await prepareRun(lab, scenario);
+  return summarize(await runUntilNotBusy({ cluster, checks: checks.filter(({ id }) => id === 'specs'), specs: {}, env: lab.env }));
+}
