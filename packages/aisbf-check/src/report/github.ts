@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { uniqBy } from 'es-toolkit';
 import type { JudgedCase } from '../judge/run-view.js';
 import { changeLines } from '../model/change-lines.js';
 import type { Finding } from '../model/finding.js';
@@ -27,6 +28,11 @@ function annotation(level: 'error' | 'warning', title: string, details: readonly
   return `::${level} ${position}title=${escapeProperty(oneLine(title))}::${escapeMessage(message)}\n`;
 }
 
+const adviceLines = (finding: Finding): readonly string[] => [
+  ...likelyCauseLines(finding).map((line) => `likely: ${line}`),
+  `first check: ${finding.firstCheck}`,
+];
+
 function findingAnnotation(finding: Finding, { cluster, record, specs = [] }: Document, folder: string): string {
   const unclear = finding.id === 'spec-unclear' ? specs.find(({ name }) => name === finding.specs?.[0]) : undefined;
   if (unclear?.warnings !== undefined) {
@@ -41,15 +47,17 @@ function findingAnnotation(finding: Finding, { cluster, record, specs = [] }: Do
     ...explainedSpecLines(finding).map((line) => `spec: ${line}`),
     ...changeLines(finding.changes).map((line) => `changed: ${line}`),
     `cluster: ${cluster}`,
-    ...likelyCauseLines(finding).map((line) => `likely: ${line}`),
-    `first check: ${finding.firstCheck}`,
+    ...adviceLines(finding),
     `next: ${finding.next}`,
     ...(reproduce === undefined ? [] : [`reproduce: ${reproduce}`]),
   ]);
 }
 
+/** Such a finding says only where a spec fails, so it is part of that spec's annotation. */
+const isAboutSpec = ({ id }: Finding): boolean => id === 'spec-fails' || id === 'spec-fails-on-component';
+
 /**
- * Returns one annotation for each failed line of a spec file, unless all findings that explain its failures are waived.
+ * Returns one annotation for each failed spec, at its first failed line, unless all findings that explain its failures are waived.
  *
  * @param folder the working directory, relative to the root of the repository
  */
@@ -60,15 +68,23 @@ function specAnnotations({ view, document, causes }: Assessment, folder: string)
     if (findings === undefined) return false;
     return findings.every((finding) => waivedFingerprints.has(fingerprintOf(finding)));
   };
-  return specFailures(view)
-    .filter(({ first, cases }) => first.verdict.status === 'fail' && !cases.every(isWaived))
+  const failures = specFailures(view).filter(({ first, cases }) => first.verdict.status === 'fail' && !cases.every(isWaived));
+  return uniqBy(failures, ({ spec }) => spec)
     .slice(0, MAX_SPEC_ANNOTATIONS)
-    .map((failure) => {
-      const details = failureDetails(failure, view);
-      const title = oneLine(`${failure.spec.name} fails ${details.targets}`);
-      const position = `file=${escapeProperty(posix.join(folder, details.file))},line=${details.at.line},col=${details.at.column}`;
-      const message = escapeMessage(terminalText(`${title}\n${failureText(details)}`));
-      return `::${failure.spec.severity} ${position},title=${escapeProperty(title)}::${message}\n`;
+    .map((first) => {
+      const { spec } = first;
+      const ofSpec = failures.filter((failure) => failure.spec === spec);
+      const titleOf = (targets: string): string => oneLine(`"${spec.name}" fails ${targets}`);
+      const blocks = ofSpec
+        .map((failure) => failureDetails(failure, view))
+        .map((details) => `${titleOf(details.targets)}\n${failureText(details)}`);
+      const advice = document.findings
+        .filter((finding) => isAboutSpec(finding) && finding.waived === null && finding.specs?.includes(spec.name))
+        .map((finding) => [finding.title, ...adviceLines(finding)].map((line) => oneLine(line, MAX_LINE_LENGTH)).join('\n'));
+      const { file, at, targets } = failureDetails({ ...first, cases: ofSpec.flatMap(({ cases }) => cases) }, view);
+      const position = `file=${escapeProperty(posix.join(folder, file))},line=${at.line},col=${at.column}`;
+      const message = escapeMessage(terminalText([...blocks, ...advice].join('\n\n')));
+      return `::${spec.severity} ${position},title=${escapeProperty(titleOf(targets))}::${message}\n`;
     })
     .join('');
 }
@@ -86,8 +102,7 @@ export const githubReporter = {
   writesTo: 'stderr',
   render: (assessment, context?: ReportContext) => {
     const { document } = assessment;
-    // The finding `spec-fails` is skipped, because the annotation on the spec's line has the same information.
-    const findings = document.findings.filter(({ id, waived }) => waived === null && id !== 'spec-fails');
+    const findings = document.findings.filter((finding) => finding.waived === null && !isAboutSpec(finding));
     const folder = context?.folderInRepository ?? '';
     const specs = specAnnotations(assessment, folder);
     return `${inconclusiveAnnotation(document)}${findings.map((finding) => findingAnnotation(finding, document, folder)).join('')}${specs}`;

@@ -156,7 +156,16 @@ test('Allure has a readable name, the file, the line and the time', () => {
 describe('a GitHub annotation', () => {
   test('points at the failed line, with a path from the root of the repository', async () => {
     const text = await render('github', red, { folderInRepository: 'deploy' });
-    expect(text).toMatch(/^::error file=deploy\/specs\/app\.yaml,line=4,col=22,title=the version is shown fails on n2 as ops::.*%0Acurl /m);
+    expect(text).toMatch(
+      /^::error file=deploy\/specs\/app\.yaml,line=4,col=22,title="the version is shown" fails on n2 as ops::.*%0Acurl /m,
+    );
+  });
+
+  test('is the only one for its spec, also if the nodes fail at different lines and the finding names one', async () => {
+    const finding = aFinding({ id: 'spec-fails-on-component', title: 'The spec fails only on n2 and n3' });
+    const cases = [...failing, result(version, 'n3', 'fail', { ...mismatch, line: 3, received: '500' })];
+    const annotations = (await render('github', assessed([spreads, version], cases, finding))).trimEnd().split('\n');
+    expect(annotations).toEqual([expect.stringMatching(/line=4,.*app.yaml:4:22.*on n3.*app.yaml:3:22.*The spec fails only on n2 and n3/)]);
   });
 
   test('is omitted while the finding is waived', async () => {
@@ -200,10 +209,10 @@ test('the frame of a very long line shows the part around the column', () => {
   expect(line.indexOf('HERE')).toBe(caret.indexOf('^'));
 });
 
-test('the history and comparisons show the name of a spec in place of its encoded id', () => {
+test('the history and comparisons show the name of a test in place of its encoded id', () => {
   const part = 'Größe / 名前 100%';
   expect(readableCaseId(caseId({ check: 'specs', entry: 'balancer', identity: 'ops', part }))).toBe(`${part} > on the balancer as ops`);
-  expect(readableCaseId('node-health/n1/-/-/-/-')).toBe('node-health/n1/-/-/-/-');
+  expect(readableCaseId('node-health/n1/-/-/-/-')).toBe('node-health > on n1');
 });
 
 test.each(['text', 'short', 'markdown', 'html'] as const)(
