@@ -1,6 +1,7 @@
 import { groupedBy } from '../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import { repeatCommand } from './repeat.js';
+import { readableCaseId } from './specs/readable-id.js';
 import { isSpecCase } from './specs/spec-cases.js';
 import type { Style } from './style.js';
 import { MARKS, plural } from './words.js';
@@ -29,7 +30,10 @@ function groupLines({ first, members }: CaseGroup, { style, width }: CasesOption
   const more = members.length === 1 ? '' : style.dim(` and ${members.length - 1} more like it`);
   const paint = first.verdict.status === 'fail' ? style.red : style.yellow;
   const indent = '    ';
-  return [`  ${paint(MARKS[first.verdict.status])} ${first.id}${more}`, `${indent}${wrap(first.verdict.reason, width, indent.length)}`];
+  return [
+    `  ${paint(MARKS[first.verdict.status])} ${readableCaseId(first.id)}${more}`,
+    `${indent}${wrap(first.verdict.reason, width, indent.length)}`,
+  ];
 }
 
 function commandLines(testCase: JudgedCase, view: RunView, style: Style): readonly string[] {
@@ -58,6 +62,7 @@ export function renderFailingCases(view: RunView, options: CasesOptions): string
   const { cases, counts } = unsuccessfulCasesOf(view);
   const lines = groupSimilarCases(cases, /* all */ true).flatMap((group) => [
     ...groupLines(group, options),
+    options.style.dim(`    test id ${group.first.id}`),
     ...commandLines(group.first, view, options.style),
   ]);
   return lines.length === 0 ? '' : [options.style.bold(counts), ...lines].join('\n');

@@ -14,6 +14,7 @@ import { proxyText } from './proxy-text.js';
 import { repeatCommand } from './repeat.js';
 import type { Reporter } from './reporter.js';
 import { singleNodeText } from './single-node.js';
+import { readableCaseId } from './specs/readable-id.js';
 import { isSpecCase } from './specs/spec-cases.js';
 import { renderSpecsMarkdown } from './specs/spec-markdown.js';
 import { truncationWarningOf } from './truncation.js';
@@ -109,7 +110,7 @@ function renderFailedCases(view: RunView): string {
   const groupTexts = groups.slice(0, MAX_GROUPS).map(({ first, members }) => {
     const more = members.length === 1 ? '' : ` and ${members.length - 1} more like it`;
     const command = repeatCommand(first, view);
-    const head = `${MARKS[first.verdict.status]} \`${first.id}\`${more}: ${markdownText(first.verdict.reason)}`;
+    const head = `${MARKS[first.verdict.status]} ${markdownText(readableCaseId(first.id))}${more}: ${markdownText(first.verdict.reason)}`;
     return command === undefined ? head : `${head}\n\n${markdownCode(command, 'sh')}`;
   });
   const hiddenCaseCount = groups.slice(MAX_GROUPS).reduce((sum, { members }) => sum + members.length, 0);

@@ -2,6 +2,7 @@ import { groupedBy } from '../judge/result-queries.js';
 import { oneLine } from './one-line.js';
 import type { PlanDocument } from './plan-document.js';
 import { proxyText } from './proxy-text.js';
+import { readableCaseId } from './specs/readable-id.js';
 import { styleOf } from './style.js';
 import type { TerminalOptions } from './terminal.js';
 import { terminalText } from './terminal-text.js';
@@ -68,7 +69,7 @@ function purposeLines({ purposes }: PlanDocument): readonly string[] {
 const caseLines = ({ cells }: PlanDocument): readonly string[] =>
   cells.map(({ id, requests, completions }) => {
     const completionsText = completions === 0 ? '' : ` + ${plural(completions, 'completion')}`;
-    return `  ${id}  ${requests}${completionsText}`;
+    return `  ${readableCaseId(id)}  ${plural(requests, 'request')}${completionsText}  (test id ${id})`;
   });
 
 function unknownProvidersLine({ sentinelFirst }: PlanDocument): readonly string[] {

@@ -9,7 +9,7 @@ import type { Document } from './document.js';
 import { plainTable } from './plain-table.js';
 import { proxyText } from './proxy-text.js';
 import { isSpecCase } from './specs/spec-cases.js';
-import { specTestName } from './specs/test-name.js';
+import { testName } from './specs/test-name.js';
 import type { Style } from './style.js';
 import { plural } from './words.js';
 import { wrap } from './wrap.js';
@@ -57,8 +57,7 @@ export function renderFlaky(view: RunView, style: Style, width: number): string 
   const [first] = flaky;
   if (first === undefined) return '';
   const more = flaky.length === 1 ? '' : ` (and ${flaky.length - 1} more like it)`;
-  const name = isSpecCase(first) ? specTestName(first.cell) : first.id;
-  return renderNote('flaky', `${name}: ${first.verdict.reason}${more}`, style, width);
+  return renderNote('flaky', `${testName(first.cell)}: ${first.verdict.reason}${more}`, style, width);
 }
 
 export const renderRemarks = ({ remarks = [] }: Document, style: Style, width: number): string =>

@@ -46,7 +46,7 @@ describe('the terminal report', () => {
     const view = viewOf([one ?? health('n1', true), two ?? health('n2', true)], observations);
     const own = { ...options, checks: [aCheck('node-health')] };
     const text = renderTerminal(view, buildDocument(view, { findings: [], explained: new Set() }, own), { color: false });
-    expect(text).toContain('  flaky          node-health/n1/-/-/-/-: it answers (and 1 more like it)');
+    expect(text).toContain('  flaky          node-health > on n1: it answers (and 1 more like it)');
   });
 
   test('begins with the cause', () => {
@@ -66,7 +66,7 @@ describe('the terminal report', () => {
     const document = buildDocument(sick, sickDiagnosis, options);
     const grouped = renderTerminal(sick, document, { color: false });
     const all = renderTerminal(sick, document, { color: false, all: true });
-    expect(grouped).toContain('route-matrix/n2/ops/chat/direct/- and 1 more like it');
+    expect(grouped).toContain('route-matrix > route "chat" on n2 as ops and 1 more like it');
     expect(all).toContain('route-matrix/n2/ops/code/direct/-');
     expect(all.match(/curl /g)).toHaveLength(3);
   });

@@ -24,11 +24,11 @@ test('classifies every outcome of a replayed test case', () => {
   ].map((now) => replayedCase(before, now));
   expect(cases.map(({ outcome }) => outcome)).toEqual(['fixed', 'still-fails', 'different', 'cannot-replay', 'cannot-replay']);
   expect(replayText(cases).split('\n')).toEqual([
-    'FIXED          shared-cache/n3/-/-/-/write',
-    'STILL FAILS    shared-cache/n3/-/-/-/write  refused again',
-    'DIFFERENT      shared-cache/n3/-/-/-/write  no response (before: it was refused)',
-    'CANNOT REPLAY  shared-cache/n3/-/-/-/write  spends is not allowed',
-    'CANNOT REPLAY  shared-cache/n3/-/-/-/write  this test case no longer exists: compare the cluster file with the recorded one',
+    'FIXED          shared-cache > on n3 (write)',
+    'STILL FAILS    shared-cache > on n3 (write)  refused again',
+    'DIFFERENT      shared-cache > on n3 (write)  no response (before: it was refused)',
+    'CANNOT REPLAY  shared-cache > on n3 (write)  spends is not allowed',
+    'CANNOT REPLAY  shared-cache > on n3 (write)  this test case no longer exists: compare the cluster file with the recorded one',
     '',
     '1 of 5 failed test cases fixed',
     '',

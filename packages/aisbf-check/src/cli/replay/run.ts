@@ -5,6 +5,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Allowance } from '../../model/effect.js';
 import type { RunRecord } from '../../record/events.js';
+import { readableCaseId } from '../../report/specs/readable-id.js';
 import { terminalText } from '../../report/terminal-text.js';
 import { plural } from '../../report/words.js';
 import { assess } from '../../run/assess.js';
@@ -34,7 +35,7 @@ const LABEL_WIDTH = Math.max(...Object.values(OUTCOME_LABELS).map((label) => lab
 export function replayText(cases: readonly ReplayedCase[]): string {
   const lines = cases.map(({ id, outcome, why }) => {
     const label = OUTCOME_LABELS[outcome].padEnd(LABEL_WIDTH);
-    return why === '' ? `${label}${id}` : `${label}${id}  ${why}`;
+    return why === '' ? `${label}${readableCaseId(id)}` : `${label}${readableCaseId(id)}  ${why}`;
   });
   const fixedCount = cases.filter(({ outcome }) => outcome === 'fixed').length;
   return `${[...lines, '', `${fixedCount} of ${plural(cases.length, 'failed test case')} fixed`].join('\n')}\n`;

@@ -9,7 +9,7 @@ import { markdownText } from '../markdown-text.js';
 import { repeatCommand } from '../repeat.js';
 import { specDataOf, specOf } from '../specs/spec-cases.js';
 import { caseFailure, failureText } from '../specs/spec-failures.js';
-import { specTestName, targetText } from '../specs/test-name.js';
+import { specTestName, testName } from '../specs/test-name.js';
 import { styleOf } from '../style.js';
 import { terminalText } from '../terminal-text.js';
 import { type AllureAttachment, responseAttachments } from './responses.js';
@@ -94,12 +94,6 @@ function labelsOf(judged: JudgedCase, check: Check | undefined, causes: readonly
   ]);
 }
 
-/** Returns a title such as `every node uses the shared database > on n3`. */
-function nameOf({ cell }: JudgedCase, check: Check | undefined): string {
-  const details = [cell.route && `route "${cell.route}"`, targetText(cell), cell.part && `(${cell.part})`].filter(Boolean).join(' ');
-  return [check?.title ?? cell.check, details].filter(Boolean).join(' > ');
-}
-
 /** A test case without a request gets the start of the run. */
 function timeSpanOf({ verdict }: JudgedCase, { seen, record }: RunView): { readonly start: number; readonly stop: number } {
   const decisive = verdict.evidence.map((key) => seen.get(key)).find((observation) => observation !== undefined);
@@ -146,7 +140,7 @@ export function allureCase(judged: JudgedCase, { view, checks, causes }: AllureI
   const cluster = view.record.started.cluster.name;
   const command = verdict.status === 'pass' ? undefined : repeatCommand(judged, view);
   const baseResult: AllureCase = {
-    name: nameOf(judged, check),
+    name: testName(cell, check?.title),
     status: ALLURE_STATUS[verdict.status],
     ...(verdict.status === 'pass' ? {} : { message: verdict.reason }),
     ...(command === undefined ? {} : { trace: `${verdict.code}\n\nRepeat it with:\n${command}` }),

@@ -10,6 +10,7 @@ import { headlineOf } from '../headline.js';
 import { repeatCommand } from '../repeat.js';
 import type { Reporter } from '../reporter.js';
 import { singleNodeText } from '../single-node.js';
+import { readableCaseId } from '../specs/readable-id.js';
 import { isSpecCase } from '../specs/spec-cases.js';
 import { truncationWarningOf } from '../truncation.js';
 import { LEGEND, MARKS, plural } from '../words.js';
@@ -45,10 +46,11 @@ function failedTestCases(view: RunView, all: boolean): Markup {
     const { status, reason } = first.verdict;
     const command = repeatCommand(first, view);
     const moreText = members.length === 1 ? '' : ` and ${members.length - 1} more like it`;
-    const summary = html`<summary><span class="${status}">${MARKS[status]} ${status}</span> <code>${first.id}</code>${moreText}: ${reason}</summary>`;
+    const summary = html`<summary><span class="${status}">${MARKS[status]} ${status}</span> <b>${readableCaseId(first.id)}</b>${moreText}: ${reason}</summary>`;
     const commandBlock = command === undefined ? EMPTY_MARKUP : html`<pre>${command}</pre>`;
-    const memberIds = members.length === 1 ? EMPTY_MARKUP : html`<p class="dim">${members.map(({ id }) => id).join(', ')}</p>`;
-    return html`<details>${summary}${commandBlock}${memberIds}</details>`;
+    const memberNames =
+      members.length === 1 ? EMPTY_MARKUP : html`<p class="dim">${members.map(({ id }) => readableCaseId(id)).join(', ')}</p>`;
+    return html`<details>${summary}${commandBlock}${memberNames}</details>`;
   });
   return html`<h2>${plural(unsuccessful.length, 'test case')} failed or inconclusive</h2>${groups}`;
 }

@@ -1,3 +1,5 @@
+import { SPECS_CHECK } from '../../model/spec.js';
+
 interface NamedTest {
   readonly node?: string | undefined;
   readonly entry?: string | undefined;
@@ -14,3 +16,13 @@ export function targetText({ node, entry, identity, vantage }: NamedTest): strin
 }
 
 export const specTestName = (testCase: NamedTest): string => [testCase.part, targetText(testCase)].filter(Boolean).join(' > ');
+
+type NamedCase = NamedTest & { readonly check: string; readonly route?: string | undefined };
+
+/** Names a test of a spec or of a check, such as `route-matrix > route "chat" on aisbf-1 as shop`. */
+export function testName(testCase: NamedCase, checkTitle = testCase.check): string {
+  if (testCase.check === SPECS_CHECK) return specTestName(testCase);
+  const { route, part } = testCase;
+  const details = [route && `route "${route}"`, targetText(testCase), part && `(${part})`].filter(Boolean).join(' ');
+  return [checkTitle, details].filter(Boolean).join(' > ');
+}
