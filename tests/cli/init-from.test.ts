@@ -66,14 +66,21 @@ test('omits routes without members, but declares a rotation whose member names n
   await using place = await aWorkspace();
   await using node = await startTinyNode({ pages });
   const { stderr } = await place.run('init', '--from', node.url, ...WITH_TOKEN);
-  expect(stderr).toContain('routes without members: autoselect:hollow, autoselect:shipped, rotation:none.');
+  expect(stderr).toContain('Routes without members are left out: "autoselect:hollow", "autoselect:shipped", "rotation:none".');
   expect(written(place, 'aisbf-check.yaml')).toMatchObject({ routes: [{ model: 'autoselect:chat' }, { model: 'rotation:all' }] });
 });
 
-test("a user's token is not written as a global one", async () => {
+test("a user's token is not written as a global one, and init exits 1", async () => {
   await using place = await aWorkspace();
   await using node = await startTinyNode({ user: { name: 'alice', token: 'token-of-alice' } });
   const ran = await place.runWith({ ALICE_TOKEN: 'token-of-alice' }, 'init', '--from', node.url, '--token-env', 'ALICE_TOKEN');
-  expect(ran).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('--user NAME --user-token-env ALICE_TOKEN') });
+  expect(ran).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('--user NAME --user-token-env ALICE_TOKEN') });
   expect(JSON.stringify(written(place, 'aisbf-check.yaml'))).not.toContain('ALICE_TOKEN');
+});
+
+test.for([['--token-env'], ['--user', 'alice', '--user-token-env']])('init exits 1 if no node knows the token of %s', async (words) => {
+  await using place = await aWorkspace();
+  await using node = await startTinyNode();
+  const ran = await place.runWith({ STALE: 'a-stale-token' }, 'init', '--from', node.url, ...words, 'STALE');
+  expect(ran).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('the token is unknown') });
 });

@@ -95,7 +95,7 @@ test('without prompts, an unreachable node stays in the file and the exit code i
   const ran = await place.runWith(env, 'init', '--from', one.url, CLOSED_URL, '--token-env', 'OPS');
   expect(ran.exitCode).toBe(1);
   expect(ran.stderr).toContain(`✗ node ${CLOSED_URL}: connection refused`);
-  expect(ran.stderr).toMatch(/– skipped: user: none was named\. .+--user NAME/);
+  expect(ran.stderr).toMatch(/– The file has no user\. .+--user NAME/);
   expect(ran.stdout).toMatch(/✗ node n2/);
   expect(readFileSync(join(place.folder, 'aisbf-check.yaml'), 'utf8')).toContain(CLOSED_URL);
 });
@@ -110,7 +110,7 @@ test("without prompts, an app user's routes are read only with --list-user-route
   expect(ran).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('--list-user-routes') });
   expect(new Set(one.requests.filter((line) => line.includes('/api/u/alice/')))).toEqual(new Set(['GET /api/u/alice/none/models']));
   const allowed = await place.runWith(env, ...words, '--list-user-routes');
-  expect(allowed.stderr).toContain('alice: role admin, own routes: user-provider:home, user-rotation:mine');
+  expect(allowed.stderr).toContain('user "alice" has the role admin, and owns "user-provider:home", "user-rotation:mine"');
   expect(one.requests).toContain('GET /api/u/alice/rotations');
 });
 

@@ -123,10 +123,14 @@ test("a project's Vitest configuration and its other use of specs/ are left alon
   await using place = await aWorkspace();
   mkdirSync(join(place.folder, 'specs'));
   writeFileSync(join(place.folder, 'specs', 'openapi.yaml'), 'openapi: 3.1.0\n');
-  writeFileSync(join(place.folder, 'vitest.config.ts'), 'export default {};\n');
+  const config = "import { aisbfCheck } from 'aisbf-check/vitest';\nexport default { test: { globals: true } };\n";
+  writeFileSync(join(place.folder, 'vitest.config.ts'), config);
   const env = { ...ONE_NODE, AISBF_CHECK_TOKEN: 'a-global-token' };
-  expect(await place.runWith(env, 'init', '--from-env', '--suite', '--force')).toMatchObject({ exitCode: 0 });
-  expect(readFileSync(join(place.folder, 'vitest.config.ts'), 'utf8')).toBe('export default {};\n');
+  expect(await place.runWith(env, 'init', '--from-env', '--suite', '--force')).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringMatching(/two lines to vitest.config.ts:\n {2}import \{ aisbfCheck \}.*\n {2}plugins: \[aisbfCheck\(/),
+  });
+  expect(readFileSync(join(place.folder, 'vitest.config.ts'), 'utf8')).toBe(config);
   expect(readFileSync(join(place.folder, 'cluster.test.ts'), 'utf8')).toContain("clusterTests({ allow: ['spends'], names: 'sentence' })");
 
   const specFile = join(place.folder, 'aisbf-specs', 'cluster.yaml');

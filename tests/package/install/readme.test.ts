@@ -90,7 +90,7 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
   test("README's spec is red on a broken node and green after the repair, beside the project's own tests", async () => {
     const addresses = lab.nodes.map(({ url }) => url);
     await succeed(
-      `npx --no-install aisbf-check init --suite --from ${addresses.join(' ')} --token-env ADMIN_TOKEN && rm -f specs/*`,
+      `npx --no-install aisbf-check init --suite --from ${addresses.join(' ')} --user admin --user-token-env ADMIN_TOKEN && rm -f specs/*`,
       project,
     );
     const clusterFile = shown('README.md', '# aisbf-check.yaml').replace(/https?:[^"]+/g, () => addresses.shift() ?? '');

@@ -2,7 +2,7 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { UserAnswer } from './answers.js';
 import { askForVariable, type DialogContext } from './dialog-context.js';
 import type { DiscoveredNode, UserListing } from './discovery/observations.js';
-import { tokenLine } from './messages.js';
+import { tokenLine, userLine } from './messages.js';
 import { proposeRole } from './propose-role.js';
 
 export interface UserDialogResult {
@@ -57,10 +57,7 @@ export async function askForUser(
   );
   const acceptingNode = reachableNodes.find(({ url }) => url === firstAccepted.url);
   const role = proposeRole(userListing, acceptingNode);
-  dialog.say(
-    userListing.problem === undefined ? 'good' : 'bad',
-    userListing.problem ?? `${username}: role ${role ?? 'not shown'}, own routes: ${userListing.routes.join(', ') || 'none'}`,
-  );
+  dialog.say(userListing.problem === undefined ? 'good' : 'bad', userListing.problem ?? userLine(username, role, userListing.routes));
   const withRole = { ...answer, ...omitUndefined({ role }) };
   save(withRole);
   return { answer: withRole, listing: userListing };

@@ -5,10 +5,10 @@ import type { ClusterDiscovery } from './discovery/discover-cluster.js';
 import type { DiscoveredNode, TokenResult, UserListing } from './discovery/observations.js';
 import { isUserToken } from './discovery/tokens.js';
 import { machineCountOf } from './dns-entries.js';
-import { balancerProblem, countWithNoun, nodeLine, tokenLine, upstreamLine } from './messages.js';
+import { balancerProblem, countWithNoun, nodeLine, quotedList, tokenLine, upstreamLine, userLine } from './messages.js';
 import { type EnteredNode, parseNodeList } from './node-list.js';
 import { proposeIds } from './propose-ids.js';
-import { proposePrefixes, solePrefixOrHint } from './propose-prefixes.js';
+import { prefixDoubt, proposePrefixes } from './propose-prefixes.js';
 import { proposeRole } from './propose-role.js';
 import { isCallable, proposeRoutes, routesToWrite } from './propose-routes.js';
 import { balancerNamesByUrl, isFullyMatched, proposeUpstream, type UpstreamProposal, upstreamValue } from './propose-upstream.js';
@@ -56,7 +56,7 @@ async function discoverBalancer({
 }: Context): Promise<{ readonly entry?: InitAnswers['entry']; readonly upstream?: UpstreamProposal }> {
   const { entry } = options;
   if (entry === undefined) {
-    report('left-out', 'entry: no balancer was named. Add --entry URL to have balancer and nodes compared.');
+    report('left-out', 'The file has no load balancer. To compare it with the nodes, add --entry URL.');
     return {};
   }
   const nodeUrls = nodes.map((node) => node.url);
@@ -72,8 +72,8 @@ async function discoverBalancer({
   const why =
     best === undefined
       ? `no response header differs from node to node in ${countWithNoun(responses.length, 'response')}`
-      : `${upstreamLine(best)}. It does not identify the nodes: add upstreamHeader: ${best.header}, and upstream: VALUE to each node`;
-  report('left-out', `entry.upstreamHeader: ${why}.`);
+      : `${upstreamLine(best)}. Please set entry.upstreamHeader to ${best.header}, and each node's upstream to its value`;
+  report('left-out', `The balancer does not show which node responded: ${why}.`);
   return { entry: { url: entry } };
 }
 
@@ -88,17 +88,20 @@ function namedNodes(entered: readonly EnteredNode[], upstream: UpstreamProposal 
 
 async function checkGlobalToken({ options, discovery, report, reachableUrls }: Context): Promise<readonly TokenResult[]> {
   if (options.globalToken === undefined) {
-    report('left-out', 'global token: no variable was named. Add --token-env NAME.');
+    report('left-out', 'The file has no global token. To use one, add --token-env VARIABLE.');
     return [];
   }
   if (reachableUrls.length === 0) {
-    report('left-out', `global token $${options.globalToken}: no node could be reached to try it.`);
+    report('left-out', `The global token in $${options.globalToken} was not tried, because no node is reachable.`);
     return [];
   }
   const results = await discovery.globalToken(options.globalToken, reachableUrls);
   if (isUserToken(results)) {
-    const advice = `Write --user NAME --user-token-env ${options.globalToken}`;
-    report('bad', `global token $${options.globalToken} is not written: this is a user's token. ${advice}.`);
+    const advice = `Please run init again with --force, and replace --token-env by --user NAME --user-token-env ${options.globalToken}`;
+    report(
+      'bad',
+      `Failed to use $${options.globalToken} as a global token: it belongs to a user, so it is left out of the file. ${advice}.`,
+    );
     return results;
   }
   report(results.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`global token $${options.globalToken}`, results));
@@ -110,15 +113,15 @@ async function readUserRoutes(context: Context, user: UserAnswer, url: string): 
   if (user.dedicated !== true && !options.mayList) {
     report(
       'left-out',
-      `routes and role of ${user.username}: reading them freezes ${user.username}'s configuration on a node until it restarts. Allow it with --list-user-routes, or with --dedicated-user if no app uses ${user.username}.`,
+      `The routes and role of "${user.username}" were not read, because the node would then ignore changes to that user until it restarts. To read them, add --list-user-routes, or --dedicated-user if no application has that user.`,
     );
     return undefined;
   }
   const listing = await discovery.listings(user, url);
   const node = nodes.find((candidate) => candidate.url === url);
   const role = proposeRole(listing, node);
-  if (listing.problem !== undefined) report('bad', `routes of ${user.username}: ${listing.problem}`);
-  else report('good', `${user.username}: role ${role ?? 'not shown'}, own routes: ${listing.routes.join(', ') || 'none'}`);
+  if (listing.problem !== undefined) report('bad', `routes of "${user.username}": ${listing.problem}`);
+  else report('good', userLine(user.username, role, listing.routes));
   return { routes: listing.routes, emptyRoutes: listing.emptyRoutes ?? [], ...omitUndefined({ role }) };
 }
 
@@ -127,18 +130,18 @@ async function discoverUser(context: Context): Promise<DiscoveredUser> {
   if (options.user === undefined) {
     report(
       'left-out',
-      'user: none was named. Only the token of a user shows which database a node uses: add --user NAME --user-token-env NAME.',
+      "The file has no user. Only a user's token shows which database a node uses, so add --user NAME --user-token-env VARIABLE.",
     );
     return {};
   }
   if (reachableUrls.length === 0) {
-    report('left-out', `token of ${options.user.username} $${options.user.token}: no node could be reached to try it.`);
+    report('left-out', `The token of "${options.user.username}" was not tried, because no node is reachable.`);
     return { answer: options.user };
   }
   const results = await discovery.userToken(options.user, reachableUrls);
   report(
     results.every(({ accepted }) => accepted) ? 'good' : 'bad',
-    tokenLine(`token of ${options.user.username} $${options.user.token}`, results),
+    tokenLine(`token of "${options.user.username}" in $${options.user.token}`, results),
   );
   const accepting = results.find(({ accepted }) => accepted);
   const userListing = accepting === undefined ? undefined : await readUserRoutes(context, options.user, accepting.url);
@@ -148,25 +151,24 @@ async function discoverUser(context: Context): Promise<DiscoveredUser> {
 
 async function discoverRedis({ options, discovery, report }: Context): Promise<InitAnswers['redis']> {
   if (options.redis === undefined) {
-    report('left-out', 'redis: no variable was named. Add --redis-url-env NAME.');
+    report('left-out', 'The file has no Redis. To test the shared cache, add --redis-url-env VARIABLE.');
     return undefined;
   }
   const scan = await discovery.redisKeys(options.redis);
   if (scan.problem !== undefined) report('bad', `redis $${options.redis}: ${scan.problem}`);
   const found = proposePrefixes(scan.keys);
-  const cache = options.cachePrefix === undefined ? solePrefixOrHint('--cache-prefix', found.cache) : { prefix: options.cachePrefix };
-  const response =
-    options.responsePrefix === undefined ? solePrefixOrHint('--response-prefix', found.response) : { prefix: options.responsePrefix };
-  // A wrong prefix is worse than none, because a diagnosis would then report that every node uses the wrong prefix.
-  if (cache.prefix === undefined || response.prefix === undefined) {
-    const reasons: string[] = [];
-    if (cache.why !== undefined) reasons.push(`cachePrefix: ${cache.why}`);
-    if (response.why !== undefined) reasons.push(`responsePrefix: ${response.why}`);
-    report('left-out', `redis: ${reasons.join('; ')}.`);
+  function prefixOf(purpose: string, option: string, candidates: readonly string[]): string | undefined {
+    const doubt = prefixDoubt(purpose, candidates);
+    if (doubt === undefined) return candidates[0];
+    report('left-out', `Redis is left out of the file, because ${doubt}. Please run init again with --force ${option} PREFIX.`);
     return undefined;
   }
-  report('good', `redis: cachePrefix ${cache.prefix}, responsePrefix ${response.prefix}`);
-  return { url: options.redis, cachePrefix: cache.prefix, responsePrefix: response.prefix };
+  const cachePrefix = options.cachePrefix ?? prefixOf("the nodes' cache", '--cache-prefix', found.cache);
+  const responsePrefix = options.responsePrefix ?? prefixOf('cached responses', '--response-prefix', found.response);
+  // A wrong prefix is worse than none, because a diagnosis would then report that every node uses the wrong prefix.
+  if (cachePrefix === undefined || responsePrefix === undefined) return undefined;
+  report('good', `Redis has the cache prefix "${cachePrefix}" and the response prefix "${responsePrefix}"`);
+  return { url: options.redis, cachePrefix, responsePrefix };
 }
 
 function chooseRoutes(
@@ -180,23 +182,23 @@ function chooseRoutes(
   const emptyRoutes = proposals.filter(({ isEmpty }) => isEmpty).map(({ model }) => model);
   if (options.routes !== undefined) {
     for (const model of options.routes.filter((route) => emptyRoutes.includes(route)))
-      report('bad', `routes: ${model} has no members, so its chats fail. It is written because --routes names it.`);
+      report('bad', `The route "${model}" has no members, so its chats fail. It is in the file because --routes names it.`);
     return options.routes;
   }
   const callable = proposals.filter(({ kind }) => isCallable(kind, globalToken, discoveredUser.answer));
   const chosen = routesToWrite(callable);
-  if (chosen.length > 0) report('good', `routes: ${chosen.join(', ')}`);
-  if (emptyRoutes.length > 0) report('left-out', `routes without members: ${emptyRoutes.join(', ')}.`);
+  if (chosen.length > 0) report('good', `routes: ${quotedList(chosen)}`);
+  if (emptyRoutes.length > 0) report('left-out', `Routes without members are left out: ${quotedList(emptyRoutes)}.`);
   const unchosen = callable.filter(({ model, isEmpty }) => !chosen.includes(model) && !isEmpty);
   if (unchosen.length > 0)
     report(
       'left-out',
-      `routes: ${countWithNoun(unchosen.length, 'model')} that a node lists (${unchosen.map(({ model }) => model).join(', ')}). Name those that apps call with --routes.`,
+      `The nodes also list ${quotedList(unchosen.map(({ model }) => model))}. To test what your applications call, name it with --routes.`,
     );
   if (proposals.length > callable.length)
     report(
       'left-out',
-      `routes: ${countWithNoun(proposals.length - callable.length, 'global route')}, which need a global token or a user of role admin. Name those that apps call with --routes.`,
+      `The file leaves out ${countWithNoun(proposals.length - callable.length, 'global route')}, which only a global token or an admin may call. To test what your applications call, name it with --routes.`,
     );
   return chosen;
 }
@@ -221,7 +223,7 @@ export async function answersFromDiscovery(
   const globalTokenResults = await checkGlobalToken(context);
   const globalToken = isUserToken(globalTokenResults) ? undefined : options.globalToken;
   const discoveredUser = await discoverUser(context);
-  if (options.mysql === undefined) report('left-out', 'mysql: no variable was named. Add --mysql-url-env NAME.');
+  if (options.mysql === undefined) report('left-out', 'The file has no MySQL. To test the shared database, add --mysql-url-env VARIABLE.');
   const redis = await discoverRedis(context);
   return {
     name: options.name ?? 'aisbf',

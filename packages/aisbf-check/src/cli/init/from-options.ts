@@ -35,6 +35,9 @@ function resolveVariable(option: string, optionValue: string | undefined, defaul
   return optionValue;
 }
 
+export const globalTokenVariable = ({ tokenEnv }: FromOptions, env: Io['env']): string | undefined =>
+  resolveVariable('--token-env', tokenEnv, 'AISBF_CHECK_TOKEN', env);
+
 function userOf(options: FromOptions, env: Io['env']): UserAnswer | undefined {
   const { user } = options;
   if (user === undefined) {
@@ -82,7 +85,7 @@ export function parseFromOptions(options: FromOptions, from: readonly string[], 
   assertValid('--from', nodesProblem(from.join(' ')));
   if (options.entry !== undefined) assertValid('--entry', urlProblem(options.entry));
   if (options.routes !== undefined) assertValid('--routes', modelsProblem(options.routes));
-  const globalToken = resolveVariable('--token-env', options.tokenEnv, 'AISBF_CHECK_TOKEN', env);
+  const globalToken = globalTokenVariable(options, env);
   const user = userOf(options, env);
   const mysql = resolveVariable('--mysql-url-env', options.mysqlUrlEnv, 'AISBF_CHECK_MYSQL_URL', env);
   const redis = resolveVariable('--redis-url-env', options.redisUrlEnv, 'AISBF_CHECK_REDIS_URL', env);

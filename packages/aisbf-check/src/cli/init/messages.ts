@@ -11,19 +11,25 @@ export const nodeLine = ({ url, problem, providers, rotations, autoselects }: Di
 export function tokenLine(label: string, results: readonly TokenResult[]): string {
   const refusing = results.filter(({ accepted }) => !accepted);
   const ratio = `${results.length - refusing.length} of ${countWithNoun(results.length, 'node')}`;
-  if (refusing.length === 0) return `${label}: accepted by ${ratio}`;
-  return `${label}: accepted by ${ratio}; ${refusing.map(({ url, why }) => `${url}: ${why}`).join('; ')}`;
+  return [`${label}: accepted by ${ratio}`, ...refusing.map(({ url, why }) => `  ${url}: ${why}`)].join('\n');
+}
+
+export const quotedList = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(', ');
+
+export function userLine(username: string, role: string | undefined, routes: readonly string[]): string {
+  const ownRoutes = routes.length === 0 ? 'no route' : quotedList(routes);
+  return `user "${username}" has ${role === undefined ? 'an unknown role' : `the role ${role}`}, and owns ${ownRoutes}`;
 }
 
 export function balancerProblem(responses: readonly BalancerResponse[]): string | undefined {
   const failed = responses.filter(({ problem }) => problem !== undefined);
   if (failed.length === 0) return undefined;
-  return `${failed.length} of ${countWithNoun(responses.length, 'request')} failed: ${failed[0]?.problem}`;
+  return `${failed.length} of ${countWithNoun(responses.length, 'request')} failed (${failed[0]?.problem})`;
 }
 
 const valueLines = ({ values, nodeOf }: UpstreamProposal): readonly string[] =>
   values.toSorted().map((value) => `${value} is ${nodeOf.get(value) ?? 'unknown'}`);
 
-export const upstreamLine = (proposal: UpstreamProposal): string => `${proposal.header}: ${valueLines(proposal).join(', ')}`;
+export const upstreamLine = (proposal: UpstreamProposal): string => `in the header ${proposal.header}, ${valueLines(proposal).join(', ')}`;
 
 export const upstreamLines = (proposal: UpstreamProposal): string => valueLines(proposal).join('\n');

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { BalancerResponse, DiscoveredNode } from './discovery/observations.js';
 import { proposeIds } from './propose-ids.js';
-import { proposePrefixes, solePrefixOrHint } from './propose-prefixes.js';
+import { prefixDoubt, proposePrefixes } from './propose-prefixes.js';
 import { proposeRole } from './propose-role.js';
 import { proposeRoutes, routesToWrite } from './propose-routes.js';
 import { isFullyMatched, proposeUpstream, upstreamValue } from './propose-upstream.js';
@@ -149,7 +149,7 @@ test('prefixes are what precedes the names that AISBF itself writes', () => {
 });
 
 test('chooses a prefix only if the keys show exactly one', () => {
-  expect(solePrefixOrHint('--cache-prefix', ['a:'])).toEqual({ prefix: 'a:' });
-  expect(solePrefixOrHint('--cache-prefix', ['a:', 'b:'])).toEqual({ why: 'keys show a: and b:, so add --cache-prefix PREFIX' });
-  expect(solePrefixOrHint('--cache-prefix', []).why).toContain('no key shows it');
+  expect(prefixDoubt('the cache', ['a:'])).toBeUndefined();
+  expect(prefixDoubt('the cache', ['a:', 'b:'])).toBe('the prefix of the cache could be "a:" or "b:"');
+  expect(prefixDoubt('the cache', [])).toBe('no key in Redis shows the prefix of the cache');
 });

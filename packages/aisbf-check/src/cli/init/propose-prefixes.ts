@@ -26,9 +26,8 @@ export const proposePrefixes = (keys: readonly string[]): PrefixProposal => ({
   response: prefixesOf(keys, RESPONSE_KEY),
 });
 
-export function solePrefixOrHint(option: string, found: readonly string[]): { readonly prefix?: string; readonly why?: string } {
-  const [prefix] = found;
-  if (prefix === undefined) return { why: `no key shows it: add ${option} PREFIX` };
-  if (found.length > 1) return { why: `keys show ${found.join(' and ')}, so add ${option} PREFIX` };
-  return { prefix };
+/** Explains why the keys do not give one prefix. Returns undefined if they do. */
+export function prefixDoubt(purpose: string, found: readonly string[]): string | undefined {
+  if (found.length === 0) return `no key in Redis shows the prefix of ${purpose}`;
+  return found.length > 1 ? `the prefix of ${purpose} could be "${found.join('" or "')}"` : undefined;
 }

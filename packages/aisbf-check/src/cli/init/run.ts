@@ -14,7 +14,7 @@ import { createDiscovery, type DiscoveryOptions } from './discovery/discover-clu
 import { draftProblem } from './draft-cluster.js';
 import { answersFromDiscovery, type ReportProgress } from './from-discovery.js';
 import { answersFromEnv } from './from-env.js';
-import { assertNoFromOptions, type FromOptions, parseFromOptions } from './from-options.js';
+import { assertNoFromOptions, type FromOptions, globalTokenVariable, parseFromOptions } from './from-options.js';
 import {
   assertCanCreate,
   partialPath,
@@ -110,8 +110,7 @@ async function discoverAnswers(
 ): Promise<InitAnswers> {
   const given = parseFromOptions(options, from, io.env);
   using interrupt = onInterrupt(io.stderr);
-  const say: ReportProgress = (kind, text) =>
-    void io.stderr.write(terminalText(`${MARK[kind]} ${kind === 'left-out' ? 'skipped: ' : ''}${text}\n`));
+  const say: ReportProgress = (kind, text) => void io.stderr.write(terminalText(`${MARK[kind]} ${text}\n`));
   return answersFromDiscovery(given, createDiscovery(io.env, interrupt.signal, discoveryOptions), say);
 }
 
@@ -153,7 +152,7 @@ async function answersWithoutDialog(options: InitOptions, discoveryOptions: Disc
   return proxy === undefined ? answers : { ...answers, proxy };
 }
 
-/** Except with `--from-env`, `init` runs `doctor` on the new file and uses the exit code of `doctor`. */
+/** Except with `--from-env`, `init` runs `doctor` on the new file and uses its exit code. A token that it could not use gives 1. */
 export async function runInit(file: string, options: InitOptions, io: Io): Promise<void> {
   const path = resolve(io.cwd, file);
   const force = options.force === true;
@@ -171,7 +170,14 @@ export async function runInit(file: string, options: InitOptions, io: Io): Promi
   }
   const answers = await answersWithoutDialog(options, discoveryOptions, io);
   await writeFiles(answers);
-  if (!options.fromEnv) return announceAndRunDoctor(path, file, answers, io);
-  announceFile(path, file, answers, io, `Next: ${nextCommand('doctor', file)}`);
-  io.end(0);
+  if (options.fromEnv) {
+    announceFile(path, file, answers, io, `Next: ${nextCommand('doctor', file)}`);
+    return io.end(0);
+  }
+  await announceAndRunDoctor(path, file, answers, io);
+  // `doctor` cannot notice a token that the file lacks.
+  const givenToken = globalTokenVariable(options, io.env);
+  if (givenToken === undefined || variablesOf(answers).includes(givenToken)) return;
+  io.stderr.write(`Failed to use the token in $${givenToken}: it belongs to a user. Please follow the advice at ✗ above.\n`);
+  io.end(1);
 }

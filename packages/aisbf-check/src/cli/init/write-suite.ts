@@ -11,26 +11,27 @@ const VITEST_CONFIG_NAME = 'vitest.config.ts';
 const CONFIG_NAMES = ['vitest', 'vite'].flatMap((tool) =>
   ['ts', 'mts', 'cts', 'js', 'mjs', 'cjs'].map((ending) => `${tool}.config.${ending}`),
 );
-/** A configuration that begins with this line was written by `init`. */
-const GENERATED_CONFIG_FIRST_LINE = "import { aisbfCheck } from 'aisbf-check/vitest';";
+const IMPORT_LINE = "import { aisbfCheck } from 'aisbf-check/vitest';";
+/** Matches the whole of a configuration that `init` wrote. A user's own may begin with the same import. */
+const GENERATED_CONFIG = /^import \{ aisbfCheck \}.*\s+(?:\/\/.*\s+)*export default \{ plugins: \[aisbfCheck\([^()]*\)\] \};\s*$/;
 const SPENDS_COMMENT = '// The permission spends sends chats, which your providers may bill.';
 
 /** `init` must not overwrite or override the project's own configuration. */
-function hasOtherConfig(cwd: string): boolean {
-  const isWrittenByInit = (name: string): boolean =>
-    name === VITEST_CONFIG_NAME && readFileSync(join(cwd, name), 'utf8').startsWith(GENERATED_CONFIG_FIRST_LINE);
-  const existingNames = CONFIG_NAMES.filter((name) => existsSync(join(cwd, name)));
-  return !existingNames.every(isWrittenByInit);
-}
+const ownConfigIn = (cwd: string) =>
+  CONFIG_NAMES.filter((name) => existsSync(join(cwd, name)))
+    .map((name) => ({ name, text: readFileSync(join(cwd, name), 'utf8') }))
+    .find(({ name, text }) => name !== VITEST_CONFIG_NAME || !GENERATED_CONFIG.test(text));
 
 export const suitePath = (clusterFile: string, cwd: string): string =>
-  hasOtherConfig(cwd) ? join(dirname(clusterFile), 'cluster.test.ts') : join(cwd, VITEST_CONFIG_NAME);
+  ownConfigIn(cwd) === undefined ? join(cwd, VITEST_CONFIG_NAME) : join(dirname(clusterFile), 'cluster.test.ts');
 
-const configText = (clusterOption: string): string => `${GENERATED_CONFIG_FIRST_LINE}
+const pluginsKey = (clusterOption: string): string => `plugins: [aisbfCheck({ ${clusterOption}allow: ['spends'], checks: 'all' })]`;
 
-// Each spec file is a test file. The built-in checks run beside the specs, so that a finding can name the cause of a failure.
+const configText = (clusterOption: string): string => `${IMPORT_LINE}
+
+// Each spec file is a test file. The cluster file is one too, and runs the built-in checks.
 ${SPENDS_COMMENT}
-export default { plugins: [aisbfCheck({ ${clusterOption}allow: ['spends'], checks: 'all' })] };
+export default { ${pluginsKey(clusterOption)} };
 `;
 
 const testText = (clusterOption: string): string => `import { clusterTests } from 'aisbf-check/vitest';
@@ -45,7 +46,8 @@ export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
   // The default cluster file needs no option. Leaving the option out lets a lab substitute its own cluster file.
   const clusterOption = file === 'aisbf-check.yaml' ? '' : `cluster: ${JSON.stringify(file)}, `;
   const path = suitePath(clusterFile, io.cwd);
-  const isConfig = path.endsWith(VITEST_CONFIG_NAME);
+  const ownConfig = ownConfigIn(io.cwd);
+  const isConfig = ownConfig === undefined;
   const name = shortPath(path, io.cwd);
   try {
     await writeFile(path, isConfig ? configText(clusterOption) : testText(clusterOption));
@@ -54,11 +56,16 @@ export async function writeSuite(clusterFile: string, io: Io): Promise<void> {
   }
   const note = isConfig ? '' : ', and left your Vitest configuration as it is';
   io.stderr.write(`Wrote ${name}${note}. It sends chats, which your providers may bill. Run it with: npx vitest run\n`);
-  const isIncluded = isConfig || (await vitestIncludes(path, io));
+  if (isConfig) return;
+  io.stderr.write(`To run each spec file as a test file instead, delete ${name} and add these two lines to ${ownConfig.name}:
+  ${IMPORT_LINE}
+  ${pluginsKey(clusterOption)},
+`);
+  const isIncluded = await vitestIncludes(path, io);
   if (isIncluded === true) return;
   const problem =
     isIncluded === false
       ? `does not include ${name}, so vitest run passes without testing the cluster`
-      : `may not include ${name}: vitest list failed`;
+      : `may not include ${name} (vitest list failed)`;
   io.stderr.write(`Warning: your Vitest configuration ${problem}. Please add the file to test.include, or move it to your other tests.\n`);
 }

@@ -15,7 +15,7 @@ const REFUSAL_MESSAGES: Readonly<Partial<Record<Refusal, string>>> = {
   'user-token-on-global-path': "this is a user's token, not one of the nodes' configuration",
   'global-token-on-user-path': "this is a token of the nodes' configuration, not a user's",
   'another-users-path': 'this token belongs to another user (names are case-sensitive)',
-  'scope-lacks-api': 'this token has the scope mcp: it may not use the API',
+  'scope-lacks-api': 'this token has the scope mcp, so it may not use the API',
   'authentication-off': 'authentication is disabled on this node',
 };
 
@@ -74,7 +74,7 @@ export async function readUserListing(get: HttpGet, nodeId: string, { username }
     const bodySchema = z.looseObject({ [listing]: entriesSchema });
     const listed = result.ok ? bodySchema.safeParse(result.answer.json).data?.[listing] : undefined;
     const parsed = entriesSchema.safeParse(listed);
-    if (!parsed.success) return { problem: `${listing}: ${failureReason(result)}`, routes };
+    if (!parsed.success) return { problem: `the node did not list the ${listing} (${failureReason(result)})`, routes };
     for (const [name, entry] of Object.entries(parsed.data)) {
       const isGlobal = entry.source === 'global';
       const model = isGlobal ? `${kind}:${name}` : `user-${kind}:${name}`;
