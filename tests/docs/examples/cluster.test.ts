@@ -80,9 +80,13 @@ async function suite(folder: string, clusterFile = 'aisbf-check.yaml') {
 
 test('passes on a healthy cluster, with a test for each spec on every node', { timeout: 5 * MINUTES }, async () => {
   const { exitCode, tests } = await suite(project);
-  const others = tests.filter(({ status }) => status !== 'passed');
+  const others = tests.filter(({ name, status }) => name.startsWith('specs/') && status !== 'passed');
   // The example does not allow changes.
   expect(others).toMatchObject(NODES.map((id) => ({ name: expect.stringMatching(`a rotation saved .* on ${id}$`), status: 'skipped' })));
+  expect(tests).toContainEqual(
+    expect.objectContaining({ name: expect.stringMatching(/^aisbf-check.yaml > check identities/), status: 'passed' }),
+  );
+  expect(tests.filter(({ name }) => name.includes('> finding: '))).toEqual([]);
   const names = tests.map(({ name }) => name);
   for (const id of NODES) {
     expect(names).toContain(`specs/playbook.yaml > autoselect:chat-default answers > on ${id}`);
@@ -121,6 +125,8 @@ test('the files at the top of README give the tests shown there', { timeout: 5 *
   const { tests } = await withFaults([fault.on(lab, target)], () => suite(folder, join(folder, 'aisbf-check.yaml')));
   const marks: Readonly<Record<string, string>> = { passed: '✓', failed: '×' };
   const shown = /^```text\n(.*?)\n```$/ms.exec(readme)?.[1];
-  const lines = tests.map(({ status, name }) => `${marks[status]} ${name.replace('specs/support-bot.yaml > ', '')}`);
+  const lines = tests
+    .filter(({ name }) => !name.startsWith('aisbf-check.yaml > check '))
+    .map(({ status, name }) => `${marks[status]} ${name.replace('specs/support-bot.yaml > ', '')}`);
   expect(lines).toEqual(shown?.split('\n'));
 });

@@ -25,7 +25,14 @@ async function run(spec: string, clusterKeys = '', options: AisbfCheckOptions = 
   const file = join(folder, 'a.yaml');
   const job = { options: { ...options, cluster: join(folder, 'aisbf-check.yaml') }, sessionFolder: folder, withAllure: false };
   const { testsOf, retry, notices } = await runSpecs(
-    { ...job, isWatching: false, files: [{ file, namePattern }] },
+    {
+      ...job,
+      isWatching: false,
+      files: [
+        { file, namePattern },
+        { file: job.options.cluster, namePattern },
+      ],
+    },
     new AbortController().signal,
   );
   const { findings, specs } = testsOf(file);

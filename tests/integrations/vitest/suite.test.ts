@@ -93,7 +93,7 @@ test.each<SuiteOptions>([{ nodes: ['n1'] }, { nodes: ['n1'], checks: ['identitie
 test('a typo is a compile error, and fails before any request is sent', async () => {
   expectTypeOf<{ checks: ['route-matrix'] }>().toExtend<SuiteOptions>();
   expectTypeOf<{ checks: ['route-matirx'] }>().not.toExtend<SuiteOptions>();
-  await expect(call('a', { checks: ['route-matirx'] })).rejects.toThrow("the nearest is 'route-matrix'");
+  await expect(call('a', { checks: ['route-matirx'] })).rejects.toThrow('the nearest is "route-matrix"');
   await expect(call('a', { names: 'sentence', nodes: ['n9'] })).rejects.toThrow('there is no such node');
   expect(countRequests()).toBe(0);
 });
@@ -106,7 +106,7 @@ test('a request of a test carries the token, is recorded without it, and changes
   expect(responses[0]?.json()).toEqual({ status: 'ok' });
   expect(await nodes[0]?.request('/mine')).toMatchObject({ status: 401 });
   await expect(nodes[0]?.request('POST /mine')).rejects.toThrow('runs only as the dedicated test user');
-  await expect(nodes[0]?.request('/mine', { as: 'opps' })).rejects.toThrow("the nearest is 'ops'");
+  await expect(nodes[0]?.request('/mine', { as: 'opps' })).rejects.toThrow('the nearest is "ops"');
   const record = await readRecord(path);
   expect(record.observations.at(-1)?.question).toMatchObject({ path: '/mine' });
   expect(record.ended?.spent.requests).toBe(countRequests());

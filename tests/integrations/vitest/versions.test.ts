@@ -1,3 +1,5 @@
+import { symlink } from 'node:fs/promises';
+import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { aProject, pluginConfig } from './project.js';
@@ -38,6 +40,21 @@ describe.for(VITEST_VERSIONS)('Vitest $major', (version) => {
     expect([exitCode, count(good, '/b')]).toEqual([1, 0]);
   });
 
+  test('a filter that selects all specs has the checks, also with a linked folder and requireAssertions', async () => {
+    await using node = await startTinyNode(PAGES);
+    const project = await projectWith([node], {
+      'vitest.config.mjs': pluginConfig("{ checks: ['identities'] }").replace('test: {', 'test: { expect: { requireAssertions: true },'),
+      'specs/a.yaml': '- { name: a, request: GET /a }',
+      'shared/b.yaml': '- { name: b, request: GET /b, expect: { status: 418 } }',
+    });
+    await symlink('../shared', join(project.folder, 'specs/linked'));
+    const { all } = await project.vitest('run', 'specs', '--reporter=verbose');
+    expect(all).toContain('✓ specs/a.yaml > a > on n1');
+    expect(all).toContain('✓ aisbf-check.yaml > check identities: ');
+    expect(all).toContain('× specs/linked/b.yaml > finding: ');
+    expect(all).toMatch(/❯ specs\/linked\/b.yaml:1:\d+\n +1\| - \{ name: b/);
+  });
+
   test('shards send each spec once, and one of them runs the checks', async () => {
     await using node = await startTinyNode(PAGES);
     const project = await projectWith([node], {
@@ -63,7 +80,7 @@ describe.for(VITEST_VERSIONS)('Vitest $major', (version) => {
     });
     const { stdout, stderr } = await project.vitest('list', '--exclude=**/b.yaml');
     expect(stdout).toContain('specs/a (1).yaml > a > on n1');
-    expect(stderr).toContain('Warning: the specs in specs/b.yaml are not run');
+    expect(stderr).toContain('Warning: the tests in specs/b.yaml are not run');
     expect(node.requests).toEqual([]);
   });
 

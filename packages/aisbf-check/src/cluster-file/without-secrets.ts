@@ -53,6 +53,10 @@ const readText = (path: string): Promise<string> =>
     });
   });
 
+/** Returns the environment variables that a cluster file needs. */
+export const variablesNamedIn = async (path: string): Promise<readonly string[]> =>
+  placeholdersIn(readYaml(await readText(path)).value).map(([name]) => name);
+
 /**
  * Loads the specs that the key `specs` of a YAML file names, for a cluster that is already loaded. Paths start from that file's folder.
  * @throws {ClusterFileError} with the mistakes of all spec files

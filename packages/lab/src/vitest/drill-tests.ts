@@ -27,11 +27,12 @@ export async function drillTests(options: DrillOptions): Promise<void> {
 
     for (const { spec, label, isDrilled } of plan.rows) {
       describe(label, () => {
-        test.for([NO_OUTAGE, ...(isDrilled ? plan.outages.map(({ name }) => name) : [])])('%s', (outage, { skip }) => {
+        test.for([NO_OUTAGE, ...(isDrilled ? plan.outages.map(({ name }) => name) : [])])('%s', (outage, { skip, expect }) => {
           const tests = report.rows.filter(({ name }) => name === spec.name).flatMap(testsOf);
           const cell = tests.find((candidate) => candidate.outage === outage) ?? skip('it does not pass without an outage');
           skip(cell.measuredWith !== undefined, cell.reason);
-          if (cell.status === 'pass') return;
+          // With Vitest's option `expect.requireAssertions`, a test fails unless it has called `expect`.
+          if (cell.status === 'pass') return expect(cell.status).toBe('pass');
           const assumptions = report.standIns.filter(({ provider }) => cell.standIns?.includes(provider));
           const hint = assumptions.map((standIn) => `${standInNote(standIn)} To accept that, add it to the option assume.`);
           if (cell.required) throw new Error([failureText(cell), ...hint].join('\n'));
@@ -41,10 +42,11 @@ export async function drillTests(options: DrillOptions): Promise<void> {
     }
 
     if (!plan.hasSymptoms) return;
-    test("the specs notice the playbook's failures", ({ skip }) => {
+    test("the specs notice the playbook's failures", ({ skip, expect }) => {
       const missed = report.symptoms.filter(({ noticedBy }) => noticedBy.length === 0).map(({ symptom }) => symptom);
       skip(report.symptoms.length === 0, 'no spec passes without a fault');
       skip(missed.length > 0, `none fails when ${missed.join(', or when ')}`);
+      expect(missed).toEqual([]);
     });
   });
 }

@@ -7,13 +7,14 @@ import { planSuite } from './suite-plan.js';
 import { runForSuite } from './suite-run.js';
 import { defineSuiteTests } from './suite-tests.js';
 import { type TestNode, testNodes } from './test-nodes.js';
+import { throwWithEnvAdvice } from './unset-variables.js';
 
 const printMessage = (text: string): void => void process.stderr.write(text);
 
 export async function defineClusterTests(options: SuiteOptions<string>): Promise<RunChecksResult & { nodes: readonly TestNode[] }> {
   const { env } = process;
   const onRerun = onRerunOf(options, env);
-  const plan = await planSuite(options);
+  const plan = await planSuite(options).catch((error: unknown) => throwWithEnvAdvice(error, options.env));
   // This is the id of Vitest's main process. A worker is either its child process or one of its threads.
   const pid = isMainThread ? process.ppid : process.pid;
   const run = await runForSuite(plan, {

@@ -44,6 +44,6 @@ export function findingTests(outcomes: CaseOutcomes): readonly FindingTest[] {
   return document.findings.map((finding) => {
     const cases = byFinding[fingerprintOf(finding)]?.map(({ id }) => id) ?? [];
     const outcome = { ...outcomeOf(finding, cases, outcomes), allure: findingDetails(finding, document.cluster) };
-    return { name: terminalText(`finding: ${finding.title}`), outcome, cases };
+    return { name: terminalText(`finding: ${finding.title}`), outcome, cases, specs: finding.specs };
   });
 }

@@ -38,5 +38,5 @@ export function nothingSentTests(
 ): readonly FindingTest[] {
   if (forbidden.length === 0) return [];
   const message = `Failed to run a spec: every selected test was skipped. Please use ${callThatAllows(forbidden, view, caller)}.`;
-  return [{ name: 'at least one spec was sent', outcome: { state: 'broken', message }, cases: [] }];
+  return [{ name: 'at least one spec was sent', outcome: { state: 'broken', message }, cases: forbidden.map(({ id }) => id) }];
 }

@@ -53,8 +53,11 @@ export async function requestAsSpec(
     if (!(cause instanceof ClusterFileError)) throw cause;
     // Each path begins with `[0].`, the index of our only spec, which means nothing to the user.
     const why = cause.problems.map(({ path, message }) => `${path.replace(/^\[0\]\./, '')}: ${message}`).join('; ');
-    throw new Error(`Failed to send ${methodAndPath} to ${node}: ${why}. Please change the request: the rules for specs apply to it.`, {
-      cause,
-    });
+    throw new Error(
+      `Failed to send ${methodAndPath} to ${node}: ${why}. Please change the request, which must follow the rules for specs.`,
+      {
+        cause,
+      },
+    );
   }
 }

@@ -18,8 +18,8 @@ export function findByIdOrThrow<T extends { readonly id: string }>(kind: string,
   const found = items.find((item) => item.id === id);
   if (found !== undefined) return found;
   const ids = items.map((item) => item.id);
-  const advice = ids.length === 0 ? 'add it to the cluster file' : `correct the name: the nearest is '${closest(id, ids)}'`;
-  throw new Error(`Failed to select the ${kind} '${id}': there is no such ${kind}. Please ${advice}.`);
+  const advice = ids.length === 0 ? 'add it to the cluster file' : `correct the name (the nearest is "${closest(id, ids)}")`;
+  throw new Error(`Failed to select the ${kind} "${id}": there is no such ${kind}. Please ${advice}.`);
 }
 
 const printWarning = (text: string): void => void process.stderr.write(terminalText(`Warning: ${text}\n`));

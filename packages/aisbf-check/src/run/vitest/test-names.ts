@@ -1,6 +1,8 @@
 import type { Cluster } from '../../cluster-file/cluster.js';
+import type { Check } from '../../engine/check.js';
 import { NOBODY, SPECS_CHECK, type Spec } from '../../model/spec.js';
 import type { TestCase } from '../../model/test-case.js';
+import { terminalText } from '../../report/terminal-text.js';
 
 const targetPhrases = ({ node, entry }: TestCase): readonly string[] => [
   ...(node === undefined ? [] : [`on ${node}`]),
@@ -13,6 +15,8 @@ export function specTestName(testCase: TestCase, { identities }: Pick<Spec, 'ide
 }
 
 export const fullTestName = (specName: string, testName: string): string => `${specName} > ${testName}`;
+
+export const checkTestName = ({ id, title }: Check): string => terminalText(`check ${id}: ${title}`);
 
 export function readableCaseName(testCase: TestCase, cluster: Cluster): string {
   const { check, node, identity, route, part } = testCase;

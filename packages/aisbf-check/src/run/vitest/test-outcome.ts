@@ -44,11 +44,14 @@ export interface CaseTest {
   readonly outcome: TestOutcome;
 }
 
+/** A test that stands for any number of test cases: a finding, or a whole check. */
 export interface FindingTest {
   readonly name: string;
   readonly outcome: TestOutcome;
   /** The test cases that the finding explains. If all of them pass on a retry, so does this test. */
   readonly cases: readonly CaseId[];
+  /** The names of the specs that it is about. */
+  readonly specs?: readonly string[] | undefined;
 }
 
 /** Returns the outcomes of test cases for one of Vitest's retries. `retryNumber` starts at 1. */

@@ -8,6 +8,6 @@ export function setup({ vitest }: TestProject): void {
   const hasProjectFilter = [vitest.config.project ?? []].flat().length > 0;
   if (hasProjectFilter || vitest.projects.some((project) => 'aisbfCheck' in project.getProvidedContext())) return;
   throw new Error(
-    "Failed to run the specs: aisbfCheck is beside test.projects (or a workspace), where Vitest ignores it. Please move it into a project: { plugins: [aisbfCheck()], test: { name: 'specs', include: [] } }.",
+    "Failed to run the specs: aisbfCheck is beside test.projects (or a workspace), where Vitest ignores it. Please move it into a project, such as { plugins: [aisbfCheck()], test: { name: 'specs', include: [] } }.",
   );
 }

@@ -12,9 +12,8 @@ export interface AisbfCheckOptions<Own extends string = never>
   /** The path of the cluster file. The default is `$AISBF_CHECK_CLUSTER`, or else `aisbf-check.yaml`. */
   readonly cluster?: string | undefined;
   /**
-   * Checks that run in addition to the specs, so that the diagnosis can name the cause of more failures. Their findings become tests. The checks do
-   * not run if a file argument or Vitest's `-t` selects only some specs. With `--shard`, one shard runs them. The default is
-   * the checks under `require` in the cluster file.
+   * Checks that run in addition to the specs, so that the diagnosis can name the cause of more failures. Each is a test of the cluster file.
+   * The default is the checks under `require` in that file.
    */
   readonly checks?: 'all' | readonly (BuiltInCheckName | NoInfer<Own>)[] | undefined;
   /** Runs only the stage `verify` of `checks`, unless a failure needs the later stages. With it, the default of `checks` is `all`. */

@@ -17,15 +17,15 @@ function testModule(file: string): string {
 }
 
 /**
- * A Vitest plugin that runs spec files that the cluster file names as test files, alongside the project's own tests.
+ * A Vitest plugin that runs the cluster file and the spec files that it names as test files, alongside the project's own tests.
  * `Own` is the union of the ids of your custom checks.
  *
  *     export default defineConfig({ plugins: [aisbfCheck({ allow: ['spends'] })] });
  */
 export function aisbfCheck<Own extends string = never>(options: AisbfCheckOptions<Own> = {}): Plugin[] {
   // In Vitest 5, several projects may share one instance of a plugin.
-  const specFilesOfProjects: ReadonlySet<string>[] = [];
-  const isSpecFile = (id: string): boolean => specFilesOfProjects.some((files) => files.has(id));
+  const projects: { readonly root: string; readonly files: ReadonlySet<string> }[] = [];
+  const isSpecFile = (id: string): boolean => projects.some(({ files }) => files.has(id));
   return [
     {
       name: 'aisbf-check',
@@ -34,8 +34,10 @@ export function aisbfCheck<Own extends string = never>(options: AisbfCheckOption
       async configureVitest(context) {
         // The import is lazy, because Vite also loads this configuration for a build or a dev server.
         const { setUpProject } = await import('./project.js');
-        specFilesOfProjects.push(await setUpProject(context, options));
+        projects.push({ root: context.project.config.root, files: await setUpProject(context, options) });
       },
+      // Vite would replace a path with a symbolic link by the real one, under which neither we nor Vitest know the file.
+      resolveId: (url) => [url.replace(/^\/@fs/, ''), ...projects.map(({ root }) => `${root}${url}`)].find(isSpecFile),
       load: (id) => (isSpecFile(id) ? PLACEHOLDER_SOURCE : undefined),
     },
     {

@@ -38,6 +38,8 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   const settings = JSON.stringify([resolve(cluster), options, project.serializedConfig.env]);
   for (const warning of setupWarnings(project, settings, specFiles.all)) printMessage(`Warning: ${warning}`);
   listByLoading(vitest);
+  const start = vitest.start.bind(vitest);
+  vitest.start = async (filters) => start(await specFiles.widenFilters(filters));
   acceptNamesWithoutSeparator(vitest);
   const folder = sessionFolder({ pid: process.pid, env: currentEnv(), say: printMessage, onEnd: (remove) => vitest.onClose(remove) });
 

@@ -55,6 +55,8 @@ export interface FileTests {
   /** Each finding appears in only one file. */
   readonly findings: readonly FindingTest[];
   readonly specs: readonly SpecSuite[];
+  /** Only the cluster file has these. */
+  readonly checks: readonly FindingTest[];
 }
 
 export type WorkerRequest =

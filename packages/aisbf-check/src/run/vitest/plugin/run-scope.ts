@@ -1,56 +1,76 @@
-import { sumBy } from 'es-toolkit';
 import { idsOf, type Selected } from '../../../cli/cluster-run/select.js';
+import type { Check } from '../../../engine/check.js';
 import { SPECS_CHECK } from '../../../model/spec.js';
-import { plural } from '../../../report/words.js';
 import { onlyCases } from '../../only-cases.js';
 import type { Subject } from '../../run-checks.js';
 import { findByIdOrThrow } from '../suite-plan.js';
-import type { FileSelection, RunJob } from './protocol.js';
-import { type ListedSpec, selectTests } from './selected-tests.js';
+import { checkTestName } from '../test-names.js';
+import type { FileSelection, RunJob, SelectedFile } from './protocol.js';
+import { countTests, type ListedSpec, listChecks, listSpecs, matchesName, selectTests } from './selected-tests.js';
 
+/** The tests that a project has, and those that Vitest has selected. */
 export interface RunScope {
-  readonly selected: readonly ListedSpec[];
+  readonly clusterFile: string;
+  readonly allSpecs: readonly ListedSpec[];
+  readonly selectedSpecs: readonly ListedSpec[];
+  /** The checks that are tests of the cluster file. */
+  readonly listedChecks: readonly Check[];
+  readonly selectedChecks: readonly Check[];
+  /** True if the options ask for every check. */
+  readonly wantsAllChecks: boolean;
+  /** False if Vitest skips the cluster file, and would skip a finding in it too. */
+  readonly runsClusterFile: boolean;
   readonly narrowed: Selected;
-  readonly notices: readonly string[];
 }
 
-const countTests = (specs: readonly ListedSpec[]): number => sumBy(specs, ({ tests }) => tests.length);
-
-function unmatchedFilterNotices(allSpecs: readonly ListedSpec[], { files, deselectedTags = [] }: FileSelection): readonly string[] {
-  const hasNameFilter = files.some(({ namePattern }) => namePattern !== undefined);
-  if (files.length === 0 || (!hasNameFilter && deselectedTags.length === 0)) return [];
-  return [`${plural(allSpecs.length, 'spec')} skipped: ${hasNameFilter ? '-t' : '--tags-filter'} selects none.`];
+/** The test of a check has no line and no tag, so a filter that asks for one selects no check. */
+function selectionOfChecks(clusterFile: string, { files, deselectedTags = [] }: FileSelection): SelectedFile | undefined {
+  const asksForTag = deselectedTags.some((tags) => tags.length === 0);
+  return asksForTag ? undefined : files.find(({ file, lines = [] }) => file === clusterFile && lines.length === 0);
 }
 
-/** The option `checks` applies only if no filter drops a test. Of several shards, the one with the first spec runs those checks. */
-export function runScopeOf({ cluster, checks }: Subject, allSpecs: readonly ListedSpec[], job: RunJob): RunScope {
-  const { options, files, filesOfOtherShards = [], deselectedTags } = job;
-  const required = (cluster.require ?? []).filter((id) => id !== SPECS_CHECK);
-  const wanted = options.checks ?? (options.quick === true ? 'all' : required);
-  const extraChecks = wanted === 'all' ? checks : wanted.map((id) => findByIdOrThrow('check', id, checks));
-  const selected = selectTests(allSpecs, files, deselectedTags);
-  const testsOfAllShards = countTests(selected) + countTests(selectTests(allSpecs, filesOfOtherShards, deselectedTags));
-  const isFiltered = testsOfAllShards < countTests(allSpecs);
-  const hasAllTests = countTests(selected) === countTests(allSpecs);
-  const runsChecks = extraChecks.length > 0 && !isFiltered && selected.some(({ file }) => file === allSpecs[0]?.file);
+export function runScopeOf(subject: Subject, clusterFile: string, job: RunJob): RunScope {
+  const { cluster, checks } = subject;
+  const { options, files, deselectedTags } = job;
+  const allSpecs = listSpecs(subject, clusterFile);
+  const selectedSpecs = selectTests(allSpecs, files, deselectedTags);
+  const hasAllTests = countTests(selectedSpecs) === countTests(allSpecs);
 
-  const cases = new Set(selected.flatMap(({ tests }) => idsOf(tests)));
+  const wanted = options.checks ?? (options.quick === true ? 'all' : (cluster.require ?? []));
+  const namedChecks = wanted === 'all' ? undefined : wanted.filter((id) => id !== SPECS_CHECK);
+  const wantedChecks = namedChecks?.map((id) => findByIdOrThrow('check', id, checks)) ?? checks.filter(({ id }) => id !== SPECS_CHECK);
+  const listedChecks = namedChecks === undefined ? listChecks({ cluster, checks: wantedChecks }) : wantedChecks;
+  const selection = selectionOfChecks(clusterFile, job);
+  const isWholeFile = selection !== undefined && selection.namePattern === undefined;
+  const selectedChecks = listedChecks.filter((check) => selection !== undefined && matchesName(selection, checkTestName(check)));
+  // A check that does not apply has no test. It still runs, because `require` may name it.
+  const checksToRun = isWholeFile ? wantedChecks : selectedChecks;
+
+  const cases = new Set(selectedSpecs.flatMap(({ tests }) => idsOf(tests)));
   const included = checks.flatMap((check) => {
-    const runsInFull = check.id === SPECS_CHECK ? hasAllTests : runsChecks && extraChecks.includes(check);
+    const runsInFull = check.id === SPECS_CHECK ? hasAllTests : checksToRun.includes(check);
     return runsInFull ? [check] : onlyCases([check], cases);
   });
-  const specNames = selected.flatMap(({ spec }) => spec?.name ?? []);
+  // A run without a test case still gives the findings about the cluster file, such as an expired waiver.
+  const withoutCases = checks.filter(({ id }) => id === SPECS_CHECK).map((check) => ({ ...check, cells: () => [] }));
+  const checksOfRun = included.length > 0 ? included : withoutCases;
+  const specNames = selectedSpecs.flatMap(({ spec }) => spec?.name ?? []);
   // A list of spec names cannot describe a run that also has checks or short forms.
-  const hasOnlySpecs = !runsChecks && specNames.length === selected.length;
-  const narrowed = {
-    checks: included,
-    namedChecks: wanted === 'all' ? undefined : wanted,
-    quick: options.quick,
-    skipped: idsOf(checks).filter((id) => !idsOf(included).includes(id)),
-    specs: !hasAllTests && hasOnlySpecs ? specNames : undefined,
+  const hasOnlySpecs = checksToRun.length === 0 && specNames.length > 0 && specNames.length === selectedSpecs.length;
+  return {
+    clusterFile,
+    allSpecs,
+    selectedSpecs,
+    listedChecks,
+    selectedChecks,
+    wantsAllChecks: wanted === 'all',
+    runsClusterFile: isWholeFile || selectedChecks.length > 0 || selectedSpecs.some(({ file }) => file === clusterFile),
+    narrowed: {
+      checks: checksOfRun,
+      namedChecks,
+      quick: options.quick,
+      skipped: idsOf(checks).filter((id) => !idsOf(checksOfRun).includes(id)),
+      specs: !hasAllTests && hasOnlySpecs ? specNames : undefined,
+    },
   };
-
-  if (testsOfAllShards === 0) return { selected, narrowed, notices: unmatchedFilterNotices(allSpecs, job) };
-  const whyNoChecks = isFiltered ? 'they run only if every spec is selected' : 'another shard runs them';
-  return { selected, narrowed, notices: runsChecks || extraChecks.length === 0 ? [] : [`The checks are skipped: ${whyNoChecks}.`] };
 }

@@ -1,10 +1,12 @@
 import { resolve } from 'node:path';
-import { groupBy, isEqual } from 'es-toolkit';
+import { groupBy, isEqual, noop, sumBy } from 'es-toolkit';
 import { possibleContracts } from '../../../cli/cluster-run/select.js';
+import type { Check, CheckContext } from '../../../engine/check.js';
 import { groupedBy } from '../../../judge/result-queries.js';
 import { type CaseId, caseId } from '../../../model/case-id.js';
 import type { SourceLocation, Spec } from '../../../model/spec.js';
 import type { TestCase } from '../../../model/test-case.js';
+import { planRun } from '../../../probe/plan.js';
 import { terminalText } from '../../../report/terminal-text.js';
 import { declaredTests } from '../../../specs/declared-tests.js';
 import { consistencySpecName, declaredSpecNameOf, routeSpecName } from '../../../specs/short-forms.js';
@@ -22,13 +24,28 @@ export interface ListedSpec {
   readonly tests: readonly { readonly id: CaseId; readonly name: string }[];
 }
 
-function casesOf({ cluster, checks }: Subject): readonly TestCase[] {
-  // The release is not detected yet, so the first possible contract is used.
+/** The release is not detected yet, so the first possible contract is used. The seed is empty, because no probe is built here. */
+function contextOf({ cluster }: Subject): CheckContext | undefined {
   const [contract] = possibleContracts(cluster);
-  if (contract === undefined) return [];
-  // The seed is empty, because no probe is built here.
-  return declaredTests({ cluster, contract, seed: '' }, checks);
+  return contract && { cluster, contract, seed: '' };
 }
+
+function casesOf(subject: Subject): readonly TestCase[] {
+  const ctx = contextOf(subject);
+  return ctx === undefined ? [] : declaredTests(ctx, subject.checks);
+}
+
+/** Returns the checks that apply to the cluster, and test more than its declared tests show. */
+export function listChecks(subject: Subject): readonly Check[] {
+  const ctx = contextOf(subject);
+  const planned = ctx === undefined ? [] : planRun(subject.checks, ctx, undefined, noop).cells;
+  return [...new Set(planned.filter(({ cell }) => declaredSpecNameOf(subject.cluster, cell) === undefined).map(({ check }) => check))];
+}
+
+export const countTests = (specs: readonly ListedSpec[]): number => sumBy(specs, ({ tests }) => tests.length);
+
+export const matchesName = ({ namePattern }: Pick<SelectedFile, 'namePattern'>, name: string): boolean =>
+  namePattern === undefined || name.search(namePattern) >= 0;
 
 /** Several checks test the same route. To keep the test names distinct, the names for these checks begin with the check's id. */
 const CHECKS_NAMED_IN_TESTS = ['latency', 'cost', 'streaming'];
@@ -73,9 +90,7 @@ export function selectTests(
     (byFile[file] ?? []).flatMap((listed) => {
       const passesLineFilter = lines.length === 0 || lines.some((line) => line === listed.at?.line);
       if (!passesLineFilter) return [];
-      const passesNameFilter = (name: string): boolean =>
-        namePattern === undefined || fullTestName(listed.name, name).search(namePattern) >= 0;
-      const tests = listed.tests.filter(({ name }) => passesNameFilter(name));
+      const tests = listed.tests.filter(({ name }) => matchesName({ namePattern }, fullTestName(listed.name, name)));
       return tests.length === 0 ? [] : [{ ...listed, tests }];
     }),
   );

@@ -15,7 +15,7 @@ export function setupWarnings(project: TestProject, settings: string, specFiles:
   settingsByProject.set(project, settings);
 
   const excluded = [...specFiles].filter((file) => !project.matchesTestGlob(file)).map((file) => relative(project.config.root, file));
-  if (excluded.length > 0) return [`the specs in ${excluded.join(', ')} are not run, because Vitest's option exclude matches them.`];
+  if (excluded.length > 0) return [`the tests in ${excluded.join(', ')} are not run, because Vitest's option exclude matches them.`];
   if (twin === undefined) return [];
   return [
     `the projects "${twin.name}" and "${project.name}" both send all specs. Please move aisbfCheck from beside test.projects into one project.`,

@@ -47,13 +47,14 @@ async function deselectedTags(): Promise<readonly TagSet[]> {
 export async function defineSpecFile(file: string): Promise<void> {
   const reply = await requestFromPlugin({ type: 'tests', file, deselectedTags: await deselectedTags() });
   if (reply.type !== 'tests') return;
-  const { findings, specs } = reply.tests;
+  const { findings, specs, checks } = reply.tests;
   const access: SuiteAccess = vitest.TestRunner ?? (await import(/* @vite-ignore */ EARLIER_ENTRY));
   const fileSuite = access.getCurrentSuite();
   for (const finding of findings) defineFindingTest(finding, retry);
   const findingTasks = fileSuite.tasks.filter((task) => task.type === 'test');
   for (const spec of specs) defineSpec(spec, fileSuite);
-  if (specs.length === 0) vitest.test.skip('no spec of this file has a test');
+  for (const check of checks) defineFindingTest(check, retry);
+  if (specs.length + checks.length === 0) vitest.test.skip('no spec of this file has a test');
   // A filter selects specs, but must not hide findings, so this hook forces them to run.
   vitest.beforeAll(() => {
     for (const task of findingTasks) task.mode = 'run';

@@ -1,6 +1,6 @@
 import type { EventEmitter } from 'node:events';
 import { dirname, join, relative, sep } from 'node:path';
-import { noop } from 'es-toolkit';
+import { noop, uniq } from 'es-toolkit';
 import type { TestProject } from 'vitest/node';
 import type { Spec } from '../../../model/spec.js';
 import { testFilesOf } from '../../../specs/file/spec-entries.js';
@@ -9,13 +9,14 @@ type Watcher = Pick<EventEmitter, 'on' | 'emit'> & { add(paths: string[]): unkno
 
 const escapeGlob = (path: string): string => path.replace(/[()[\]{}*?!+@|\\]/g, '\\$&');
 
-/** Makes the files that declare tests the test files of a project. It ignores mistakes in them, which the run reports. */
+/** Makes the cluster file and its spec files the test files of a project. It ignores mistakes in them, which the run reports. */
 export class SpecFiles {
   /** Every spec file seen so far. A file stays here after the cluster file stops naming it, because Vitest still treats it as a test file. */
   readonly all = new Set<string>();
   /** True while a mistake in one file keeps all files from running. */
   haveMistakes = false;
   #current: readonly string[] = [];
+  #filesWithDeclaredTests: readonly string[] = [];
   #declaringFile: string;
   /** The spec files that refer to each schema, prompt or other file. */
   readonly #dependents = new Map<string, Set<string>>();
@@ -40,6 +41,18 @@ export class SpecFiles {
       this.#dependents.set(file, (this.#dependents.get(file) ?? new Set<string>()).add(specFile));
     }).catch(noop);
     return loaded?.cluster.specs ?? [];
+  }
+
+  /** Adds the cluster file to file filters that select every declared test, so that a gate with `vitest run specs` has the checks. */
+  async widenFilters(filters: string[] = []): Promise<string[]> {
+    if (filters.length === 0) return filters;
+    // Vitest reports an invalid filter itself.
+    const matches = (await this.project.vitest.globTestSpecifications(filters).catch(noop)) ?? [];
+    const wholeFiles = matches
+      .filter(({ project, testLines }) => project === this.project && !testLines?.length)
+      .map(({ moduleId }) => moduleId);
+    const selectsAll = this.#filesWithDeclaredTests.every((file) => wholeFiles.includes(file));
+    return selectsAll && !wholeFiles.includes(this.#declaringFile) ? [...filters, this.#declaringFile] : filters;
   }
 
   /** Returns globs for the files that specs depend on. No spec file imports them, so Vitest does not know them. */
@@ -78,7 +91,8 @@ export class SpecFiles {
   async #refresh(): Promise<readonly string[]> {
     const found = await testFilesOf(this.clusterFile).catch(noop);
     this.#declaringFile = found?.declaringFile ?? this.#declaringFile;
-    this.#current = found?.files ?? [this.clusterFile];
+    this.#filesWithDeclaredTests = found?.files ?? [this.#declaringFile];
+    this.#current = uniq([this.#declaringFile, ...this.#filesWithDeclaredTests]);
     const { config } = this.project;
     const added = this.#current.filter((file) => !this.all.has(file));
     for (const file of added) this.all.add(file);

@@ -1,0 +1,56 @@
+import type { Check } from '../../../engine/check.js';
+import { casesOfCheck } from '../../../judge/result-queries.js';
+import { SPECS_CHECK } from '../../../model/spec.js';
+import type { Inconclusive } from '../../../report/inconclusive.js';
+import { terminalText } from '../../../report/terminal-text.js';
+import type { CaseOutcomes } from '../case-outcomes.js';
+import { checkTestName } from '../test-names.js';
+import { type FindingTest, type TestOutcome } from '../test-outcome.js';
+import { inPluginTerms } from './notices.js';
+
+const noResult = ({ reason, hint }: Inconclusive): TestOutcome => ({
+  state: 'broken',
+  message: terminalText(inPluginTerms(`no result: ${reason}\n${hint}`)),
+});
+
+/** Returns a failing test for each required check without a result. Such a check may have no tests or only skipped ones. */
+export const inconclusiveTests = ({ assessment: { document, view } }: CaseOutcomes): readonly FindingTest[] =>
+  document.inconclusive
+    .filter(({ check, testCases }) => check !== SPECS_CHECK || testCases === 0)
+    .map((entry) => ({
+      name: `the check ${entry.check} has a result`,
+      outcome: noResult(entry),
+      cases: [],
+      specs: entry.check === SPECS_CHECK ? view.ctx.cluster.specs?.map(({ name }) => name) : undefined,
+    }));
+
+const skipped = (reason: string): TestOutcome => ({ state: 'skipped', message: terminalText(inPluginTerms(reason)) });
+
+export const deselectedCheckTest = (check: Check): FindingTest => ({
+  name: checkTestName(check),
+  outcome: skipped('the filter leaves it out'),
+  cases: [],
+});
+
+/** Sums up the test cases of a check in one test. It fails with the error of its finding, so that Vitest prints both in one block. */
+export function checkTest(check: Check, outcomes: CaseOutcomes, findings: readonly FindingTest[]): FindingTest {
+  const { view, document, standings } = outcomes.assessment;
+  const testCases = casesOfCheck(view, check.id);
+  const failed = testCases.map(({ id }) => id).filter((id) => standings?.get(id) === 'failed');
+
+  function outcomeOf(): TestOutcome {
+    const inconclusive = document.inconclusive.find((entry) => entry.check === check.id);
+    if (inconclusive !== undefined) return noResult(inconclusive);
+    const finding = findings.find(({ outcome, cases }) => outcome.state === 'failed' && cases.some((id) => failed.includes(id)));
+    if (finding !== undefined) return finding.outcome;
+    const decisive = failed[0] ?? testCases.find(({ verdict }) => verdict.status === 'fail')?.id;
+    if (decisive !== undefined) return outcomes.outcomeOf(decisive);
+    // A finding elsewhere has failed the run already if a result is missing here.
+    const lacksResult = testCases.some(({ id }) => standings?.get(id) === 'noResult');
+    if (!lacksResult && testCases.some(({ verdict }) => verdict.status === 'pass')) return { state: 'passed', message: '' };
+    return skipped(document.checks.find(({ id }) => id === check.id)?.reason ?? 'it has no test case');
+  }
+
+  // The Allure details of a borrowed outcome would give two tests one history.
+  return { name: checkTestName(check), outcome: { ...outcomeOf(), allure: undefined }, cases: failed };
+}

@@ -1,0 +1,78 @@
+// Vitest's default reporter lists no passed or skipped test, so the plugin prints these lines before the results.
+import { shellQuote } from '../../../model/shell-quote.js';
+import type { Assessment } from '../../../report/assessment.js';
+import { stageCoverage } from '../../../report/coverage.js';
+import type { Document } from '../../../report/document.js';
+import { findingHeadline } from '../../../report/finding-text.js';
+import { declaredTestsText } from '../../../report/headline.js';
+import { styleOf } from '../../../report/style.js';
+import { terminalText } from '../../../report/terminal-text.js';
+import { plural } from '../../../report/words.js';
+import { displayPath } from '../../../specs/file/find-spec-files.js';
+import type { FindingTest } from '../test-outcome.js';
+import type { FileSelection } from './protocol.js';
+import type { RunScope } from './run-scope.js';
+import { selectTests } from './selected-tests.js';
+
+const USE_COLOR = false;
+const MAX_NAMED = 12;
+
+/** Reports name the options of the command line, which Vitest would reject. */
+export const inPluginTerms = (text: string): string =>
+  text
+    .replace(/--allow (\w+(?:,\w+)*)/g, (_, permissions: string) => `'${permissions.replaceAll(',', "' and '")}' in the option allow`)
+    .replaceAll('--quick', 'the option quick')
+    .replaceAll('--timeout', 'the option timeoutMs');
+
+export function findingNotices(document: Document): readonly string[] {
+  const headlines = document.findings.map((finding) => {
+    const reasons = finding.id === 'spec-unclear' && finding.waived === null ? finding.evidence.facts : [];
+    return terminalText([findingHeadline(finding, styleOf(USE_COLOR), Number.POSITIVE_INFINITY), ...reasons].join('\n  '));
+  });
+  // Vitest counts a waived test as skipped.
+  return [...headlines, ...(document.tests?.declared.waived ? declaredTestsText(document) : [])];
+}
+
+/** Says how many checks passed, and what they could not test. */
+export function coverageNotices({ document, view }: Assessment, scope: RunScope, checkTests: readonly FindingTest[]): readonly string[] {
+  const { wantsAllChecks, listedChecks, selectedChecks, runsClusterFile } = scope;
+  const count = (state: string): number => checkTests.filter(({ outcome }) => outcome.state === state).length;
+  const counts = `Checks: ${count('passed')} passed, ${count('failed') + count('broken')} failed, ${count('skipped')} skipped.`;
+  // The report's advice on settings holds only if every check ran.
+  const gaps = wantsAllChecks && selectedChecks.length === listedChecks.length ? document.coverage.notCovered : stageCoverage(view);
+  const unwanted = listedChecks.length === 0 ? 'whether the nodes share their state' : 'the other checks';
+  return [
+    ...(selectedChecks.length > 0 ? [counts] : []),
+    ...gaps.map(({ area, declare, remedy }) => terminalText(inPluginTerms(`Not tested: ${area} (${remedy ? `add ${remedy}` : declare}).`))),
+    ...(runsClusterFile && !wantsAllChecks ? [`Not tested: ${unwanted} (set the option checks to 'all').`] : []),
+  ];
+}
+
+function unmatchedFilterNotices({ allSpecs, selectedChecks }: RunScope, selection: FileSelection): readonly string[] {
+  const { files, filesOfOtherShards = [], deselectedTags = [] } = selection;
+  const hasNameFilter = files.some(({ namePattern }) => namePattern !== undefined);
+  const selectsAny = selectedChecks.length + selectTests(allSpecs, [...files, ...filesOfOtherShards], deselectedTags).length > 0;
+  if (selectsAny || (!hasNameFilter && deselectedTags.length === 0)) return [];
+  return [`${plural(allSpecs.length, 'spec')} skipped: ${hasNameFilter ? '-t' : '--tags-filter'} selects none.`];
+}
+
+/** Names the tests of the cluster file that are left out, because a user who filters spec files may not think of them. */
+function leftOutNotices(scope: RunScope, { filesOfOtherShards = [] }: FileSelection): readonly string[] {
+  const { clusterFile, allSpecs, selectedSpecs, listedChecks, selectedChecks } = scope;
+  const selectedNames = new Set(selectedSpecs.map(({ name }) => name));
+  const names = allSpecs.filter(({ file, name }) => file === clusterFile && !selectedNames.has(name)).map(({ name }) => `"${name}"`);
+  const checkCount = listedChecks.length - selectedChecks.length;
+  const leftOut = [
+    ...names.slice(0, MAX_NAMED),
+    ...(names.length > MAX_NAMED ? [`${names.length - MAX_NAMED} more`] : []),
+    ...(checkCount > 0 ? [plural(checkCount, 'check')] : []),
+  ];
+  if (leftOut.length === 0) return [];
+  const list = new Intl.ListFormat('en-GB').format(leftOut);
+  if (filesOfOtherShards.some(({ file }) => file === clusterFile)) return [`Another shard has ${list}.`];
+  return [`The filter leaves out ${list}. To run the tests of the cluster file: npx vitest run ${shellQuote(displayPath(clusterFile))}`];
+}
+
+/** `vitest list` selects no file, and gets no notice. */
+export const filterNotices = (scope: RunScope, selection: FileSelection): readonly string[] =>
+  selection.files.length === 0 ? [] : [...unmatchedFilterNotices(scope, selection), ...leftOutNotices(scope, selection)];
