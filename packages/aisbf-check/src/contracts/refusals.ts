@@ -30,6 +30,10 @@ export function refusalOf(response: ResponseView): Refusal | undefined {
   return WORDINGS.find(({ status, field, text }) => status === response.status && parsed.data[field] === text)?.refusal;
 }
 
+/** True if a node gives this refusal without knowing who the caller is. */
+export const isUnidentified = (refusal: Refusal | undefined): boolean =>
+  refusal === 'unknown-token' || refusal === 'missing-authorization' || refusal === 'authentication-off';
+
 export function refusalText(refusal: Refusal): string {
   const wording = WORDINGS.find((candidate) => candidate.refusal === refusal);
   const withoutFullStop = wording?.text.replace(/\.$/, '');

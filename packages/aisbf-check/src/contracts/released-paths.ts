@@ -1,7 +1,7 @@
 import { once } from 'es-toolkit';
 import { didYouMean } from '../cluster-file/did-you-mean.js';
 
-// These are the paths of 0.99.82 to 0.99.92. `*` stands for one segment, and `**` for the rest. The dashboard is left out, because it
+// These are the paths of 0.99.82 to 0.99.92. `*` stands for one segment, and `**` for the rest. `lookUpPath` omits the dashboard, because it
 // reports a missing path itself. So is `POST /api/PROVIDER`, which would match every misspelt path below `/api`.
 
 const BELOW_V1_AND_USER = `
@@ -47,6 +47,15 @@ const OTHER_PATHS = `
   /v1/pipelines/custom/*/run /v1/pipelines/run /v1/pipelines/step-types /v1/props /v1/studio/function-bindings
   /v1/studio/function-bindings/* /v1/version /v1/video/progress /version`;
 
+/** Each path below `/dashboard` begins with one of these. */
+const DASHBOARD_SECTIONS = `
+  about admin analytics api/admin api/auth-check api/autoselect api/cache-settings api/coderai api/notifications api/provider
+  api/providers api/rotation api/studio autoselect billing blocked cache-settings change-email change-password claude codex condensation
+  contact delete-account docs extension forgot-password kilo license local-models login logout market oauth2 pricing profile profile-pic
+  prompt-analytics prompts providers qwen rate-limits resend-verification reset-password response-cache restart rotations
+  search-all-models settings signup studio subscribe subscription test-smtp tor traffic-visits usage user/autoselects user/reload-config
+  user/rotations user/tokens users verify verify-email verify-email-change wallet welcome-shown`;
+
 const wordsOf = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 const templates = once(() =>
@@ -76,3 +85,6 @@ export function lookUpPath(path: string): { readonly isKnown: boolean; readonly 
     ),
   };
 }
+
+export const isReleasedPath = (path: string): boolean =>
+  lookUpPath(path).isKnown || wordsOf(DASHBOARD_SECTIONS).some((section) => `${path}/`.startsWith(`/dashboard/${section}/`));

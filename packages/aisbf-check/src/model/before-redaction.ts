@@ -1,9 +1,9 @@
 import type { Json } from './json.js';
 
-/** The outcome of an expectation. It holds nothing of the response. */
+/** The outcome of an expectation. It holds no value of the response. */
 export type RecordedOutcome =
   | { readonly kind: 'met'; readonly hasWarning?: true }
-  | { readonly kind: 'mismatch'; readonly expected: string }
+  | { readonly kind: 'mismatch'; readonly expected: string; readonly conditions?: readonly string[] }
   | { readonly kind: 'undecided' };
 
 /** What a step of a spec found in the real response, wherever the redacted response would give something else. */

@@ -3,6 +3,8 @@ import type { SpecWarning } from './spec.js';
 export type UnmetExpectation = {
   /** A name that stays when lines move, such as `content`, `json.version` or `step 2 status`. */
   readonly expectation: string;
+  /** The conditions under that key that failed, such as `not.contains "secret"`. Absent if the key has no parts. */
+  readonly conditions?: readonly string[];
   /** The received status, if that is what failed. */
   readonly status?: number;
   readonly isLate?: true;

@@ -27,7 +27,7 @@ export type SpecWarning = {
   readonly column: number;
   readonly message: string;
   /** Set if the response is at fault, and not the line. */
-  readonly cause?: 'call-ids';
+  readonly cause?: 'call-ids' | 'unknown-token';
 };
 
 export type JsonType = 'string' | 'number' | 'boolean' | 'array' | 'object' | 'null';

@@ -90,7 +90,13 @@ export class ObservationRedactor {
     const common = { request: observation.question, durationMs: observation.durationMs, schemas: this.schemas() };
     const changed = changedOutcomes(step, { ...common, ...before }, { ...common, ...after }, this.secretNames);
     const outcomes = mapValues({ ...changed, ...observation.beforeRedaction?.outcomes }, (outcome) =>
-      outcome.kind === 'mismatch' ? { ...outcome, expected: this.text(outcome.expected) } : outcome,
+      outcome.kind === 'mismatch'
+        ? {
+            ...outcome,
+            expected: this.text(outcome.expected),
+            ...(outcome.conditions && { conditions: outcome.conditions.map((name) => this.text(name)) }),
+          }
+        : outcome,
     );
     const captures = unreadableIn(after.response, step, captured);
     const differs = Object.keys({ ...outcomes, ...captures }).length > 0;

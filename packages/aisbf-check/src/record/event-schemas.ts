@@ -76,7 +76,7 @@ const outcome = z.discriminatedUnion('kind', [
   z.looseObject({ kind: z.literal('withheld'), because: z.string(), detail: z.string() }),
 ]);
 
-const recordedOutcome = z.looseObject({ kind: z.enum(['met', 'mismatch', 'undecided']) });
+const recordedOutcome = z.looseObject({ kind: z.enum(['met', 'mismatch', 'undecided']), conditions: z.array(z.string()).exactOptional() });
 
 const observationShape = z.looseObject({
   question: request,

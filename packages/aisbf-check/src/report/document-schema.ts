@@ -75,7 +75,14 @@ const finding = z.looseObject({
   checks: z.array(z.string()).describe('Checks with test cases that it explains.'),
   specs: z.array(z.string()).exactOptional().describe('Names of the specs that it explains.'),
   unmet: z
-    .array(z.looseObject({ spec: z.string(), expectation: z.string(), status: z.number().exactOptional() }))
+    .array(
+      z.looseObject({
+        spec: z.string(),
+        expectation: z.string(),
+        conditions: z.array(z.string()).exactOptional(),
+        status: z.number().exactOptional(),
+      }),
+    )
     .exactOptional()
     .describe('The expectations that those specs did not meet, named as in waivers.'),
   attribution: z.enum(['attributed', 'aliased', 'ambiguous', 'everything', 'unattributed']),

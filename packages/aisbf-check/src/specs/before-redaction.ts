@@ -1,11 +1,11 @@
-import { isEqual, omit } from 'es-toolkit';
+import { isEqual, omit, pick } from 'es-toolkit';
 import { capturedValue } from '../contracts/captured-value.js';
 import type { BeforeRedaction, RecordedOutcome } from '../model/before-redaction.js';
 import { digest } from '../model/key.js';
 import type { Response } from '../model/observation.js';
 import type { Assertion, SpecStep } from '../model/spec.js';
 import { type ExpectedOfResponse, evaluate, type Observed } from './expect/evaluate.js';
-import { type Evaluation, MET, mismatch, undecided } from './expect/mismatch.js';
+import { type Evaluation, MET, mismatch, undecided, withConditions } from './expect/mismatch.js';
 import { type Variables, variablesIn } from './variables.js';
 
 /** A spec cannot hold a token of the cluster file, so it names one as `${NAME}`. Only the redacted response has that name. */
@@ -14,7 +14,7 @@ const namesSecret = (assertion: Assertion, secretNames: readonly string[]): bool
 
 /** Drops every text that may quote the response. */
 function outcomeOf(evaluation: Evaluation): RecordedOutcome {
-  if (evaluation.kind === 'mismatch') return { kind: 'mismatch', expected: evaluation.expected };
+  if (evaluation.kind === 'mismatch') return pick(evaluation, ['kind', 'expected', 'conditions']);
   return evaluation.kind === 'met' && evaluation.warning !== undefined ? { kind: 'met', hasWarning: true } : { kind: evaluation.kind };
 }
 
@@ -34,8 +34,8 @@ export function changedOutcomes(
     const usesSecret = variablesIn(omit(assertion, ['at'])).some((name) => !isEqual(real.variables[name], redacted.variables[name]));
     if (outcome.kind === 'mismatch' && usesSecret) {
       // The expected value would quote the secret.
-      if (redactedOutcome.kind !== 'mismatch')
-        outcomes[index] = { kind: 'mismatch', expected: `this ${assertion.kind} expectation to be met` };
+      if (redactedOutcome.kind !== 'mismatch' || !isEqual(outcome.conditions, redactedOutcome.conditions))
+        outcomes[index] = { ...outcome, expected: `this ${assertion.kind} expectation to be met` };
     } else if (!isEqual(outcome, redactedOutcome)) outcomes[index] = outcome;
   }
   return outcomes;
@@ -51,7 +51,7 @@ export function evaluateOrRecall(expected: ExpectedOfResponse, observed: Observe
     case 'met':
       return recorded.hasWarning ? { kind: 'met', warning: `this may not test what you mean on ${value}` } : MET;
     case 'mismatch':
-      return mismatch(recorded.expected, value);
+      return withConditions(mismatch(recorded.expected, value), recorded.conditions ?? []);
     case 'undecided':
       return undecided(`the expectation cannot be evaluated on ${value}`);
   }

@@ -91,6 +91,10 @@ export function describeViolation({ path, message }: SchemaViolation): string {
   return `${z.core.toDotPath(steps) || 'it'} ${message}`;
 }
 
+/** Describes a violation without the position in a list, which differs between responses. */
+export const violatedRule = ({ path, message }: SchemaViolation): string =>
+  describeViolation({ path: path.replace(/\/\d+(?=\/|$)/g, ''), message });
+
 const MAX_NAMED_PATTERNS = 5;
 const validators = new Map<string, SchemaValidator>();
 

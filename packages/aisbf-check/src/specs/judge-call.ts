@@ -1,6 +1,7 @@
 import { uniq } from 'es-toolkit';
 import { type ExchangeWithResponse, exchangeOf, hasResponse } from '../contracts/exchange.js';
 import { droppedForOllama } from '../contracts/release-limits.js';
+import { isReleasedPath } from '../contracts/released-paths.js';
 import { sendAndJudgeChat } from '../engine/chat/chat-result.js';
 import { attempt, type Judging, observe } from '../engine/judging.js';
 import { timeoutsOf } from '../engine/probes/request-timeouts.js';
@@ -16,10 +17,11 @@ import { isStatementTimeout } from '../model/statement-timeout.js';
 import { capturesOf, evaluateOrRecall } from './before-redaction.js';
 import { type CallResult, locatedAt, type SpecResult, warningsAt, withEvaluation, withWarnings } from './call-result.js';
 import { evaluateCapture } from './expect/captures.js';
-import { type Evaluation, MET, type Mismatch, metWithWarning, mismatch, type Undecided, undecided } from './expect/mismatch.js';
+import { allOf, type Evaluation, MET, type Mismatch, metWithWarning, mismatch, type Undecided, undecided } from './expect/mismatch.js';
 import { evaluateStatus } from './expect/status.js';
 import { unassembledStream } from './expect/stream.js';
 import { evaluateCallIds, evaluateUnexpectedCalls } from './expect/tool-calls.js';
+import { evaluateErrorInBody } from './expect/unexpected-errors.js';
 import { judgeRejection } from './judge-rejection.js';
 import { dashboardAccountOf, logInAndReturnFailure } from './send/login.js';
 import { sendStep } from './send/send-step.js';
@@ -121,6 +123,13 @@ function unlessUnscripted({ ctx, spec }: StepCall, evaluation: Mismatch | Undeci
   );
 }
 
+/** A fake node marks each request that it has no code for. If no release has the path either, its 404 is right. */
+function lackedByFakeNode({ request, http }: ExchangeWithResponse): Undecided | undefined {
+  const [path = ''] = request.path.split('?', 1);
+  if (http.headers['x-fake-aisbf'] !== 'not-implemented' || !isReleasedPath(path)) return undefined;
+  return undecided(`the fake node does not implement this ${request.method} ${path}, so use --node-kind real`, 'fake-node');
+}
+
 function* judgeResponse(call: StepCall, { request, members }: SentStep, observation: Observation, response: Response): Judging<SpecResult> {
   const { ctx, spec, step, variables } = call;
   const { durationMs, beforeRedaction } = observation;
@@ -130,6 +139,8 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   let baseAndChatCode: { base: SpecResult; chatCode?: SpecResult['code'] } = { base: pass(NO_REASON, [request.key]) };
   if (exchange !== undefined) baseAndChatCode = yield* baseResultOf(call, exchange);
   const { base, chatCode } = baseAndChatCode;
+  const lacked = exchange && lackedByFakeNode(exchange);
+  if (lacked !== undefined) return locatedAt(withEvaluation(base, lacked), spec, step.at);
   const wrongStatus = exchange && evaluateStatus(step, exchange);
   if (wrongStatus !== undefined) {
     return locatedAt(withEvaluation(base, wrongStatus.mismatch, chatCode ?? wrongStatus.code), spec, wrongStatus.at);
@@ -152,7 +163,7 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   }
   // The finding of a failed spec mentions what was dropped.
   if (exchange !== undefined && evaluations.every(({ evaluation }) => evaluation.kind === 'met'))
-    evaluations.push({ at: step.at, evaluation: evaluateDroppedParts(call, exchange) });
+    evaluations.push({ at: step.at, evaluation: allOf([evaluateDroppedParts(call, exchange), evaluateErrorInBody(call, exchange)]) });
   const warnings = evaluations.flatMap(({ evaluation, at }) => warningsAt(evaluation, at));
   const problems = evaluations.flatMap(({ evaluation, at }) =>
     evaluation.kind === 'met' ? [] : [locatedAt(withEvaluation(base, unlessUnscripted(call, evaluation, at)), spec, at)],
@@ -161,7 +172,7 @@ function* judgeResponse(call: StepCall, { request, members }: SentStep, observat
   const failure = problems.find(({ code }) => code === 'unmet-expectation') ?? problems.find(({ status }) => status === 'fail');
   const broken = brokenStream(call, exchange, base);
   const result = failure ?? broken ?? problems[0] ?? base;
-  return withWarnings(withUnmetExpectations(result, spec, step, problems.concat(broken ?? [])), warnings);
+  return withWarnings(withUnmetExpectations(result, spec, step, problems.concat(broken ?? []), evaluations), warnings);
 }
 
 /** Sends one step of a spec to one target, and evaluates all of its expectations except `sameOnAllNodes`, which needs several targets. */

@@ -14,6 +14,7 @@ import type { Assertion, SourceLocation, SpecStep } from '../model/spec.js';
 import { allOf, type Evaluation, MET, metWithWarning, mismatch } from './expect/mismatch.js';
 import { evaluateRejectedPath } from './expect/rejected-path.js';
 import { evaluateRejectedRequest } from './expect/rejected-request.js';
+import { evaluateRejectedToken } from './expect/unexpected-errors.js';
 import type { StepCall } from './step-call.js';
 import { fillText } from './variables.js';
 
@@ -97,7 +98,12 @@ export function* judgeRejection(
   return [
     {
       at: expected.at,
-      evaluation: allOf([evaluateRejectedPath(exchange, ctx.cluster), ofRoute, evaluateRejectedRequest(expected, exchange)]),
+      evaluation: allOf([
+        evaluateRejectedPath(exchange, ctx.cluster),
+        ofRoute,
+        evaluateRejectedRequest(expected, exchange),
+        evaluateRejectedToken(call, exchange),
+      ]),
     },
   ];
 }

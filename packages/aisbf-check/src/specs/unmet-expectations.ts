@@ -1,6 +1,7 @@
-import type { Assertion, Spec, SpecStep } from '../model/spec.js';
+import type { Assertion, SourceLocation, Spec, SpecStep } from '../model/spec.js';
 import type { UnmetExpectation } from '../model/spec-result.js';
 import type { SpecResult } from './call-result.js';
+import { conditionsIn, type Evaluation } from './expect/mismatch.js';
 
 function keyOf(assertion: Assertion): string {
   if (assertion.kind === 'header') return `headers.${assertion.name}`;
@@ -29,12 +30,24 @@ function prefixOf({ steps, cleanup }: Spec, step: SpecStep): string {
 }
 
 /** Adds to a failed result the expectations at which these results failed. Its message has only the first of them. */
-export function withUnmetExpectations(result: SpecResult, spec: Spec, step: SpecStep, results: readonly SpecResult[]): SpecResult {
+export function withUnmetExpectations(
+  result: SpecResult,
+  spec: Spec,
+  step: SpecStep,
+  results: readonly SpecResult[],
+  evaluations: readonly { readonly at: SourceLocation; readonly evaluation: Evaluation }[] = [],
+): SpecResult {
   const added = results
     .filter(({ status }) => status === 'fail')
     .map(({ code, data }): UnmetExpectation => {
-      const found = namedExpectations(step).find(({ at }) => at.line === data.line && at.column === data.column);
-      return { expectation: `${prefixOf(spec, step)}${found?.name ?? 'response'}`, ...(code === 'too-slow' && { isLate: true }) };
+      const isHere = ({ at }: { readonly at: SourceLocation }): boolean => at.line === data.line && at.column === data.column;
+      const found = namedExpectations(step).find(isHere);
+      const conditions = evaluations.filter(isHere).flatMap(({ evaluation }) => conditionsIn(evaluation));
+      return {
+        expectation: `${prefixOf(spec, step)}${found?.name ?? 'response'}`,
+        ...(conditions.length > 0 && { conditions }),
+        ...(code === 'too-slow' && { isLate: true }),
+      };
     });
   if (added.length === 0) return result;
   return { ...result, data: { ...result.data, unmetExpectations: [...(result.data.unmetExpectations ?? []), ...added] } };

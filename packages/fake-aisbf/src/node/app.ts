@@ -4,6 +4,7 @@ import { authorize, isTierExempt } from './auth.js';
 import { HttpError } from './http-error.js';
 import type { FakeNode } from './node.js';
 import type { NodeContext, NodeHonoEnv } from './node-context.js';
+import { notImplemented } from './not-implemented.js';
 import { RateLimiter } from './rate-limit.js';
 import { chatRoutes } from './routes-chat.js';
 import { dashboardRoutes } from './routes-dashboard.js';
@@ -36,6 +37,9 @@ function errorResponse(error: unknown, node: FakeNode, c: NodeContext): Response
   return internalError();
 }
 
+/** Real AISBF serves these requests on paths for which the fake has only other methods. */
+const HAS_MORE_METHODS = /^GET \/mcp$|^(GET|POST) \/dashboard\/api\/.+\/(reorder|usage|manual-disable|coderai-token)$/;
+
 function addFallbackRoutes(app: Hono<NodeHonoEnv>): void {
   const methods = new Map<string, Set<string>>();
   for (const { path, method } of app.routes) {
@@ -44,9 +48,16 @@ function addFallbackRoutes(app: Hono<NodeHonoEnv>): void {
   // Real AISBF knows this path for POST only, so a GET gets 405. The fake does not implement the POST.
   methods.set('/api/providers', new Set(['POST']));
   for (const [path, allowed] of methods) {
-    app.all(path, () => Response.json({ detail: 'Method Not Allowed' }, { status: 405, headers: { allow: [...allowed].join(', ') } }));
+    app.all(path, ({ req }) => {
+      const response = Response.json({ detail: 'Method Not Allowed' }, { status: 405, headers: { allow: [...allowed].join(', ') } });
+      return HAS_MORE_METHODS.test(`${req.method} ${req.path}`) ? notImplemented(response) : response;
+    });
   }
-  app.all('*', () => Response.json({ detail: 'Not found' }, { status: 404 }));
+  app.all('*', ({ req }) => {
+    const response = Response.json({ detail: 'Not found' }, { status: 404 });
+    // The fake lacks a version path only if its release does.
+    return req.path.endsWith('/version') ? response : notImplemented(response);
+  });
 }
 
 const skipSchema = z.object({ hosts: z.array(z.string()), ms: z.number() });

@@ -3,6 +3,7 @@ import type { Hono } from 'hono';
 import { methodOrder } from './method-order.js';
 import type { FakeNode } from './node.js';
 import type { NodeContext, NodeHonoEnv } from './node-context.js';
+import { notImplemented } from './not-implemented.js';
 import { endCooldown } from './provider-state.js';
 import { addUserConfigRoutes } from './routes-saving.js';
 import { readSession, type SessionData, sessionCookie } from './session-cookie.js';
@@ -99,7 +100,9 @@ export function dashboardRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
   app.get('/dashboard/response-cache/stats', (c) => behindLogin(c, (session) => json(statistics(node, session))));
   // A 405 response lists this route's methods in its Allow header. Each real process has its own order, which `methodOrder` imitates.
   const studioMethods = [...methodOrder(STUDIO_ROUTE.methods, node.options.port)];
-  app.on(studioMethods, STUDIO_ROUTE.path, (c) => behindLogin(c, () => Response.json({ detail: 'Not found' }, { status: 404 })));
+  app.on(studioMethods, STUDIO_ROUTE.path, (c) =>
+    behindLogin(c, () => notImplemented(Response.json({ detail: 'Not found' }, { status: 404 }))),
+  );
   app.post('/dashboard/api/provider/:id/manual-enable', (c) => enableProvider(node, c.req.param('id'), sessionOf(node, c)));
   addUserConfigRoutes(app, node, (c) => sessionOf(node, c));
   app.post('/dashboard/user/reload-config', (c) => behindLogin(c, (session) => reload(node, session)));

@@ -4,6 +4,7 @@ import { isObject, type JsonObject, stringOrEmpty } from './json.js';
 import { callTool, listTools } from './mcp-tools.js';
 import type { FakeNode } from './node.js';
 import type { NodeContext, NodeHonoEnv } from './node-context.js';
+import { notImplemented } from './not-implemented.js';
 
 const INITIALIZE_RESULT = {
   protocolVersion: '2024-11-05',
@@ -49,7 +50,8 @@ export function mcpRoutes(app: Hono<NodeHonoEnv>, node: FakeNode): void {
       return Response.json({ ...envelope, result: await callTool(node, name, objectOf(params['arguments']), isUserPath) });
     } catch (error) {
       if (!(error instanceof HttpError)) throw error;
-      return onError(`${error.status}: ${error.detail}`);
+      const response = onError(`${error.status}: ${error.detail}`);
+      return error.status === 501 ? notImplemented(response) : response;
     }
   }
 

@@ -4,6 +4,7 @@ import type { UserConfigKind } from './database.js';
 import { messageOf } from './http-error.js';
 import type { FakeNode } from './node.js';
 import type { NodeContext, NodeHonoEnv } from './node-context.js';
+import { notImplemented } from './not-implemented.js';
 import type { SessionData } from './session-cookie.js';
 
 const KINDS: readonly UserConfigKind[] = ['provider', 'rotation', 'autoselect'];
@@ -15,7 +16,7 @@ const jsonResult = (status: number, error?: string): Response =>
 function userIdOrErrorResponse(session: SessionData | undefined): number | Response {
   if (session === undefined) return jsonResult(401, 'Not authenticated');
   const { user_id } = session;
-  return typeof user_id === 'number' ? user_id : jsonResult(501, 'The fake saves for users of the database only');
+  return typeof user_id === 'number' ? user_id : notImplemented(jsonResult(501, 'The fake saves for users of the database only'));
 }
 
 async function save(node: FakeNode, c: NodeContext, kind: UserConfigKind, userId: number): Promise<Response> {

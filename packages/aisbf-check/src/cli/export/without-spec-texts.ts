@@ -85,7 +85,7 @@ function anonymousResult(result: TestResult, alias: Aliases, aliasIfSpecRequest:
       ...(Array.isArray(unmetExpectations) && {
         unmetExpectations: unmetExpectations
           .filter(isMap)
-          .map((unmet) => ({ ...unmet, expectation: alias.value(String(unmet['expectation'])) })),
+          .map((unmet) => ({ ...omit(unmet, ['conditions']), expectation: alias.value(String(unmet['expectation'])) })),
       }),
     },
   };

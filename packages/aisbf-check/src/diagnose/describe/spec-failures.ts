@@ -1,5 +1,5 @@
-import { uniq, uniqBy } from 'es-toolkit';
-import { casesWithIds, hasCode, isFailedCase } from '../../judge/result-queries.js';
+import { omit, uniq } from 'es-toolkit';
+import { casesWithIds, groupedBy, hasCode, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import type { Finding, SpecFailure } from '../../model/finding.js';
@@ -21,9 +21,14 @@ export function specFailuresIn(view: RunView, ids: readonly CaseId[]): Pick<Find
       (testCase.verdict.data.unmetExpectations ?? [])
         // A delay has been cleared of this machine's own pauses only if it decided the result.
         .filter(({ isLate }) => !(isLate && wasBusy) || hasCode(testCase, 'too-slow'))
-        .map(({ expectation, status }) => ({ spec: testCase.cell.part ?? '', expectation, ...(status !== undefined && { status }) })),
+        .map((unmet) => ({ spec: testCase.cell.part ?? '', ...omit(unmet, ['isLate']) })),
     );
-  return failures.length === 0 ? {} : { unmet: uniqBy(failures, (failure) => JSON.stringify(failure)) };
+  const groups = groupedBy(failures, ({ spec, expectation, status }) => JSON.stringify([spec, expectation, status]));
+  const unmet = [...groups.values()].flatMap((group) => {
+    const conditions = uniq(group.flatMap((failure) => failure.conditions ?? []));
+    return group.slice(0, 1).map((first) => ({ ...first, ...(conditions.length > 0 && { conditions }) }));
+  });
+  return unmet.length === 0 ? {} : { unmet };
 }
 
 export const expectationName = ({ spec, expectation }: SpecFailure): string => `"${expectation}" of "${spec}"`;

@@ -21,6 +21,7 @@ const TOOL_SKIP_REASONS: readonly unknown[] = [
   'not-in-response',
   'slow-pattern',
   'unscripted',
+  'fake-node',
 ];
 
 const probesOf = ({ verdict }: JudgedCase, { seen }: RunView): readonly Observation[] =>

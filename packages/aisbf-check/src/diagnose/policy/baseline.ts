@@ -29,10 +29,19 @@ function isWorse({ severity, specs = [] }: Finding, earlier: readonly Known[]): 
 /** All server errors count as one failure, because the same outage gives 500 on one day and 503 on the next. */
 const failureKey = ({ spec, expectation, status = 0 }: SpecFailure): string => JSON.stringify([spec, expectation, Math.min(status, 500)]);
 
-/** The JSON document of an earlier version names no expectations, and so covers all of them. */
-function newExpectations({ unmet = [] }: Finding, earlier: readonly Known[]): readonly SpecFailure[] {
-  const known = new Set(earlier.flatMap((one) => one.unmet ?? unmet.filter(({ spec }) => one.specs?.includes(spec))).map(failureKey));
-  return unmet.filter((failure) => !known.has(failureKey(failure)));
+/** Names what fails now and did not then. The JSON of an earlier version names no expectations or no conditions, and so covers all. */
+function newExpectations({ unmet = [] }: Finding, earlier: readonly Known[]): readonly string[] {
+  const known = earlier.flatMap((one) => one.unmet ?? unmet.filter(({ spec }) => one.specs?.includes(spec)));
+  return unmet.flatMap((failure) => {
+    const { conditions = [] } = failure;
+    const before = known.filter((one) => failureKey(one) === failureKey(failure));
+    if (before.length === 0) return expectationName(failure);
+    const added = difference(
+      conditions,
+      before.flatMap((one) => one.conditions ?? conditions),
+    );
+    return added.map((condition) => `${expectationName(failure)} (${condition})`);
+  });
 }
 
 function testName({ ctx }: RunView, { cell }: JudgedCase): string {
@@ -43,7 +52,7 @@ function testName({ ctx }: RunView, { cell }: JudgedCase): string {
 
 /**
  * Marks the findings that the baseline already had as waived: they stay listed, but do not fail the run. A finding is not marked if it became
- * worse, if a further test or expectation fails, or if it was already waived in the baseline.
+ * worse, if a further test or condition fails, or if it was already waived in the baseline.
  * @param run the results that the findings explain. An unfinished run has none
  */
 export function applyBaseline(
@@ -68,7 +77,7 @@ export function applyBaseline(
       run &&
       baseline.view &&
       newFailuresOf(run.view, finding, casesWithIds(run.view, ids), baseline.view).map((test) => testName(run.view, test));
-    const uncovered = [...newExpectations(finding, earlier).map(expectationName), ...(tests ?? [])];
+    const uncovered = [...newExpectations(finding, earlier), ...(tests ?? [])];
     if (uncovered.length > 0) return withUncovered(finding, 'baseline', uncovered);
     const today = now.toISOString().slice(0, 'YYYY-MM-DD'.length);
     return { ...finding, waived: { reason: 'it is not new', expires: today, baseline: baseline.name } };

@@ -1,6 +1,8 @@
 import { uniq, uniqBy } from 'es-toolkit';
 import { z } from 'zod';
-import { groupedBy } from '../../judge/result-queries.js';
+import { interpretResponse } from '../../contracts/reading.js';
+import { isUnidentified } from '../../contracts/refusals.js';
+import { groupedBy, isFailedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Finding, Suspect } from '../../model/finding.js';
 import type { Spec, SpecWarning } from '../../model/spec.js';
@@ -10,7 +12,9 @@ import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
 import type { Claim } from '../rule.js';
 
 const storedWarnings = z
-  .array(z.object({ line: z.number(), column: z.number(), message: z.string(), cause: z.literal('call-ids').exactOptional() }))
+  .array(
+    z.object({ line: z.number(), column: z.number(), message: z.string(), cause: z.enum(['call-ids', 'unknown-token']).exactOptional() }),
+  )
   .catch([]);
 
 export const warningsIn = ({ data }: JudgedCase['verdict']): readonly SpecWarning[] =>
@@ -29,11 +33,25 @@ interface UnclearLine {
   readonly isAboutCallIds: boolean;
 }
 
+/** True if the refusal that this test warns of also failed a test of its node or identity, whose finding then names the cause. */
+function isRefusalReported(view: RunView, { cell, verdict }: JudgedCase): boolean {
+  if (!warningsIn(verdict).some(({ cause }) => cause === 'unknown-token')) return false;
+  return view.cells.some(
+    (other) =>
+      isFailedCase(other) &&
+      (other.cell.identity === cell.identity || cell.node === undefined || other.cell.node === cell.node) &&
+      other.verdict.evidence
+        .flatMap((key) => view.seen.get(key) ?? [])
+        .some(({ question, outcome }) => isUnidentified(interpretResponse(question, outcome).refusal)),
+  );
+}
+
 function unclearLines(view: RunView): readonly UnclearLine[] {
   const warnings = (view.ctx.cluster.specs ?? []).flatMap((spec) => {
     const cases = casesBySpec(view).get(spec.name);
     if (cases === undefined || spec.skip !== undefined) return [];
-    return warningsOfSpec(spec, cases).map(({ line, message, cause }) => ({
+    const unreported = cases.filter((testCase) => !isRefusalReported(view, testCase));
+    return warningsOfSpec(spec, unreported).map(({ line, message, cause }) => ({
       cause,
       name: spec.name,
       place: `${spec.file}:${line}`,

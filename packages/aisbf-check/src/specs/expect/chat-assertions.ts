@@ -6,7 +6,17 @@ import type { HttpRequest } from '../../model/probe-request.js';
 import type { ExpectedOf, Matcher } from '../../model/spec.js';
 import { fillExpression, fillMatcher, fillText, type Variables } from '../variables.js';
 import { evaluateBan, evaluateOtherCalls, evaluateRequiredCall } from './expected-calls.js';
-import { allOf, type Evaluation, evaluateMatcher, evaluateTime, MET, metWithWarning, mismatch, undecided } from './mismatch.js';
+import {
+  allOf,
+  type Evaluation,
+  evaluateMatcher,
+  evaluateTime,
+  MET,
+  metWithWarning,
+  mismatch,
+  undecided,
+  withConditions,
+} from './mismatch.js';
 import { evaluateSchema } from './schema-assertion.js';
 import { evaluateSelected } from './selected-value.js';
 import { evaluateAgainstTool } from './tool-calls.js';
@@ -42,14 +52,15 @@ function evaluateToolCall(completion: Completion, expected: ExpectedOf<'toolCall
   const { request, http, variables } = completion;
   const name = fillText(expected.name, variables);
   const { toolCalls } = completionDetails(http);
-  if (!toolCalls.some((call) => call.name === name)) return mismatch(`a call of ${name}`, describeAnswer(completion));
+  if (!toolCalls.some((call) => call.name === name))
+    return withConditions(mismatch(`a call of ${name}`, describeAnswer(completion)), [`a call of ${expected.name}`]);
   return allOf([...toolCalls.map((call) => evaluateAgainstTool(call, request)), evaluateRequiredCall(toolCalls, expected, variables)]);
 }
 
 function evaluateJsonContent(completion: Completion, expected: ExpectedOf<'contentSchema' | 'contentJson'>): Evaluation {
   const { meaning, variables } = completion;
   const answer = parsedOrUndefined(meaning.text ?? '');
-  if (answer === undefined) return mismatch('JSON content', describeAnswer(completion));
+  if (answer === undefined) return withConditions(mismatch('JSON content', describeAnswer(completion)), ['is JSON']);
   if (expected.kind === 'contentSchema') return evaluateSchema('content', answer, expected.schema);
   const expression = fillExpression(expected.expression, variables);
   return evaluateSelected(`${expression} in the answer`, expression, answer, fillMatcher(expected.matcher, variables));
@@ -65,9 +76,12 @@ function evaluateAnsweredBy({ meaning, request }: Completion, allowed: readonly 
 /** Requires that only allowed providers served the chat, and that the route cannot reach any other provider. */
 function evaluateServedBy({ meaning: { servedBy }, members }: Completion, allowed: readonly string[]): Evaluation {
   const expected = `only the providers ${allowed.join(', ')}`;
-  if (servedBy !== undefined && !allowed.includes(servedBy)) return mismatch(expected, `a response from ${servedBy}`);
   const forbidden = (members ?? []).filter((provider) => !allowed.includes(provider));
-  if (forbidden.length > 0) return mismatch(expected, `a route that may also reach ${forbidden.join(', ')}`);
+  const unwantedMembers = forbidden.map((provider) => `no member ${provider}`);
+  if (servedBy !== undefined && !allowed.includes(servedBy))
+    return withConditions(mismatch(expected, `a response from ${servedBy}`), [`no response from ${servedBy}`, ...unwantedMembers]);
+  if (forbidden.length > 0)
+    return withConditions(mismatch(expected, `a route that may also reach ${forbidden.join(', ')}`), unwantedMembers);
   if (servedBy !== undefined || members !== undefined) return MET;
   return undecided('the response does not name its provider, and no declared identity can list the members of this route');
 }
@@ -117,7 +131,12 @@ export function evaluateCompletion(completion: Completion, expected: ExpectedOfC
       return evaluateMatcher('the finish reason', { value: finishReason, exists: true }, fillMatcher(expected.matcher, variables));
     }
     case 'noToolCall':
-      return completionDetails(http).toolCalls.length === 0 ? MET : mismatch('no tool call', describeAnswer(completion));
+      return completionDetails(http).toolCalls.length === 0
+        ? MET
+        : withConditions(
+            mismatch('no tool call', describeAnswer(completion)),
+            completionDetails(http).toolCalls.map(({ name }) => `no call of ${name}`),
+          );
     case 'answeredBy':
       return evaluateAnsweredBy(completion, expected.providers);
     case 'servedBy':

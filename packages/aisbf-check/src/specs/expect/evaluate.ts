@@ -6,10 +6,11 @@ import type { ProbeRequest } from '../../model/probe-request.js';
 import type { Expected } from '../../model/spec.js';
 import { fillExpression, fillMatcher, type Variables } from '../variables.js';
 import { evaluateCompletion } from './chat-assertions.js';
-import { type Evaluation, evaluateTime, undecided } from './mismatch.js';
+import { type Evaluation, evaluateTime, undecided, withConditions } from './mismatch.js';
 import { evaluateBody, evaluateHeader } from './response-assertions.js';
 import { alignWithRows } from './sql-literals.js';
 import { evaluateStatusOf } from './status.js';
+import { unmetConditions } from './unmet-conditions.js';
 
 export interface Observed {
   readonly request: ProbeRequest;
@@ -70,8 +71,15 @@ function evaluateByKind(expected: ExpectedOfResponse, observed: Observed): Evalu
   }
 }
 
+function evaluateWithConditions(expected: ExpectedOfResponse, observed: Observed): Evaluation {
+  const evaluation = evaluateByKind(expected, observed);
+  if (evaluation.kind !== 'mismatch' || !('matcher' in expected)) return evaluation;
+  const conditions = unmetConditions(expected.matcher, (matcher) => evaluateByKind({ ...expected, matcher }, observed));
+  return withConditions(evaluation, conditions);
+}
+
 /** A pure function whose result is plain JSON. */
 export function evaluate(expected: ExpectedOfResponse, observed: Observed): Evaluation {
-  const evaluation = orSlowPattern(() => evaluateByKind(expected, observed));
+  const evaluation = orSlowPattern(() => evaluateWithConditions(expected, observed));
   return evaluation instanceof SlowPatternError ? undecided(evaluation.message, 'slow-pattern') : evaluation;
 }

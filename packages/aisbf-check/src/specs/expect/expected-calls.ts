@@ -1,9 +1,10 @@
 import type { ToolCall } from '../../contracts/completion-details.js';
 import type { ExpectedCall, ExpectedOf, Matcher } from '../../model/spec.js';
 import { fillExpression, fillMatcher, fillText, type Variables } from '../variables.js';
-import { allOf, type Evaluation, MET, metWithWarning, mismatch } from './mismatch.js';
+import { allOf, type Evaluation, MET, metWithWarning, mismatch, withConditions } from './mismatch.js';
 import { evaluateSelected } from './selected-value.js';
 import { argumentsOf } from './tool-calls.js';
+import { unmetConditions } from './unmet-conditions.js';
 import { quote } from './values.js';
 
 const describeCall = (call: ToolCall): string => `a call of ${call.name} with ${quote(argumentsOf(call) ?? call.arguments)}`;
@@ -16,7 +17,17 @@ function evaluateArgument(call: ToolCall, template: string, matcher: Matcher, va
 }
 
 const evaluateArguments = (call: ToolCall, expected: ExpectedCall, variables: Variables): Evaluation =>
-  allOf(Object.entries(expected.arguments ?? {}).map(([template, matcher]) => evaluateArgument(call, template, matcher, variables)));
+  allOf(
+    Object.entries(expected.arguments ?? {}).map(([template, matcher]) => {
+      const test = (part: Matcher): Evaluation => evaluateArgument(call, template, part, variables);
+      const evaluation = test(matcher);
+      const conditions = evaluation.kind === 'mismatch' ? unmetConditions(matcher, test) : [];
+      return withConditions(
+        evaluation,
+        conditions.map((condition) => `${template} ${condition}`),
+      );
+    }),
+  );
 
 /** Gives each item a call of its own (bipartite matching). An earlier item moves to another call if a later one needs its call. */
 function assignCalls(
@@ -48,7 +59,9 @@ export function evaluateRequiredCall(allCalls: readonly ToolCall[], expected: Ex
   const owners = assignCalls(items, calls, variables);
   const closest = calls.find((call) => owners.get(call) === expected) ?? calls.find((call) => !owners.has(call));
   if (closest !== undefined) return evaluateArguments(closest, expected, variables);
-  return mismatch(`another call of ${name}`, `only ${calls.map(describeCall).join(' and ')}`);
+  return withConditions(mismatch(`another call of ${name}`, `only ${calls.map(describeCall).join(' and ')}`), [
+    `another call of ${expected.name}`,
+  ]);
 }
 
 export function evaluateBan(call: ToolCall, ban: ExpectedCall, variables: Variables): Evaluation {
@@ -56,7 +69,10 @@ export function evaluateBan(call: ToolCall, ban: ExpectedCall, variables: Variab
   const unmet = Object.entries(ban.arguments ?? {}).filter(
     ([template, matcher]) => evaluateArgument(call, template, matcher, variables).kind !== 'met',
   );
-  if (unmet.length === 0) return mismatch(`no call of ${call.name}${ban.arguments ? ' with such arguments' : ''}`, describeCall(call));
+  if (unmet.length === 0)
+    return withConditions(mismatch(`no call of ${call.name}${ban.arguments ? ' with such arguments' : ''}`, describeCall(call)), [
+      `no call of ${ban.name}`,
+    ]);
   // A misspelt argument or a value of another type would let every call pass. The rules of `not` notice both.
   const negated = allOf(unmet.map(([template, matcher]) => evaluateArgument(call, template, { not: matcher }, variables)));
   return negated.kind === 'mismatch' ? metWithWarning(`this may not forbid what you mean: the call has ${negated.received}`) : negated;
@@ -65,8 +81,12 @@ export function evaluateBan(call: ToolCall, ban: ExpectedCall, variables: Variab
 export function evaluateOtherCalls(calls: readonly ToolCall[], { names }: ExpectedOf<'noOtherToolCall'>, variables: Variables): Evaluation {
   const allowed = names.map((name) => fillText(name, variables));
   const callsOf = (tool: string): readonly ToolCall[] => calls.filter(({ name }) => name === tool);
-  const surplus = calls.find((call) => callsOf(call.name).length > allowed.filter((name) => name === call.name).length);
+  const surplusCalls = calls.filter((call) => callsOf(call.name).length > allowed.filter((name) => name === call.name).length);
+  const [surplus] = surplusCalls;
   if (surplus === undefined) return MET;
   const { length } = callsOf(surplus.name);
-  return mismatch(`no call other than ${allowed.join(', ')}`, length === 1 ? describeCall(surplus) : `${length} calls of ${surplus.name}`);
+  return withConditions(
+    mismatch(`no call other than ${allowed.join(', ')}`, length === 1 ? describeCall(surplus) : `${length} calls of ${surplus.name}`),
+    surplusCalls.map(({ name }) => `no further call of ${name}`),
+  );
 }

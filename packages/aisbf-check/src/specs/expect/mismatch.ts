@@ -15,6 +15,8 @@ export interface Mismatch {
   readonly kind: 'mismatch';
   readonly expected: string;
   readonly received: string;
+  /** The parts of the expectation that failed, if it has parts. */
+  readonly conditions?: readonly string[];
   /** Both values, if a diff helps to compare them. */
   readonly diff?: { readonly expected: Json; readonly received: Json };
   /** Set if the response came too late: the measured time and the limit. The diagnosis ignores lateness if this machine was busy. */
@@ -34,6 +36,7 @@ export interface Undecided {
     | 'nobody-to-compare-with'
     | 'busy'
     | 'slow-pattern'
+    | 'fake-node'
     | 'unscripted';
   /** The reason as a sentence for the user. */
   readonly why: string;
@@ -45,9 +48,16 @@ export const MET: Met = { kind: 'met' };
 
 export const metWithWarning = (warning: string | undefined): Met => (warning === undefined ? MET : { kind: 'met', warning });
 
-/** Returns the first evaluation that is not met, or else the first with a warning. */
-export const allOf = (evaluations: readonly Evaluation[]): Evaluation =>
-  evaluations.find(({ kind }) => kind !== 'met') ?? evaluations.find((evaluation) => 'warning' in evaluation) ?? MET;
+/** Returns the first evaluation that is not met, or else the first with a warning. A mismatch gets the conditions of all. */
+export function allOf(evaluations: readonly Evaluation[]): Evaluation {
+  const first = evaluations.find(({ kind }) => kind !== 'met') ?? evaluations.find((evaluation) => 'warning' in evaluation) ?? MET;
+  return withConditions(first, evaluations.flatMap(conditionsIn));
+}
+
+export const conditionsIn = (evaluation: Evaluation): readonly string[] => (evaluation.kind === 'mismatch' && evaluation.conditions) || [];
+
+export const withConditions = (evaluation: Evaluation, conditions: readonly string[]): Evaluation =>
+  evaluation.kind === 'mismatch' && conditions.length > 0 ? { ...evaluation, conditions: [...new Set(conditions)] } : evaluation;
 
 export const mismatch = (expected: string, received: string): Mismatch => ({ kind: 'mismatch', expected, received });
 

@@ -10,7 +10,7 @@ import type { Json } from '../../model/test-result.js';
 import { DROPPED_HEADERS } from '../../record/redact.js';
 import { fillExpression, fillMatcher, type Variables } from '../variables.js';
 import { conditionsOf, isNumeric, levelsOf, testMatcher } from './matchers.js';
-import { type Evaluation, evaluateMatcher, MET, metWithWarning, mismatch, undecided } from './mismatch.js';
+import { type Evaluation, evaluateMatcher, MET, metWithWarning, mismatch, undecided, withConditions } from './mismatch.js';
 import { evaluateSchema } from './schema-assertion.js';
 import { describeExpected, evaluateSelected, statesExistence } from './selected-value.js';
 import { lengthOf } from './values.js';
@@ -74,9 +74,13 @@ function evaluateTtl(value: Json, matcher: Matcher): Evaluation {
 function evaluateShippedSchema({ schemas, response }: ResponseToEvaluate, name: string): Evaluation {
   const schema = schemas[name];
   if (schema === undefined) return undecided(`this release has no schema ${name}`);
-  const [issue] = schema.safeParse(jsonIn(response)).error?.issues ?? [];
+  const issues = schema.safeParse(jsonIn(response)).error?.issues ?? [];
+  const [issue] = issues;
   if (issue === undefined) return MET;
-  return mismatch(`a body that fits the schema ${name}`, `${issue.path.join('.') || 'the body'}: ${issue.message}`);
+  return withConditions(
+    mismatch(`a body that fits the schema ${name}`, `${issue.path.join('.') || 'the body'}: ${issue.message}`),
+    issues.map(({ path }) => path.filter((key) => typeof key === 'string').join('.') || 'the body'),
+  );
 }
 
 function evaluateReceivedPart(input: ResponseToEvaluate, expected: ExpectedOfBody): Evaluation {
@@ -103,10 +107,12 @@ function evaluateReceivedPart(input: ResponseToEvaluate, expected: ExpectedOfBod
       return evaluateTtl(toJson(json), fillMatcher(expected.matcher, variables));
     case 'schema':
       return json === undefined
-        ? mismatch('a JSON body', describeNonJson(response))
+        ? withConditions(mismatch('a JSON body', describeNonJson(response)), ['is JSON'])
         : evaluateSchema('a body', toJson(json), expected.schema);
     case 'shippedSchema':
-      return json === undefined ? mismatch('a JSON body', describeNonJson(response)) : evaluateShippedSchema(input, expected.name);
+      return json === undefined
+        ? withConditions(mismatch('a JSON body', describeNonJson(response)), ['is JSON'])
+        : evaluateShippedSchema(input, expected.name);
   }
 }
 

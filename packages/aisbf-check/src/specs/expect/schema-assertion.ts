@@ -2,8 +2,8 @@ import { missingField } from '../../engine/missing-fields.js';
 import { isJsonList, isJsonObject } from '../../model/json-value.js';
 import type { JsonSchema } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
-import { compileJsonSchema, describeViolation } from '../json-schema.js';
-import { type Evaluation, metWithWarning, mismatch } from './mismatch.js';
+import { compileJsonSchema, describeViolation, violatedRule } from '../json-schema.js';
+import { type Evaluation, metWithWarning, mismatch, withConditions } from './mismatch.js';
 import { lengthOf, mapTexts, quote, typeNameOf } from './values.js';
 
 /** JSON Schema ignores a property that the value lacks, and the keywords of maps if the value is no map. */
@@ -28,9 +28,13 @@ function ignoredPartOf(schema: Json | undefined, values: readonly Json[]): strin
 /** @param label names the value in the message, such as `a body` */
 export function evaluateSchema(label: string, value: Json, schema: JsonSchema): Evaluation {
   const validate = compileJsonSchema(schema);
-  const [violation] = validate(mapTexts(value, (text) => text.normalize()));
+  const violations = validate(mapTexts(value, (text) => text.normalize()));
+  const [violation] = violations;
   if (schema === true || lengthOf(schema) === 0)
     return metWithWarning('the schema is empty, so it accepts everything: add type or required');
   if (violation === undefined) return metWithWarning(ignoredPartOf(schema, [value]));
-  return mismatch(`${label} that fits the schema`, `${quote(value)} (${describeViolation(violation)})`);
+  return withConditions(
+    mismatch(`${label} that fits the schema`, `${quote(value)} (${describeViolation(violation)})`),
+    violations.map(violatedRule),
+  );
 }

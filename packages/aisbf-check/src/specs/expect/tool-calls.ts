@@ -5,8 +5,8 @@ import { orSlowPattern, SlowPatternError } from '../../contracts/user-pattern.js
 import type { HttpRequest } from '../../model/probe-request.js';
 import { REDACTED } from '../../model/redacted.js';
 import { messageOf } from '../../record/record-error.js';
-import { compileJsonSchema, describeViolation } from '../json-schema.js';
-import { allOf, type Evaluation, MET, metWithWarning, mismatch } from './mismatch.js';
+import { compileJsonSchema, describeViolation, violatedRule } from '../json-schema.js';
+import { allOf, type Evaluation, MET, metWithWarning, mismatch, withConditions } from './mismatch.js';
 import { parsedOrUndefined, quote } from './values.js';
 
 const toolSchema = z.object({ function: z.object({ name: z.string(), parameters: z.record(z.string(), z.json()).catch({}) }) });
@@ -18,16 +18,25 @@ export const argumentsOf = (call: ToolCall) => parsedOrUndefined(call.arguments 
 
 export function evaluateAgainstTool(call: ToolCall, { body }: HttpRequest): Evaluation {
   const values = argumentsOf(call);
-  if (values === undefined) return mismatch(`a call of ${call.name} with JSON arguments`, quote(call.arguments));
+  if (values === undefined)
+    return withConditions(mismatch(`a call of ${call.name} with JSON arguments`, quote(call.arguments)), [
+      `${call.name} has JSON arguments`,
+    ]);
   const tools = offeredTools(body);
   if (tools.length === 0) return MET;
   const tool = tools.find(({ name }) => name === call.name);
   if (tool === undefined)
-    return mismatch(`a call of an offered tool (${tools.map(({ name }) => name).join(', ')})`, `a call of ${call.name}`);
+    return withConditions(mismatch(`a call of an offered tool (${tools.map(({ name }) => name).join(', ')})`, `a call of ${call.name}`), [
+      `no call of ${call.name}`,
+    ]);
   try {
-    const [violation] = compileJsonSchema(tool.parameters, { ignoresUnknownKeywords: true })(values);
+    const violations = compileJsonSchema(tool.parameters, { ignoresUnknownKeywords: true })(values);
+    const [violation] = violations;
     if (violation === undefined) return MET;
-    return mismatch(`arguments that fit the parameters of ${call.name}`, `${quote(values)} (${describeViolation(violation)})`);
+    return withConditions(
+      mismatch(`arguments that fit the parameters of ${call.name}`, `${quote(values)} (${describeViolation(violation)})`),
+      violations.map((one) => `in ${call.name}, ${violatedRule(one)}`),
+    );
   } catch (error) {
     if (error instanceof SlowPatternError) throw error;
     return metWithWarning(

@@ -24,6 +24,14 @@ function warnOfCutAtComma(map: Field): void {
   }
 }
 
+/** A YAML block (`|` or `>`) keeps its last line break, and `|` also those between alternatives. A typed `\n` is meant. */
+export function warnOfLineBreak(field: Field, pattern: string): void {
+  if (!/\S\s*\n$|\|\n|\n\|/.test(pattern) || field.location.text.includes('\\n')) return;
+  field.warnAsUnclear(
+    'the YAML block puts a line break into this pattern, so it matches only a text with that line break. Write the pattern on one line, in single quotes',
+  );
+}
+
 function leavesOf(field: Field): readonly Field[] {
   if (Array.isArray(field.value)) return field.items.flatMap(leavesOf);
   return field.keys.length === 0 ? [field] : field.keys.flatMap((key) => leavesOf(field.get(key)));

@@ -37,8 +37,10 @@ function whyNoRequest(value: unknown): string {
   if (Array.isArray(value)) return 'it is a list. Keep one request, or write messages: { file: PATH } for a list of messages';
   if (!isMap(value)) return 'it must be a map with model and messages';
   if ('choices' in value) return 'it is a response';
+  if (JSON.stringify(value).includes('"postData":') || (isMap(value['log']) && 'entries' in value['log']))
+    return "it is a HAR file. Save the body of one request, for example with jq -r '.log.entries[0].request.postData.text'";
   const wrapper = Object.keys(value).find((key) => /"messages\\?":/.test(JSON.stringify(value[key])));
-  return wrapper === undefined ? 'it has no messages' : `keep only the request that is under ${wrapper}`;
+  return wrapper === undefined ? 'it has no messages' : `keep only the request that is under "${wrapper}"`;
 }
 
 /** Reads the body of a chat request as an application logs it, without the `overridden` fields. */

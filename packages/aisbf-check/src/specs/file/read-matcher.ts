@@ -6,7 +6,7 @@ import { patternSource } from '../../contracts/user-pattern.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
 import type { JsonType, Matcher } from '../../model/spec.js';
 import type { Json } from '../../model/test-result.js';
-import { warnOfChangedNumbers, warnOfCutTexts } from './as-typed.js';
+import { warnOfChangedNumbers, warnOfCutTexts, warnOfLineBreak } from './as-typed.js';
 import type { Field } from './field.js';
 import { conditionsSchema } from './spec-schema.js';
 import { isMap, withVariablePlaceholders } from './variables.js';
@@ -74,6 +74,7 @@ export function checkExpression(expression: string, report: (message: string) =>
 }
 
 export function checkPattern(field: Field, pattern: string): void {
+  warnOfLineBreak(field, pattern);
   try {
     new RegExp(patternSource(withVariablePlaceholders(pattern)));
   } catch (error) {

@@ -1,0 +1,60 @@
+import { jsonIn } from '../../contracts/captured-value.js';
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
+import { isUnidentified, refusalText } from '../../contracts/refusals.js';
+import { toJson } from '../../engine/json.js';
+import { isJsonList, isJsonObject } from '../../model/json-value.js';
+import type { SpecStep } from '../../model/spec.js';
+import type { Json } from '../../model/test-result.js';
+import type { StepCall } from '../step-call.js';
+import { type Evaluation, MET, metWithWarning } from './mismatch.js';
+import { quote } from './values.js';
+
+// A response can have the expected status and still report an error that the spec is not about.
+
+/** True if the step says which error it expects. */
+const statesError = ({ expect }: SpecStep): boolean =>
+  expect.some((expected) => {
+    const readsError = expected.kind === 'body' || (expected.kind === 'json' && /error|detail/i.test(expected.expression));
+    return readsError && 'matcher' in expected && ['equals', 'contains', 'matches', 'oneOf'].some((name) => name in expected.matcher);
+  });
+
+/** Tests that a node knew the identity that it rejected. */
+export function evaluateRejectedToken(
+  { spec, step, identity }: StepCall,
+  { request, reading: { refusal } }: ExchangeWithResponse,
+): Evaluation {
+  if (refusal === undefined || !isUnidentified(refusal) || request.bearer.kind !== 'identity') return MET;
+  const hasOwnToken = Object.keys(request.headers ?? {}).some((name) => name.toLowerCase() === 'authorization');
+  const mayHaveRevoked = spec.steps.slice(0, spec.steps.indexOf(step)).some(({ effect }) => effect === 'mutates');
+  if (hasOwnToken || mayHaveRevoked || statesError(step)) return MET;
+  return {
+    kind: 'met',
+    cause: 'unknown-token',
+    warning: `the node did not recognise the token of "${identity}" and said ${refusalText(refusal)}, so the rights of "${identity}" were not tested. Check the token, or expect that error under json`,
+  };
+}
+
+/** JSON-RPC has `error`, a failed MCP tool has `result.isError` or `result.error`, and the dashboard has `success: false`. */
+function errorIn(reply: Json | undefined): Json | undefined {
+  if (!isJsonObject(reply)) return undefined;
+  const { error, isError, success, result } = reply;
+  return error || (isError === true || success === false ? reply : errorIn(result));
+}
+
+export function evaluateErrorInBody({ spec, step }: StepCall, { request, http }: ExchangeWithResponse): Evaluation {
+  if (http.status >= 300 || request.chat !== undefined || spec.cleanup.includes(step) || !/"(error|isError|success)"/.test(http.body))
+    return MET;
+  const readsError = step.expect.some(
+    (expected) =>
+      (expected.kind === 'json' && /error|success/i.test(expected.expression) && expected.matcher.exists !== false) ||
+      (expected.kind === 'schema' && JSON.stringify(expected.schema).includes('"error"')),
+  );
+  if (readsError || statesError(step)) return MET;
+  const body = toJson(jsonIn(http));
+  const replies = isJsonList(body) ? body.filter((item) => isJsonObject(item) && 'jsonrpc' in item) : [body];
+  const error = replies.map(errorIn).find(Boolean);
+  if (error === undefined) return MET;
+  return metWithWarning(
+    `the status is ${http.status}, but the body reports the error ${quote(error)}. Correct the request, or expect that error under json`,
+  );
+}
