@@ -52,7 +52,7 @@ describe.each(['diagnose', 'gate'])('%s', (command) => {
     expect(ran.exitCode).toBe(2);
     const { stdout } = await place.run(command, '--cluster', file);
     expect(stdout.replace(/\s+/g, ' ')).toMatch(
-      /^INCONCLUSIVE \[one node only\] The required check node-models has no result: .*add identities/,
+      /^INCONCLUSIVE \[one node only\] The required check "node-models" has no result .*add identities/,
     );
   });
 
@@ -80,7 +80,7 @@ describe('diagnose', () => {
     const ran = await place.run(command, '--cluster', file);
     expect(ran.exitCode).toBe(2);
     expect(ran.stdout.replace(/\s+/g, ' ')).toMatch(
-      /^INCONCLUSIVE \[one node only\] The required check shared-cache has no result: the cluster file has no Redis; add redis: \{ url: "\$\{REDIS_URL\}" \}\. Add that line to the cluster file/,
+      /^INCONCLUSIVE \[one node only\] The required check "shared-cache" has no result \(the cluster file has no Redis; add redis: \{ url: "\$\{REDIS_URL\}" \}\)\. Add that line to the cluster file/,
     );
   });
 
@@ -90,7 +90,7 @@ describe('diagnose', () => {
     const file = await place.write('c.yaml', `${tinyClusterFile([one])}routes: ["alpha/m"]\nrequire: [route-matrix]\n`);
     const ran = await place.run(command, '--cluster', file);
     expect(ran.exitCode).toBe(2);
-    expect(ran.stdout.replace(/\s+/g, ' ')).toContain('Run it with --allow spends: route-matrix needs that.');
+    expect(ran.stdout.replace(/\s+/g, ' ')).toContain('Run it with --allow spends.');
   });
 
   test('is inconclusive if a required check does not exist, and suggests the closest id', async () => {

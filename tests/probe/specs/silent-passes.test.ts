@@ -98,7 +98,7 @@ const CASES: Readonly<Record<string, readonly (readonly [keys: string, outcome: 
     [`each: { parts: [{ contains: [0x11] }] }\n  ${content('gate', '"{{parts}}"')}`, /^fail.*"0x11"/],
     [`${chat('gate')}expect: { json: { "choices[0].message.content": { contains: 1.10 } } }`, /^warn.*write '1.10'/],
     [echo('query: { v: 1.10 }\n  headers: { x-code: 007 }\n  expect: { json: { url: "/echo?v=1.10", code: "007" } }'), /^pass/],
-    [echo('json: { zip: 01234, price: 1.50 }'), /^warn: zip: YAML reads 01234 as the number 1234[^;]*$/],
+    [echo('json: { zip: 01234, price: 1.50 }'), /^warn: under "zip", YAML reads 01234 as the number 1234;[^;]*$/],
     [echo('json: { note: Hello, world }'), /^warn.*comma/],
     [echo('json: { note: Hello, world: null, other: }'), /^pass/],
     [content('gate', '\n      contains: booking number #4711'), /^warn.*cuts this text at the #/],

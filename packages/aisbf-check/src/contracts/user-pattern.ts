@@ -71,10 +71,10 @@ export function patternAdvice(pattern: string): string | undefined {
   const [, inner, flags = ''] = /^\/(.+)\/([gimsu]*)$/s.exec(patternSource(pattern)) ?? [];
   if (inner !== undefined) {
     const ignoreCase = flags.includes('i') ? ', ignoreCase: true' : '';
-    return `the slashes count as part of the pattern: write { matches: '${inner}'${ignoreCase} }, or [/] for a first slash that is meant`;
+    return `the slashes count as part of the pattern; write { matches: '${inner}'${ignoreCase} }, or [/] for a first slash that is meant`;
   }
   const [foreign] = /\\[AZz]|\\[pP]\{\w+\}|\[:[a-z]+:\]/.exec(pattern.replaceAll('\\\\', '')) ?? [];
-  if (foreign !== undefined) return `${foreign} is read as plain letters: write ^, $ or a class such as [a-z]`;
+  if (foreign !== undefined) return `${foreign} is read as plain letters; write ^, $ or a class such as [a-z]`;
   const [doubled] = /(?<!\\)\\\\[bdsw]/.exec(pattern) ?? [];
-  return doubled && `${doubled} looks for a backslash: outside double quotes, write ${doubled.slice(1)}, or [\\\\] for a backslash`;
+  return doubled && `${doubled} looks for a backslash; outside double quotes, write ${doubled.slice(1)}, or [\\\\] for a backslash`;
 }

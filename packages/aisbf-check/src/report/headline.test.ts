@@ -132,7 +132,7 @@ describe('exit code 2 names the check, why, and what to do', () => {
       'a budget',
       because('budget'),
       {},
-      'The required check shared-cache has no result: the budget is used up. Raise the budget in the cluster file',
+      'The required check "shared-cache" has no result (the budget is used up). Raise the budget in the cluster file',
     ],
     ['an interruption', because('interrupted'), {}, 'Run it again and let it finish.'],
     ['harm', because('would-trip-cooldown'), {}, 'Fix the earlier provider failure'],
@@ -140,13 +140,13 @@ describe('exit code 2 names the check, why, and what to do', () => {
       'an allowance that the verdict names',
       because('effect-not-allowed', { allow: 'mutates or spends' }),
       { require: ['shared-cache'], allow: [] },
-      'Run it with --allow mutates or --allow spends: shared-cache needs that.',
+      'Run it with --allow mutates or --allow spends.',
     ],
     [
       'an allowance that the check needs',
       because('effect-not-allowed'),
       { require: ['shared-cache'], allow: [] },
-      'Run it with --allow spends: shared-cache needs that.',
+      'Run it with --allow spends.',
     ],
     [
       'a declaration that is demanded',
@@ -156,7 +156,7 @@ describe('exit code 2 names the check, why, and what to do', () => {
     ],
   ])('%s', (_name, testCase, cluster, text) => {
     const line = lineOf([green, testCase], { cluster });
-    expect(line).toMatch(/^INCONCLUSIVE {2}The required check shared-cache has no result: /);
+    expect(line).toMatch(/^INCONCLUSIVE {2}The required check "shared-cache" has no result /);
     expect(line).toContain(text);
     expect(line).toContain('1 test passed in 1 of 3 checks');
   });
@@ -168,7 +168,7 @@ describe('exit code 2 names the check, why, and what to do', () => {
     };
     expect(documentOf([green], one)).toMatchObject({ exitCode: 2, inconclusive: [{ check: 'shared-cache', testCases: 0 }] });
     expect(lineOf([green], one)).toContain(
-      'The required check shared-cache has no result: no Redis is declared; declare redis: { url: "x" }. Add that line to the cluster file, or remove shared-cache from require.',
+      'The required check "shared-cache" has no result (no Redis is declared; declare redis: { url: "x" }). Add that line to the cluster file, or remove shared-cache from require.',
     );
   });
 
@@ -181,13 +181,13 @@ describe('exit code 2 names the check, why, and what to do', () => {
 
   it('for a mistyped id', () => {
     expect(lineOf([green], { cluster: { require: ['node-heath'] } })).toContain(
-      'The required check node-heath has no result: unknown check (did you mean node-health?). Correct it under require',
+      'The required check "node-heath" has no result (unknown check (did you mean node-health?)). Correct it under require',
     );
   });
 
   it('describes the first of several checks in full, and only names the others', () => {
     const open = judged({ check: 'node-health', node: 'n2' }, 'unknown', 'no telling');
-    expect(lineOf([green, open, because('budget')])).toMatch(/The required check node-health .* Also without a result: shared-cache\./);
+    expect(lineOf([green, open, because('budget')])).toMatch(/The required check "node-health" .* Also without a result: shared-cache\./);
   });
 
   it('says so if nothing could be evaluated', () => {

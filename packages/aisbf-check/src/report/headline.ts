@@ -54,6 +54,15 @@ function incompleteChecksText({ checks }: Document): string {
   return incomplete.length === 0 ? '' : ` Incomplete: ${incomplete.join(', ')}.`;
 }
 
+/** These ids stand for something that a user does not know as a check. */
+const LACKS_RESULT = new Map([
+  ['specs', 'A spec has no result'],
+  ['nodes', 'Not every node was tested'],
+  ['--against', 'The comparison is incomplete'],
+]);
+
+const lacksResultText = (check: string): string => LACKS_RESULT.get(check) ?? `The required check "${check}" has no result`;
+
 function missingShardsText({ missing, of, vantage, testCases }: Gap): string {
   const shardsAndVerb = missing.length === 1 ? `Shard ${missing[0]} of ${of} is` : `Shards ${missing.join(', ')} of ${of} are`;
   const fromLocation = vantage === undefined ? '' : ` from ${vantage}`;
@@ -91,7 +100,7 @@ export function headlineOf(document: Document, brief = false): Headline | undefi
     const otherChecksText = otherChecks.length === 0 ? '' : ` Also without a result: ${otherChecks.map(({ check }) => check).join(', ')}.`;
     return {
       word: 'INCONCLUSIVE',
-      text: `The required check ${first.check} has no result: ${first.reason}. ${first.hint}${otherChecksText} ${warnings}${coveredText(document, brief)}`,
+      text: `${lacksResultText(first.check)} (${first.reason}). ${first.hint}${otherChecksText} ${warnings}${coveredText(document, brief)}`,
     };
   }
   return {

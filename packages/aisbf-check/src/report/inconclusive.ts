@@ -62,7 +62,7 @@ function hintFor(testCase: JudgedCase, view: RunView, checks: readonly Check[]):
   if (isSkippedForMissingSetting(verdict))
     return testsDeclaredRoute(view, testCase) ? 'Add that line to the cluster file.' : addSettingOrDropCheckHint(cell.check);
   const allow = missingPermissionsOf(testCase, view, checks);
-  if (allow.flat().length > 0) return `Run it with ${allowOptions(allow)}: ${cell.check} needs that.`;
+  if (allow.flat().length > 0) return `Run it with ${allowOptions(allow)}.`;
   if (verdict.data['class'] === 'store-denied') return 'Grant the permission: aisbf-check doctor prints the line.';
   if (verdict.code === 'store-access') return 'Correct the account in the cluster file: aisbf-check doctor tests it.';
   const { because } = verdict.data;

@@ -62,12 +62,13 @@ function* judgeRoute(call: StepCall, model: ModelRef, status: number): Judging<E
   if (siblings.some((other) => isEqual(routeOf(other), routeOf(model)))) return MET;
   const isGlobal = kind === 'provider' || kind === 'rotation' || kind === 'autoselect';
   const listed = isGlobal ? yield* listedIds(call, kind, id) : [];
-  if (listed === undefined) return metWithWarning(`no node says whether the ${kind} ${id} exists: add a spec in which someone may call it`);
+  if (listed === undefined)
+    return metWithWarning(`no node says whether the ${kind} "${id}" exists; add a spec in which someone may call it`);
   if (listed.includes(id)) {
     const models = siblings.flatMap((other) => (other.kind === 'provider' && other.id === id ? [other.model] : []));
     const similar = model.kind === 'provider' && isTypoOf(model.model, models) ? didYouMean(model.model, models) : '';
     return metWithWarning(
-      similar === '' ? undefined : `nothing shows that ${id} has this model${similar}: add a spec in which someone may call it`,
+      similar === '' ? undefined : `nothing shows that "${id}" has this model${similar}; add a spec in which someone may call it`,
     );
   }
   const suggestion = didYouMean(id, [...listed, ...siblings.map((other) => other.id)]);
@@ -78,7 +79,7 @@ function* judgeRoute(call: StepCall, model: ModelRef, status: number): Judging<E
   if (isGlobal && !isAboutToken && (mayCallAll || isTypoOf(id, listed)))
     return mismatch('a route that exists and is refused', `no ${kind} ${id} on any node${suggestion}${advice}`);
   // No listing shows the routes of other users.
-  return metWithWarning(`nothing shows that the ${kind} ${id} exists${suggestion}: add a spec in which its owner calls it${advice}`);
+  return metWithWarning(`nothing shows that the ${kind} "${id}" exists${suggestion}; add a spec in which its owner calls it${advice}`);
 }
 
 /** Tests that the path and the route of a request exist, if it was rejected as its step expects. */

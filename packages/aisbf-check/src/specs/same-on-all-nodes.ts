@@ -97,10 +97,10 @@ function evaluateAgreement(callResult: CallResult, expression: string, compariso
 
 /** A node that differs fails only its own test, so it goes unnoticed if it has none. */
 function evaluateCoverage({ ctx, spec, step }: StepCall, { asked }: Comparison): Evaluation {
-  if (asked === 1) return metWithWarning('sameOnAllNodes has only one node to compare: run the spec on two nodes or more');
+  if (asked === 1) return metWithWarning('sameOnAllNodes has only one node to compare; run the spec on two nodes or more');
   return spansNodes(ctx, spec, step)
     ? MET
-    : metWithWarning('"on" leaves at most one node, so sameOnAllNodes misses another node that differs: remove "on", or name more nodes');
+    : metWithWarning('"on" leaves at most one node, so sameOnAllNodes misses another node that differs; remove "on", or name more nodes');
 }
 
 function* judgeAgreement(callResult: CallResult, call: StepCall, callFor: CallFor): Judging<SpecResult> {

@@ -48,8 +48,8 @@ export function* withStreamEnding(ctx: CheckContext, to: Destination, chat: Chat
 }
 
 function skippedStreamResult(ctx: CheckContext, route: Pick<Route, 'id'>, risk: string): ProbeResult {
-  const defect = `on AISBF ${ctx.contract.release} a stream to an Ollama provider fails and puts it into cooldown on all nodes`;
-  return needMissing('a provider that may be streamed to', `${route.id} was not streamed: ${defect}, and ${risk}`, [], {
+  const defect = `On AISBF ${ctx.contract.release}, a stream to an Ollama provider fails and puts it into cooldown on all nodes`;
+  return needMissing('a provider that may be streamed to', `"${route.id}" was not streamed, because ${risk}. ${defect}`, [], {
     because: 'stream-may-harm',
   });
 }
@@ -81,6 +81,8 @@ export function* whyNoStream(
   return skippedStreamResult(
     ctx,
     route,
-    unsafeResponder.type === UNKNOWN_TYPE ? `the type of ${unsafeResponder.provider} is unknown` : `${unsafeResponder.provider} is one`,
+    unsafeResponder.type === UNKNOWN_TYPE
+      ? `the type of its provider "${unsafeResponder.provider}" is unknown`
+      : `it may reach the Ollama provider "${unsafeResponder.provider}"`,
   );
 }

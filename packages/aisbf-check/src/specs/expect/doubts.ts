@@ -9,7 +9,7 @@ import { folded, hasFields, isSame, lengthOf, mapTexts, quote, typeNameOf, typeO
 
 function doubtAboutPlainText(expected: Json): string | undefined {
   const looksLikePattern = typeof expected === 'string' && /^\/.+\/g?i$|[\b]|\\[bdsw]|\.[*+]|^\^\w|\w\|\w|\[\w-\w/.test(expected);
-  return looksLikePattern ? `${quote(expected)} is compared as plain text: for a regular expression, write matches` : undefined;
+  return looksLikePattern ? `${quote(expected)} is compared as plain text; for a regular expression, write matches` : undefined;
 }
 
 function doubtAboutFields(values: readonly Json[], expected: Json): string | undefined {
@@ -29,10 +29,10 @@ function doubtAboutFields(values: readonly Json[], expected: Json): string | und
 
 function doubtAboutTypes(value: Json, expected: Json): string {
   const reason = `${typeNameOf(value)} never equals ${typeNameOf(expected)}`;
-  if (typeof value === 'object') return `${reason}: to look inside it, write contains`;
-  if (isJsonList(expected)) return `${reason}: for a choice, write oneOf`;
-  if (isJsonObject(expected)) return `${reason}: check the names of the conditions`;
-  return `${reason}: write ${typeNameOf(value)}, ${typeof value === 'string' ? 'in' : 'without'} quotes`;
+  if (typeof value === 'object') return `${reason}; to look inside it, write contains`;
+  if (isJsonList(expected)) return `${reason}; for a choice, write oneOf`;
+  if (isJsonObject(expected)) return `${reason}; check the names of the conditions`;
+  return `${reason}; write ${typeNameOf(value)}, ${typeof value === 'string' ? 'in' : 'without'} quotes`;
 }
 
 interface Compared {
@@ -60,19 +60,19 @@ export function doubtAboutSpacing(texts: readonly string[], search: (texts: read
   );
   const changed = plain.filter((text, index) => text !== texts[index] && text !== '');
   return changed.length > 0 && search(changed).some(Boolean)
-    ? `${SPACING}: write \\s for a space, and \\s* after ^ and before $`
+    ? `${SPACING}; write \\s for a space, and \\s* after ^ and before $`
     : undefined;
 }
 
 /** A pattern that matches the empty text matches at the start of every text, unless it looks at what follows. */
 export function doubtAboutMatch(pattern: string): string | undefined {
   const matchesAll = !/\$|\(\?<?!|\\B/.test(pattern) && matchEach(pattern, [''])[0] !== null;
-  return matchesAll ? 'the pattern matches every text, even an empty one: write a part that must be there' : undefined;
+  return matchesAll ? 'the pattern matches every text, even an empty one; write a part that must be there' : undefined;
 }
 
 export function doubtAboutFoundPart(value: Json, part: Json): string | undefined {
   const isInEveryValue = lengthOf(part) === 0 && (isJsonObject(part) || typeof value === 'string');
-  return isInEveryValue ? `${quote(part)} is part of everything, so this tests nothing: write the part that is meant` : undefined;
+  return isInEveryValue ? `${quote(part)} is part of everything, so this tests nothing; write the part that is meant` : undefined;
 }
 
 function patternWithAnySpacing(candidates: readonly Json[]): string {
@@ -106,9 +106,9 @@ export function doubtAboutUnequal(compared: Compared, candidates: readonly Json[
   if (candidates.every((candidate) => typeOf(candidate) !== typeOf(value))) return doubtAboutTypes(value, first);
   const spaced = candidates.filter((candidate) => isSame(tidied(value), tidied(candidate), compared.ignoreCase));
   if (spaced.length > 0 && typeof value !== 'string') return SPACING;
-  if (spaced.length > 0) return `${SPACING}: to allow that, write matches: '${patternWithAnySpacing(candidates)}'`;
+  if (spaced.length > 0) return `${SPACING}; to allow that, write matches: '${patternWithAnySpacing(candidates)}'`;
   if (isNegated && candidates.some((candidate) => isPartOf(compared, candidate)))
-    return 'not compares the whole value, and a part of it is what the spec forbids: write not: { contains: ... }';
+    return '"not" compares the whole value, and a part of it is what the spec forbids; write not: { contains: ... }';
   return candidates
     .map((candidate) => doubtAboutPlainText(candidate) ?? (isNegated ? doubtAboutFields([value], candidate) : undefined))
     .find(Boolean);
@@ -116,18 +116,18 @@ export function doubtAboutUnequal(compared: Compared, candidates: readonly Json[
 
 export function doubtAboutAbsentPart(compared: Compared, part: Json): string | undefined {
   const { value } = compared;
-  if (hasPartWithOtherSpacing(compared, part)) return `${SPACING}: to allow that, write matches, with \\s+ between words`;
+  if (hasPartWithOtherSpacing(compared, part)) return `${SPACING}; to allow that, write matches, with \\s+ between words`;
   if (isJsonList(value) && part !== null) {
     const item = value.find((candidate) => candidate !== null);
     if (item !== undefined && value.every((candidate) => typeOf(candidate) !== typeOf(part)))
-      return `an item is ${typeNameOf(item)}, which never equals ${typeNameOf(part)}: select the values to compare, as in data[].id`;
+      return `an item is ${typeNameOf(item)}, which never equals ${typeNameOf(part)}; select the values to compare, as in data[].id`;
   }
   if (typeof part !== 'string') return doubtAboutFields(isJsonList(value) ? value : [value], part);
   // `gpt-4` beside `gpt-4o` is another name, whereas `openai` or `sk-` is meant as a prefix.
   const prefix = /[\p{L}\d]$/u.test(part) ? `${part}/` : part;
   if (isJsonList(value) && value.some((item) => typeof item === 'string' && item.includes(prefix)))
-    return 'contains compares whole items of a list: for a part of an item, write matches';
+    return '"contains" compares whole items of a list; for a part of an item, write matches';
   if (isJsonObject(value) && JSON.stringify(Object.values(value)).includes(part))
-    return `contains reads only the keys of a map, and ${quote(part)} occurs further inside: search to_string(@), or write exists: false for one key`;
+    return `"contains" reads only the keys of a map, and ${quote(part)} occurs further inside; search to_string(@), or write exists: false for one key`;
   return doubtAboutPlainText(part);
 }

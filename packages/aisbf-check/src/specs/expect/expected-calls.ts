@@ -75,7 +75,9 @@ export function evaluateBan(call: ToolCall, ban: ExpectedCall, variables: Variab
     ]);
   // A misspelt argument or a value of another type would let every call pass. The rules of `not` notice both.
   const negated = allOf(unmet.map(([template, matcher]) => evaluateArgument(call, template, { not: matcher }, variables)));
-  return negated.kind === 'mismatch' ? metWithWarning(`this may not forbid what you mean: the call has ${negated.received}`) : negated;
+  return negated.kind === 'mismatch'
+    ? metWithWarning(`this may not forbid what you mean, because the call has ${negated.received}`)
+    : negated;
 }
 
 export function evaluateOtherCalls(calls: readonly ToolCall[], { names }: ExpectedOf<'noOtherToolCall'>, variables: Variables): Evaluation {

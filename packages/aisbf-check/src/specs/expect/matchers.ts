@@ -36,7 +36,7 @@ export interface Tested {
 const inapplicable = (wording: string, condition: string, value: Json, advice: string): Tested => ({
   holds: undefined,
   wording,
-  note: `${condition} does not apply to ${typeNameOf(value)}${value === null ? '' : `: ${advice}`}`,
+  note: `${condition} does not apply to ${typeNameOf(value)}${value === null ? '' : `; ${advice}`}`,
 });
 
 function testOneOf(allowed: readonly Json[], context: Context): Tested {
@@ -136,7 +136,7 @@ function testLength(matcher: Matcher, context: Context): Tested {
   const length = lengthOf(context.value);
   const tested = testConditions(matcher, { ...context, value: length ?? 0 });
   const isAlwaysMet = conditionsOf(matcher).join() === 'min' && (matcher.min ?? 0) <= 0;
-  const always = isAlwaysMet && { doubt: 'every length is at least 0, so this tests nothing: write min: 1' };
+  const always = isAlwaysMet && { doubt: 'every length is at least 0, so this tests nothing; write min: 1' };
   const wording = tested.wording.replaceAll('to be ', 'to have a length of ');
   return length === undefined
     ? inapplicable(wording, 'length', context.value, 'select a text, a list or a map')
@@ -178,7 +178,7 @@ function testCondition<Name extends keyof Conditions>(
 }
 
 const PARTLY_FORBIDDEN =
-  'not forbids only all of its conditions together, and one of them holds: write one condition, such as matches: a|b';
+  '"not" has several conditions and fails only if all of them hold, but here only some do. To forbid each, join them in one, such as matches: a|b';
 
 function testConditions(matcher: Matcher, outer: Context): Tested {
   const context = { ...outer, ignoreCase: matcher.ignoreCase ?? outer.ignoreCase };

@@ -77,7 +77,7 @@ export function evaluateMatcher(label: string, subject: Subject, matcher: Matche
   const onlyForbids = conditionsOf(matcher).join() === 'not' && matcher.not?.exists === undefined;
   if (holds && onlyForbids && isFreeText && value === '')
     return metWithWarning(`${label} is empty, so this tests nothing. If that is meant, write exists: false`);
-  if (holds) return metWithWarning(doubt && `${label}: ${doubt}`);
+  if (holds) return metWithWarning(doubt && `for ${label}, ${doubt}`);
   const length = levelsOf(matcher).some((level) => level.length) ? lengthOf(value) : undefined;
   const received = length === undefined ? quote(value) : `a length of ${length}: ${quote(value)}`;
   const remark = doubt ?? note;

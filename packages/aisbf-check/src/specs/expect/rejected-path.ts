@@ -11,7 +11,7 @@ function doubtAboutUser(path: string, { identities }: Cluster): string | undefin
   const suggestion = didYouMean(username, declared);
   return suggestion === ''
     ? undefined
-    : `no identity has the username ${username}${suggestion}, and a node rejects the path of an unknown user too`;
+    : `no identity has the username "${username}"${suggestion}, and a node rejects the path of an unknown user too`;
 }
 
 /** Tests that a rejected request had a path that exists. A node checks the token before the path, so a 401 or 403 does not show that. */
@@ -27,6 +27,6 @@ export function evaluateRejectedPath({ request, http: { status }, reading }: Exc
   }
   const isRejectedUnseen = reading.refusal !== undefined || suggestion !== '';
   return isRejectedUnseen
-    ? metWithWarning(`no supported release has the path ${path}${suggestion}, so its ${status} shows nothing: name a path that exists`)
+    ? metWithWarning(`no supported release has the path ${path}${suggestion}, so its ${status} shows nothing; name a path that exists`)
     : MET;
 }

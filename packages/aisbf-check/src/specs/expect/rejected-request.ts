@@ -19,7 +19,7 @@ export function evaluateRejectedRequest(expected: Assertion, { request, http: { 
   if (expected.kind !== 'status' || !expected.accepted.includes('4xx') || expected.accepted.includes(status)) return MET;
   if (status === 401 || status === 403) {
     const field = invalidFieldOf(request);
-    return metWithWarning(field && `the request has no valid ${field}, so everybody gets a 4xx: correct it, or write status: ${status}`);
+    return metWithWarning(field && `the request has no valid ${field}, so everybody gets a 4xx; correct it, or write status: ${status}`);
   }
   const { code } = reading.meaning;
   // A node hides another user's route behind "not found". Whether that route exists is tested separately.
@@ -27,6 +27,6 @@ export function evaluateRejectedRequest(expected: Assertion, { request, http: { 
   if (isAboutRoute) return MET;
   const words = reading.words === '' ? '' : ` (${reading.words})`;
   return metWithWarning(
-    `the node returned ${status}${words}, which any caller may get for this request: correct it, or write status: ${status} if that is meant`,
+    `the node returned ${status}${words}, which any caller may get for this request; correct it, or write status: ${status} if that is meant`,
   );
 }

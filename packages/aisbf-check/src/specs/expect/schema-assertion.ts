@@ -13,14 +13,14 @@ function ignoredPartOf(schema: Json | undefined, values: readonly Json[]): strin
   const { properties, required, items, type } = schema;
   const maps = values.filter(isJsonObject);
   if (maps.length === 0 && type === undefined && (properties ?? required) !== undefined)
-    return `the schema describes fields, which it ignores for ${typeNameOf(first)}: add type: object`;
+    return `the schema describes fields, which it ignores for ${typeNameOf(first)}; add type: object`;
   if (!isJsonObject(properties)) return ignoredPartOf(items, values.filter(isJsonList).flat());
   const unnamedFields = [...new Set(maps.flatMap(Object.keys))].filter((name) => !Object.hasOwn(properties, name));
   const ignoredParts = Object.entries(properties).map(([name, inner]) => {
     const found = maps.map((map) => map[name]).filter((value) => value !== undefined);
     if (found.length > 0) return ignoredPartOf(inner, found);
     const { text, isMisspelt } = missingField(name, unnamedFields);
-    return isMisspelt ? `the schema finds ${text}: correct the name, or list both under properties` : undefined;
+    return isMisspelt ? `the schema finds ${text}; correct the name, or list both under properties` : undefined;
   });
   return ignoredParts.find(Boolean);
 }
@@ -31,7 +31,7 @@ export function evaluateSchema(label: string, value: Json, schema: JsonSchema): 
   const violations = validate(mapTexts(value, (text) => text.normalize()));
   const [violation] = violations;
   if (schema === true || lengthOf(schema) === 0)
-    return metWithWarning('the schema is empty, so it accepts everything: add type or required');
+    return metWithWarning('the schema is empty, so it accepts everything; add type or required');
   if (violation === undefined) return metWithWarning(ignoredPartOf(schema, [value]));
   return withConditions(
     mismatch(`${label} that fits the schema`, `${quote(value)} (${describeViolation(violation)})`),

@@ -63,5 +63,5 @@ export function evaluateUnexpectedCalls({ request, http }: ExchangeWithResponse)
   const evaluation = orSlowPattern(() => allOf(calls.map((call) => evaluateAgainstTool(call, request))));
   if (evaluation instanceof SlowPatternError) return metWithWarning(evaluation.message);
   if (evaluation.kind !== 'mismatch') return MET;
-  return metWithWarning(`expected ${evaluation.expected}, got ${evaluation.received}: add toolCall to make that a failure`);
+  return metWithWarning(`expected ${evaluation.expected}, got ${evaluation.received}; add toolCall to make that a failure`);
 }

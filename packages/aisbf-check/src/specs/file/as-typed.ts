@@ -11,8 +11,8 @@ function warnOfLostPart(field: Field): void {
   const plain = typeof field.value === 'string' || field.value === null ? field.plain : undefined;
   if (plain === undefined || (field.value === null && plain.text !== '')) return;
   if (CUT_AT_HASH.test(plain.restOfLine))
-    field.warnAsUnclear('YAML cuts this text at the #: put the whole text in quotes, or write two spaces before a comment');
-  else if (plain.tag?.startsWith('!')) field.warnAsUnclear('YAML drops a first word that begins with !: put the whole text in quotes');
+    field.warnAsUnclear('YAML cuts this text at the #; put the whole text in quotes, or write two spaces before a comment');
+  else if (plain.tag?.startsWith('!')) field.warnAsUnclear('YAML drops a first word that begins with !; put the whole text in quotes');
 }
 
 /** In `{ content: Hi, how are you }`, YAML reads the words after the comma as a key without a value. */
@@ -20,7 +20,7 @@ function warnOfCutAtComma(map: Field): void {
   for (const [index, key] of map.keys.entries()) {
     const field = map.get(key);
     if (index > 0 && field.value === null && field.plain === undefined && field.isWrittenHere)
-      field.warnAsUnclear('inside { }, YAML ends a text at a comma, and reads this as a key: put the whole text in quotes');
+      field.warnAsUnclear('inside { }, YAML ends a text at a comma, and reads this as a key; put the whole text in quotes');
   }
 }
 
@@ -57,6 +57,6 @@ export function warnOfChangedNumbers(field: Field, mayBePartOfText = false): voi
     if (typeof typed !== 'string' || typed === String(value)) continue;
     const losesDigits = /^-?\d+$/.test(typed) && !Number.isSafeInteger(value);
     if (mayBePartOfText || losesDigits || NOT_A_JSON_NUMBER.test(typed))
-      leaf.warnAsUnclear(`YAML reads ${typed} as the number ${value}: for a text, write '${typed}'`);
+      leaf.warnAsUnclear(`YAML reads ${typed} as the number ${value}; for a text, write '${typed}'`);
   }
 }

@@ -7,7 +7,10 @@ const BALANCER = 'balancer';
 const MAX_LISTED_NAMES = 10;
 
 function suggest(written: string, names: readonly string[]): string {
-  const listed = names.slice(0, MAX_LISTED_NAMES).join(', ');
+  const listed = names
+    .slice(0, MAX_LISTED_NAMES)
+    .map((name) => `"${name}"`)
+    .join(', ');
   return didYouMean(written, names) || `; use one of ${listed}${names.length > MAX_LISTED_NAMES ? ', ...' : ''}`;
 }
 
@@ -15,7 +18,7 @@ function readNames(field: Field, problemOf: (name: string) => string | undefined
   const names = new Set<string>();
   for (const item of field.items) {
     if (typeof item.value !== 'string') continue;
-    const problem = names.has(item.value) ? `${item.value} is listed twice` : problemOf(item.value);
+    const problem = names.has(item.value) ? `"${item.value}" is listed twice` : problemOf(item.value);
     if (problem === undefined) names.add(item.value);
     else item.fail(problem);
   }
@@ -29,7 +32,11 @@ export const usernameOf = (identity: string, cluster: Cluster): string | undefin
 
 export function readIdentities(field: Field, cluster: Cluster): readonly string[] {
   const validNames = [...accountsOf(cluster).map(({ id }) => id), NOBODY];
-  return readNames(field, (name) => (validNames.includes(name) ? undefined : `no identity has the id ${name}${suggest(name, validNames)}`));
+  const adviceFor = (name: string): string =>
+    validNames.length > 1
+      ? suggest(name, validNames)
+      : `; add it under identities in the cluster file, or write "${NOBODY}" to send no token`;
+  return readNames(field, (name) => (validNames.includes(name) ? undefined : `no identity has the id "${name}"${adviceFor(name)}`));
 }
 
 /** The nodes of a DNS name are not known yet, so the word `nodes` stays in the list. */
@@ -46,11 +53,11 @@ function readTargets(field: Field, cluster: Cluster, keywords: readonly string[]
   const names = readNames(field, (name) => {
     if (nodeIds.includes(name)) return undefined;
     if (name === BALANCER && !hasBalancer) return 'the cluster file declares no balancer: add entry there';
-    if (keywords.includes(name) && field.items.length > 1) return `${name} cannot be combined with other targets`;
+    if (keywords.includes(name) && field.items.length > 1) return `"${name}" cannot be combined with other targets`;
     if (validNames.includes(name)) return undefined;
-    if (name === 'same' || name === 'others') return `${name} refers to the node of the first step, so only a later step can use it`;
+    if (name === 'same' || name === 'others') return `"${name}" refers to the node of the first step, so only a later step can use it`;
     if (cluster.dns?.some(({ id }) => id === name)) return `${name} is a DNS name: write nodes, or ${name}-1 for one of its nodes`;
-    return `no node has the id ${name}${suggest(name, validNames)}`;
+    return `no node has the id "${name}"${suggest(name, validNames)}`;
   });
   if (names.length <= 1) return names;
   const expanded = names.flatMap((name) => (name === 'nodes' ? allNodes(cluster) : [name]));

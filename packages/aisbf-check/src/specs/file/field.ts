@@ -124,7 +124,7 @@ export class Field {
   warnAsUnclear(message: string): void {
     const { line, column } = this.location;
     this.warn(message);
-    this.source.unclear.push({ line, column, message: `${this.path.findLast((key) => typeof key === 'string')}: ${message}` });
+    this.source.unclear.push({ line, column, message: `under "${this.path.findLast((key) => typeof key === 'string')}", ${message}` });
   }
 
   /** Returns the value if it fits the schema. Otherwise it reports why not. */

@@ -31,7 +31,7 @@ function readFreeText(field: Field, kind: 'body' | 'content'): readonly Assertio
   }
   const matcher = readTextMatcher(field);
   if (matcher.not?.equals === null)
-    field.get('not').warnAsUnclear("a text is never null: write exists: true, or not: 'null' for that word");
+    field.get('not').warnAsUnclear("a text is never null; write exists: true, or not: 'null' for that word");
   return at(field, { kind, matcher });
 }
 

@@ -44,13 +44,13 @@ export function readToolCalls(field: Field): readonly Assertion[] {
 /** A ban on a tool that is not offered tests nothing. A default is meant for many chats, so only its misspelling is reported. */
 export function warnOfIdleBans(own: Field, inherited: Field | undefined, { fields }: ChatAction): void {
   if (own.value === false && [fields['tools'] ?? []].flat().length === 0)
-    own.warnAsUnclear('the chat offers no tool, so none can be called: add tools');
+    own.warnAsUnclear('the chat offers no tool, so none can be called; add tools');
   const offered = offeredTools(fields).map(({ name }) => name);
   const ownBans = forbiddenIn(own);
   for (const ban of [...ownBans, ...(inherited ? forbiddenIn(inherited) : [])]) {
     const name = nameOf(ban);
     const suggestion = didYouMean(name, offered);
     if (!offered.some((tool) => mayBeOneTool(tool, name)) && (ownBans.includes(ban) || suggestion !== ''))
-      ban.warnAsUnclear(`the chat does not offer ${name}, so the model is unlikely to call it${suggestion || ': add it to tools'}`);
+      ban.warnAsUnclear(`the chat does not offer ${name}, so the model is unlikely to call it${suggestion || '; add it to tools'}`);
   }
 }
