@@ -83,7 +83,9 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'labs',
-          include: isQuickRun() ? [...QUICK_FILES] : ['tests/**/*.test.ts', 'examples/lab/**/*.test.ts'],
+          include: isQuickRun()
+            ? QUICK_FILES.map((path) => (path.endsWith('/') ? `${path}**/*.test.ts` : path))
+            : ['tests/**/*.test.ts', 'examples/lab/**/*.test.ts'],
           exclude: [CONTAINERS, RELEASED, RELEASED_CONTAINERS, PAIRS, FAULTS, DEPLOY],
           isolate: false,
           sequence: { groupOrder: 1 },

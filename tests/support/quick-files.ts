@@ -1,11 +1,11 @@
-/** The files that `npm test` runs after the unit tests. Together with those they must take less than 5 minutes on 2 slow cores. */
+/** The files and folders that `npm test` runs after the unit tests. Together with those they must take about 5 minutes on 2 slow cores. */
 export const QUICK_FILES: readonly string[] = [
   'tests/symptoms/symptoms.test.ts',
   'tests/diagnosis/corpus/corpus.test.ts',
   'tests/contract/contract.test.ts',
   'tests/contract/release-files.test.ts',
   'tests/contract/verify.test.ts',
-  'tests/probe/simulation.test.ts',
+  'tests/probe/specs/',
   'tests/cli/smoke.test.ts',
   'tests/lab/smoke.test.ts',
   'tests/package/entry-points/one-verdict.test.ts',

@@ -48,7 +48,7 @@ async function startNode(node: string, respond: Respond, received: Received[]) {
   return server;
 }
 
-interface Options extends RunChecksOptions {
+interface ClusterOptions {
   /** More lines of the cluster file. */
   readonly clusterKeys?: string;
   readonly environment?: string;
@@ -56,11 +56,11 @@ interface Options extends RunChecksOptions {
   readonly nodeIds?: readonly string[];
 }
 
-/** Runs a spec file against three HTTP servers, and demands that the record gives the same results again. */
-export async function runSpecs(
+/** Starts three HTTP servers for this test, and writes their cluster file. The specs go into `app.yaml` beside it. */
+export async function startCluster(
   specFile: string,
   respond: Respond,
-  { clusterKeys = '', environment = 'staging', nodeIds: ids = ['n1', 'n2', 'n3'], balancer, ...options }: Options = {},
+  { clusterKeys = '', environment = 'staging', nodeIds: ids = ['n1', 'n2', 'n3'], balancer }: ClusterOptions = {},
 ) {
   const received: Received[] = [];
   const servers = await Promise.all(ids.map((id) => startNode(id, respond, received)));
@@ -84,8 +84,14 @@ specs: [app.yaml]
 ${clusterKeys}
 ${entry === undefined ? '' : `entry: { url: "${entry.url}" }`}`,
   );
-  const env = { OPS: 'token-of-ops', ALICE: 'token-of-alice', PROBE: 'token-of-probe', ...options.env };
-  const result = await runAndReplay({ cluster, checks: [specs], ...options, env });
+  const env = { OPS: 'token-of-ops', ALICE: 'token-of-alice', PROBE: 'token-of-probe' };
+  return { cluster, folder, env, received };
+}
+
+/** Runs a spec file against those servers, and demands that the record gives the same results again. */
+export async function runSpecs(specFile: string, respond: Respond, options: ClusterOptions & RunChecksOptions = {}) {
+  const { cluster, env, received } = await startCluster(specFile, respond, options);
+  const result = await runAndReplay({ cluster, checks: [specs], ...options, env: { ...env, ...options.env } });
   const { document, view } = result;
   const findings = document.findings.map(({ id, severity, title, culprits }) => ({
     id,

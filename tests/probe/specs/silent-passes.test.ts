@@ -38,6 +38,7 @@ const node: Respond = ({ method, url, headers, body }) => {
   if (url === '/') return { json: { message: 'AI Proxy Server is running', providers: ['beta'], rotations: [], autoselect: [] } };
   if (url === '/api/v1/providers') return { json: { providers: { beta: { type: 'kilo', endpoint: 'http://beta.test' } } } };
   if (url.startsWith('/echo')) return { json: { url, body: String(body), code: headers['x-code'], none: [] } };
+  if (url === '/mirror') return { text: String(body) };
   if (url === '/api/v1/models') return { status: 429, json: { detail: 'Slow down' } };
   if (!url.endsWith('/completions')) return { json: { status: 'ok' } };
   if (method !== 'POST') return { status: 405, json: { detail: 'Method Not Allowed' } };
@@ -51,6 +52,7 @@ const chat = (prompt: string, more = ''): string => `as: ops\n  chat: { model: b
 const content = (prompt: string, matcher: string): string => `${chat(prompt)}expect:\n    content: ${matcher}`;
 const streamed = (prompt: string, keys: string): string => `${chat(prompt, `stream: true, ${prompt === 'book' ? TOOLS : ''}`)}${keys}`;
 const echo = (keys: string): string => `request: POST /echo\n  effect: read\n  ${keys}`;
+const mirrored = (json: string): string => `request: POST /mirror\n  effect: read\n  json: ${json}`;
 const post = (identity: string, field: string, status: string): string =>
   `as: ${identity}\n  request: POST /api/v1/chat/completions\n  json: { model: beta/m, ${field}: [{ role: user, content: hi }] }\n  expect: { status: ${status} }`;
 
@@ -69,6 +71,11 @@ const CASES: Readonly<Record<string, readonly (readonly [keys: string, outcome: 
     [echo('expect: { sameOnAllNodes: none }'), /^warn.*nothing to compare/],
     [echo('expect: { json: { "left == right": true } }'), /^warn.*no field/],
     [echo('expect: { sameOnAllNodes: none, json: { none: [] } }'), /^pass/],
+    [mirrored('{ jsonrpc: "2.0", result: { isError: true } }'), /^warn.*reports the error/],
+    [mirrored('[{ jsonrpc: "2.0", result: 1 }, { jsonrpc: "2.0", error: { code: 1 } }]'), /^warn.*reports the error/],
+    [mirrored('{ success: false }'), /^warn.*reports the error/],
+    [mirrored('{ success: true, error: null, result: { isError: false } }'), /^pass/],
+    [mirrored('[{ provider: alpha, error: down }]'), /^pass/],
     [echo('expect: { json: {} }'), /^warn.*empty/],
     [echo('expect: { schema: {} }'), /^warn.*accepts everything/],
     [echo('expect: { json: { none: { length: { min: 0 } } } }'), /^warn.*min: 1/],
@@ -116,6 +123,11 @@ const CASES: Readonly<Record<string, readonly (readonly [keys: string, outcome: 
     [content('yes', '{ not: Yes }'), /^warn.*only white space differs/],
     [content('nbsp', `{ not: { contains: "${CARD}" } }`), /^warn.*only white space differs/],
     [content('gate', '\n      not:\n        contains: |\n          gate 17'), /^warn.*only white space differs/],
+    [content('gate', '\n      not:\n        matches: |\n          gate'), /^warn.*line break/],
+    [content('gate', '\n      not:\n        matches: >\n          gate'), /^warn.*line break/],
+    [content('gate', '\n      not:\n        matches: |-\n          Sorry|\n          gate'), /^warn.*line break/],
+    [content('gate', '\n      not:\n        matches: |-\n          gate'), /^fail: expected/],
+    [content('gate', '{ not: { matches: "gate\\n" } }'), /^pass/],
     [content('gate', '{ not: { contains: " ate " } }'), /^pass/],
   ],
 };

@@ -77,7 +77,7 @@ test('warns if sameOnAllNodes has only one node', async () => {
 test('warns of a refused route if no node lists its routes', async () => {
   const withoutRoot: Respond = (request) => (request.url === '/' ? { status: 404 } : node(request));
   const { document } = await runSpecs(`- { name: a, ${refused('probe', 'rotation:suport')} }`, withoutRoot, { allow: ['spends'] });
-  expect(document.specs).toMatchObject([{ status: 'pass', warnings: [{ message: expect.stringContaining('suport exists') }] }]);
+  expect(document.specs).toMatchObject([{ status: 'pass', warnings: [{ message: expect.stringContaining('"suport" exists') }] }]);
 });
 
 test('keeps the warning of an earlier attempt', async () => {

@@ -10,7 +10,7 @@ import type { RunView } from '../../judge/run-view.js';
 import type { RunRecord } from '../../record/events.js';
 import { diagnoseFully } from '../diagnose.js';
 import { unmetChecks } from './required-checks.js';
-import { settle } from './settle.js';
+import { type SettleOptions, settle } from './settle.js';
 
 const now = new Date('2026-05-05T12:00:00Z');
 const checks = [aCheck('node-health'), aCheck('shared-database', [['mutates'], ['spends']]), aCheck('shared-cache', [['spends']])];
@@ -125,5 +125,29 @@ describe('the exit code', () => {
   it('is 2 where nothing was planned', () => {
     const view = { ...well, cells: [] };
     expect(settle({ view, findings: [], explained: new Set(), checks: [] }).exitCode).toBe(2);
+  });
+});
+
+describe('the options of Vitest', () => {
+  const settled = (view: RunView, options: SettleOptions) => settle({ view, ...diagnoseFully(view, now), checks, ...options });
+
+  it.each([
+    ['a warning', wellBut(stray), 'failed'],
+    ['an optional check without a result', withCluster(wellBut(openHealth), { require: ['shared-cache'] }), 'noResult'],
+  ])('failsOptionalChecks blocks the run for %s', (_, view, standing) => {
+    expect(settled(view, {}).exitCode).toBe(0);
+    expect(settled(view, { failsOptionalChecks: true }).tests.map((one) => one.standing)).toContain(standing);
+  });
+
+  it('failsOptionalChecks keeps a waiver', () => {
+    expect(settled(withCluster(down, { waivers: [waived] }), { failsOptionalChecks: true }).exitCode).toBe(0);
+  });
+
+  it('mustRunOneOf blocks the run only if none of its tests ran', () => {
+    const view = withCluster(wellBut(budget), { allow: ['mutates'] });
+    const cacheTestsOn = (...nodes: readonly unknown[]) =>
+      new Set(view.cells.filter(({ cell }) => cell.check === 'shared-cache' && nodes.includes(cell.node)).map(({ id }) => id));
+    expect(settled(view, { mustRunOneOf: cacheTestsOn('aisbf-3') }).exitCode).toBe(2);
+    expect(settled(view, { mustRunOneOf: cacheTestsOn('aisbf-2', 'aisbf-3') }).exitCode).toBe(0);
   });
 });
