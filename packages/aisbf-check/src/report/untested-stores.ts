@@ -21,10 +21,11 @@ interface Obstacle {
 const NEEDS_SPENDS: Obstacle = { why: 'that takes a chat', advice: 'add --allow spends' };
 
 function cacheObstacle(ctx: CheckContext): Obstacle | undefined {
+  const andAllow = isEffectAllowed(ctx, 'spends') ? '' : `, and ${NEEDS_SPENDS.advice}`;
   if (callableRoutes(ctx).length === 0)
-    return { why: 'no route is declared', advice: 'add a spec with a chat that should succeed on every node' };
+    return { why: 'no route is declared', advice: `add a spec that sends a chat to every node${andAllow}` };
   if (cacheWritingChats(ctx).length === 0)
-    return { why: 'no identity is known to have access to a route', advice: 'add a global token, or the role of an admin user' };
+    return { why: 'no identity is known to have access to a route', advice: `add a global token or the role of an admin user${andAllow}` };
   return isEffectAllowed(ctx, 'spends') ? undefined : NEEDS_SPENDS;
 }
 
