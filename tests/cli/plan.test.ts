@@ -25,7 +25,8 @@ test.each(['diagnose', 'gate'])('%s --plan sends no request, writes no file and 
   const ran = await place.run(command, '--plan');
   expect(ran).toMatchObject({ exitCode: 0, stderr: '' });
   expect(ran.stdout).toMatch(/route-matrix +1 test case +at most \d+ requests, 1 completion/);
-  expect(ran.stdout).toMatch(/healthy run +about \d+ requests, 2 completions\n +upper bound +at most \d+ requests/);
+  expect(ran.stdout).toMatch(/healthy run +about \d+ requests, 1 completion\n +upper bound +at most \d+ requests/);
+  expect(ran.stdout).toContain('The run adds no max_tokens to chats');
   expect(ran.stdout).toContain('is detected when the run starts');
   expect(ran.stdout).toContain('budget: 0 completions, 2 cost; the plan may need more completions');
   expect(ran.stdout).toMatch(/\d tokens, cost 0\.0\d+/);

@@ -114,7 +114,7 @@ const route = z.strictObject({
   timeoutMs: optional(positiveInteger).describe('How long to wait for one chat of this route. Default: 60000.'),
   survives: optional(survivesSchema).describe('The outages in which aisbf-check drill requires the route to work.'),
   forceStream: optional(z.boolean()).describe(
-    'true: stream even if that may start a cooldown on all nodes, as with an Ollama provider, or a direct route without expect.streaming.',
+    'true: accept that a stream may start a cooldown. With expect.streaming, Ollama providers get streams too. Without it, a direct route to another provider gets a stream beside its plain chat.',
   ),
 });
 

@@ -25,7 +25,7 @@ export interface CheckContext {
   readonly legacyWrites?: true;
   /** Set for the record of an older version, which sent no stream to a route that has an Ollama provider as a spare. */
   readonly legacyStreams?: true;
-  /** Set for the record of an older version, which added `max_tokens` to every chat. The chats of its quick runs were brief. */
+  /** Set for the record of an older version, which limited every chat, and streamed every direct route. Its quick runs were brief. */
   readonly legacyChats?: { readonly areBrief: boolean };
   /**
    * Set in a quick run until a chat fails. One control chat for each provider then serves all nodes, and the chat of one of these specs may

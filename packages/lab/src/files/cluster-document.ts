@@ -57,6 +57,7 @@ export interface ClusterDocument {
     readonly id: string;
     readonly model: string;
     readonly identities: readonly string[];
+    readonly forceStream?: boolean;
     /** A `maxLatencyMs` of `Infinity` is omitted from the file. */
     readonly expect: { readonly status: number; readonly maxLatencyMs: number; readonly maxTokens: number };
   }[];
@@ -102,6 +103,9 @@ export interface LabAddresses {
 }
 
 const ROUTE_EXPECTATIONS = { status: 200, maxTokens: 2000 } as const;
+
+/** The lab's providers accept streams, so its direct routes allow the check `streaming` to send some. */
+const isDirect = (model: string): boolean => !/^(rotation|autoselect|user-[a-z]+)[:/]/.test(model);
 
 function variableName(...words: readonly string[]): string {
   return `AISBF_${words.join('_')}`.toUpperCase().replaceAll(/[^A-Z0-9]/g, '_');
@@ -211,6 +215,7 @@ export function clusterDocument(spec: LabSpec, addresses: LabAddresses): Cluster
       id: route.name,
       model: route.model,
       identities: route.identities.map((id) => nameOf(spec.identities, id)),
+      ...(isDirect(route.model) && { forceStream: true }),
       expect: { ...ROUTE_EXPECTATIONS, maxLatencyMs: spec.maxLatencyMs },
     })),
     // The environment is named production, but writing to it is safe because it is a lab.

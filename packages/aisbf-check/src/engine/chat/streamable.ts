@@ -67,8 +67,9 @@ export function* whyNoStream(
   chat: Chat,
   origin: 'declared' | 'built-in',
 ): Judging<ProbeResult | undefined> {
+  const isForced = route.forceStream === true && (origin === 'declared' || ctx.legacyChats !== undefined);
   // A release that can stream to a provider of unknown type can stream to all providers.
-  if (route.forceStream === true || ctx.contract.streamable(UNKNOWN_TYPE)) return undefined;
+  if (isForced || ctx.contract.streamable(UNKNOWN_TYPE)) return undefined;
   const listing = yield* listingBehind(ctx, to, chat);
   if ('unreadable' in listing) {
     const lacksPrerequisite = listing.unreadable.code === 'need-missing';

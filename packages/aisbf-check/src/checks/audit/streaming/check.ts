@@ -26,7 +26,7 @@ export const streaming: Check<StreamingKind> = defineCheck({
   notApplicable(ctx) {
     if (probedNodes(ctx.cluster).length === 0) return 'every node is drained';
     return streamPairs(ctx).length === 0 && !hasSpecStreams(ctx)
-      ? missingSettingReason('streaming', 'needs a route that streams, or a direct route to a provider')
+      ? missingSettingReason('streaming', 'needs a route or spec that streams')
       : undefined;
   },
   needs: () => [['spends']],

@@ -7,15 +7,20 @@ export interface StreamPair {
   readonly route: string;
 }
 
+/** Some accounts may not stream a model, and one rejected stream starts a cooldown. So the cluster file must accept that risk. */
+const allowsUndeclaredStream = ({ cluster, legacyChats }: CheckContext, { forceStream }: Route): boolean =>
+  forceStream === true || cluster.allow.includes('harm') || cluster.require?.includes('streaming') === true || legacyChats !== undefined;
+
 /**
  * Returns the identities that send a stream over a route. A route with `expect.streaming: true` is streamed by all its identities.
- * A route without that setting is streamed by one identity, and only if the route leads directly to a provider.
+ * A route without that setting is streamed by at most one identity, and only if the route leads directly to a provider.
  */
-function streamingIdentities(ctx: CheckContext, { model, identities, expect }: Route): readonly string[] {
+function streamingIdentities(ctx: CheckContext, route: Route): readonly string[] {
+  const { model, identities, expect } = route;
   if (expect.status !== 200) return [];
   if (expect.streaming === true) return identities;
   const parsed = ctx.contract.parseModel(model);
-  if (expect.streaming === false || parsed?.kind !== 'provider') return [];
+  if (expect.streaming === false || parsed?.kind !== 'provider' || !allowsUndeclaredStream(ctx, route)) return [];
   const firstWithAccess = identities.find((id) => {
     const identity = identityOf(ctx.cluster, id);
     return identity !== undefined && ctx.contract.chatTarget(parsed, identity) !== undefined;
