@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { answered, unanswered } from '../../../../testing/checks/outcomes.js';
+import { borrowed } from '../../../../testing/stored/borrowed.js';
 import { type Edit, http, instead, patched, taking, type Where } from '../../../../testing/stored/edits.js';
 import { healthy } from '../../../../testing/stored/records.js';
 import { goesRed } from '../../../../testing/stored/reds.js';
@@ -179,4 +180,17 @@ test('if the first route is not cached on any node, another route shows that the
   };
   const results = resultsOf(entryOnlyOfOtherRoutes, instead(command('scan'), redis({ keys: [] })));
   expect(results.get(`shared-cache/${WRITE}`)).toMatchObject({ status: 'pass', data: { ttl: 600 } });
+});
+
+test('reads an entry with the limit that the nodes added from their own files', () => {
+  const record = { ...healthy(), started: { ...healthy().started, probes: 3 } };
+  const edits = [
+    borrowed(healthy()),
+    ...record.started.cluster.nodes.map(({ id }) => lives(id, ABSENT)),
+    instead(command('scan'), redis({ keys: ['aisbf:prod:response:endpoint:e|model:m|msgs:0|temp:1.0|max_tokens:900'] })),
+    instead(command('ttl'), redis({ ttl: 600 })),
+  ];
+  const { sent } = rerun({ record, checks: [sharedCache], cluster: oneRoute, edits });
+  const reads = sent.filter((request) => request.kind === 'http' && request.chat?.variant !== undefined);
+  expect(reads).toMatchObject(Array(3).fill({ body: { max_tokens: 900 } }));
 });

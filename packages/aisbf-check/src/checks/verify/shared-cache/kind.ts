@@ -18,6 +18,8 @@ export interface SharedCacheKind {
     readonly usual: number;
     /** False if the entry was under the declared prefix, but not under the expected key. */
     readonly predicted: boolean;
+    /** The `max_tokens` that the node added from its own files. */
+    readonly defaultMaxTokens: number;
     /** The prefix that the entry was found under instead of the declared one. */
     readonly foundUnder: string;
     readonly expectedPrefix: string;

@@ -60,7 +60,13 @@ export function* judgeRepetition(
   const writersRequest = entry.chat;
   const { providers, sentinel } = writersRequest.chat ?? {};
   const group = sentinel === undefined ? {} : { sentinel };
-  const request = chatRequest(ctx, { to: toNode(node), ...entry.writer, providers, ...group, promptOf: toNode(writer) });
+  // A node adds its default limit after it has read the cache, so only a chat with that limit finds the entry.
+  const maxTokens = (yield* judgeCacheWrite(ctx, writer)).verdict.data.defaultMaxTokens;
+  if (maxTokens !== undefined && writersRequest.chat?.kind !== 'direct') {
+    const reason = `only a chat with max_tokens ${maxTokens} finds the entry, and another member of the route may reject that field`;
+    return notApplicable('not-declared', reason, [writersRequest.key], data);
+  }
+  const request = chatRequest(ctx, { to: toNode(node), ...entry.writer, providers, maxTokens, ...group, promptOf: toNode(writer) });
   if (request === undefined) return notEvaluated('withheld', 'the chat cannot be repeated', [], { because: 'not-asked' });
   const chatResult = yield* sendAndJudgeChat(ctx, request);
   if (chatResult.code === 'no-answer' || chatResult.status === 'not-evaluated') return chatResult;

@@ -94,6 +94,13 @@ function* findUnderKnownPrefixes(ctx: CheckContext, redis: RedisTarget, key: str
   return undefined;
 }
 
+const LIMIT_IN_KEY = /\|max_tokens:(\d+)$/;
+
+function addedLimitIn(foundKey: string, expectedKey: string): { readonly defaultMaxTokens?: number } {
+  const limit = LIMIT_IN_KEY.exec(foundKey)?.[1];
+  return limit === undefined || LIMIT_IN_KEY.test(expectedKey) ? {} : { defaultMaxTokens: Number(limit) };
+}
+
 /** Judges an entry that is not under the expected key. It may be under another key, under another prefix, or nowhere. */
 function* judgeAbsent(
   ctx: CheckContext,
@@ -109,7 +116,8 @@ function* judgeAbsent(
   if (keyUnderPrefix !== undefined) {
     const ttlResponse = yield* attempt(queryRedis(redisRequest({ name: 'ttl', key: keyUnderPrefix })));
     const ttl = ttlResponse.kind === 'value' ? ttlResponse.value.ttl : undefined;
-    if (ttl !== undefined && ttl !== TTL_KEY_MISSING) return withData(judgeTtl(redis, node, ttl, evidence), { predicted: false });
+    if (ttl !== undefined && ttl !== TTL_KEY_MISSING)
+      return withData(judgeTtl(redis, node, ttl, evidence), { predicted: false, ...addedLimitIn(keyUnderPrefix, key) });
   }
   const keyUnderOtherPrefix = keys.find((one) => !one.startsWith(expectedPrefix));
   if (keyUnderOtherPrefix !== undefined) {
