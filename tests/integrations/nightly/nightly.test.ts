@@ -88,7 +88,7 @@ describe('consecutive nightly runs', () => {
     const { exitCode, stdout, stderr } = await workspace.run('history');
     expect({ exitCode, stdout }).toMatchObject({
       exitCode: 0,
-      stdout: expect.stringMatching(/^tiny: 5 runs [\s\S]*\nRESOLVED +error +.*n3 .* 2 runs\)/),
+      stdout: expect.stringMatching(/^tiny: 5 runs [\s\S]*\nRESOLVED +error +.*n3 .*\(seen in 2 runs from /),
     });
     const page = await readFile(join(workspace.folder, 'reports', 'report.html'), 'utf8');
     expect([stdout, stderr, page].filter((text) => text.includes(KEY) || text.includes(receivers.url))).toEqual([]);

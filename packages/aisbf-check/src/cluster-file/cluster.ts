@@ -329,6 +329,8 @@ export interface Cluster {
   readonly waivers: readonly Waiver[];
   /** The differences that do not fail `gate --against`. It is absent if the file lacks the key. */
   readonly acceptedDifferences?: readonly AcceptedDifference[];
+  /** True lets alerts, traces and reports that are sent to a URL quote prompts and answers. */
+  readonly shareChatTexts?: boolean;
   /** It is never written to a run record. */
   readonly notify?: Notify;
 }

@@ -127,6 +127,7 @@ export function judgeRecord(
   const repeatedResultsOf = repeatsOf(record, ctx, allResponses);
   const checksById = new Map(checks.map((check) => [check.id, check]));
   const storedResults = new Map([...precomputedResults, ...(record.judged ?? []).map(({ cell, verdict }) => [cell, verdict] as const)]);
+  const storedRepeats = new Map(record.judged?.map(({ cell, repeats, attempts }) => [cell, repeats && attempts && { repeats, attempts }]));
   const planned = record.planned?.cells ?? [];
   const pendingCases = planned.flatMap((cell) => {
     const check = checksById.get(cell.check);
@@ -141,6 +142,8 @@ export function judgeRecord(
       replayedResults.get(id) ??
       inconclusive(`there is no check '${cell.check}' here: it belongs to another version, or it is your own and its file was not found`);
     const testCase = { id, cell, factors: factorsOf(cell, verdict), verdict };
+    const repeats = storedRepeats.get(id);
+    if (repeats !== undefined) return { ...testCase, ...repeats };
     return check === undefined ? testCase : withRepeats(testCase, repeatedResultsOf(check, cell));
   });
   const reliableCases = withoutOwnDelays(

@@ -6,6 +6,9 @@ export const REDACTED = String.raw`\[redacted:\w{1,16}\]`;
 
 const EVERY_REDACTED = new RegExp(REDACTED, 'g');
 
+/** Also finds a marker that is encoded for a URL or escaped for a Redis pattern. */
+export const holdsRedacted = (text: string): boolean => /\[redacted:|%5Bredacted%3A/.test(text);
+
 export const replaceRedacted = (text: string, replacement: (marker: string) => string): string => text.replace(EVERY_REDACTED, replacement);
 
 /** Removes the digests from a text, so that it can be compared with a text of another run. */

@@ -121,6 +121,9 @@ export type RequestBody =
 
 export type HttpMethod = 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH' | 'DELETE' | 'OPTIONS';
 
+/** In these headers, a spec may have only variables and made-up values. */
+export const CREDENTIAL_HEADERS = ['authorization', 'proxy-authorization', 'cookie', 'x-api-key', 'api-key'];
+
 export interface RequestAction {
   readonly kind: 'request';
   readonly method: HttpMethod;
@@ -163,6 +166,8 @@ export type StepTargets = 'same' | 'others' | 'nodes' | readonly string[];
 
 export interface SpecStep {
   readonly action: Action;
+  /** True if the chat, or a part of it, was read from a file. */
+  readonly sendsFile?: true;
   /** The side effect that the step needs permission for. */
   readonly effect: Effect;
   /** An identity, a dashboard account or `nobody`. If it is left out, the step runs as the identity of the test. */

@@ -22,6 +22,8 @@ export interface StepOptions {
   readonly isTimed?: true;
   readonly lateAfterMs?: number;
   readonly timeoutMs?: number;
+  /** True if the body holds the text of a file, which no suggested command repeats. */
+  readonly sendsFile?: true;
   /** Lets the runner evaluate the response before it is redacted. It is not recorded. */
   readonly source?: StepSource;
   /** Only older records have it. */

@@ -4,7 +4,7 @@ import { isEventStream } from '../contracts/stream-events.js';
 import { mapScalars } from '../model/json-value.js';
 import type { Observation, Outcome, Response } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
-import type { SpecStep } from '../model/spec.js';
+import type { Spec, SpecStep } from '../model/spec.js';
 import type { StepSource } from '../model/step-options.js';
 import type { Json } from '../model/test-result.js';
 import type { Redactor } from '../record/redact.js';
@@ -12,6 +12,7 @@ import { redactOutcome, redactResponse } from '../record/redact-outcome.js';
 import { redactStream } from '../record/redact-stream.js';
 import { CapturedSecrets } from '../record/secrets/captured-secrets.js';
 import { redactDerivedColumns } from '../record/secrets/derived-columns.js';
+import { RequestSecrets } from '../record/secrets/request-secrets.js';
 import { capturesOf, changedOutcomes, comparedValueName } from '../specs/before-redaction.js';
 import { RUN_VARIABLES } from '../specs/file/variables.js';
 import { withRedactedVariables } from '../specs/send/with-variables.js';
@@ -39,6 +40,14 @@ export class ObservationRedactor {
     readonly secretNames: readonly string[],
     readonly schemas: () => Contract['schemas'],
   ) {}
+
+  /** From now on, the secrets of these requests are also removed from the responses that echo them. */
+  redactSpecs(specs: readonly Spec[]): readonly Spec[] {
+    const secrets = new RequestSecrets(this.redactor);
+    const redacted = secrets.specs(specs);
+    for (const secret of secrets.distinct) this.#captured.add(secret, this.redactor.markerFor(secret));
+    return redacted;
+  }
 
   redact(real: Observation): Observation {
     const { outcome } = real;

@@ -106,7 +106,7 @@ export async function* run(cluster: Cluster, checks: readonly Check[], options: 
 }
 
 async function executeRun(
-  cluster: Cluster,
+  declared: Cluster,
   checks: readonly Check[],
   options: RunOptions,
   signal: AbortSignal,
@@ -121,33 +121,34 @@ async function executeRun(
   const salt = randomBytes(10).toString('hex');
   const userChecks = new Set(checks.filter((check) => !allChecks.includes(check)));
   const checkVersions = checks.map(({ id, version }) => ({ id, version }));
-  const specRoutes = specRoutesOf(cluster);
+  const specRoutes = specRoutesOf(declared);
   const started = {
     tool: toolVersion,
     at: begin.toISOString(),
     seed,
     salt,
     probes: PROBE_REVISION,
-    cluster: omit(cluster, ['notify']),
+    cluster: declared,
     ...(specRoutes.length > 0 && { specRoutes }),
     checks: checkVersions,
     ...(selection ? { selection } : {}),
     ...omitUndefined({ vantage, replayOf, quick: findDoubt && true }),
     ...(shard === undefined ? {} : { shard: { ...shard, run: baseSeed } }),
   };
-  const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started };
   const output = new HeldOutput();
   const redactAgain = (event: RunEvent): RunEvent =>
     event.type === 'observed' ? { ...event, observation: session.observationRedactor.redactAgain(event.observation) } : event;
   const session: Session = new Session(
-    cluster,
+    declared,
     signal,
     (event) => output.add((wasHeld) => emit(wasHeld ? redactAgain(event) : event)),
     `aisbf-check/${toolVersion}`,
     options.secretsExtra ?? [],
     userChecks.size > 0,
-    runStarted,
+    started,
   );
+  const cluster = declared.specs === undefined ? declared : { ...declared, specs: session.observationRedactor.redactSpecs(declared.specs) };
+  const runStarted: RunStarted = { type: 'run-started', record: RECORD_VERSION, ...started, cluster: omit(cluster, ['notify']) };
   session.onTestData = options.onTestData;
   for (const call of options.failedProviders ?? []) session.providerGuard.failedEarlier(call);
   emit(runStarted);

@@ -103,16 +103,20 @@ const plannedShape = z.looseObject({
 
 const repeatedShape = z.looseObject({ type: z.literal('repeated'), nth: z.number(), cells: z.array(z.string()) });
 
+const resultShape = z.looseObject({
+  status: z.enum(['pass', 'fail', 'unknown', 'not-evaluated', 'not-applicable']),
+  code: z.string(),
+  reason: z.string(),
+  evidence: z.array(z.string()),
+  data: z.looseObject({}),
+});
+
 const judgedShape = z.looseObject({
   type: z.literal('judged'),
   cell: z.string(),
-  verdict: z.looseObject({
-    status: z.enum(['pass', 'fail', 'unknown', 'not-evaluated', 'not-applicable']),
-    code: z.string(),
-    reason: z.string(),
-    evidence: z.array(z.string()),
-    data: z.looseObject({}),
-  }),
+  verdict: resultShape,
+  repeats: z.array(resultShape).exactOptional(),
+  attempts: z.object({ failed: z.number(), of: z.number() }).exactOptional(),
 });
 
 const contractDecidedShape = z.looseObject({

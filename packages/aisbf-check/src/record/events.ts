@@ -113,6 +113,9 @@ export interface Judged {
   readonly type: 'judged';
   readonly cell: CaseId;
   readonly verdict: TestResult;
+  /** If the test case was repeated: the results of the later attempts, and how many of all attempts failed. */
+  readonly repeats?: readonly TestResult[];
+  readonly attempts?: { readonly failed: number; readonly of: number };
 }
 
 /** One request that a probe sent, with its outcome. */

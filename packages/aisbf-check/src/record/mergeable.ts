@@ -1,5 +1,6 @@
 import { omit } from 'es-toolkit';
 import { hostOf } from '../cluster-file/dns-names.js';
+import { withoutDigests } from '../model/redacted.js';
 import type { RunRecord } from './events.js';
 import { RecordError } from './record-error.js';
 
@@ -26,7 +27,9 @@ function differenceOf({ started: a, planned: plannedA }: RunRecord, { started: b
   // The path of the cluster file may differ between machines.
   const [clusterA, clusterB] = [a.cluster, b.cluster].map((cluster): Readonly<Record<string, unknown>> => omit(cluster, ['file']));
   const keys = new Set([...Object.keys(clusterA ?? {}), ...Object.keys(clusterB ?? {})]);
-  const differingKeys = [...keys].filter((key) => JSON.stringify(clusterA?.[key]) !== JSON.stringify(clusterB?.[key]));
+  // Each process gives the secret in a spec another digest.
+  const textOf = (value: unknown): string => withoutDigests(JSON.stringify([value]));
+  const differingKeys = [...keys].filter((key) => textOf(clusterA?.[key]) !== textOf(clusterB?.[key]));
   return differingKeys.length === 0 ? undefined : `their cluster files differ in ${differingKeys.join(', ')}`;
 }
 

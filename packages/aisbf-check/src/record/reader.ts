@@ -21,9 +21,10 @@ import { checkFileSize, linesOf } from './record-lines.js';
 import { Redactor } from './redact.js';
 import { redactStoredEvent } from './redact-stored.js';
 import { reviveCluster } from './revive-cluster.js';
+import { RequestSecrets } from './secrets/request-secrets.js';
 
 interface CollectedRun {
-  readonly started: RunStarted;
+  started: RunStarted;
   decided?: ContractDecided;
   planned?: Planned;
   ended?: RunEnded;
@@ -34,11 +35,19 @@ interface CollectedRun {
 
 /** A record lacks the values of the cluster's secrets. So the redactor can recognise a secret only by its form, such as a URL's password. */
 const NO_KNOWN_SECRETS = [] as const;
-const redactorOf = memoizePerObject((started: RunStarted) => new Redactor(NO_KNOWN_SECRETS, started));
+const redactorOf = memoizePerObject(({ started }: CollectedRun) => new Redactor(NO_KNOWN_SECRETS, started));
+const requestSecretsOf = memoizePerObject((run: CollectedRun) => new RequestSecrets(redactorOf(run), true));
+
+function startRun(started: RunStarted): CollectedRun {
+  const run: CollectedRun = { started, observations: [] };
+  const { cluster } = started;
+  if (cluster.specs !== undefined) run.started = { ...started, cluster: { ...cluster, specs: requestSecretsOf(run).specs(cluster.specs) } };
+  return run;
+}
 
 /**
  * Reads a run record, which may be merged or exported. A killed run may leave a truncated last line, which is ignored. The secrets of
- * the returned cluster have names but no values. Responses are redacted again, because earlier versions recorded secrets in them.
+ * the returned cluster have names but no values. Requests and responses are redacted again, because earlier versions recorded secrets in them.
  *
  * @throws {RecordError} if the file is unreadable, too large, not a record, or of another format version
  */
@@ -105,7 +114,7 @@ const isStart = (json: unknown): boolean => typeof json === 'object' && json !==
 /** A merged record holds one run after the other. */
 function addEvent(runs: CollectedRun[], json: unknown): void {
   const run = runs.at(-1);
-  if (run === undefined || isStart(json)) runs.push({ started: parseRunStarted(json), observations: [] });
+  if (run === undefined || isStart(json)) runs.push(startRun(parseRunStarted(json)));
   else addLaterEvent(run, json);
 }
 
@@ -119,7 +128,7 @@ function parseRunStarted(json: unknown): RunStarted {
 }
 
 function addLaterEvent(run: CollectedRun, json: unknown): void {
-  const event = redactStoredEvent(laterEvent.parse(json), redactorOf(run.started));
+  const event = redactStoredEvent(laterEvent.parse(json), redactorOf(run), requestSecretsOf(run));
   switch (event.type) {
     case 'observed':
       run.observations.push(migrateObservation(event.observation));

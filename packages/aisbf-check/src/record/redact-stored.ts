@@ -1,13 +1,16 @@
 import { isEqual, mapValues } from 'es-toolkit';
+import { z } from 'zod';
 import { mapScalars } from '../model/json-value.js';
 import { digest } from '../model/key.js';
-import type { BracketRequest, ProbeRequest, ReadRequest, RedisRequest } from '../model/probe-request.js';
+import type { BracketRequest, HttpRequest, ProbeRequest, ReadRequest, RedisRequest } from '../model/probe-request.js';
 import { bracketKey } from '../model/series-key.js';
 import type { TestResult } from '../model/test-result.js';
 import type { RunEvent } from './events.js';
 import { titleOf } from './migrate-observation.js';
 import type { Redactor } from './redact.js';
 import { redactOutcome } from './redact-outcome.js';
+import type { RequestSecrets } from './secrets/request-secrets.js';
+import { secrecyOf } from './secrets/secret-names.js';
 
 /**
  * Two kinds of key occur here: a Redis key (`request.op.key`), and a probe key (`request.key`), which identifies a request in the record
@@ -42,7 +45,19 @@ function redactBracket(request: BracketRequest, redactor: Redactor): BracketRequ
   return isEqual(redacted, request) ? request : { ...redacted, key: bracketKey(titleOf(request.key), redacted) };
 }
 
-function redactRequest(request: ProbeRequest, redactor: Redactor): ProbeRequest {
+function redactRequestOfSpec(request: HttpRequest, secrets: RequestSecrets): HttpRequest {
+  const { body, headers, form, rawBody } = request;
+  return {
+    ...request,
+    ...(body !== undefined && { body: secrets.json(z.json().parse(body)) }),
+    ...(headers && { headers: secrets.headers(headers) }),
+    ...(form && { form: mapValues(form, (value, name) => (typeof value === 'string' ? secrets.text(value, secrecyOf(name)) : value)) }),
+    ...(rawBody && { rawBody: rawBody.map((part) => (typeof part === 'string' ? secrets.text(part) : part)) }),
+  };
+}
+
+function redactRequest(request: ProbeRequest, redactor: Redactor, secrets: RequestSecrets): ProbeRequest {
+  if (request.kind === 'http' && request.step !== undefined && !secrets.isEmpty) return redactRequestOfSpec(request, secrets);
   if (request.kind === 'redis') return redactRedisRequest(request, redactor);
   return request.kind === 'bracket' ? redactBracket(request, redactor) : request;
 }
@@ -56,12 +71,12 @@ export const redactResult = (result: TestResult, redactor: Pick<Redactor, 'text'
   ),
 });
 
-/** Redacts an event that was read from a file, because earlier versions recorded the secrets that nodes returned. Redacting twice is harmless. */
-export function redactStoredEvent(event: RunEvent, redactor: Redactor): RunEvent {
+/** Redacts an event that was read from a file, because earlier versions recorded secrets. Redacting twice is harmless. */
+export function redactStoredEvent(event: RunEvent, redactor: Redactor, secretsOfSpecs: RequestSecrets): RunEvent {
   switch (event.type) {
     case 'observed': {
       const { question, outcome } = event.observation;
-      const redacted = { question: redactRequest(question, redactor), outcome: redactOutcome(outcome, redactor) };
+      const redacted = { question: redactRequest(question, redactor, secretsOfSpecs), outcome: redactOutcome(outcome, redactor) };
       return { ...event, observation: { ...event.observation, ...redacted } };
     }
     case 'judged':

@@ -1,6 +1,7 @@
 import type { Secret } from '../model/secret.js';
 import { encodedFormsOf } from './secret-forms.js';
 import { ForeignSecrets, type RedactedRun } from './secrets/foreign-secrets.js';
+import type { Secrecy } from './secrets/secret-names.js';
 
 /** A secret of at least this length is replaced everywhere. Replacing a shorter one everywhere would damage ordinary words. */
 const MIN_LENGTH_TO_REPLACE_ANYWHERE = 8;
@@ -50,6 +51,17 @@ export class Redactor {
     const mixesLettersAndDigits = /\d/.test(value) && /[a-z]/i.test(value);
     this.#registerReplacement(value.toWellFormed(), marker, mixesLettersAndDigits ? MIN_LENGTH_OF_CODE : MIN_LENGTH_TO_REPLACE_ANYWHERE);
     return marker;
+  }
+
+  /** Like {@link Redactor.hide}, but other texts keep the value, which may be an ordinary word there. */
+  markerFor(value: string): string {
+    return this.#foreign.hide(value);
+  }
+
+  /** @param secrecy what the name of the text's field suggests */
+  secretsIn(text: string, secrecy: Secrecy): readonly string[] {
+    const own = [this.#longSecretsPattern, this.#shortSecretsPattern].flatMap((pattern) => (pattern && text.match(pattern)) ?? []);
+    return [...own, ...this.#foreign.find(text, secrecy)];
   }
 
   #registerReplacement(value: string, replacement: string, minLongLength = MIN_LENGTH_TO_REPLACE_ANYWHERE): void {

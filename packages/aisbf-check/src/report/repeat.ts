@@ -1,8 +1,10 @@
 import type { Cluster } from '../cluster-file/cluster.js';
 import { redisCommandOf, sqlTextOf } from '../diagnose/describe/store-commands.js';
 import { curlCommandFor } from '../diagnose/phrases/curl.js';
+import { rerunDiagnoseCommand } from '../diagnose/phrases/follow-up.js';
 import type { JudgedCase, RunView } from '../judge/run-view.js';
 import type { HttpRequest, ProbeRequest, TlsRequest } from '../model/probe-request.js';
+import { holdsRedacted } from '../model/redacted.js';
 import { opensslCommandOf } from './openssl-command.js';
 import { isSpecCase } from './specs/spec-cases.js';
 
@@ -57,11 +59,11 @@ export function repeatCommand(judged: JudgedCase, view: RunView): string | undef
   const observations = judged.verdict.evidence.map((key) => view.seen.get(key)).filter((observation) => observation !== undefined);
   const requests = observations.map(({ question }) => question);
   // The evidence begins with the request that decided the result. The sort is stable, so that request stays first among those of equal
-  // rank. The requests of a spec are not sorted. Its failed step may have gone to any node, and must stay first.
-  const ordered = isSpecCase(judged) ? requests : requests.toSorted((a, b) => rank(a, judged) - rank(b, judged));
-  for (const request of ordered) {
+  // rank. Of a spec, only that request shows the failure.
+  const candidates = isSpecCase(judged) ? requests.slice(0, 1) : requests.toSorted((a, b) => rank(a, judged) - rank(b, judged));
+  for (const request of candidates) {
     const command = commandOf(request, judged, view);
-    if (command !== undefined) return command;
+    if (command !== undefined && !holdsRedacted(command)) return command;
   }
-  return undefined;
+  return isSpecCase(judged) && requests.length > 0 ? rerunDiagnoseCommand(view, { spec: judged.cell.part ?? '' }) : undefined;
 }

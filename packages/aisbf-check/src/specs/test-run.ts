@@ -140,7 +140,7 @@ export class TestRun {
       ...(changesCluster(spec) && { exclusiveTest: this.#id }),
       ...(callsProvider && expectsProviderError(step) && { mayFailProvider: true }),
       ...(timeLimitsOf(step).length > 0 && { isTimed: true, lateAfterMs: Math.min(...timeLimitsOf(step)) }),
-      ...omitUndefined({ timeoutMs }),
+      ...omitUndefined({ timeoutMs, sendsFile: step.sendsFile }),
       ...(createsTestData && { writes }),
       ...(isCleanup && { cleanup: { removes: this.#removedBy(step, to), acceptedStatuses } }),
     };

@@ -11,7 +11,7 @@ import { sourceOf } from './write-reproduction.js';
 import { writtenSpec } from './written-spec.js';
 
 const EXAMPLE = join(import.meta.dirname, '../../../../examples/cluster/aisbf-check.yaml');
-const UNWRITTEN_KEYS = ['at', 'file', 'tags', 'warnings', 'survives'];
+const UNWRITTEN_KEYS = ['at', 'file', 'tags', 'warnings', 'survives', 'sendsFile'];
 
 const meaningOf = (specs: unknown): unknown =>
   JSON.parse(JSON.stringify(specs, (key, value: unknown) => (UNWRITTEN_KEYS.includes(key) ? undefined : value)));

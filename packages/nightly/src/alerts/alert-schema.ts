@@ -6,6 +6,7 @@ export const alertSchema = z.object({
   kind: z
     .enum(['new', 'worse', 'spreading', 'reminder', 'resolved', 'untested'])
     .describe('Why the message is sent. spreading: at least twice as many clusters of a fleet have it. untested: its spec no longer runs.'),
+  reopened: z.literal(true).exactOptional().describe('Set with the kind new, if the finding was resolved before and has returned.'),
   cluster: z.string().describe('Name of the cluster, or of the fleet.'),
   clusters: z.array(z.string()).exactOptional().describe('The clusters of a fleet that have it.'),
   fingerprint: z.string().describe('Equal for the same finding in every run.'),
@@ -14,6 +15,10 @@ export const alertSchema = z.object({
   since: z.iso.datetime().describe('Start of the first run with the finding.'),
   runs: z.int().positive().describe('Runs with the finding.'),
   changed: z.array(z.string()).exactOptional().describe('Changes since the last green run that touch its suspects, a line each.'),
+  specs: z
+    .array(z.object({ name: z.string(), file: z.string(), line: z.int(), reason: z.string() }))
+    .exactOptional()
+    .describe('The specs that it fails, each with the line and the condition that failed.'),
   firstCheck: z.string().optional().describe('What to check first. Absent if it is resolved.'),
   next: z.string().optional().describe('The next command. Absent if it is resolved.'),
 });

@@ -1,5 +1,6 @@
 import { plural, runnable } from 'aisbf-check/commands';
 import type { Alert, AlertKind } from './alert-schema.js';
+import { shorten } from './channels/shorten.js';
 
 const TITLE_PREFIXES: Readonly<Record<AlertKind, string>> = {
   new: 'New',
@@ -12,12 +13,33 @@ const TITLE_PREFIXES: Readonly<Record<AlertKind, string>> = {
 
 const toMinute = (isoTime: string): string => isoTime.slice(0, 16).replace('T', ' ');
 
-export const alertTitle = ({ kind, cluster, title }: Alert): string => `${TITLE_PREFIXES[kind]} in ${cluster}: ${title}`;
+export const alertTitle = ({ kind, reopened, cluster, title }: Alert): string =>
+  `${reopened ? 'Reopened' : TITLE_PREFIXES[kind]} in ${cluster}: ${title}`;
 
-export function alertDetailLines({ severity, since, runs, clusters = [], changed = [], firstCheck, next }: Alert): readonly string[] {
+const MAX_SPECS = 3;
+const MAX_SPEC_LINE_LENGTH = 500;
+
+function specLines(specs: Alert['specs'] = []): readonly string[] {
+  const lines = specs.map(({ name, file, line, reason }) => shorten(`Spec "${name}" (${file}:${line}): ${reason}`, MAX_SPEC_LINE_LENGTH));
+  return lines.length <= MAX_SPECS
+    ? lines
+    : [...lines.slice(0, MAX_SPECS), `The report has ${plural(lines.length - MAX_SPECS, 'more failure')}.`];
+}
+
+export function alertDetailLines({
+  severity,
+  since,
+  runs,
+  specs,
+  clusters = [],
+  changed = [],
+  firstCheck,
+  next,
+}: Alert): readonly string[] {
   return [
     `${severity}, since ${toMinute(since)} UTC, in ${plural(runs, 'run')}`,
     ...(clusters.length === 0 ? [] : [`Clusters: ${clusters.join(', ')}`]),
+    ...specLines(specs),
     ...(changed.length === 0 ? [] : [`Changed ${changed.join('; ')}`]),
     ...(firstCheck === undefined ? [] : [runnable(`First check: ${firstCheck}`)]),
     ...(next === undefined ? [] : [runnable(`Next: ${next}`)]),

@@ -1,16 +1,18 @@
-import { type Cluster, type Finding, fingerprintOf } from 'aisbf-check';
+import { type Cluster, type Document, type Finding, fingerprintOf } from 'aisbf-check';
 import type { Io } from 'aisbf-check/commands';
 import { Redactor, secretsOf, type TimeLimit } from 'aisbf-check/runs';
 import { trackFindingEpisodes } from '../history/episodes.js';
 import type { ClusterAndFilter } from '../history/series.js';
 import { ALL_TIME, type HistoryStore } from '../history/store.js';
 import { dueAlerts } from './due-alerts.js';
+import { failedSpecsOf } from './failed-specs.js';
 import { type FindDueAlerts, sendAlertsToAllChannels } from './send-through-all.js';
 
 export interface LatestRun {
   readonly cluster: Cluster;
   readonly subject: ClusterAndFilter;
-  readonly found: readonly Finding[];
+  /** The report, as another service may see it. */
+  readonly document: Document;
   /** Findings of a lower severity cause no alert. */
   readonly failOn: 'error' | 'warning';
 }
@@ -19,16 +21,17 @@ export interface LatestRun {
 const findingIdOfExpiredWaiver = (fingerprint: string): string | undefined => /^waiver-expired: (\S+)/.exec(fingerprint)?.[1];
 
 export async function notifyOfChanges(run: LatestRun, store: HistoryStore, io: Io, limit?: TimeLimit): Promise<void> {
-  const { cluster, failOn } = run;
+  const { cluster, document, failOn } = run;
   const { notify } = cluster;
   if (notify === undefined) return;
   // The history keeps a separate series of runs for each filter (such as `--node`), so a filtered run has its own alerts.
   const { id: seriesId } = store.seriesOf(run.subject);
+  const withFailedSpecs = (finding: Finding) => ({ ...finding, specs: failedSpecsOf(finding, document) });
   const findingsByFingerprint = new Map([
-    ...run.found.flatMap((finding) => (finding.replaces ?? []).map((replaced) => [replaced, finding] as const)),
-    ...run.found.map((finding) => [fingerprintOf(finding), finding] as const),
+    ...document.findings.flatMap((finding) => (finding.replaces ?? []).map((replaced) => [replaced, withFailedSpecs(finding)] as const)),
+    ...document.findings.map((finding) => [fingerprintOf(finding), withFailedSpecs(finding)] as const),
   ]);
-  const unwaivedIds = new Set(run.found.filter(({ waived }) => waived === null).map(({ id }) => id));
+  const unwaivedIds = new Set(document.findings.filter(({ waived }) => waived === null).map(({ id }) => id));
   // An expired waiver needs no alert if the formerly waived finding gets its own alert.
   const duplicatesAnotherAlert = (fingerprint: string): boolean => {
     const formerlyWaivedId = findingIdOfExpiredWaiver(fingerprint);

@@ -19,14 +19,17 @@ const MAX_REASON_LENGTH = 1_000;
 const FILTERS = ['check', 'skip', 'node', 'route', 'identity', 'spec', 'tag', 'vantage'] as const;
 
 export const obstacleOfError = (error: unknown): Obstacle => ({
-  title: 'Could not test: the specs and checks did not run',
+  title: 'Could not test, because the specs and checks did not run',
   firstCheck: messageOf(error),
 });
 
 export function obstacleOfRun(document: Document): Obstacle | undefined {
   if (document.exitCode !== 2) return undefined;
   const subject = document.inconclusive.some(({ check }) => check === 'specs') ? 'specs' : 'checks';
-  return { title: `Could not test: some ${subject} did not run, or have no result`, firstCheck: headlineOf(document, true)?.text ?? '' };
+  return {
+    title: `Could not test, because some ${subject} did not run, or have no result`,
+    firstCheck: headlineOf(document, true)?.text ?? '',
+  };
 }
 
 /** Names a job by its command line, because the series of a run is unknown if its cluster file has a mistake. */

@@ -5,6 +5,7 @@ import { type Check, type Document, type RunChecksResult, subjectOf } from 'aisb
 import { type Io, type RunCommandOptions, recordPath, shortPath } from 'aisbf-check/commands';
 import {
   addressesOf,
+  assessmentFor,
   checksHere,
   diagnose,
   isConfigurationError,
@@ -89,16 +90,16 @@ async function runAndNotify({ upload, ...options }: NightlyOptions, io: Io): Pro
   const runOptions = withHtmlReport(options, htmlReportPath);
   let document: Document | undefined;
   await diagnose({ ...runOptions, ...(recordFile === undefined ? {} : { record: recordFile }) }, io, async (result) => {
-    document = result.document;
+    document = assessmentFor('service', result).document;
     return recordFile === undefined ? [] : bestEffort(io, () => addToHistory({ recordFile, checks, result }, options, io), []);
   });
   if (document === undefined) return;
   for (const { format, target } of runOptions.report ?? []) {
-    const isWrittenToFile = target !== undefined && target !== STDOUT_TARGET;
+    const isWrittenToFile = target !== undefined && target !== STDOUT_TARGET && !/^https?:/i.test(target);
     if (format === HTML_REPORT.format && isWrittenToFile) io.stderr.write(`page ${shortPath(resolve(io.cwd, target), io.cwd)}\n`);
   }
   if (recordFile === undefined) return;
-  const latestRun = { cluster, subject: clusterAndFilter, found: document.findings, failOn: options.failOn };
+  const latestRun = { cluster, subject: clusterAndFilter, document, failOn: options.failOn };
   const obstacle = obstacleOfRun(document);
   const notify = async () => {
     using store = new HistoryStore(historyFile(recordFile));

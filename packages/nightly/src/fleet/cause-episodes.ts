@@ -42,8 +42,7 @@ function mergeEpisodes(key: string, clusterEpisodes: readonly ClusterEpisode[]):
     until: open.length > 0 ? null : (latest(endTimes) ?? null),
     untestedSince: tested.length > 0 ? undefined : latest(open.flatMap(({ untestedSince }) => untestedSince ?? [])),
     runs: Math.max(...relevant.map(({ runs }) => runs)),
-    // `before` is the number of earlier episodes, which is not tracked for a fleet.
-    before: 0,
+    before: Math.max(...relevant.map(({ before }) => before)),
     isWaived: open.length > 0 && unwaived.length === 0,
     clusters,
     starts: relevant.map(({ from }) => from),

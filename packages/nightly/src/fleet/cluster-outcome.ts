@@ -13,6 +13,8 @@ export interface ClusterOutcome {
 
 export interface ClusterRun {
   readonly document: Document;
+  /** The report as another service may see it. A run that was read from a record sends no alerts, and has none. */
+  readonly documentForAlerts?: Document;
   readonly summary: RunSummary;
   /** The AISBF release of the nodes, or undefined if none reported it. */
   readonly release?: string | undefined;

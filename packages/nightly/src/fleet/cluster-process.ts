@@ -1,6 +1,6 @@
 import { runChecks, subjectOf } from 'aisbf-check';
 import { messageOf } from 'aisbf-check/commands';
-import { plannedTimeout, select } from 'aisbf-check/runs';
+import { assessmentFor, plannedTimeout, select } from 'aisbf-check/runs';
 import { summariseRun } from '../history/run-summary.js';
 import { type ClusterJob, type ClusterJobResult, type ClusterMessage, END_MESSAGE } from './cluster-job.js';
 
@@ -33,7 +33,9 @@ async function runJob(job: ClusterJob): Promise<ClusterJobResult> {
   });
   const { document, view } = assessment;
   const release = view.record.decided?.release;
-  return { run: { document, summary: summariseRun(assessment, checks), release } };
+  return {
+    run: { document, documentForAlerts: assessmentFor('service', assessment).document, summary: summariseRun(assessment, checks), release },
+  };
 }
 
 // A signal can reach the whole process group. This process never exits on one: it ends the run early and removes its test data.

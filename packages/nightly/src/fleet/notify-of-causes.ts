@@ -1,18 +1,30 @@
+import { fingerprintOf } from 'aisbf-check';
 import type { Io } from 'aisbf-check/commands';
 import { notifySecrets, Redactor } from 'aisbf-check/runs';
 import { dueAlerts } from '../alerts/due-alerts.js';
+import { failedSpecsOf } from '../alerts/failed-specs.js';
 import { type FindDueAlerts, sendAlertsToAllChannels } from '../alerts/send-through-all.js';
 import { trackFindingEpisodes } from '../history/episodes.js';
 import { ALL_TIME, type HistoryStore } from '../history/store.js';
 import { mergeEpisodesByCause } from './cause-episodes.js';
+import { causeKey } from './cause-key.js';
 import type { ClusterOutcome } from './cluster-outcome.js';
-import type { FleetDocument } from './fleet-document-schema.js';
+import type { FleetCause, FleetDocument } from './fleet-document-schema.js';
 import type { Fleet } from './load-fleet.js';
 
 export interface FleetRun {
   readonly fleet: Fleet;
   readonly outcomes: readonly ClusterOutcome[];
   readonly document: FleetDocument;
+}
+
+/** Returns what an alert says about a cause. It describes the cluster that is hit hardest, which comes first. */
+function detailsOf({ key, clusters }: FleetCause, outcomes: readonly ClusterOutcome[]) {
+  const { document, documentForAlerts } = outcomes.find(({ cluster }) => cluster === clusters[0]?.cluster)?.run ?? {};
+  const index = document?.findings.findIndex((finding) => causeKey({ ...finding, fingerprint: fingerprintOf(finding) }) === key);
+  const finding = documentForAlerts?.findings[index ?? -1];
+  if (finding === undefined || documentForAlerts === undefined) return {};
+  return { firstCheck: finding.firstCheck, next: finding.next, specs: failedSpecsOf(finding, documentForAlerts) };
 }
 
 export async function notifyOfCauses(
@@ -35,7 +47,7 @@ export async function notifyOfCauses(
   const episodes = mergeEpisodesByCause(clusters).filter(({ severity }) => severity !== 'warning' || failOn === 'warning');
   // For a fleet, the `fingerprint` of an episode or alert is the `key` of its cause.
   const clustersByCause = new Map(episodes.map((episode) => [episode.fingerprint, episode.clusters]));
-  const findings = new Map(causes.map((cause) => [cause.key, cause]));
+  const findings = new Map(causes.map((cause) => [cause.key, detailsOf(cause, outcomes)]));
   const { remindAfterHours } = notify;
   const findDueAlerts: FindDueAlerts = (sent) =>
     dueAlerts(name, episodes, sent, { now: io.now(), remindAfterHours, findings }).map((alert) => ({

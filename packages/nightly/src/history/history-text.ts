@@ -28,9 +28,9 @@ export function findingStateWord({ until, from, before, isWaived, untestedSince 
 function episodeLine(episode: FindingEpisode, latestRunAt: string): string {
   const { title, severity, from, until, runs, before, untestedSince } = episode;
   const untestedNote = untestedSince === undefined ? '' : `, no longer tested since ${day(untestedSince)}`;
-  const when = until === null ? `since ${day(from)}` : `${day(from)} to ${day(until)}`;
-  const recurrenceNote = before === 0 ? '' : `, ${plural(before, 'time')} before`;
-  return `${findingStateWord(episode, latestRunAt).padEnd(STATE_WIDTH)} ${severity.padEnd(SEVERITY_WIDTH)} ${title}  (${when}, ${plural(runs, 'run')}${recurrenceNote}${untestedNote})`;
+  const when = until === null ? `since ${day(from)}` : `from ${day(from)} to ${day(until)}`;
+  const recurrenceNote = before === 0 ? '' : `; it had been resolved ${before === 1 ? 'once' : `${before} times`} and came back`;
+  return `${findingStateWord(episode, latestRunAt).padEnd(STATE_WIDTH)} ${severity.padEnd(SEVERITY_WIDTH)} ${title}  (seen in ${plural(runs, 'run')} ${when}${untestedNote}${recurrenceNote})`;
 }
 
 function caseLine({ testCase, runs, failures, lastPassed }: CaseFailureCounts): string {

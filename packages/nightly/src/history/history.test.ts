@@ -54,7 +54,7 @@ describe('a history of nightly runs', () => {
       { title: 'n3 has no database', from: night(2), seen: night(3), until: night(4), runs: 2, before: 0 },
     ]);
     expect(historyText(shown() ?? expect.fail())).toContain(
-      'REOPENED  error    n3 has no database  (since 2026-12-06, 1 run, 1 time before)',
+      'REOPENED  error    n3 has no database  (seen in 1 run since 2026-12-06; it had been resolved once and came back)',
     );
   });
 

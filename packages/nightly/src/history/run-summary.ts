@@ -1,5 +1,5 @@
 import { type Assessment, type CaseId, type Check, type ClusterChange, type Finding, fingerprintOf } from 'aisbf-check';
-import { type SpecsOnNodes, specsThatShow, testedSpecs } from 'aisbf-check/runs';
+import { assessmentFor, type SpecsOnNodes, specsThatShow, testedSpecs } from 'aisbf-check/runs';
 import { pick } from 'es-toolkit';
 import { type ClusterAndFilter, clusterAndFilterOf } from './series.js';
 
@@ -52,8 +52,10 @@ export function summariseRun(run: Assessment, checks: readonly Check[]): RunSumm
     isWhole: !isIncomplete && document.verdict !== 'unknown',
     allowed: started.cluster.allow,
     testedSpecs: testedSpecs(run),
-    findings: document.findings.map((finding) => ({
-      ...pick(finding, ['id', 'title', 'severity', 'failedChecks', 'replaces']),
+    findings: document.findings.map((finding, index) => ({
+      ...pick(finding, ['id', 'severity', 'failedChecks', 'replaces']),
+      // Alerts take their titles from the history.
+      title: assessmentFor('service', run).document.findings[index]?.title ?? finding.id,
       fingerprint: fingerprintOf(finding),
       isWaived: finding.waived !== null,
       failedSpecs: specsThatShow(finding, run),

@@ -5,6 +5,7 @@ import type { Check } from '../../engine/check.js';
 import { judgeRecord } from '../../judge/judge.js';
 import type { RunView } from '../../judge/run-view.js';
 import { SPECS_CHECK } from '../../model/spec.js';
+import type { TestResult } from '../../model/test-result.js';
 import type { RunRecord } from '../../record/events.js';
 import { COMMENT_PREFIX } from '../../record/json-values.js';
 import { recordOf } from '../../record/reader.js';
@@ -38,16 +39,16 @@ const findingsOf = ({ document }: Assessment): unknown =>
  */
 function resultsToStore(original: RunView, filtered: RunView, filter: WordFilter): readonly unknown[] {
   const builtInIds = new Set(allChecks.map(({ id }) => id));
-  return original.cells.flatMap(({ id, cell, verdict }, index) => {
-    const filteredResult = filtered.cells[index]?.verdict;
+  return original.cells.flatMap(({ id, cell, verdict, repeats, attempts }, index) => {
+    const { verdict: filteredResult, attempts: filteredAttempts } = filtered.cells[index] ?? {};
     const isSame = filteredResult?.status === verdict.status && filteredResult.code === verdict.code;
     const isBuiltIn = builtInIds.has(cell.check);
-    const canBeRecomputed = isBuiltIn && cell.check !== SPECS_CHECK && isSame;
+    const canBeRecomputed = isBuiltIn && cell.check !== SPECS_CHECK && isSame && isDeepStrictEqual(filteredAttempts, attempts);
     if (canBeRecomputed) return [];
     // The author of a custom check chooses its result codes, so those codes may be private and are filtered.
-    const unfilteredFields = isBuiltIn ? { status: verdict.status, code: verdict.code } : { status: verdict.status };
-    const storedResult = Object.assign({}, mapTexts(verdict, filter.text), unfilteredFields);
-    return [{ type: 'judged', cell: id, verdict: storedResult }];
+    const stored = (result: TestResult) =>
+      Object.assign({}, mapTexts(result, filter.text), { status: result.status }, isBuiltIn && { code: result.code });
+    return [{ type: 'judged', cell: id, verdict: stored(verdict), ...(repeats && { repeats: repeats.map(stored), attempts }) }];
   });
 }
 
@@ -65,8 +66,8 @@ function headerComments(
     `Removed: addresses, secrets, texts of chats and specs, and every word that is neither an id of the cluster nor in the documentation of aisbf-check (${replaced}, written as x1, x2, ...).`,
     ...(storedResultCount === 0
       ? []
-      : [`Results stored as such, because what is left of their responses does not show them: ${storedResultCount}.`]),
-    ...(hasSameFindings ? [] : ['The findings above are not all those of the whole record.']),
+      : [`Results that are stored, because they cannot be computed without the removed texts: ${storedResultCount}.`]),
+    ...(hasSameFindings ? [] : ['The original record has other findings than those above.']),
   ];
   return lines.map((line) => `${COMMENT_PREFIX} ${line}`.trimEnd()).join('\n');
 }

@@ -6,11 +6,14 @@ import { mapTexts, textsIn } from './map-texts.js';
 import { namesIn, type WordFilter, wordFilter } from './word-filter.js';
 
 /**
- * Besides `words`, the filter allows the cluster's ids and the words in the requests, because this tool wrote the requests itself.
+ * Besides `words`, the filter allows the cluster's ids and the words in the requests, which this tool wrote, except for the prompts of routes.
  * @param words the allowlisted words, in lower case
  */
 export function filterFor({ started, observations }: RunRecord, words: ReadonlySet<string>): WordFilter {
-  const requestTexts = observations.flatMap(({ question }) => textsIn(question));
+  const usersPrompts = started.cluster.routes.flatMap(({ expect }) => expect.prompt?.trim() || []);
+  const withoutUsersPrompts = (text: string): string =>
+    usersPrompts.reduce((rest, prompt) => (rest.trimEnd().endsWith(prompt) ? rest.slice(0, rest.lastIndexOf(prompt)) : rest), text);
+  const requestTexts = observations.flatMap(({ question }) => textsIn(question)).map(withoutUsersPrompts);
   const allowedTexts = [...keptClusterValues(started.cluster), ...requestTexts];
   return wordFilter(words, new Set(allowedTexts.flatMap(namesIn)));
 }

@@ -1,10 +1,20 @@
 import { omit, pick } from 'es-toolkit';
 import type { Observation, Outcome } from '../../model/observation.js';
-import type { ProbeRequest } from '../../model/probe-request.js';
+import type { ChatHarm, ProbeRequest } from '../../model/probe-request.js';
+import { redactedAs } from '../../model/redacted.js';
 
 export const REMOVED = 'removed';
 
-function anonymousRequest(request: ProbeRequest, newId: string, isPublic: (segment: string) => boolean): ProbeRequest {
+type Alias = (text: string) => string;
+
+/** The id of a call holds the name of its spec. So does the group of a chat that names no model. */
+const anonymousChat = (chat: ChatHarm, alias: Alias): ChatHarm => ({
+  ...omit(chat, ['again', 'variant']),
+  ...(chat.declared && { declared: { ...chat.declared, call: alias(chat.declared.call) } }),
+  ...(chat.sentinel !== undefined && chat.kind === 'direct' && { sentinel: alias(chat.sentinel) }),
+});
+
+function anonymousRequest(request: ProbeRequest, newId: string, isPublic: (segment: string) => boolean, alias: Alias): ProbeRequest {
   const common = { key: newId, step: pick(request.step ?? {}, ['isFollowUp', 'mayFailProvider', 'timeoutMs']) };
   switch (request.kind) {
     case 'http': {
@@ -14,7 +24,9 @@ function anonymousRequest(request: ProbeRequest, newId: string, isPublic: (segme
         ...pick(request, ['kind', 'effect', 'factors', 'to', 'bearer', 'method', 'jar', 'pauseMs', 'health', 'afterChats']),
         ...common,
         path: segments.join('/'),
-        ...(request.chat && { chat: omit(request.chat, ['again', 'variant']) }),
+        // Without its body, no curl could repeat the request.
+        ...((request.body ?? request.form ?? request.rawBody) !== undefined && { body: redactedAs(REMOVED) }),
+        ...(request.chat && { chat: anonymousChat(request.chat, alias) }),
       };
     }
     case 'sql':
@@ -40,8 +52,13 @@ function anonymousOutcome({ question, outcome }: Observation): Outcome {
  * @param newId replaces the id of the request, because the original id contains the request's path
  * @param isPublic returns true if a path segment may stay; the diagnosis needs the paths to recognise AISBF's endpoints
  */
-export const anonymousObservation = (observation: Observation, newId: string, isPublic: (segment: string) => boolean): Observation => ({
+export const anonymousObservation = (
+  observation: Observation,
+  newId: string,
+  isPublic: (segment: string) => boolean,
+  alias: Alias,
+): Observation => ({
   ...observation,
-  question: anonymousRequest(observation.question, newId, isPublic),
+  question: anonymousRequest(observation.question, newId, isPublic, alias),
   outcome: anonymousOutcome(observation),
 });

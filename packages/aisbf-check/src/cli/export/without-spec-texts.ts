@@ -131,10 +131,11 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
   const specCases = judgeRecord(run, checks, contractOf).cells.filter(({ cell }) => cell.check === SPECS_CHECK);
   const specCaseIds = new Set(specCases.map(({ id }) => id));
   const specResults = specCases.map(
-    ({ cell, verdict }): Judged => ({
+    ({ cell, verdict, repeats, attempts }): Judged => ({
       type: 'judged',
       cell: caseId(anonymousCase(cell)),
       verdict: anonymousResult(verdict, alias, aliasIfSpecRequest),
+      ...(repeats && attempts && { repeats: repeats.map((repeat) => anonymousResult(repeat, alias, aliasIfSpecRequest)), attempts }),
     }),
   );
 
@@ -149,7 +150,7 @@ function anonymousRun(run: RunRecord, checks: readonly Check[], words: ReadonlyS
     ...(planned && { planned: { ...planned, cells: planned.cells.map(anonymousCase) } }),
     observations: observations.map((observation) => {
       if (observation.question.step === undefined) return observation;
-      return anonymousObservation(observation, aliasIfSpecRequest(observation.question.key), isPublicSegment);
+      return anonymousObservation(observation, aliasIfSpecRequest(observation.question.key), isPublicSegment, alias.value);
     }),
     ...(repeated && { repeated: repeated.map((event) => ({ ...event, cells: event.cells.filter((id) => !specCaseIds.has(id)) })) }),
     judged: [...judged.filter(({ cell }) => !specCaseIds.has(cell)), ...specResults],

@@ -23,10 +23,11 @@ export async function putReports(
     if (address === undefined) return;
     // The HTTP client is loaded only here, because most runs send no report and start sooner without it.
     const { causeAndAdvice, sendRequest, startTimeLimit, withRetries } = await import('../../report/outbound/index.js');
-    const { reporter } = output;
+    const { assessmentFor } = await import('../privacy/assessment-for.js');
+    const { reporter, to } = output;
     const { id, title } = reporter;
     const headers = { 'content-type': `${CONTENT_TYPES[id] ?? 'text/plain'}; charset=utf-8` };
-    const body = runnable(await reporter.render(assessment, { color: false, ...context }));
+    const body = runnable(await reporter.render(assessmentFor(to, assessment), { color: false, ...context }));
     const limit = startTimeLimit();
     try {
       await withRetries(() => sendRequest(address, { method: 'PUT', headers, body }, { env, signal: limit.signal }), limit);

@@ -4,10 +4,13 @@ import { casesWithIds, didNotPass, isFailedCase, probedNodesOf } from '../../jud
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import type { BracketRequest, HttpRequest, ProbeRequest, SqlRequest } from '../../model/probe-request.js';
+import { holdsRedacted } from '../../model/redacted.js';
 import { CONTROL_CHARACTER, shellQuote } from '../../model/shell-quote.js';
+import { SPECS_CHECK } from '../../model/spec.js';
 import { involvesSuspects } from '../facts/factors.js';
 import { curlCommandFor } from '../phrases/curl.js';
 import { repeatRequestCommand } from '../phrases/failed-request.js';
+import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
 import type { Claim } from '../rule.js';
 import { redisCommandOf, sqlTextOf } from './store-commands.js';
 
@@ -93,7 +96,7 @@ function commandOf(failure: Failure, request: ProbeRequest): string | undefined 
 
 /**
  * Returns the command that repeats the decisive request of a failed test. It is meant for failures that the HTTP status alone does not show.
- * If no such request can be repeated by hand, it returns the command that prints the help page of the check, which describes the steps.
+ * If no such request can be repeated by hand, it returns the command that runs a failed spec again, or else prints the check's help page.
  */
 export function decisiveRequestCommand(view: RunView, { explains, finding: { id, culprits } }: Claim): string {
   const isAboutStore = culprits.some(({ factor }) => factor === 'store' || factor === 'setting');
@@ -109,7 +112,9 @@ export function decisiveRequestCommand(view: RunView, { explains, finding: { id,
     const [firstKey] = testCase.verdict.evidence;
     const request = firstKey === undefined ? undefined : requestWithKey(view, firstKey);
     const command = request && commandOf({ view: viewOfLocation, testCase, suspects: culprits }, request);
-    if (command !== undefined) return command;
+    if (command !== undefined && !holdsRedacted(command)) return command;
   }
+  const spec = cases.find(({ cell }) => cell.check === SPECS_CHECK)?.cell.part;
+  if (spec !== undefined) return rerunDiagnoseCommand(view, { spec });
   return `aisbf-check explain ${shellQuote(cases[0]?.cell.check ?? id)}`;
 }

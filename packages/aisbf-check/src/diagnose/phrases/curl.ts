@@ -3,6 +3,7 @@ import { curlProxy } from '../../cluster-file/proxy-arguments.js';
 import { type TargetAddress, targetAddressOf } from '../../cluster-file/target-address.js';
 import { chatTimeouts, nonChatTimeouts } from '../../cluster-file/timeouts.js';
 import type { Bearer, FormValue, HttpRequest } from '../../model/probe-request.js';
+import { holdsRedacted } from '../../model/redacted.js';
 import type { Secret } from '../../model/secret.js';
 import { printfCommand, shellQuote, shellSecret } from '../../model/shell-quote.js';
 import { quoteUncachedBody } from './uncached-body.js';
@@ -64,16 +65,14 @@ export function curlTarget(
   return { url, words: [...literalUrl, ...words, ...curlProxy(address.url, cluster, address.host), ...host] };
 }
 
-/** An upload with more Base64 characters than this would fill the screen, so the command reads it from `$FILE` instead. */
-const MAX_INLINE_BASE64 = 2000;
-
 function rawBodyPipe(parts: NonNullable<HttpRequest['rawBody']>): readonly string[] {
-  const commands = parts.map((part) => {
-    if (typeof part === 'string') return `${printfCommand(part)};`;
-    return part.base64.length > MAX_INLINE_BASE64 ? 'cat "$FILE";' : `echo ${shellQuote(part.base64)} | base64 -d;`;
-  });
-  return ['{', ...commands, '} |'];
+  return ['{', ...parts.filter((part) => typeof part === 'string').map((text) => `${printfCommand(text)};`), '} |'];
 }
+
+const needsFileOrSecret = ({ step, path, headers, form, body, rawBody = [] }: HttpRequest): boolean =>
+  step?.sendsFile === true ||
+  rawBody.some((part) => typeof part !== 'string') ||
+  holdsRedacted(JSON.stringify([path, headers, form, body, rawBody]));
 
 interface CurlOptions {
   readonly statusOnly?: boolean;
@@ -85,14 +84,17 @@ interface CurlOptions {
   readonly compressed?: boolean;
 }
 
-/** The command is safe to paste into a POSIX shell. It is undefined if the recorded cluster lacks the destination. */
+/**
+ * The command is safe to paste into a POSIX shell. It is undefined if it would need a redacted value or the text of a file, or if the
+ * recorded cluster lacks the destination.
+ */
 export function curlCommandFor(
   request: HttpRequest,
   cluster: Cluster,
   { statusOnly, asThisTool, keepsPrompt, compressed }: CurlOptions = {},
 ): string | undefined {
   const address = targetAddressOf(request.to, cluster);
-  if (address === undefined) return undefined;
+  if (address === undefined || needsFileOrSecret(request)) return undefined;
   const target = curlTarget(address, request.path, cluster);
   const output = statusOnly ? "-o /dev/null -w '%{http_code}\\n'" : '-i';
   const { requestTimeoutMs } = request.chat === undefined ? nonChatTimeouts(cluster.limits) : chatTimeouts(cluster.limits, cluster.routes);
@@ -101,7 +103,7 @@ export function curlCommandFor(
   if (compressed) words.push('--compressed');
   if (asThisTool) words.push('-A', 'aisbf-check');
   if (request.method === 'HEAD') words.push('--head');
-  else if (request.method !== 'GET') words.push('-X', request.method);
+  else if (request.method !== 'GET') words.push('-X', shellQuote(request.method));
   const auth = authorization(request.bearer, cluster);
   if (auth !== undefined) words.push('-H', auth);
   // A request with a cookie jar belongs to a dashboard session. The command for the login saves its cookies in the same file.

@@ -149,7 +149,7 @@ export const rerunDoctorCommand = (view: RunView): string => toolCommand(view, '
 
 /** Without `--allow`, a new run would send no chats. */
 const allowOption = ({ ctx: { cluster } }: RunView): readonly string[] =>
-  cluster.allow.length === 0 ? [] : ['--allow', cluster.allow.join(',')];
+  cluster.allow.length === 0 ? [] : ['--allow', shellQuote(cluster.allow.join(','))];
 
 export const rerunGateCommand = (view: RunView): string =>
   toolCommand(view, 'gate', ...allowOption(view), ...proxyOption(view.ctx.cluster));
@@ -163,7 +163,7 @@ export interface Selection {
 
 export function rerunDiagnoseCommand(view: RunView, { checks, identity, spec }: Selection): string {
   const filterOptions = [
-    ...(checks === undefined ? [] : ['--check', checks.join(',')]),
+    ...(checks === undefined ? [] : ['--check', shellQuote(checks.join(','))]),
     ...(identity === undefined ? [] : ['--identity', shellQuote(identity)]),
     ...(spec === undefined ? [] : ['--spec', shellQuote(spec)]),
   ];

@@ -6,7 +6,7 @@ import type { Redactor } from '../../record/redact.js';
 /*
  * A step of a spec can capture a secret from a response, such as a new token, and use it in a later step. Specs see only
  * redacted responses, so they hold a marker such as `[redacted:1a2b]` instead. The real value is put back just before a request is sent,
- * and the run record keeps the marker.
+ * and the run record keeps the marker. The same holds for a secret in the spec's own request.
  */
 
 /** Matches a marker that was URL-encoded as part of a path. */
@@ -26,9 +26,11 @@ export function withSecretsInRequest(request: HttpRequest, redactor: Redactor): 
   // Line breaks are percent-encoded, because a header must not contain them.
   const restoreInHeader = (text: string): string =>
     replaceRedacted(text, (marker) => restore(marker).replace(/[\r\n]/g, encodeURIComponent));
+  const restoreInPath = (text: string): string =>
+    replaceRedacted(text, (marker) => restore(marker).replace(/[^!-~]|#/gu, encodeURIComponent));
   return {
     ...request,
-    path: path.replace(ENCODED_MARKER, (marker) => encodeURIComponent(restore(decodeURIComponent(marker)))),
+    path: restoreInPath(path).replace(ENCODED_MARKER, (marker) => encodeURIComponent(restore(decodeURIComponent(marker)))),
     body: restoreJson(body, redactor),
     ...(headers && { headers: mapValues(headers, restoreInHeader) }),
     ...(form && { form: mapValues(form, (value) => (typeof value === 'string' ? restore(value) : value)) }),

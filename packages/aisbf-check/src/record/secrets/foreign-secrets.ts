@@ -3,7 +3,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import { redactedAs, replaceRedacted } from '../../model/redacted.js';
 import type { RunStarted } from '../events.js';
 import { findSecrets } from './find-secrets.js';
-import { isSecretValue, secrecyOf } from './secret-names.js';
+import { isSecretValue, type Secrecy, secrecyOf } from './secret-names.js';
 
 /*
  * "Foreign" secrets are those that the run was not given, such as a provider's key in a node's response. Each is replaced with a marker
@@ -76,6 +76,12 @@ export class ForeignSecrets {
   redactField(name: string, value: string): string {
     if (!isSecretValue(secrecyOf(name), value)) return this.redact(value);
     return this.#markerUnlessExpected(value) ?? value;
+  }
+
+  /** Returns the secrets as the text spells them. */
+  find(text: string, secrecy: Secrecy): readonly string[] {
+    const parts = findSecrets(text).map(({ start, end }) => text.slice(start, end));
+    return [...(isSecretValue(secrecy, text) ? [text] : []), ...parts].filter((secret) => !this.#expected.has(secret));
   }
 
   /** Puts the secrets back. The result must not be recorded. */

@@ -3,7 +3,7 @@ import type { z } from 'zod';
 import { didYouMean } from '../../cluster-file/did-you-mean.js';
 import { headerName } from '../../cluster-file/value-schemas.js';
 import { omitUndefined } from '../../model/omit-undefined.js';
-import type { HttpMethod, MultipartField, RequestAction, RequestBody } from '../../model/spec.js';
+import { CREDENTIAL_HEADERS, type HttpMethod, type MultipartField, type RequestAction, type RequestBody } from '../../model/spec.js';
 import type { Field } from './field.js';
 import { readReferencedFile } from './referenced-files.js';
 import type { stepSchema } from './spec-schema.js';
@@ -14,7 +14,6 @@ export type WrittenStep = Omit<z.output<typeof stepSchema>, 'as' | 'on'>;
 const METHODS: readonly HttpMethod[] = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
 export const BODY_KEYS = ['json', 'form', 'multipart', 'body'] as const;
 
-const CREDENTIAL_HEADERS = ['authorization', 'proxy-authorization', 'cookie', 'x-api-key', 'api-key'];
 /** The HTTP client sets these headers itself, and rejects a request that sets them. */
 const TRANSPORT_HEADERS = ['content-length', 'transfer-encoding', 'connection', 'keep-alive', 'upgrade', 'expect'];
 /** A credential with one of these words, such as `wrong-token`, is a deliberately wrong test value and not a secret. */

@@ -123,6 +123,11 @@ function stepKindOf(step: Field, kind: Action['kind'] | undefined): StepKind | u
   return step.get('redis').get('ttl').exists ? 'redis ttl' : undefined;
 }
 
+function chatNamesFile(chat: Field): boolean {
+  const contents = chat.get('messages').items.map((message) => message.get('content'));
+  return [chat, chat.get('prompt'), chat.get('messages'), chat.get('tools'), ...contents].some((field) => field.get('file').exists);
+}
+
 export function readStep(step: Field, written: WrittenStep, scope: StepScope): Omit<SpecStep, 'as' | 'on'> | undefined {
   const kind = readActionKind(step);
   const action = kind === undefined ? undefined : readAction(step, kind, written, scope);
@@ -148,6 +153,7 @@ export function readStep(step: Field, written: WrittenStep, scope: StepScope): O
   const timeoutMs = written.timeoutMs ?? scope.timeoutMs;
   return {
     action,
+    ...(chatNamesFile(step.get('chat')) && { sendsFile: true }),
     effect,
     expect,
     captures,

@@ -32,10 +32,10 @@ export const slack = (url: Secret): Channel => ({
 });
 
 /**
- * Teams limits a message to 28 KB, which fits 5 lines of this length at 3 bytes per character
+ * Teams limits a message to 28 KB, which fits 5 lines of this length and those of the specs at 3 bytes per character
  * (https://learn.microsoft.com/en-us/microsoftteams/platform/webhooks-and-connectors/how-to/add-incoming-webhook).
  */
-const MAX_CARD_LINE_LENGTH = 1_700;
+const MAX_CARD_LINE_LENGTH = 1_400;
 
 const cardOf = (alert: Alert) => ({
   type: 'AdaptiveCard',
