@@ -2,13 +2,14 @@ import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
+import { isQuickRun } from '../../support/quick-files.js';
 import { aProject, pluginConfig } from './project.js';
-import { isInstalled, VITEST_VERSIONS } from './versions.js';
+import { isInstalled, OWN_VITEST, VITEST_VERSIONS } from './versions.js';
 
 const PAGES = { pages: { '/a': {}, '/b': {} } };
 const count = ({ requests }: TinyNode, ending: string): number => requests.filter((request) => request.endsWith(ending)).length;
 
-describe.for(VITEST_VERSIONS)('Vitest $major', (version) => {
+describe.for(isQuickRun() ? [OWN_VITEST] : VITEST_VERSIONS)('Vitest $major', (version) => {
   beforeEach(({ skip }) => skip(!isInstalled(version), 'this Vitest or its Node.js is missing: npm run setup installs them'));
 
   const projectWith = (nodes: readonly TinyNode[], files: Readonly<Record<string, string>>) =>
@@ -45,10 +46,11 @@ describe.for(VITEST_VERSIONS)('Vitest $major', (version) => {
     const project = await projectWith([node], {
       'vitest.config.mjs': pluginConfig("{ checks: ['identities'] }").replace('test: {', 'test: { expect: { requireAssertions: true },'),
       'specs/a.yaml': '- { name: a, request: GET /a }',
-      'shared/b.yaml': '- { name: b, request: GET /b, expect: { status: 418 } }',
+      'shared/b.yaml': '- { name: b, as: [ops, nobody], request: GET /b, expect: { status: 418 } }',
     });
     await symlink('../shared', join(project.folder, 'specs/linked'));
-    const { all } = await project.vitest('run', 'specs', '--reporter=verbose');
+    const { all } = await project.vitest('run', 'specs', '--reporter=verbose', '--reporter=github-actions');
+    expect(all.match(/^::error .*/gm)).toEqual([expect.stringContaining('b.yaml > b > as ops on n1,line=1')]);
     expect(all).toContain('✓ specs/a.yaml > a > on n1');
     expect(all).toContain('✓ aisbf-check.yaml > check identities: ');
     expect(all).toContain('× specs/linked/b.yaml > finding: ');

@@ -21,6 +21,7 @@ import { terminalText } from '../../report/terminal-text.js';
 import { declaredSpecNameOf } from '../../specs/short-forms.js';
 import { settleAssessment } from '../assess.js';
 import { caseDetails } from './allure-details.js';
+import { sharedReasons } from './shared-reasons.js';
 import type { TestOutcome } from './test-outcome.js';
 
 export interface OutcomeOptions extends SettleOptions {
@@ -89,7 +90,8 @@ export class CaseOutcomes {
   }
 
   #plainOutcome(judged: JudgedCase): TestOutcome {
-    const { status, code, reason } = judged.verdict;
+    const { status, code } = judged.verdict;
+    const reason = this.#sharedReasons().get(judged.id) ?? judged.verdict.reason;
     if (status === 'pass') return { state: 'passed', message: '' };
     const isDeclared = declaredSpecNameOf(this.assessment.view.ctx.cluster, judged.cell) !== undefined;
     if (status === 'not-evaluated' && !isDeclared) return { state: 'skipped', message: terminalText(reason) };
@@ -116,12 +118,15 @@ export class CaseOutcomes {
     return [...(facts.length === 0 ? [] : [`Evidence: ${facts.join('; ')}`]), `First check: ${runnable(finding.firstCheck)}`];
   }
 
+  readonly #sharedReasons = once(() => sharedReasons(this.assessment.view));
   readonly #failureFacts = once(() => new Set(this.assessment.view.cells.filter(isSpecCase).map(failureFact)));
 
   #specOutcome(judged: JudgedCase, result: TestResult<SpecKind>, spec: Spec): TestOutcome {
     const { status, flaky, data } = result;
     const { expectedJson, receivedJson, latencyMs } = data;
-    const reason = terminalText(result.reason);
+    const sharedReason = this.#sharedReasons().get(judged.id);
+    const hasDiff = sharedReason === undefined && expectedJson !== undefined && receivedJson !== undefined;
+    const reason = terminalText(sharedReason ?? result.reason);
     if (status === 'pass') return { state: 'passed', message: '', durationMs: latencyMs, flaky: flaky === true ? reason : undefined };
     const tolerated = this.#toleratedOutcome(judged);
     if (tolerated !== undefined) return tolerated;
@@ -130,7 +135,7 @@ export class CaseOutcomes {
       state: status === 'fail' ? 'failed' : 'broken',
       message: this.#message(judged, status === 'fail' ? reason : withoutResult(result.code, reason), ...this.#notesOn(judged)),
       ...this.#sourceOf(failure),
-      diff: expectedJson === undefined || receivedJson === undefined ? undefined : { expected: expectedJson, actual: receivedJson },
+      diff: hasDiff ? { expected: expectedJson, actual: receivedJson } : undefined,
       durationMs: latencyMs,
     };
   }

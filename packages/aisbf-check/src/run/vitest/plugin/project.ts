@@ -3,6 +3,7 @@ import type { Reporter, Vitest, VitestPluginContext } from 'vitest/node';
 import { findClusterFile } from '../../../cluster-file/find-cluster-file.js';
 import { sessionFolder } from '../session-folder.js';
 import { validateOptions } from '../validate-options.js';
+import { mergeAnnotations } from './github-annotations.js';
 import { addJUnitPositions } from './junit-positions.js';
 import { type AisbfCheckOptions, PLUGIN_OPTION_RULES } from './options.js';
 import type { PluginRequest, Reply, TagSet } from './protocol.js';
@@ -38,6 +39,7 @@ export async function setUpProject(context: VitestPluginContext, options: AisbfC
   const settings = JSON.stringify([resolve(cluster), options, project.serializedConfig.env]);
   for (const warning of setupWarnings(project, settings, specFiles.all)) printMessage(`Warning: ${warning}`);
   listByLoading(vitest);
+  mergeAnnotations(vitest.logger);
   const start = vitest.start.bind(vitest);
   vitest.start = async (filters) => start(await specFiles.widenFilters(filters));
   acceptNamesWithoutSeparator(vitest);

@@ -1,0 +1,25 @@
+import { groupedBy } from '../../judge/result-queries.js';
+import type { JudgedCase, RunView } from '../../judge/run-view.js';
+import type { CaseId } from '../../model/case-id.js';
+import { specFailures } from '../../report/specs/spec-failures.js';
+import { targetText } from '../../report/specs/test-name.js';
+
+function isFailedChat({ verdict }: JudgedCase, { seen }: RunView): boolean {
+  const request = seen.get(verdict.evidence[0] ?? '')?.question;
+  return verdict.status === 'fail' && request?.kind === 'http' && request.chat !== undefined;
+}
+
+/**
+ * A model words its wrong answer differently on each node, and Vitest merges only equal errors. So the chats that failed one expectation
+ * share one reason, which lists all answers.
+ */
+export function sharedReasons(view: RunView): ReadonlyMap<CaseId, string> {
+  return new Map(
+    specFailures(view).flatMap(({ first, cases }) => {
+      const byReason = [...groupedBy(cases, ({ verdict }) => verdict.reason)];
+      if (byReason.length === 1 || !isFailedChat(first, view)) return [];
+      const lines = byReason.map(([reason, group]) => `${reason} (${group.map(({ cell }) => targetText(cell)).join(', ')})`);
+      return cases.map(({ id }) => [id, lines.join('\n')] as const);
+    }),
+  );
+}
