@@ -6,6 +6,7 @@ export const QUICK_FILES: readonly string[] = [
   'tests/contract/release-files.test.ts',
   'tests/contract/verify.test.ts',
   'tests/probe/specs/',
+  'tests/integrations/vitest/{plugin,set-up,spec-run,suite,test-files,versions}.test.ts',
   'tests/cli/smoke.test.ts',
   'tests/lab/smoke.test.ts',
   'tests/package/entry-points/one-verdict.test.ts',

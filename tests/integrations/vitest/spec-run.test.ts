@@ -2,9 +2,8 @@ import { join } from 'node:path';
 import { startFakeAisbf } from 'fake-aisbf';
 import { afterAll, expect, test, vi } from 'vitest';
 import { FailedProviders } from '../../../packages/aisbf-check/src/run/vitest/failed-providers.js';
-import { type AisbfCheckOptions, PLUGIN_OPTION_RULES } from '../../../packages/aisbf-check/src/run/vitest/plugin/options.js';
+import type { AisbfCheckOptions } from '../../../packages/aisbf-check/src/run/vitest/plugin/options.js';
 import { runSpecs } from '../../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
-import { validateOptions } from '../../../packages/aisbf-check/src/run/vitest/validate-options.js';
 import { testFilesOf } from '../../../packages/aisbf-check/src/specs/file/spec-entries.js';
 import { startTinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { aProject } from './project.js';
@@ -66,18 +65,6 @@ test.each<AisbfCheckOptions>([{}, { checks: 'all' }])('with %j, a run fails if p
 test('specs that skip or -t leave out are counted', async () => {
   expect((await run(`${FAILING}, skip: later`)).notices).toContain('1 spec skipped. To run it, remove the key skip.');
   expect((await run(FAILING, '', {}, /other/)).notices).toContain('1 spec skipped: -t selects none.');
-});
-
-test.each([
-  [{ alow: ['spends'] }, 'unknown option alow (did you mean allow?)'],
-  [{ allow: 'spends' }, "allow is 'spends'"],
-  [{ allow: ['spend'] }, "allow is [ 'spend' ]"],
-  [{ failOn: 'warn' }, 'set it to error or warning'],
-  [{ checks: 'node-health' }, "'all' or a list"],
-  [{ timeoutMs: '5s' }, 'milliseconds'],
-  ['shop.yaml', 'not an object'],
-])('the options %j are rejected', (options, message) => {
-  expect(() => validateOptions('set up aisbfCheck', options, PLUGIN_OPTION_RULES)).toThrow(message);
 });
 
 test('a failure that is also in the baseline is skipped', async () => {

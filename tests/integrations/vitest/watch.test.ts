@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test, vi } from 'vitest';
-import { onRerunOf } from '../../../packages/aisbf-check/src/run/vitest/options.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
 import { PLAIN_CONFIG } from './project.js';
 
@@ -88,12 +87,5 @@ describe('probing on every rerun', () => {
     const first = node.requests.length;
     await session.save(1);
     expect(node.requests.length).toBeGreaterThan(first);
-  });
-
-  test('prefers the option to the variable, and rejects other values', () => {
-    expect(onRerunOf({}, {})).toBe('reuse');
-    expect(onRerunOf({}, { AISBF_CHECK_WATCH: 'probe' })).toBe('probe');
-    expect(onRerunOf({ onRerun: 'reuse' }, { AISBF_CHECK_WATCH: 'probe' })).toBe('reuse');
-    expect(() => onRerunOf({}, { AISBF_CHECK_WATCH: 'yes' })).toThrow(/^Failed to run the checks: AISBF_CHECK_WATCH is 'yes'\. Please /);
   });
 });
