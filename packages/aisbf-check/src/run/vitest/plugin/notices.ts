@@ -5,6 +5,7 @@ import { stageCoverage } from '../../../report/coverage.js';
 import type { Document } from '../../../report/document.js';
 import { findingHeadline } from '../../../report/finding-text.js';
 import { declaredTestsText } from '../../../report/headline.js';
+import { notTestedSentences } from '../../../report/not-tested.js';
 import { styleOf } from '../../../report/style.js';
 import { terminalText } from '../../../report/terminal-text.js';
 import { plural } from '../../../report/words.js';
@@ -40,10 +41,11 @@ export function coverageNotices({ document, view }: Assessment, scope: RunScope,
   const counts = `Checks: ${count('passed')} passed, ${count('failed') + count('broken')} failed, ${count('skipped')} skipped.`;
   // The report's advice on settings holds only if every check ran.
   const gaps = wantsAllChecks && selectedChecks.length === listedChecks.length ? document.coverage.notCovered : stageCoverage(view);
+  const notTested = notTestedSentences({ ...document, coverage: { ...document.coverage, notCovered: gaps } });
   const unwanted = listedChecks.length === 0 ? 'whether the nodes share their state' : 'the other checks';
   return [
     ...(selectedChecks.length > 0 ? [counts] : []),
-    ...gaps.map(({ area, declare, remedy }) => terminalText(inPluginTerms(`Not tested: ${area} (${remedy ? `add ${remedy}` : declare}).`))),
+    ...notTested.map((sentence) => terminalText(inPluginTerms(sentence))),
     ...(runsClusterFile && !wantsAllChecks ? [`Not tested: ${unwanted} (set the option checks to 'all').`] : []),
   ];
 }
