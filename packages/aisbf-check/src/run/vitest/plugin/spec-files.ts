@@ -1,6 +1,7 @@
 import type { EventEmitter } from 'node:events';
+import { existsSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import { noop, uniq } from 'es-toolkit';
+import { difference, noop, uniq } from 'es-toolkit';
 import type { TestProject } from 'vitest/node';
 import type { Spec } from '../../../model/spec.js';
 import { testFilesOf } from '../../../specs/file/spec-entries.js';
@@ -69,16 +70,21 @@ export class SpecFiles {
     };
     // `onEvent` emits events on the same watcher, and must ignore its own events.
     let isEmitting = false;
+    const emit = (event: 'add' | 'change', files: readonly string[]): void => {
+      isEmitting = true;
+      for (const file of files) watcher.emit(event, file);
+      isEmitting = false;
+    };
     const onEvent = async (path: string): Promise<void> => {
       const dependents = this.#dependents.get(path);
       const affectsAll = this.#isShared(path) || (this.haveMistakes && (this.all.has(path) || dependents !== undefined));
       if (isEmitting || !(affectsAll || dependents !== undefined || /\.(ya?ml|json)$/i.test(path))) return;
+      const affected = this.#current.filter((file) => (affectsAll || dependents?.has(file)) && existsSync(file));
+      // Vitest is about to run a saved cluster file. The spec files join that run only if they are announced at once.
+      emit('change', affected);
       const added = await this.#refresh();
       await watchAll();
-      isEmitting = true;
-      for (const file of added) watcher.emit('add', file);
-      for (const file of this.#current) if (affectsAll || dependents?.has(file)) watcher.emit('change', file);
-      isEmitting = false;
+      emit('add', added);
     };
     await watchAll();
     for (const event of ['add', 'change', 'unlink']) watcher.on(event, onEvent);
@@ -92,12 +98,13 @@ export class SpecFiles {
     const found = await testFilesOf(this.clusterFile).catch(noop);
     this.#declaringFile = found?.declaringFile ?? this.#declaringFile;
     this.#filesWithDeclaredTests = found?.files ?? [this.#declaringFile];
+    const earlier = this.#current;
     this.#current = uniq([this.#declaringFile, ...this.#filesWithDeclaredTests]);
     const { config } = this.project;
     const added = this.#current.filter((file) => !this.all.has(file));
     for (const file of added) this.all.add(file);
     // Vitest may share this array as its default value, so the array is replaced and not mutated.
     config.include = [...config.include, ...added.map((file) => escapeGlob(relative(config.dir || config.root, file)))];
-    return added;
+    return difference(this.#current, earlier);
   }
 }
