@@ -66,6 +66,7 @@ specs: [specs.yaml]
 `;
 const SPECS = `
 - { name: refused, as: intern, chat: { model: "rotation:review", prompt: hi }, expect: { refused: true } }
+- { name: written out, as: ops, request: POST /api/v1/chat/completions, json: { model: rotation/plain, messages: [{ role: user, content: hi }] } }
 - name: two nodes
   as: ops
   steps:
@@ -120,6 +121,10 @@ test.each(['review', 'outer', 'choice', 'selector'])('route %s could reach a sta
   const { healthy, cells = [] } = row(`route ${id}`) ?? {};
   expect(cells).toHaveLength(report.outages.length);
   for (const outcome of [healthy, ...cells]) expect(outcome).toMatchObject({ status: 'unknown', standIns: ['login'] });
+});
+
+test('a chat that is written as a request goes through the outages', () => {
+  expect(['spare down', 'first down'].map((outage) => cell('written out', outage)?.status)).toEqual(['fail', 'pass']);
 });
 
 test('a chat that cannot reach the stand-in has a result', () => {

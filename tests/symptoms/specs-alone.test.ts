@@ -1,10 +1,11 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pick } from 'es-toolkit';
-import { afterAll, afterEach, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { headlineOf } from '../../packages/aisbf-check/src/report/headline.js';
 import type { RunChecksOptions } from '../../packages/aisbf-check/src/run/run-checks.js';
+import { runSpecs } from '../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { SPELLINGS, spelledWith, suspectsIn } from '../../tools/specs-alone/spellings.js';
 import { runAndReplay } from '../support/live-and-replay.js';
@@ -67,6 +68,30 @@ describe("README's file on a healthy cluster", () => {
     expect(headlineOf(document)).toEqual({ word: 'WARN', text: expect.stringMatching(/^None of your declared tests passed\./) });
     expect(headlineOf(document)?.text).toContain('Nothing tested that the nodes use Redis, because that takes a chat; add --allow spends.');
   });
+});
+
+test.each([
+  ['every other request fails', 'node-errors', { on: 'aisbf-2' }, /node-2 .*completion/],
+  ['a dashboard change is not visible', 'node-on-sqlite', { on: 'aisbf-2' }, /node-2 does not use the shared database/],
+  ['the cache returns data of another environment', 'shared-prefix', {}, /staging .*prefix/i],
+  ['a token works on one endpoint but not another', 'token-scope-mcp', { on: 'admin' }, /admin.*scope|scope.*admin/],
+] as const)("the plugin finds with README's file that %s", async (_symptom, fault, target, title) => {
+  await lab.inject(fault, target);
+  for (const [name, value] of Object.entries(lab.env)) vi.stubEnv(name, value);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  writeFileSync(cluster, readmeFile(pick(parse(lab.clusterFile), ['neighbours'])));
+  const { testsOf } = await runSpecs(
+    {
+      options: { cluster, allow: ['spends'], checks: 'all', quick: true },
+      files: [{ file: cluster, namePattern: undefined }],
+      sessionFolder: mkdtempSync(`${cluster}-session-`),
+      withAllure: false,
+      isWatching: false,
+    },
+    new AbortController().signal,
+  );
+  const failed = testsOf(cluster).findings.filter(({ outcome }) => outcome.state === 'failed');
+  expect(failed.map(({ name }) => name)).toEqual([expect.stringMatching(title)]);
 });
 
 // `npm run bench -- specs-alone` compares the whole catalogue.

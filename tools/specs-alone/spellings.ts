@@ -8,16 +8,25 @@ export const SPELLINGS = ['routes', 'specs'] as const;
 export type Spelling = (typeof SPELLINGS)[number];
 
 const labFile = z.looseObject({
-  routes: z.array(z.object({ id: z.string(), model: z.string(), identities: z.array(z.string()), expect: z.record(z.string(), z.json()) })),
+  routes: z.array(
+    z.object({
+      id: z.string(),
+      model: z.string(),
+      identities: z.array(z.string()),
+      forceStream: z.boolean().optional(),
+      expect: z.record(z.string(), z.json()),
+    }),
+  ),
 });
 
 /** Returns a lab's cluster file as it is, or with a chat spec in place of each route. */
 export function spelledWith(spelling: Spelling, clusterFile: string): string {
   if (spelling === 'routes') return clusterFile;
   const { routes, ...others } = labFile.parse(parse(clusterFile));
-  const specs = routes.map(({ id, model, identities, expect }) => ({
+  const specs = routes.map(({ id, model, identities, forceStream, expect }) => ({
     name: `${id} responds`,
     as: identities,
+    forceStream,
     chat: { model, prompt: 'ping', ...(expect['streaming'] === true && { stream: true }) },
     expect: pick(expect, ['maxLatencyMs', 'maxTokens']),
   }));

@@ -25,6 +25,7 @@ export const routeIdFor = (model: ModelRef, others: readonly Route[]): string =>
 
 function routeOf(cluster: Cluster, id: string, model: string, calls: readonly SpecCall[]): Route {
   const timeoutMs = Math.max(...calls.map(({ step }) => step.timeoutMs ?? 0));
+  const forcesStream = calls.some(({ step: { action }, isStream }) => !isStream && action.kind === 'chat' && action.forceStream);
   const isSlow = timeoutMs > chatTimeouts(cluster.limits, []).headersTimeoutMs.ms;
   return {
     id,
@@ -33,6 +34,7 @@ function routeOf(cluster: Cluster, id: string, model: string, calls: readonly Sp
     listsIdentities: true,
     expect: { status: 200, ...(calls.every(({ isStream }) => isStream) && { streaming: true }) },
     ...(isSlow && { timeoutMs }),
+    ...(forcesStream && { forceStream: true }),
     isFromSpecs: true,
   };
 }

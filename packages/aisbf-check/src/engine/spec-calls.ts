@@ -1,6 +1,8 @@
 import type { Cluster } from '../cluster-file/cluster.js';
 import type { ModelRef } from '../contracts/contract.js';
-import { parseModel } from '../contracts/model-grammar.js';
+import { modelName, parseModel } from '../contracts/model-grammar.js';
+import { inferenceKindAt, modelInPath } from '../contracts/provider-endpoints.js';
+import type { Json } from '../model/json.js';
 import { isJsonObject } from '../model/json-value.js';
 import { memoizePerObject } from '../model/once.js';
 import type { Action, Spec, SpecStep } from '../model/spec.js';
@@ -16,18 +18,18 @@ export interface SpecCall {
   readonly isStream: boolean;
 }
 
-const CHAT_PATH = /\/chat\/completions(?:$|\?)/;
+function fieldsOf(action: Action): Json | undefined {
+  if (action.kind === 'chat') return { ...action.fields, model: action.model };
+  return action.kind === 'request' && action.body?.kind === 'json' ? action.body.value : undefined;
+}
 
-/** Matches a path such as `/api/rotations/chat/completions`, and captures `rotations`. There, the model `fast` means `rotations/fast`. */
-const PATH_WITH_KIND = /^\/api\/(?!v1\/|u\/)([^/]+)\/chat\/completions/;
-
-function requestOf(action: Action): { readonly name: string; readonly isChat: boolean; readonly isStream: boolean } | undefined {
-  if (action.kind === 'chat') return { name: action.model, isChat: true, isStream: action.fields['stream'] === true };
-  if (action.kind !== 'request' || action.body?.kind !== 'json' || !isJsonObject(action.body.value)) return undefined;
-  const { model, stream } = action.body.value;
-  if (typeof model !== 'string') return undefined;
-  const kind = PATH_WITH_KIND.exec(action.path)?.[1];
-  return { name: kind === undefined ? model : `${kind}/${model}`, isChat: CHAT_PATH.test(action.path), isStream: stream === true };
+function requestOf(action: Action): Pick<SpecCall, 'model' | 'isChat' | 'isStream'> | undefined {
+  const fields = fieldsOf(action);
+  if (!isJsonObject(fields) || typeof fields['model'] !== 'string') return undefined;
+  const model = (action.kind === 'request' ? modelInPath(action.path, fields['model']) : undefined) ?? parseModel(fields['model']);
+  // The value of a variable is not known before the spec runs.
+  if (model === undefined || modelName(model).includes('{{')) return undefined;
+  return { model, isChat: action.kind !== 'request' || inferenceKindAt(action.path) === 'chat', isStream: fields['stream'] === true };
 }
 
 const shouldSucceed = ({ expect }: SpecStep): boolean =>
@@ -36,11 +38,7 @@ const shouldSucceed = ({ expect }: SpecStep): boolean =>
 function callsOf(spec: Spec): readonly SpecCall[] {
   return spec.steps.filter(shouldSucceed).flatMap((step) => {
     const request = requestOf(step.action);
-    // The value of a variable is not known before the spec runs.
-    if (request === undefined || request.name.includes('{{')) return [];
-    const { name, ...form } = request;
-    const model = parseModel(name);
-    return model === undefined ? [] : { spec, step, model, identities: step.as === undefined ? spec.identities : [step.as], ...form };
+    return request === undefined ? [] : { spec, step, identities: step.as === undefined ? spec.identities : [step.as], ...request };
   });
 }
 

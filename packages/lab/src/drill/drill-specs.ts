@@ -110,14 +110,23 @@ export const needsWholeCluster = ({ steps, cleanup }: Spec): boolean =>
 const inOwnMode = (step: Step): Step => inMode(step, step.action.kind === 'chat' && step.action.fields['stream'] === true);
 
 const messagesSchema = z.array(z.json());
+const writtenChatSchema = z.intersection(z.record(z.string(), z.json()), z.object({ messages: messagesSchema.min(1) }));
+
+type ChatFields = Extract<Step['action'], { kind: 'chat' }>['fields'];
+
+const withNewOpening = (fields: ChatFields): ChatFields => ({
+  ...fields,
+  messages: [{ role: 'system', content: randomUUID() }, ...(messagesSchema.safeParse(fields['messages']).data ?? [])],
+});
 
 /** A node remembers an autoselect's choice for an hour, even through a reload. Only a new conversation reaches the selection model. */
 export function asNewConversation(spec: Spec): Spec {
   const steps = spec.steps.map((step): Step => {
-    if (step.action.kind !== 'chat') return step;
-    const { fields } = step.action;
-    const messages = [{ role: 'system', content: randomUUID() }, ...(messagesSchema.safeParse(fields['messages']).data ?? [])];
-    return { ...step, action: { ...step.action, fields: { ...fields, messages } } };
+    const { action } = step;
+    if (action.kind === 'chat') return { ...step, action: { ...action, fields: withNewOpening(action.fields) } };
+    if (action.kind !== 'request' || action.body?.kind !== 'json') return step;
+    const fields = writtenChatSchema.safeParse(action.body.value).data;
+    return fields === undefined ? step : { ...step, action: { ...action, body: { kind: 'json', value: withNewOpening(fields) } } };
   });
   return { ...spec, steps };
 }

@@ -1,6 +1,6 @@
 import type { Route } from '../../../cluster-file/cluster.js';
 import type { CheckContext } from '../../../engine/check.js';
-import { identityOf } from '../../../engine/nodes.js';
+import { callerOf, routesOf } from '../../../engine/declared-routes.js';
 
 export interface StreamPair {
   readonly identity: string;
@@ -18,15 +18,16 @@ const allowsUndeclaredStream = ({ cluster, legacyChats }: CheckContext, { forceS
 function streamingIdentities(ctx: CheckContext, route: Route): readonly string[] {
   const { model, identities, expect } = route;
   if (expect.status !== 200) return [];
-  if (expect.streaming === true) return identities;
+  // The streams that specs send are judged as they are.
+  if (expect.streaming === true) return route.isFromSpecs ? [] : identities;
   const parsed = ctx.contract.parseModel(model);
   if (expect.streaming === false || parsed?.kind !== 'provider' || !allowsUndeclaredStream(ctx, route)) return [];
   const firstWithAccess = identities.find((id) => {
-    const identity = identityOf(ctx.cluster, id);
+    const identity = callerOf(ctx.cluster, route, id);
     return identity !== undefined && ctx.contract.chatTarget(parsed, identity) !== undefined;
   });
   return firstWithAccess === undefined ? [] : [firstWithAccess];
 }
 
 export const streamPairs = (ctx: CheckContext): readonly StreamPair[] =>
-  ctx.cluster.routes.flatMap((route) => streamingIdentities(ctx, route).map((identity) => ({ identity, route: route.id })));
+  routesOf(ctx).flatMap((route) => streamingIdentities(ctx, route).map((identity) => ({ identity, route: route.id })));
