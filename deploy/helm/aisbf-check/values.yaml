@@ -15,6 +15,8 @@ clusterFile: ""
 files: {}
 # Instead of both, a ConfigMap that has the cluster file under the key aisbf-check.yaml.
 existingConfigMap: ""
+# The most that clusterFile and files may have together. 0 means what always fits into a Helm release: 380 kB, 253 with one gate, 190 with two.
+maxFilesKb: 0
 
 # A Secret whose keys are the variables that the cluster file names: OPS_TOKEN, MYSQL_PASSWORD.
 existingSecret: ""

@@ -1,5 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
@@ -74,6 +76,48 @@ test.each([
   [{ ...MIN, existingConfigMap: 'cluster', files: { 'a.yaml': '[]' } }, 'files cannot be added to existingConfigMap'],
 ])('rejects invalid values with the reason: %#', async (values, message) => {
   expect(await template(values)).toMatchObject({ exitCode: 1, stdout: '', stderr: expect.stringContaining(message) });
+});
+
+describe('files', () => {
+  const MAX_SECRET_BYTES = 1024 * 1024;
+  const incompressible = (kb: number): Buffer => createHash('shake256', { outputLength: kb * 1000 }).digest();
+
+  /** Prints the release as the JSON that Helm would store. */
+  async function install(values: object, name: string, content: Buffer) {
+    await using workspace = await aWorkspace();
+    const file = join(workspace.folder, name);
+    writeFileSync(file, content);
+    const options = ['--dry-run=client', '--output=json', '--values=-', `--set-file=files.${name}=${file}`];
+    return await runProgram('helm', ['install', 'shop', chart, ...options], JSON.stringify({ ...MIN, ...values }));
+  }
+
+  test.each([
+    [380, { enabled: false }],
+    [253, { enabled: true }],
+    [190, { enabled: true, hooks: ['pre-upgrade', 'post-upgrade'] }],
+  ])('of up to %i kB fit into the Secret of a release with the gate %j, and more are refused', async (maxKb, gate) => {
+    const { stdout, exitCode } = await install({ gate }, 'a.png', incompressible(maxKb - 1));
+    expect(exitCode).toBe(0);
+    expect(gzipSync(stdout).toString('base64').length).toBeLessThan(MAX_SECRET_BYTES);
+    expect((await install({ gate }, 'a.png', incompressible(maxKb))).stderr).toContain(`the limit is ${maxKb} kB`);
+  });
+
+  test('may be larger with maxFilesKb', async () => {
+    expect((await install({ maxFilesKb: 600 }, 'a.txt', Buffer.alloc(500_000, 'a'))).exitCode).toBe(0);
+  });
+
+  test.each([
+    ['a.png', 1, incompressible(1)],
+    ['utf-16.yaml', 1, Buffer.from('\ufeff[]', 'utf16le')],
+    ['utf-8.yaml', 0, Buffer.from('not: { contains: \ufffd }')],
+  ])('that Helm has stored are refused only if that corrupted them: %s', async (name, exitCode, content) => {
+    const { stdout } = await install({}, name, content);
+    const { config } = z.object({ config: z.looseObject({}) }).parse(JSON.parse(stdout));
+    // YAML allows these control characters only as escapes.
+    const values = JSON.stringify(config).replace(/[\u007f-\u009f]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`);
+    const reused = await runProgram('helm', ['template', 'shop', chart, '--values=-'], values);
+    expect(reused).toMatchObject({ exitCode, stderr: exitCode === 0 ? '' : expect.stringContaining(`"${name}" is corrupted`) });
+  });
 });
 
 test('the default image has the version of this release (if not, raise appVersion in Chart.yaml)', () => {

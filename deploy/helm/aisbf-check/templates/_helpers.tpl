@@ -41,11 +41,41 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- else if or (isAbs $path) (hasPrefix ".." (clean $path)) }}
 {{- fail (printf "Failed to render the chart: %s is outside the folder of the cluster file. Please move it there, or mount it with volumes." $path) }}
 {{- else if kindIs "string" $content }}
+{{- include "aisbf-check.refuse-corrupted" (dict "path" $path "content" $content) }}
 - {{ dict "path" (clean $path) "key" (print "file-" (sha256sum $path | trunc 16)) "content" (b64enc $content) | toJson }}
 {{- else if not (kindIs "invalid" $content) }}
 {{- fail (printf "Failed to render the chart: files.%s is not a text. Please use --set-file." $path) }}
 {{- end }}
 {{- end }}
+{{- end -}}
+
+{{- /*
+Helm stores values as JSON, which turns each byte that is not UTF-8 into U+FFFD. A file that survives JSON unchanged and has that character
+has been through it, unless it is a text that uses the character on purpose. Takes: path, content.
+*/ -}}
+{{- define "aisbf-check.refuse-corrupted" -}}
+{{- if and (contains "\ufffd" .content) (eq .content (list .content | toJson | fromJsonArray | first)) -}}
+{{- if or (contains "\x00" .content) (not (regexMatch `(?i)\.(ya?ml|jsonl?|txt|md|csv|html|[cm]?[jt]s)$` .path)) -}}
+{{- fail (printf "Failed to render the chart: the binary file %q is corrupted, which happens when Helm reuses the values of an earlier revision. Please pass it again with --set-file." .path) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- /*
+Helm stores a release in one Secret of 1 MiB, as base64 of gzip. Beside the chart, that holds 760 kB of data that does not compress.
+Each file is in it once as a value, once in the ConfigMap, and once more for each gate.
+*/ -}}
+{{- define "aisbf-check.refuse-too-large" -}}
+{{- $gates := ternary (include "aisbf-check.gates" . | fromJson | len) 0 .Values.gate.enabled -}}
+{{- $maxKb := .Values.maxFilesKb | default (div 760 (add 2 $gates)) | int64 -}}
+{{- $bytes := len .Values.clusterFile -}}
+{{- range include "aisbf-check.files" (dict "files" .Values.files "prefix" "") | fromYamlArray -}}
+{{- $bytes = add $bytes (b64dec .content | len) -}}
+{{- end -}}
+{{- $kb := div (add $bytes 999) 1000 -}}
+{{- if gt $kb $maxKb -}}
+{{- fail (printf "Failed to render the chart: clusterFile and files have %d kB, and the limit is %d kB, because Helm stores %d copies of them in one Secret. Please mount large files with volumes, or raise maxFilesKb if they are plain text." $kb $maxKb (add 2 $gates)) -}}
+{{- end -}}
 {{- end -}}
 
 {{- /* The content of a ConfigMap. Files are binary data, so that uploads and UTF-16 arrive unchanged. Takes: clusterFile, files. */ -}}

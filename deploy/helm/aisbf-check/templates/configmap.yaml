@@ -1,4 +1,5 @@
 {{- if not .Values.existingConfigMap }}
+{{- include "aisbf-check.refuse-too-large" . }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
