@@ -33,7 +33,7 @@ export async function tryNewTokenOnEachNode(lab: Lab) {
   await lab.mysql.root(
     `INSERT INTO ${schema}.user_api_tokens (user_id, token, scope) SELECT id, '${token}', 'both' FROM ${schema}.users WHERE username = 'alice'`,
   );
-  return Object.fromEntries(await Promise.all(lab.nodes.map(async ({ id, url }) => [id, (await chatAsAlice(url, token)).status])));
+  return Object.fromEntries(await Promise.all(lab.nodes.map(async ({ spec, url }) => [spec.id, (await chatAsAlice(url, token)).status])));
 }
 
 export async function askStagingThenProduction(lab: Lab) {

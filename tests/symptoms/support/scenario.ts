@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { RunChecksResult } from 'aisbf-check';
 import type { Lab } from 'aisbf-check/lab';
 import { readScenario, type Scenario } from 'aisbf-check/lab/scenarios';
+import { sortBy } from 'es-toolkit';
 import { expect } from 'vitest';
 import { dockerEngine } from '../../../packages/lab/src/docker/docker-engine.js';
 import { specResultsOf, toScenarioFinding } from '../../../packages/lab/src/scenarios/differences.js';
@@ -36,13 +37,20 @@ export async function loadScenario(file: string) {
   const failedSpecs = scenario.fails.flatMap(({ spec, on, because }) =>
     on.map((node) => ({ spec, on: node, status: 'fail', reason: expect.stringContaining(because) })),
   );
-  return { ...scenario, nodes: scenario.cluster.nodes, nodeKind, faultName, failedSpecs } as const;
+  return {
+    ...scenario,
+    finding: sortBy(scenario.finding, ['id']),
+    nodes: scenario.cluster.nodes,
+    nodeKind,
+    faultName,
+    failedSpecs,
+  } as const;
 }
 
 const summarize = ({ view, document }: RunChecksResult) => ({
   exitCode: document.exitCode,
   failedSpecs: specResultsOf(view.cells).filter(({ status }) => status !== 'pass'),
-  findings: document.findings.map(toScenarioFinding),
+  findings: sortBy(document.findings.map(toScenarioFinding), ['id']),
 });
 
 /** Runs the scenario's specs and every built-in check. */
@@ -52,5 +60,5 @@ export async function runGate(lab: Lab, scenario: Scenario) {
 
 export async function runSpecs(lab: Lab, scenario: Scenario) {
   const { cluster, checks } = await prepareRun(lab, scenario);
-  return summarize(await runUntilNotBusy({ cluster, checks: checks.filter(({ id }) => id === 'specs'), specs: {}, env: lab.env }));
+  return summarize(await runUntilNotBusy({ cluster, checks: checks.filter(({ id }) => id === 'specs'), env: lab.env }));
 }
