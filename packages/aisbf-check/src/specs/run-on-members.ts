@@ -1,6 +1,7 @@
 import { omit, uniq, uniqBy } from 'es-toolkit';
 import type { Member } from '../contracts/contract.js';
 import { readCountBeforeChat } from '../engine/chat/chat-cases.js';
+import { sendControlChats } from '../engine/chat/controls.js';
 import { fetchRouteProviders } from '../engine/chat/members.js';
 import type { Cost } from '../engine/check.js';
 import type { Judging } from '../engine/judging.js';
@@ -25,20 +26,26 @@ export function onlyChatOf(spec: Spec): ChatStep | undefined {
   return step?.action.kind === 'chat' && others.length === 0 ? { ...step, action: step.action } : undefined;
 }
 
-export function maxCostOnMembers({ ctx, spec }: Pick<SpecTest, 'ctx' | 'spec'>): Cost {
-  // A plain chat precedes each stream.
-  const completions = MAX_COMPARED_MEMBERS * (onlyChatOf(spec)?.action.fields['stream'] === true ? 2 : 1);
+export function maxCostOnMembers({ ctx }: Pick<SpecTest, 'ctx'>): Cost {
+  // A control chat may precede the chat of a member.
+  const completions = MAX_COMPARED_MEMBERS * 2;
   return { requests: completions + readCountBeforeChat(ctx), completions };
 }
 
-function* allowedMembers({ ctx, identity, origin }: SpecTest, { action, as, expect }: ChatStep): Judging<readonly Member[]> {
+interface ComparedMember extends Member {
+  readonly isSpare: boolean;
+}
+
+function* allowedMembers({ ctx, identity, origin }: SpecTest, { action, as, expect }: ChatStep): Judging<readonly ComparedMember[]> {
   const model = ctx.contract.parseModel(action.model);
   const caller = identityOf(ctx.cluster, as ?? identity);
   if (model === undefined || caller === undefined) return [];
-  const { members, providers, responders = providers } = yield* fetchRouteProviders(ctx, origin, model, caller);
+  const { members, providers, responders = providers, spares = [] } = yield* fetchRouteProviders(ctx, origin, model, caller);
   const allowLists = [responders, ...expect.flatMap((expected) => (expected.kind === 'servedBy' ? [expected.providers] : []))];
   const allowed = members.filter(({ provider }) => allowLists.every((list) => list.includes(provider)));
-  return uniqBy(allowed, (member) => `${member.provider}/${member.model}`).slice(0, MAX_COMPARED_MEMBERS);
+  return uniqBy(allowed, (member) => `${member.provider}/${member.model}`)
+    .slice(0, MAX_COMPARED_MEMBERS)
+    .map((member) => ({ ...member, isSpare: spares.includes(member.provider) }));
 }
 
 const stepFor = (step: ChatStep, { provider, model }: Member): SpecStep => ({
@@ -47,14 +54,31 @@ const stepFor = (step: ChatStep, { provider, model }: Member): SpecStep => ({
   expect: step.expect.filter(({ kind }) => !ROUTE_EXPECTATIONS.includes(kind) && kind !== 'sameOnAllNodes'),
 });
 
+const withoutStream = (step: ChatStep): ChatStep => ({
+  ...step,
+  action: { ...step.action, fields: omit(step.action.fields, ['stream']) },
+  expect: step.expect.filter(({ kind }) => kind !== 'maxFirstTokenMs'),
+});
+
+/** Returns the step for a member, such that its rejection starts no cooldown. */
+function* safeStepFor({ ctx, origin }: SpecTest, step: ChatStep, member: ComparedMember, hasSpare: boolean): Judging<SpecStep> {
+  if (ctx.legacyChats !== undefined || !hasSpare) return stepFor(step, member);
+  // If a spare answered, the node has already counted a failure of the first member. A completed chat resets that count.
+  if (!member.isSpare) yield* sendControlChats(ctx, origin, [member]);
+  return stepFor(member.isSpare ? withoutStream(step) : step, member);
+}
+
 /** Sends the chat of a failed test once to each member of its route. The result only lists whose answers meet the spec. */
 export function* runOnMembers(test: SpecTest): Judging<SpecResult> {
   const step = onlyChatOf(test.spec);
   const passing: string[] = [];
   const failing: string[] = [];
   if (step !== undefined) {
-    for (const member of yield* allowedMembers(test, step)) {
-      const { status, data } = yield* runTest({ ...test, spec: { ...omit(test.spec, ['passes']), steps: [stepFor(step, member)] } });
+    const members = yield* allowedMembers(test, step);
+    const hasSpare = members.some(({ isSpare }) => isSpare);
+    for (const member of members) {
+      const steps = [yield* safeStepFor(test, step, member, hasSpare)];
+      const { status, data } = yield* runTest({ ...test, spec: { ...omit(test.spec, ['passes']), steps } });
       if (status === 'pass') passing.push(member.provider);
       if (status === 'fail' && data.meaning === 'completed') failing.push(member.provider);
     }

@@ -86,12 +86,12 @@ function onMembers(view: RunView, failures: readonly JudgedCase[], maxRequests: 
   const chat = spec && onlyChatOf(spec);
   if (test === undefined || spec === undefined || chat === undefined || reachesFailedProvider(view, test)) return undefined;
   const varies = failures.some(failsSometimes);
-  // A spare that rejects a stream would go into cooldown.
+  // A member that rejects a stream would go into cooldown.
   if (!isRequested && (!varies || chat.action.fields['stream'] === true)) return undefined;
   const rounds = roundsOf(view, test, undefined);
   const hasSuspect = providersAtFault(view, test).length > 0;
   const isOpen = rounds === 0 ? !hasSuspect : hasSuspect && varies && rounds < MAX_ROUNDS_ON_MEMBERS;
-  const isWithinBounds = maxCostOnMembers({ ctx: view.ctx, spec }).requests <= maxRequests;
+  const isWithinBounds = maxCostOnMembers(view).requests <= maxRequests;
   return isOpen && isWithinBounds ? { cells: [test.id] } : undefined;
 }
 
