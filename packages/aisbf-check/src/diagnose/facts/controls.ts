@@ -1,4 +1,5 @@
 import { interpretResponse, type ResponseReading } from '../../contracts/reading.js';
+import { asksForStream } from '../../contracts/stream-only.js';
 import {
   casesOfCheck,
   dataString,
@@ -69,6 +70,15 @@ function observedOutcome({ question, outcome }: Observation): Control['outcome']
   if (outcome.kind === 'unanswered') return isTimeout(outcome.class) ? { code: 'no-answer' } : undefined;
   return outcome.kind === 'answered' && outcome.answer.kind === 'http' ? outcomeOf(interpretResponse(question, outcome)) : undefined;
 }
+
+const providersOfDeclaredPlainChats = memoizePerObject(({ seen }: RunView): ReadonlySet<string> => {
+  const requests = [...seen.all()].flatMap(({ question }) => (question.kind === 'http' ? [question] : []));
+  return new Set(requests.flatMap(({ step, chat }) => ((step ?? chat?.declared) && !chat?.stream ? (chat?.providers ?? []) : [])));
+});
+
+/** A model that only streams is healthy if every declared chat over it is a stream. */
+const onlyLacksStream = (view: RunView, provider: string, { question, outcome }: Observation): boolean =>
+  !providersOfDeclaredPlainChats(view).has(provider) && asksForStream(interpretResponse(question, outcome).meaning);
 
 const PROVIDER_CODES = [
   'upstream-failed',
@@ -151,7 +161,7 @@ export const providerControlsOf = memoizePerObject((view: RunView): readonly Con
     if (target === undefined || targetsWithCases.has(targetKey(target))) return [];
     if (doubtfulRequestKeys.has(key) || alwaysFailingIdentities(view).has(factors.identity ?? '')) return [];
     const outcome = observedOutcome(observation);
-    return outcome === undefined ? [] : [{ ...target, outcome }];
+    return outcome === undefined || onlyLacksStream(view, target.provider, observation) ? [] : [{ ...target, outcome }];
   });
   return [...fromCases, ...fromRequests];
 });

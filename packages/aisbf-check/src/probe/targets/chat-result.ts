@@ -1,5 +1,6 @@
 import type { ChatMeaning } from '../../contracts/contract.js';
 import { interpretResponse } from '../../contracts/reading.js';
+import { asksForStream } from '../../contracts/stream-only.js';
 import type { ErrorClass, Outcome } from '../../model/observation.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 
@@ -12,6 +13,8 @@ export type ChatResult =
       readonly late?: boolean;
       /** The route has several providers. The first one failed, and another responded. */
       readonly failedOver?: boolean;
+      /** The provider rejected a plain chat, and said that its model only streams. */
+      readonly needsStream?: boolean;
     }
   | { readonly kind: 'unanswered'; readonly class: ErrorClass };
 
@@ -40,6 +43,7 @@ export function chatResultOf(request: HttpRequest, outcome: Outcome, late = fals
     status,
     ...(late ? { late } : {}),
     ...(meaning.failedOver === true ? { failedOver: true } : {}),
+    ...(request.chat?.stream !== true && asksForStream(meaning) && { needsStream: true }),
   };
 }
 

@@ -57,6 +57,8 @@ interface ProviderState {
   readonly isHealthy: boolean;
   readonly why?: string;
   readonly lateChat?: LateChat;
+  /** The provider rejects only plain chats. A stream that it completes resets the node's count of its failures. */
+  readonly needsStream?: boolean;
   /** A route does not call a provider in `cooldown`, and blocks its node while it waits for a `slow` one. */
   readonly trouble?: 'cooldown' | 'slow' | 'error' | 'earlier-run';
 }
@@ -157,7 +159,7 @@ export class ProviderGuard {
 
   failedMembers({ chat }: HttpRequest, targets: readonly string[]): readonly ProviderState[] {
     const states = targets.flatMap((target) => (chat?.providers ?? []).flatMap((provider) => this.#stateOf(provider, target) ?? []));
-    return states.filter(({ isHealthy, trouble }) => !isHealthy && trouble !== 'cooldown');
+    return states.filter(({ isHealthy, trouble, needsStream }) => !isHealthy && trouble !== 'cooldown' && !(needsStream && chat?.stream));
   }
 
   /** A declared route is what applications call anyway. So one target gets each of its calls even if a member has failed. */
@@ -175,7 +177,8 @@ export class ProviderGuard {
   #recordFailure(provider: string, target: string, request: HttpRequest, result: ChatResult): void {
     const previousState = this.#stateOf(provider, target);
     const why = `${request.chat?.providers?.length === 1 ? '' : 'is in a route that '}already ${describeResult(request, result)}`;
-    const blocked: ProviderState = { isHealthy: false, why, trouble: troubleOf(result) };
+    const needsStream = result.kind === 'meaning' && result.needsStream === true;
+    const blocked: ProviderState = { isHealthy: false, why, needsStream, trouble: troubleOf(result) };
     const lateChat: LateChat = { requestKey: request.key, previousState, isFirst: previousState?.lateChat === undefined };
     this.#setState(provider, target, isLateCompletion(result) ? { ...blocked, lateChat } : blocked);
   }
@@ -208,6 +211,7 @@ export class ProviderGuard {
           const isSecondChance = state.lateChat.isFirst && !needsDirectSuccess;
           if (repeatsLateChat || isSecondChance || chat.timesStore) continue;
         }
+        if (state?.needsStream && chat.stream) continue;
         if (state && !state.isHealthy) return `${provider} ${state.why} on ${target}`;
         const mayReachTarget = !throughBalancer || this.#respondingTargets.has(target);
         if (needsDirectSuccess && state === undefined && mayReachTarget && !(this.sharesControls && this.#works(provider))) {

@@ -31,16 +31,18 @@ function withSuffix(content: Json | undefined, suffix: string): Json {
   return index === -1 ? [...content, { type: 'text', text: `.${suffix}` }] : content.with(index, withSuffix(content[index], suffix));
 }
 
-function messageToMark(messages: readonly Json[]): JsonFields | undefined {
-  const objects = messages.filter(isJsonObject);
-  return objects.findLast(({ role }) => role === 'user') ?? objects[0];
-}
+/** Anthropic rejects a text that is only white space, and white space at the end of an answer that the model is to continue. */
+const acceptsMarker = ({ role, content }: JsonFields): boolean =>
+  role !== 'assistant' && (isJsonList(content) || lastTextOf(content).trim() !== '');
+
+const messageToMark = (messages: readonly JsonFields[]): JsonFields | undefined =>
+  messages.findLast(({ role }) => role === 'user') ?? messages[0];
 
 /** Nodes share a response cache, so without the marker the same chat on a second node would never reach the provider. Streams are not cached. */
 export function withUniqueMarker(fields: JsonFields, { ctx, id, to, identity }: StepCall): JsonFields {
   const { messages, stream } = fields;
   if (!isJsonList(messages) || stream === true) return fields;
-  const message = messageToMark(messages);
+  const message = messageToMark(messages.filter(isJsonObject).filter((one) => ctx.legacyChats !== undefined || acceptsMarker(one)));
   if (message === undefined) return fields;
   const content = withSuffix(message['content'], cacheMarker([saltedSeed(ctx), id, destinationName(to), identity]));
   return { ...fields, messages: messages.with(messages.lastIndexOf(message), { ...message, content }) };
@@ -49,7 +51,9 @@ export function withUniqueMarker(fields: JsonFields, { ctx, id, to, identity }: 
 /** Describes the prompt of a sent chat, if the marker changed it. */
 export function describeMarkedPrompt(body: Json): string | undefined {
   const messages = isJsonObject(body) ? body['messages'] : undefined;
-  const prompt = lastTextOf(isJsonList(messages) ? messageToMark(messages)?.['content'] : undefined);
+  const prompt = lastTextOf(
+    isJsonList(messages) ? messageToMark(messages.filter(isJsonObject).filter(acceptsMarker))?.['content'] : undefined,
+  );
   if (!MARKER_IN_JSON.test(JSON.stringify(prompt))) return undefined;
   return `${quote(prompt.slice(0, -MARKER_LENGTH))} and ${MARKER_LENGTH} spaces or line breaks, which bypass the response cache`;
 }
