@@ -1,3 +1,4 @@
+import { isEqual } from 'es-toolkit';
 import { allChecks } from '../../packages/aisbf-check/src/checks/registry.js';
 import { plannedTimeout } from '../../packages/aisbf-check/src/cli/cluster-run/planned-timeout.js';
 import type { Observation } from '../../packages/aisbf-check/src/model/observation.js';
@@ -24,14 +25,25 @@ export interface Gate {
   readonly tookMs: number;
   readonly timeoutMs: number;
   readonly appP95Ms: number;
+  /** True if an application of a healthy cluster no longer reaches the provider that it did before the gate. */
+  readonly hasMovedTraffic: boolean;
+}
+
+/** The chats go to a world of their own, so that they change nothing for the gate. */
+function providersBeforeGate(seed: number, shape: Shape): Promise<readonly (string | undefined)[]> {
+  resetClock();
+  resetStores();
+  return drive(new World(seed, shape, undefined).answeringProviders());
 }
 
 export async function runGate(seed: number, shape: Shape, fault?: Fault, onEvent?: (event: RunEvent) => void): Promise<Gate> {
   const cluster = withPermissions(await clusterOf(shape), ['spends']);
   const timeoutMs = shape.timeoutMs ?? (await plannedTimeout(cluster, { checks: allChecks, quick: shape.quick }));
+  const providersBefore = fault === undefined ? await providersBeforeGate(seed, shape) : undefined;
   resetClock();
   resetStores();
-  const { faults, loops, random } = new World(seed, shape, fault);
+  const world = new World(seed, shape, fault);
+  const { faults, loops, random } = world;
   // Rotations of the fake node draw their member.
   Math.random = random;
   startMachine(shape.freezeMs, randomOf(seed >> 1, 4));
@@ -46,7 +58,9 @@ export async function runGate(seed: number, shape: Shape, fault?: Fault, onEvent
   const { document, view } = await drive(runChecks(options));
   const appP95Ms = loops.appDurationsMs.length === 0 ? 0 : quantile(loops.appDurationsMs, 0.95);
   const requestsToTarget = (target: string): number => faults.requestsTo.get(target) ?? 0;
-  return { shape, fault, hits: faults.hits, requestsToTarget, document, view, reads, tookMs: now(), timeoutMs, appP95Ms };
+  const tookMs = now();
+  const hasMovedTraffic = providersBefore !== undefined && !isEqual(await drive(world.answeringProviders()), providersBefore);
+  return { shape, fault, hits: faults.hits, requestsToTarget, document, view, reads, tookMs, timeoutMs, appP95Ms, hasMovedTraffic };
 }
 
 /** An even seed stands for a healthy cluster, and the next odd seed for the same cluster with one fault. */

@@ -3,7 +3,7 @@ import type { Finding, Suspect } from '../../packages/aisbf-check/src/model/find
 import type { Gate } from './gate.js';
 import type { Fault } from './world/draw.js';
 
-export type Mistake = 'red' | 'inconclusive' | 'green' | 'innocent suspect';
+export type Mistake = 'red' | 'inconclusive' | 'green' | 'innocent suspect' | 'moved traffic';
 
 /** Says why the gate had no chance to see the fault, or returns undefined if it had one. */
 function exemptionOf({ shape, hits, reads, view }: Gate, fault: Fault): string | undefined {
@@ -55,8 +55,9 @@ export function mistakesOf(gate: Gate): readonly Mistake[] {
     inconclusive: fault === undefined && document.exitCode === 2,
     green: whyPassed(gate) === MISSED,
     'innocent suspect': accused.some((suspect) => !isGuilty(suspect, fault)),
+    'moved traffic': gate.hasMovedTraffic,
   };
-  return (['red', 'inconclusive', 'green', 'innocent suspect'] as const).filter((mistake) => mistakes[mistake]);
+  return (['red', 'inconclusive', 'green', 'innocent suspect', 'moved traffic'] as const).filter((mistake) => mistakes[mistake]);
 }
 
 export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;

@@ -34,7 +34,10 @@ it(`healthy clusters pass, and the score resumes on their records (${ids.join(',
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   const score = (...words: readonly string[]) =>
     execa(process.execPath, [tool, 'score', '--variations', '--records', folder, ...words], { reject: false });
-  const allRight = { stdout: `alone: ${ids.length} of ${ids.length} right; accused 0, inconclusive 0, missed 0, not-run 0`, exitCode: 0 };
+  const allRight = {
+    stdout: `alone: ${ids.length} of ${ids.length} right; accused 0, inconclusive 0, missed 0, not-run 0, harmed 0`,
+    exitCode: 0,
+  };
   const record = join(folder, `${ids[0]}.ndjson`);
 
   expect(await score('--seed', String(seed), '--jobs', '1', ...ids.flatMap((id) => ['--variation', id]))).toMatchObject(allRight);

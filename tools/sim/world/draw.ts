@@ -1,3 +1,4 @@
+import type { Dialect } from '../../../packages/fake-aisbf/src/upstreams/behaviour.js';
 import { seededRandom } from '../../../packages/lab/src/spec/seeded-random.js';
 
 /** A healthy cluster with its applications, its cluster file and the machine that runs the gate. */
@@ -25,6 +26,8 @@ export interface Shape {
   readonly serialModels: boolean;
   /** `limits.perNode`, if the cluster file raises it. */
   readonly perNode: number | undefined;
+  /** What the first member of the rotation rejects. Applications send nothing of that kind. */
+  readonly firstMember: Dialect;
   /** The gate's `--timeout`, if it is not the default. */
   readonly timeoutMs?: number;
 }
@@ -46,6 +49,7 @@ export const BUSY_SHAPE: Shape = {
   quick: false,
   serialModels: false,
   perNode: undefined,
+  firstMember: 'plain',
 };
 
 export type FaultKind =
@@ -109,6 +113,7 @@ export function drawShape(seed: number): Shape {
     quick: pick(false, false, false, true),
     serialModels: pick(false, false, false, false, true),
     perNode: pick<number | undefined>(undefined, undefined, undefined, undefined, undefined, undefined, 8),
+    firstMember: pick<Dialect>('plain', 'rejects-max-tokens', 'rejects-low-limit', 'rejects-streams'),
   };
 }
 

@@ -8,8 +8,9 @@ import type { UpstreamCall, UpstreamClient } from '../../../packages/fake-aisbf/
 import { DEFAULT_RELEASE } from '../../../packages/fake-aisbf/src/releases.js';
 import { defaultFiles } from '../../../packages/fake-aisbf/src/standalone/default-files.js';
 import { chatAnswer } from '../../../packages/fake-aisbf/src/upstreams/chat-answer.js';
-import { readCompletion } from '../../../packages/fake-aisbf/src/upstreams/prompt.js';
+import { firstModelOfferedInPrompt, readCompletion } from '../../../packages/fake-aisbf/src/upstreams/prompt.js';
 import { ProviderState } from '../../../packages/fake-aisbf/src/upstreams/provider-state.js';
+import { rejectionOf } from '../../../packages/fake-aisbf/src/upstreams/request-rules.js';
 import { openaiProtocolWith } from '../../../packages/fake-aisbf/src/upstreams/response.js';
 import { now } from '../clock.js';
 import type { Shape } from './draw.js';
@@ -52,10 +53,15 @@ function providersOf(world: Backends, node: number, cost: Cost): UpstreamClient 
     if (body === undefined) return { status: 200, pieces: ['{"object":"list","data":[]}'] };
     if (faults.meet('provider-fails', provider)) return { status: 500, pieces: ['{"error":{"message":"overloaded"}}'] };
     if (faults.meet('provider-hangs', provider)) cost[kind] += timeoutMs;
+    const request = readCompletion(body);
+    // A node limits its own selection prompts, so an operator gives them to a model that accepts that.
+    const isValidated = provider === 'alpha' && firstModelOfferedInPrompt(request.text) === undefined;
+    const rejection = isValidated ? rejectionOf(shape.firstMember, body) : undefined;
+    if (rejection !== undefined) return { status: 400, pieces: [JSON.stringify(rejection)] };
     cost[kind] += world.callModel(provider, node, cost.blockingMs + cost.waitingMs);
     const state = providers.get(provider) ?? new ProviderState(provider);
     providers.set(provider, state);
-    const [request, number] = [readCompletion(body), state.nextNumber()];
+    const number = state.nextNumber();
     const { text } = chatAnswer(state, number, request);
     const content = { provider, number, model: request.model, text, usage: { prompt: 3, completion: 5 } };
     return { status: 200, pieces: request.stream ? openai.stream(content) : [JSON.stringify(openai.whole(content))] };

@@ -3,7 +3,7 @@ import { now } from '../clock.js';
 import { type Fault, type Random, randomOf, type Shape } from './draw.js';
 import { EventLoops } from './event-loops.js';
 import { Faults } from './faults.js';
-import { type Backends, type Cost, openNode } from './nodes.js';
+import { type Backends, type Cost, GLOBAL_TOKEN, openNode } from './nodes.js';
 
 export const BALANCER_PORT = 8000;
 const GATEWAY_TIMEOUT_MS = 60_000;
@@ -83,6 +83,20 @@ export class World implements Backends {
       [...calls, [startMs, startMs + workMs] as const].toSorted(([a], [b]) => a - b),
     );
     return startMs + workMs - calledMs;
+  }
+
+  /** Sends an application's chats through each node, and returns the provider that answered each one. */
+  async answeringProviders(): Promise<readonly (string | undefined)[]> {
+    const headers = { authorization: `Bearer ${GLOBAL_TOKEN}`, 'content-type': 'application/json' };
+    const providers: (string | undefined)[] = [];
+    for (const [index, handle] of this.#nodes.entries()) {
+      for (const model of ['rotation/chat', 'beta/chat-model']) {
+        const body = JSON.stringify({ model, messages: [{ role: 'user', content: `application ${index}` }] });
+        const { text } = await handle({ port: BALANCER_PORT + index + 1, method: 'POST', path: '/api/v1/chat/completions', headers, body });
+        providers.push(/hello from (\w+)/.exec(text)?.[1]);
+      }
+    }
+    return providers;
   }
 
   /** Returns undefined if the connection is refused. */

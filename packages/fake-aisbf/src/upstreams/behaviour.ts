@@ -61,6 +61,9 @@ export const dialectSchema = z.enum([
   'aggregator',
   'constant-id',
   'one-piece',
+  'rejects-max-tokens',
+  'rejects-low-limit',
+  'rejects-streams',
 ]);
 export type Dialect = z.infer<typeof dialectSchema>;
 

@@ -31,11 +31,9 @@ function toolCallDeviations(callsOf: (text: string) => readonly ToolCall[]): Ope
   };
 }
 
-const DEVIATIONS_BY_DIALECT: Readonly<Record<Dialect, OpenaiDeviations>> = {
-  plain: {},
+const DEVIATIONS_BY_DIALECT: Readonly<Partial<Record<Dialect, OpenaiDeviations>>> = {
   reasoning: { finish: 'length', message: (text) => ({ content: null, reasoning_content: text }) },
   empty: { finish: 'length' },
-  'think-tags': {},
   refusal: { message: (text) => ({ content: null, refusal: text }) },
   'tool-calls': toolCallDeviations((text) => [{ name: 'say', arguments: JSON.stringify({ text }) }]),
   'no-usage': { usage: () => undefined },

@@ -4,6 +4,7 @@ import { embeddingList } from './embeddings.js';
 import { GEMINI_CHAT_PATH, readGeminiCompletion } from './gemini.js';
 import { type Completion, firstModelOfferedInPrompt, readCompletion } from './prompt.js';
 import type { ProviderState } from './provider-state.js';
+import { rejectionOf } from './request-rules.js';
 import { type CompletionContent, chunkedBody, type Protocol } from './response.js';
 import { readResponsesCompletion } from './responses-api.js';
 
@@ -43,7 +44,8 @@ export function readCompletionAt(path: string, body: unknown): Completion {
 }
 
 async function handleCompletion(state: ProviderState, request: Request, protocolName: ProtocolName): Promise<Response> {
-  const completion = readCompletionAt(new URL(request.url).pathname, await request.json().catch(() => undefined));
+  const requestBody: unknown = await request.json().catch(() => undefined);
+  const completion = readCompletionAt(new URL(request.url).pathname, requestBody);
   const { model, stream, text } = completion;
   const completionNumber = state.nextNumber();
   const errorResponse = await delayOrReject(state, request);
@@ -54,6 +56,8 @@ async function handleCompletion(state: ProviderState, request: Request, protocol
   // AISBF's own prompt that asks for a choice of model always gets a plain reply. An operator would pick a model whose replies AISBF can read.
   const isSelectionPrompt = firstModelOfferedInPrompt(text) !== undefined;
   const dialect = isSelectionPrompt ? 'plain' : (state.dialect ?? 'plain');
+  const rejection = protocolName === 'openai' ? rejectionOf(dialect, requestBody) : undefined;
+  if (rejection !== undefined) return jsonResponse(rejection, 400);
   const answer = chatAnswer(state, completionNumber, completion);
   const protocol = protocolForDialect(dialect, protocolName, answer.calls);
   const content: CompletionContent = {

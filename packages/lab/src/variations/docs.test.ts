@@ -13,6 +13,7 @@ const INTRODUCTION = `# Variations
 
 A variation is a legitimate difference of a healthy cluster, the counterpart of a [fault](faults.md). The diagnosis must end with exit code 0 and report
 nothing, or the one warning that is named here. [The score](../internals/score.md#variations) tests that, alone and beside faults.
+Without a fault, each route must also reach the same provider after the run as before it.
 
     npm run setup -- --variations
     npx --no-install aisbf-check lab --variation api-only -- diagnose

@@ -12,6 +12,7 @@ import { releases } from './catalogue/releases.js';
 import { sidecars } from './catalogue/sidecars.js';
 import { sizes } from './catalogue/sizes.js';
 import { slowModels } from './catalogue/slow-models.js';
+import { strictProviders } from './catalogue/strict-providers.js';
 import { surroundings } from './catalogue/surroundings.js';
 import { switchedOff } from './catalogue/switched-off.js';
 import { traffic } from './catalogue/traffic.js';
@@ -27,6 +28,7 @@ export const variationGroups: readonly VariationGroup[] = [
   traffic,
   caches,
   providers,
+  strictProviders,
   slowModels,
   switchedOff,
   sidecars,

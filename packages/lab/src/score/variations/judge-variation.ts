@@ -8,9 +8,9 @@ const EXIT_INCONCLUSIVE = 2;
 
 /**
  * `accused`: neither the variation nor the fault explains a finding. `missed`: the fault or a required warning was not reported correctly.
- * `not-run`: the lab failed, which never counts as a pass.
+ * `not-run`: the lab failed, which never counts as a pass. `harmed`: a route no longer reaches the provider that it did before the run.
  */
-export const VARIATION_RESULTS = ['right', 'accused', 'inconclusive', 'missed', 'not-run'] as const;
+export const VARIATION_RESULTS = ['right', 'accused', 'inconclusive', 'missed', 'not-run', 'harmed'] as const;
 export type VariationResult = (typeof VARIATION_RESULTS)[number];
 
 /**

@@ -4,6 +4,7 @@ import { withFaults } from '../../faults/with-faults.js';
 import type { Lab } from '../../lab.js';
 import { startLab } from '../../start-lab.js';
 import { applyVariation } from '../../variations/apply-variation.js';
+import { watchRoutes } from '../../variations/proofs/application.js';
 import { findVariation } from '../../variations/registry.js';
 import { runChecksOnLab } from '../diagnose-lab.js';
 import type { ReusableLab } from '../reusable-lab.js';
@@ -33,10 +34,15 @@ function targetedFaultOf(lab: Lab, { fault }: VariationCase) {
 
 function diagnose(lab: Lab, variationCase: VariationCase, storedCases: StoredCases | undefined): Promise<VariationOutcome> {
   const fault = targetedFaultOf(lab, variationCase);
-  const runAndJudge = async () => {
+  const runAndJudge = async (): Promise<VariationOutcome> => {
+    const changedRoutes = fault === undefined ? await watchRoutes(lab) : undefined;
     const result = await retryWhileBusy(async () => runChecksOnLab(lab, { record: await storedCases?.begin(variationCase) }));
+    const outcome = scoreVariationDiagnosis(variationCase, result.document, fault?.expected);
+    const harm = (await changedRoutes?.()) ?? [];
+    // A record does not show the harm, so the case stays unfinished, and a resumed score runs it again.
+    if (harm.length > 0) return { ...outcome, result: 'harmed', said: [...harm, ...outcome.said] };
     await storedCases?.finish(variationCase, fault?.expected);
-    return scoreVariationDiagnosis(variationCase, result.document, fault?.expected);
+    return outcome;
   };
   // A variation can look like the fault, so `withFaults` must not verify that the fault is absent before and after.
   return withFaults(fault === undefined ? [] : [fault], runAndJudge, { provesAbsence: false });
@@ -58,6 +64,7 @@ export async function runCase(
     const revert = await applyVariation(lab, variation, variationCase.seed);
     const outcome = await diagnose(lab, variationCase, storedCases);
     await revert();
+    if (outcome.result === 'harmed') await reusableLab.drop();
     return outcome;
   } catch (error) {
     await reusableLab.drop();

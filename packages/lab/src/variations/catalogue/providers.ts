@@ -2,7 +2,7 @@ import type { Dialect } from 'fake-aisbf/upstreams';
 import { chatResponseMatches } from '../proofs/responses.js';
 import type { VariationContext, VariationGroup } from '../variation.js';
 
-const useDialect =
+export const useDialect =
   (dialect: Dialect) =>
   async ({ lab, onRevert }: VariationContext): Promise<void> => {
     await lab.upstreams.speak(dialect);
