@@ -64,7 +64,7 @@ export function* judgeRepetition(
   const maxTokens = (yield* judgeCacheWrite(ctx, writer)).verdict.data.defaultMaxTokens;
   if (maxTokens !== undefined && writersRequest.chat?.kind !== 'direct') {
     const reason = `only a chat with max_tokens ${maxTokens} finds the entry, and another member of the route may reject that field`;
-    return notApplicable('not-declared', reason, [writersRequest.key], data);
+    return notApplicable('inconclusive', reason, [writersRequest.key], data);
   }
   const request = chatRequest(ctx, { to: toNode(node), ...entry.writer, providers, maxTokens, ...group, promptOf: toNode(writer) });
   if (request === undefined) return notEvaluated('withheld', 'the chat cannot be repeated', [], { because: 'not-asked' });
