@@ -94,6 +94,13 @@ test.each([
   expect(failed.map(({ name }) => name)).toEqual([expect.stringMatching(title)]);
 });
 
+test('a direct chat finds a node with a cache of its own, even without a global token', async () => {
+  await lab.inject('node-memory-cache', { on: 'aisbf-2' });
+  const specs = [{ name: 'beta responds', as: 'admin', chat: { model: 'beta/chat-model', prompt: 'ping' } }];
+  const { document } = await gate(readmeFile({ ...pick(parse(lab.clusterFile), ['neighbours']), specs }));
+  expect(document.findings).toMatchObject([{ layer: 'cache', culprits: [{ level: 'node-2' }] }]);
+});
+
 // `npm run bench -- specs-alone` compares the whole catalogue.
 test('a node with another Redis prefix is the suspect with routes and with specs', async () => {
   await lab.inject('node-other-prefix', { on: 'aisbf-2' });

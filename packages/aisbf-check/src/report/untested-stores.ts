@@ -98,6 +98,8 @@ function obstacleOf(view: RunView, check: string, store: Store): Obstacle {
     return { why: 'the budget has no room for a chat on each node', advice: 'raise it to what --plan shows' };
   const setting = cases.map(({ verdict }) => verdict.data.missingSetting).find(isDeclarationName);
   if (setting !== undefined) return { why: 'the cluster file gives too little access', advice: `add ${declarationLabel(setting)}` };
+  if (cases.some(({ verdict: { data } }) => data['chat'] !== undefined || data['because'] === 'would-trip-cooldown'))
+    return { why: 'no chat of that test completed', advice: 'add a spec whose route works' };
   return { why: `the check ${check} has no result`, advice: 'see its reason with diagnose --all' };
 }
 

@@ -2,8 +2,10 @@ import { z } from 'zod';
 import type { Identity, RedisTarget } from '../../../cluster-file/cluster.js';
 import type { ModelRef } from '../../../contracts/contract.js';
 import type { CheckContext } from '../../../engine/check.js';
+import { specRouteTo } from '../../../engine/declared-routes.js';
 import type { Reading } from '../../../engine/endpoint.js';
 import { end, type Judging, observe } from '../../../engine/judging.js';
+import { globalIdentities } from '../../../engine/nodes.js';
 import { type ChatOptions, cacheKeyOf } from '../../../engine/probes/chat.js';
 import { toNode } from '../../../engine/probes/http.js';
 import { sqlRequest } from '../../../engine/probes/sql.js';
@@ -52,6 +54,10 @@ export function* cacheKeyEndpoint(ctx: CheckContext, node: string, chat: CachedM
   if (model.kind === 'provider') return yield* providerEndpoint(ctx, toNode(node), model.id);
   return { value: '', evidence: [] };
 }
+
+/** The key of a direct chat holds the provider's endpoint, which only a global token can read. On a spec's route, a scan finds the entry. */
+export const needsScanForKey = (ctx: CheckContext, model: ModelRef): boolean =>
+  model.kind === 'provider' && globalIdentities(ctx.cluster).length === 0 && specRouteTo(ctx, model) !== undefined;
 
 export const responseKey = (
   ctx: CheckContext,

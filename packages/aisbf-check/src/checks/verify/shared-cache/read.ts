@@ -4,11 +4,20 @@ import { attempt, type Judging, observe, together } from '../../../engine/judgin
 import { probedNodes } from '../../../engine/nodes.js';
 import { chatRequest } from '../../../engine/probes/chat.js';
 import { toNode } from '../../../engine/probes/http.js';
-import { fail, isSkippedForMissingSetting, needMissing, notApplicable, notEvaluated, pass, unknown } from '../../../engine/results.js';
+import {
+  fail,
+  isSkippedForMissingSetting,
+  needMissing,
+  notApplicable,
+  notEvaluated,
+  pass,
+  skippedForMissingSetting,
+  unknown,
+} from '../../../engine/results.js';
 import { sharedAcrossCases } from '../../../engine/shared.js';
 import type { HttpRequest } from '../../../model/probe-request.js';
 import type { TestResult } from '../../../model/test-result.js';
-import { cacheKeyEndpoint } from './cache-endpoint.js';
+import { cacheKeyEndpoint, needsScanForKey } from './cache-endpoint.js';
 import { TTL_KEY_MISSING, ttlOf } from './cached-chat.js';
 import type { SharedCacheKind } from './kind.js';
 import { type CacheWriteAttempt, type CacheWriteResult, judgeCacheWrite } from './write.js';
@@ -49,6 +58,8 @@ export function* judgeRepetition(
   writer: string,
   entry: CacheWriteAttempt,
 ): Judging<TestResult<SharedCacheKind>> {
+  if (needsScanForKey(ctx, entry.writer.model))
+    return skippedForMissingSetting('global', `${node} and ${writer} may have different endpoints for the provider`);
   const data = { writer };
   // The provider's endpoint is part of the cache key.
   const endpoint = yield* attempt(cacheKeyEndpoint(ctx, node, entry.writer));

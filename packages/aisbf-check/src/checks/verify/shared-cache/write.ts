@@ -10,7 +10,7 @@ import { fail, pass, skippedForMissingSetting, unknown, withData, worst } from '
 import { nameAsKey, sharedAcrossCases } from '../../../engine/shared.js';
 import { withoutResponse } from '../../../engine/without-response.js';
 import type { ProbeResult, TestResult } from '../../../model/test-result.js';
-import { type CachedModel, cacheKeyEndpoint, responseKey } from './cache-endpoint.js';
+import { type CachedModel, cacheKeyEndpoint, needsScanForKey, responseKey } from './cache-endpoint.js';
 import {
   anyPrefixScanRequest,
   type CachedChat,
@@ -35,7 +35,7 @@ export interface CacheWriteAttempt extends CachedChat {
 
 function* sendWriterChat(ctx: CheckContext, redis: RedisTarget, node: string, writer: CachedModel): Judging<CacheWriteAttempt> {
   const to = toNode(node);
-  const endpoint = (yield* cacheKeyEndpoint(ctx, node, writer)).value;
+  const endpoint = needsScanForKey(ctx, writer.model) ? '' : (yield* cacheKeyEndpoint(ctx, node, writer)).value;
   const key = responseKey(ctx, redis, { to, ...writer }, endpoint);
   return { writer, endpoint, key, ...(yield* sendChatAndReadCache(ctx, to, writer, [{ key, until: { kind: 'key-exists' } }])) };
 }

@@ -2,10 +2,9 @@ import type { Identity } from '../../../cluster-file/cluster.js';
 import type { ModelRef } from '../../../contracts/contract.js';
 import type { CheckContext } from '../../../engine/check.js';
 import { callableRoutes, callerOf } from '../../../engine/declared-routes.js';
-import { globalIdentities } from '../../../engine/nodes.js';
 import { providerRoutingKind } from '../../../engine/probes/chat.js';
 import { specThatCalls } from '../specs/route-call.js';
-import type { CachedModel } from './cache-endpoint.js';
+import { type CachedModel, needsScanForKey } from './cache-endpoint.js';
 
 /** The maximum number of routes to try on a node before its cache test is inconclusive. */
 export const MAX_WRITERS = 3;
@@ -20,11 +19,9 @@ function rankOf(model: ModelRef, isExtraChat: boolean): number {
 
 const RANK_COUNT = 6;
 
-/** A spec's route follows all others. The cache key of a direct chat holds the provider's endpoint, which only a global token can read. */
-function rankOfSpecRoute({ cluster }: CheckContext, model: ModelRef): number {
-  const isKeyUnknown = model.kind === 'provider' && globalIdentities(cluster).length === 0;
-  return RANK_COUNT + (isKeyUnknown ? RANK_COUNT : rankOf(model, false));
-}
+/** A spec's route follows all others, and one whose entry takes a scan comes last. */
+const rankOfSpecRoute = (ctx: CheckContext, model: ModelRef): number =>
+  RANK_COUNT + (needsScanForKey(ctx, model) ? RANK_COUNT : rankOf(model, false));
 
 /** Returns the chats ("writers") that can put an entry into the response cache: one identity for each declared route, direct routes first. */
 export function cacheWritingChats(ctx: CheckContext): readonly CachedModel[] {
