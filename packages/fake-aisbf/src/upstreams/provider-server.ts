@@ -55,7 +55,7 @@ export function providerListener(state: ProviderState): RequestListener {
       .json()
       .catch(() => undefined);
     const { model } = readCompletionAt(pathname, body);
-    state.note({ path: pathname, model: model === '' ? null : model, fields: Object.keys(body ?? {}), at: Date.now() });
+    state.note({ path: pathname, model: model === '' ? null : model, fields: Object.keys(body ?? {}), body, at: Date.now() });
     return DOUBLED_PATH.test(pathname)
       ? Response.json({ error: { message: `no such path: ${pathname}` } }, { status: 404 })
       : respond(request);

@@ -3,6 +3,7 @@ import type { Behaviour, Dialect, UpstreamRequest } from './behaviour.js';
 import type { ScriptRule } from './script.js';
 
 const MAX_REQUESTS_KEPT = 1_000;
+const MAX_BODIES_KEPT = 100;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export class ProviderState {
@@ -52,6 +53,9 @@ export class ProviderState {
   note(request: UpstreamRequest): void {
     this.#requests.push(request);
     if (this.#requests.length > MAX_REQUESTS_KEPT) this.#requests.shift();
+    const index = this.#requests.length - 1 - MAX_BODIES_KEPT;
+    const older = this.#requests[index];
+    if (older !== undefined) this.#requests[index] = { ...older, body: undefined };
   }
 
   /** Waits for `ms`, or until the behaviour changes or the client disconnects. */

@@ -9,6 +9,7 @@ import { omitUndefined } from '../omit-undefined.js';
 import { anonymise } from '../reproduce/anonymise.js';
 import { minimiseReproduction } from '../reproduce/minimise.js';
 import { describeNodeRoutes } from '../reproduce/node-routes.js';
+import { receivedLines } from '../reproduce/on-files/call-text.js';
 import { reproduceOnFiles } from '../reproduce/on-files/reproduce-on-files.js';
 import { onFilesLines } from '../reproduce/on-files/result-text.js';
 import { planReproduction, type ReproductionPlan } from '../reproduce/plan-reproduction.js';
@@ -22,6 +23,8 @@ export interface ReproduceCommandOptions {
   readonly config?: readonly string[];
   readonly engine: EngineName;
   readonly nodeKind: NodeKindName;
+  /** Whether the user gave `--node-kind`. */
+  readonly isNodeKindChosen?: boolean;
   /** The time limit of the search, in minutes. */
   readonly within: number;
   /** Removes the parts of the lab that the failure does not need. */
@@ -73,7 +76,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
       `Failed to reproduce ${path}: ${why}. Please name the record of a run with a finding, or start a healthy lab of its shape with \`aisbf-check lab --from ${path}\`.`,
     );
   }
-  const named = planReproduction(assessment);
+  const named = planReproduction(assessment, { sendsAllSpecs: options.config !== undefined });
   const plan = options.anonymise ? anonymise(named) : named;
   const { recorded, shape, leftOut } = plan;
   const { config, engine, nodeKind } = options;
@@ -82,7 +85,8 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
   for (const note of madeUp) log(note);
 
   const folder = shortPath(resolve(options.out ?? defaultFolder(path, process.cwd())), process.cwd());
-  const onFiles = config && (await reproduceOnFiles(assessment.view, plan, { config, engine, nodeKind, folder }, log));
+  const chosen = options.isNodeKindChosen && { nodeKind };
+  const onFiles = config && (await reproduceOnFiles(assessment.view, plan, { config, engine, ...chosen, folder }, log));
   const search = onFiles ?? (await searchAndWrite(plan, folder, options, log));
   const { outcome, findings } = search.best?.trial ?? emptyTrial(recorded);
   const verify = replayCommand(path, assessment.view.ctx.cluster.allow);
@@ -94,6 +98,7 @@ export async function reproduce(path: string, options: ReproduceCommandOptions, 
     trials: search.trials,
     untried: search.untried,
     routes: describeNodeRoutes(search.spec),
+    ...(onFiles?.best?.calls && { received: receivedLines(onFiles.best.calls) }),
     leftOut,
     madeUp,
     folder: search.test === undefined ? null : folder,

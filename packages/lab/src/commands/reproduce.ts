@@ -17,14 +17,19 @@ export function reproduceCommand({ Command, InvalidArgumentError, io, Option }: 
     .option('--out <dir>', 'folder for the test, lab.json and README.md (default: reports/reproduce-NAME)')
     .addOption(configOption({ Option }).conflicts(['minimise', 'byComparison', 'anonymise']))
     .addOption(new Option('--engine <engine>', 'what the lab runs on').choices(['native', 'docker']).default('native'))
-    .addOption(new Option('--node-kind <kind>', 'fake or released nodes').choices(['fake', 'real']).default('fake'))
+    .addOption(
+      new Option('--node-kind <kind>', 'fake or released nodes; --config takes released ones if your files need them')
+        .choices(['fake', 'real'])
+        .default('fake'),
+    )
     .option('--within <minutes>', 'time limit of the search for the fault', toMinutes, 5)
     .option('--minimise', 'then remove checks, routes, identities and nodes that the failure does not need')
     .option('--by-comparison', 'look for the fault by what fails and where, not by the names of the findings')
     .option('--anonymise', 'replace the names of nodes, identities, routes and providers in all output')
     .option('--json', 'print one JSON document on stdout instead of the text')
-    .action(async (record: string, options: ReproduceCommandOptions) => {
+    .action(async (record: string, options: ReproduceCommandOptions, command: Command) => {
       const { reproduce } = await import('./reproduce-run.js');
-      process.exitCode = await reproduce(record, options, io);
+      const isNodeKindChosen = command.getOptionValueSource('nodeKind') !== 'default';
+      process.exitCode = await reproduce(record, { ...options, isNodeKindChosen }, io);
     });
 }

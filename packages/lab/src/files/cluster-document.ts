@@ -63,6 +63,7 @@ export interface ClusterDocument {
   }[];
   /** How soon a change in the database must reach every node, and whether that may be tested in production. */
   readonly convergence: { readonly withinSeconds: number; readonly inProduction: boolean };
+  readonly limits?: { readonly inAll: number };
   /** The side effects that checks may have: `spends` (provider tokens) and `mutates` (stored data). */
   readonly allow: readonly string[];
   readonly recordedSpecs?: true;

@@ -1,4 +1,4 @@
-import { uniq } from 'es-toolkit';
+import { noop, uniq } from 'es-toolkit';
 import { LOOPBACK } from 'fake-aisbf/net';
 import { defineFault, type Fault } from '../faults/define-fault.js';
 import { expectedFinding } from '../faults/expect.js';
@@ -6,22 +6,37 @@ import { endpointOf } from '../faults/faulty-proxies.js';
 import { onLabStop } from '../faults/lab-access.js';
 import type { Lab } from '../lab.js';
 import type { Endpoint } from '../net/endpoint.js';
+import { send } from '../send.js';
 import { routesOfNode } from '../spec/spec.js';
 import { fakeProvidersByHostName } from '../upstreams/upstream-hosts.js';
 import type { Replay, RequestKind } from './replay.js';
 import { type ChooseResponse, type ProxiedRequest, startReplayProxy } from './replay-proxy.js';
-import { Replayer } from './replayer.js';
+import { type AnsweredCall, Replayer } from './replayer.js';
 
 type Undo = () => unknown;
 
 const EDIT_KEY = 'replay-proxies';
+
+const COPY_TIMEOUT_MS = 2_000;
+
+const replayers = new WeakMap<Lab, Replayer>();
+
+/** Returns the calls that nodes have made since the last time. Only a replay with `assumptions` collects them. */
+export const takeProviderCalls = (lab: Lab): readonly AnsweredCall[] => replayers.get(lab)?.calls.splice(0) ?? [];
+
+/** The fake provider gets a copy of a call that the proxy answers, so that `lab.upstreams.requests()` lists it. */
+async function sendCopy({ host, port }: Endpoint, { url, json }: ProxiedRequest): Promise<void> {
+  await send(`http://${host}:${port}${url}`, { json, timeoutMs: COPY_TIMEOUT_MS }).catch(noop);
+}
 
 function tokenOf(lab: Lab, { headers: { authorization } }: ProxiedRequest): RequestKind['token'] {
   return lab.spec.identities.find(({ id }) => authorization === `Bearer ${lab.token(id)}`)?.id ?? authorization !== undefined;
 }
 
 async function startProxies(lab: Lab, replay: Replay): Promise<readonly Undo[]> {
-  const replayer = new Replayer(replay);
+  const replayer = new Replayer(replay, () => lab.internals.providerSettings.script);
+  replayers.set(lab, replayer);
+  const followsChats = replay.assumptions !== undefined;
   const undo: Undo[] = [() => lab.internals.cluster.drop(EDIT_KEY)];
   async function start(to: Endpoint, choose: ChooseResponse): Promise<number> {
     const { port, close } = await startReplayProxy(to, choose);
@@ -33,7 +48,8 @@ async function startProxies(lab: Lab, replay: Replay): Promise<readonly Undo[]> 
   // Clients get new addresses, so that the proxy of a fault stays in place behind these.
   const { entry, nodes } = lab.internals.cluster.current();
   const urls = new Map<string | undefined, string>();
-  for (const node of uniq((replay.requests ?? []).map(({ kind }) => kind.node))) {
+  const proxied = followsChats ? [undefined, ...nodes.map(({ id }) => id)] : (replay.requests ?? []).map(({ kind }) => kind.node);
+  for (const node of uniq(proxied)) {
     const url = node === undefined ? entry.url : nodes.find(({ id }) => id === node)?.url;
     if (url?.startsWith('http:') !== true) continue;
     const port = await start(endpointOf(url), async (request) => replayer.toClient(request, node, tokenOf(lab, request)));
@@ -41,15 +57,23 @@ async function startProxies(lab: Lab, replay: Replay): Promise<readonly Undo[]> 
   }
   lab.internals.cluster.put(EDIT_KEY, (file) => ({
     ...file,
+    // With one chat at a time, every call of a provider belongs to that chat, however the node has changed it.
+    ...(followsChats && { limits: { inAll: 1 } }),
     entry: { ...file.entry, url: urls.get(undefined) ?? file.entry.url },
     nodes: file.nodes.map((node) => ({ ...node, url: urls.get(node.id) ?? node.url })),
   }));
 
-  if (replay.providers === undefined && !replay.responses?.some(({ isFromProvider }) => isFromProvider)) return undo;
+  if (!followsChats && replay.providers === undefined && !replay.responses?.some(({ isFromProvider }) => isFromProvider)) return undo;
   for (const { spec, egress } of lab.nodes) {
     for (const [host, to] of Object.entries(fakeProvidersByHostName(spec, lab))) {
-      const providers = routesOfNode(lab.spec, spec.id).providers.flatMap((provider) => (provider.host === host ? [provider.id] : []));
-      egress.setHost(host, { host: LOOPBACK, port: await start(to, (request) => replayer.toNode(request, spec.id, providers)) });
+      const userProviders = lab.spec.identities.flatMap(({ own }) => own ?? []);
+      const providers = [...routesOfNode(lab.spec, spec.id).providers, ...userProviders].filter((provider) => provider.host === host);
+      const port = await start(to, async (request) => {
+        const response = await replayer.toNode(request, spec.id, providers);
+        if (followsChats && response !== undefined) await sendCopy(to, request);
+        return response;
+      });
+      egress.setHost(host, { host: LOOPBACK, port });
       undo.push(() => egress.setHost(host, to));
     }
   }

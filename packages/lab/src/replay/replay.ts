@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { requestChangesSchema } from './request-changes.js';
 
 const responseSchema = z.strictObject({
   /** Without a status or an ending, the request is only delayed. */
@@ -7,6 +8,8 @@ const responseSchema = z.strictObject({
   body: z.string().optional(),
   /** The model's text, for a provider that is called in another protocol than that of `body`. */
   text: z.string().optional(),
+  /** The text ended at a token limit. */
+  isCut: z.literal(true).optional(),
   delayMs: z.number().nonnegative().optional(),
   /** How the connection ends, if the response was missing or incomplete. */
   ending: z.enum(['reset', 'close', 'hang']).optional(),
@@ -35,7 +38,18 @@ export const providerRuleSchema = z.strictObject({
   model: z.string().optional(),
   stream: z.boolean().optional(),
   contains: z.string().optional(),
+  /** What the node had changed in the request that got this response. Without it, the response holds for any request. */
+  changes: requestChangesSchema.optional(),
+  /** The record shows that the provider was passed over, but not its response. */
+  isInferred: z.literal(true).optional(),
   response: responseSchema,
+});
+
+export const assumptionsSchema = z.strictObject({
+  /** The chat models that exist, as `PROVIDER/MODEL`. The default is all. */
+  models: z.array(z.string()).optional(),
+  /** The answer to a prompt with `contains` needs this many `tokens`. Under a lower limit, a model returns `text`. */
+  cutAnswers: z.array(z.strictObject({ contains: z.string(), tokens: z.number(), text: z.string() })),
 });
 
 export const replaySchema = z.strictObject({
@@ -44,9 +58,13 @@ export const replaySchema = z.strictObject({
   requests: z.array(z.strictObject({ kind: requestKindSchema, turns: z.array(z.int().nonnegative().nullable()).min(1) })).optional(),
   /** The first rule that fits a call decides. */
   providers: z.array(providerRuleSchema).optional(),
+  /** With these, the lab compares each call of a provider with the client's chat, and answers what arrived. */
+  assumptions: assumptionsSchema.optional(),
 });
 
 /** Recorded responses that a lab returns in place of its own. They show a symptom, never its cause. */
 export type Replay = z.infer<typeof replaySchema>;
 export type ReplayedResponse = z.infer<typeof responseSchema>;
+export type ProviderRule = z.infer<typeof providerRuleSchema>;
+export type Assumptions = z.infer<typeof assumptionsSchema>;
 export type RequestKind = z.infer<typeof requestKindSchema>;

@@ -5,10 +5,15 @@ import {
   ProviderState,
   readCompletion,
   readCompletionAt,
+  type ScriptRule,
 } from 'fake-aisbf/upstreams';
-import type { Replay, ReplayedResponse, RequestKind } from './replay.js';
+import type { SpecProvider } from '../spec/spec.js';
+import { type AssumedAnswer, assumedAnswer, cutAnswerFor, type ProviderCall } from './assumed-answer.js';
+import type { ProviderRule, Replay, ReplayedResponse, RequestKind } from './replay.js';
 import type { ProxiedRequest } from './replay-proxy.js';
+import { isChat, requestChanges, tokenLimitOf } from './request-changes.js';
 import { requestKindOf } from './request-kind.js';
+import { responseHolds } from './response-holds.js';
 
 /** A chat that is on its way through a node, and whose provider must return a recorded response. */
 interface OpenChat {
@@ -17,14 +22,22 @@ interface OpenChat {
   readonly response: ReplayedResponse;
 }
 
+/** A call has either the rule with its recorded response, or an assumed answer. */
+export interface AnsweredCall extends ProviderCall {
+  readonly rule: ProviderRule | undefined;
+  readonly assumed: AssumedAnswer | undefined;
+}
+
 /** A record has completions in OpenAI's format. For any other protocol, a fake provider formats the recorded text. */
 async function inProtocolOf({ url, json }: ProxiedRequest, response: ReplayedResponse): Promise<ReplayedResponse> {
-  if (response.text === undefined || url.endsWith('/chat/completions')) return response;
+  if (response.text === undefined || (response.body !== undefined && url.endsWith('/chat/completions'))) return response;
   const state = new ProviderState('replayed');
   state.behave({ kind: 'same-text', text: response.text });
   const request = new Request(new URL(url, 'http://provider.invalid'), { method: 'POST', body: JSON.stringify(json) });
   const formatted = await createProviderFetchHandler(state)(request);
-  return { ...response, headers: Object.fromEntries(formatted.headers), body: await formatted.text() };
+  const whole = await formatted.text();
+  const body = response.isCut ? whole.replace('"finish_reason":"stop"', '"finish_reason":"length"') : whole;
+  return { ...response, headers: { 'content-type': formatted.headers.get('content-type') ?? '' }, body };
 }
 
 /** Decides which requests get a recorded response. */
@@ -33,14 +46,24 @@ export class Replayer {
   readonly #specPrompts: readonly string[];
   readonly #counts = new Map<RequestKind, number>();
   readonly #openChats = new Set<OpenChat>();
+  readonly #script: () => readonly ScriptRule[];
+  /** The clients' chats that have no response yet, oldest first. */
+  readonly #sentChats = new Set<object>();
+  readonly calls: AnsweredCall[] = [];
 
-  constructor(replay: Replay) {
+  constructor(replay: Replay, script: () => readonly ScriptRule[]) {
+    this.#script = script;
     this.#replay = replay;
     this.#specPrompts = uniq((replay.requests ?? []).flatMap(({ kind }) => kind.contains ?? []));
   }
 
   /** @param node is undefined for a request to the balancer */
   toClient(request: ProxiedRequest, node: string | undefined, token: RequestKind['token']): ReplayedResponse | undefined {
+    const { json } = request;
+    if (isChat(json)) {
+      this.#sentChats.add(json);
+      request.onClose(() => this.#sentChats.delete(json));
+    }
     const kind = requestKindOf({ ...request, node, token, bytes: request.body.length }, this.#specPrompts);
     const rule = this.#replay.requests?.find((candidate) => isEqual(candidate.kind, kind));
     if (rule === undefined) return undefined;
@@ -56,20 +79,37 @@ export class Replayer {
   }
 
   /** @param providers those that the node has at the host of this request */
-  async toNode(request: ProxiedRequest, node: string, providers: readonly string[]): Promise<ReplayedResponse | undefined> {
-    const { model, stream, text } = readCompletionAt(request.url.replace(/\?.*/s, ''), request.json);
+  async toNode(request: ProxiedRequest, node: string, providers: readonly SpecProvider[]): Promise<ReplayedResponse | undefined> {
+    const path = request.url.replace(/\?.*/s, '');
+    const { model, stream, text } = readCompletionAt(path, request.json);
     // An autoselect quotes the client's prompt when it has a model choose the route.
     if (request.method !== 'POST' || firstModelOfferedInPrompt(text) !== undefined) return undefined;
-    const match =
-      [...this.#openChats].find((chat) => (chat.node ?? node) === node && chat.lines.every((line) => text.includes(line.trim()))) ??
-      this.#replay.providers?.find(
-        (rule) =>
-          providers.includes(rule.provider) &&
-          (rule.nodes?.includes(node) ?? true) &&
-          (rule.model ?? model) === model &&
-          (rule.stream ?? stream) === stream &&
-          text.includes(rule.contains ?? ''),
-      );
-    return match && inProtocolOf(request, match.response);
+    const open = [...this.#openChats].find(
+      (chat) => (chat.node ?? node) === node && chat.lines.every((line) => text.includes(line.trim())),
+    );
+    const rules = (this.#replay.providers ?? []).filter(
+      (rule) =>
+        providers.some(({ id }) => id === rule.provider) &&
+        (rule.nodes?.includes(node) ?? true) &&
+        (rule.model ?? model) === model &&
+        (rule.stream ?? stream) === stream &&
+        text.includes(rule.contains ?? ''),
+    );
+    const { assumptions } = this.#replay;
+    const sent = [...this.#sentChats].at(-1);
+    const candidates = providers.filter(({ model: first, otherModels = [] }) => [first, ...otherModels].includes(model));
+    const known = providers.filter(({ id }) => assumptions?.models?.includes(`${id}/${model}`));
+    const provider = [...candidates, ...known, ...providers][0]?.id;
+    if (assumptions === undefined || sent === undefined || provider === undefined) {
+      const match = open ?? rules[0];
+      return match && inProtocolOf(request, match.response);
+    }
+    const call = { sent, node, provider, model, limit: tokenLimitOf(request.json), changes: requestChanges(sent, path, request.json) };
+    const isCut = cutAnswerFor(assumptions, sent) !== undefined;
+    const rule = rules.find(({ response, changes }) => changes === undefined || responseHolds(response, changes, call.changes, isCut));
+    const assumed = rule === undefined ? assumedAnswer(call, assumptions, this.#script()) : undefined;
+    this.calls.push({ ...call, provider: rule?.provider ?? provider, rule, assumed });
+    const response = (rule ?? assumed)?.response;
+    return response && inProtocolOf(request, response);
   }
 }

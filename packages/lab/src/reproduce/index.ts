@@ -3,7 +3,8 @@
 import { findingsOf as findingsOfLab } from './findings-of.js';
 
 export { labFrom } from './lab-file.js';
-export { failuresOfSpec, labOnFiles } from './on-files/lab-on-files.js';
+export { labOnFiles } from './on-files/lab-on-files.js';
+export { failuresOfSpec, runSpec } from './on-files/run-spec.js';
 
 /** @deprecated Use `lab.diagnose({ checks, observeMs })`. */
 export const findingsOf = findingsOfLab;

@@ -1,7 +1,7 @@
-import { stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { allChecks, assess } from 'aisbf-check';
-import { readConfigurationText, readNamedRecord } from 'aisbf-check/runs';
+import { readNamedRecord } from 'aisbf-check/runs';
 import { scriptSchema } from 'fake-aisbf/upstreams';
 import { z } from 'zod';
 import { LabUsageError } from '../errors.js';
@@ -59,7 +59,7 @@ export async function labFrom(path: string, specs?: readonly WrittenSpec[]): Pro
     return { shape: { spec, undeclared }, upstreamHeader };
   }
   try {
-    return optionsOf(labFileSchema.parse(JSON.parse(await readConfigurationText(file))), specs);
+    return optionsOf(labFileSchema.parse(JSON.parse(new TextDecoder().decode(await readFile(file)))), specs);
   } catch (cause) {
     const why = cause instanceof z.ZodError ? z.prettifyError(cause).replaceAll('\n', ' ') : String(cause);
     throw new LabUsageError(`Failed to read ${file}: ${why}. Please name a lab.json that reproduce wrote.`, { cause });

@@ -7,6 +7,7 @@ import { decisiveObservation, isUnsent, type JudgedCase, specFailureOf } from '.
 export interface Failure {
   readonly id: CaseId;
   readonly code: string;
+  readonly status?: JudgedCase['verdict']['status'];
   /** How the test case failed. Unrelated failures share a code, so it includes what was returned, and by whom. */
   readonly signature: string;
 }
@@ -14,11 +15,15 @@ export interface Failure {
 export interface RecordedFailure extends Failure {
   /** Whether chance decided that this test case failed and not its neighbour. */
   readonly varies: boolean;
+  /** The spec was not sent because its route had failed, so any failure of it in the lab counts. */
+  readonly matchesAnyFailure?: boolean;
 }
 
 export interface FailureSimilarity {
   /** The number of recorded failures that the lab has too: in the same test case, or at the same rate where they vary. */
   readonly same: number;
+  /** The number of such failures that the lab had, if they vary and it differs from `same`. */
+  readonly seen?: number;
   /** The total number of recorded failures, as in "3 of 5". */
   readonly of: number;
   /** The number of extra failures: test cases that fail in the lab but passed in the recorded run. */
@@ -38,6 +43,7 @@ export function failureOf(view: RunView, testCase: JudgedCase): Failure {
   return {
     id: testCase.id,
     code,
+    status,
     signature: [status, code, specFailure?.assertion?.kind, data.status, data.refusal, response, error].join(' '),
   };
 }
@@ -55,12 +61,17 @@ export interface Comparison {
   /** The recorded failures that the lab has too. */
   readonly shown: ReadonlySet<CaseId>;
   readonly extra: readonly Failure[];
+  /** For each failure that was compared by rate, the lab's count divided by the record's. */
+  readonly ratios: ReadonlyMap<CaseId, number>;
 }
 
 /** @param passed the test cases that passed in the recorded run */
 export function compareFailures(recorded: readonly RecordedFailure[], inLab: readonly Failure[], passed: ReadonlySet<CaseId>): Comparison {
-  const labSignatures = new Map(inLab.map(({ id, signature }) => [id, signature]));
-  const shown = new Set(recorded.filter(({ id, signature }) => labSignatures.get(id) === signature).map(({ id }) => id));
+  const byId = new Map(inLab.map((failure) => [failure.id, failure]));
+  const isShown = ({ id, signature, matchesAnyFailure }: RecordedFailure): boolean =>
+    matchesAnyFailure ? byId.get(id)?.status === 'fail' : byId.get(id)?.signature === signature;
+  const shown = new Set(recorded.filter(isShown).map(({ id }) => id));
+  const ratios = new Map<CaseId, number>();
   let extra = inLab.filter(({ id }) => passed.has(id));
   const varying = recorded.filter(({ varies }) => varies);
   // Chance does not explain a failure with a token that never failed in the record.
@@ -70,15 +81,25 @@ export function compareFailures(recorded: readonly RecordedFailure[], inLab: rea
       poolOf(failure) === pool && (isAtBalancer(failure) || identities.has(identityOf(failure)));
     const labCount = sumBy(failures, ({ id }) => Number(shown.has(id))) + extra.filter(isInPool).length;
     if (!isSameRate(failures.length, labCount)) continue;
-    for (const { id } of failures) shown.add(id);
+    for (const { id } of failures) {
+      shown.add(id);
+      ratios.set(id, labCount / failures.length);
+    }
     extra = extra.filter((failure) => !isInPool(failure));
   }
-  return { shown, extra };
+  return { shown, extra, ratios };
 }
 
-export function similarityOf(failures: readonly Failure[], { shown, extra }: Comparison): FailureSimilarity {
+export function similarityOf(failures: readonly Failure[], { shown, extra, ratios }: Comparison): FailureSimilarity {
   const same = failures.filter(({ id }) => shown.has(id)).length;
-  return { same, of: failures.length, more: extra.length, share: same / Math.max(1, failures.length + extra.length) };
+  const seen = Math.round(sumBy(failures, ({ id }) => ratios.get(id) ?? Number(shown.has(id))));
+  return {
+    same,
+    ...(seen !== same && { seen }),
+    of: failures.length,
+    more: extra.length,
+    share: same / Math.max(1, failures.length + extra.length),
+  };
 }
 
 export const hasMostFailures = ({ same, of }: Pick<FailureSimilarity, 'same' | 'of'>): boolean => same > 0 && same * 5 >= of * 4;

@@ -81,11 +81,11 @@ function replyOfOtherModel(view: RunView, lab: LabSpec, { testCase, spec, step }
 }
 
 /** Plans a lab in which each node has its recorded routes, and in which the failed specs of the record run. */
-export function planReproduction(assessment: Assessment): ReproductionPlan {
+export function planReproduction(assessment: Assessment, { sendsAllSpecs = false } = {}): ReproductionPlan {
   const { view } = assessment;
   const allSpecs = view.ctx.cluster.specs ?? [];
   const unrunnable = allSpecs.filter((spec) => whyNotRunnable(spec) !== undefined).map(({ name }) => name);
-  const recorded = recordedResults(assessment, unrunnable);
+  const recorded = recordedResults(assessment, unrunnable, sendsAllSpecs);
   const cases = [...view.cells.filter(({ verdict }) => verdict.status === 'fail'), ...recorded.findings.flatMap((one) => one.cases)];
   const failures = cases.flatMap((testCase) => specFailureOf(view, testCase) ?? []);
   const [dropped, failedSpecs] = partition(

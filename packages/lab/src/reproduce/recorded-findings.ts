@@ -2,7 +2,7 @@ import type { Assessment, CaseId, Finding } from 'aisbf-check';
 import { checksThatShow } from 'aisbf-check/runs';
 import { intersection, uniq } from 'es-toolkit';
 import { failureOf, type RecordedFailure } from './likeness.js';
-import { isUnsent, type JudgedCase } from './spec-failures.js';
+import { isFailedChat, isSpecCase, isUnsent, type JudgedCase } from './spec-failures.js';
 
 export interface RecordedFinding {
   readonly finding: Finding;
@@ -28,8 +28,24 @@ export const isSteadyPattern = (pattern: Finding['pattern']): boolean =>
 const withStatus = (cases: readonly JudgedCase[], status: string): readonly JudgedCase[] =>
   cases.filter(({ verdict }) => verdict.status === status);
 
-/** @param unrunnable the names of specs that no lab can run. Their failures count only for a finding that has no others. */
-export function recordedResults({ view, document, causes }: Assessment, unrunnable: readonly string[]): RecordedResults {
+/** Returns the specs that failed nowhere, but were held back on a node where one of these test cases had a failed chat. */
+function heldBackBy(view: RunView, cases: readonly JudgedCase[]): readonly JudgedCase[] {
+  const chats = cases.flatMap(({ verdict }) => verdict.evidence.flatMap((key) => view.seen.get(key) ?? [])).filter(isFailedChat);
+  const failedSpecs = withStatus(view.cells.filter(isSpecCase), 'fail').map(({ cell }) => cell.part);
+  return view.cells
+    .filter(isUnsent)
+    .filter(({ cell }) => !failedSpecs.includes(cell.part) && chats.some(({ question }) => question.factors.node === cell.node));
+}
+
+/**
+ * @param unrunnable the names of specs that no lab can run. Their failures count only for a finding that has no others.
+ * @param sendsAllSpecs whether the lab also sends the specs that the run held back. They then count as failed.
+ */
+export function recordedResults(
+  { view, document, causes }: Assessment,
+  unrunnable: readonly string[],
+  sendsAllSpecs = false,
+): RecordedResults {
   const isError = ({ severity, waived }: Finding): boolean => severity !== 'warning' && waived === null;
   const failedOnNodes = withStatus(view.cells, 'fail').filter(({ cell }) => cell.entry === 'direct');
   const passedOnNodes = withStatus(view.cells, 'pass').filter(({ cell }) => cell.entry === 'direct');
@@ -50,12 +66,17 @@ export function recordedResults({ view, document, causes }: Assessment, unrunnab
     const runnable = failed.filter(({ cell }) => !unrunnable.includes(cell.part ?? ''));
     // A finding may rest on inconclusive tests alone, or on a failed chat that kept specs from being sent.
     const candidates = [runnable, failed, withStatus(explained, 'unknown'), finding.specs === undefined ? [] : unsent];
-    const cases = candidates.find(({ length }) => length > 0) ?? [];
+    const decisive = candidates.find(({ length }) => length > 0) ?? [];
+    const cases = sendsAllSpecs ? uniq([...decisive, ...heldBackBy(view, explained)]) : decisive;
     const varies = ({ cell, verdict }: JudgedCase): boolean =>
       !isSteadyPattern(finding.pattern) ||
       verdict.flaky === true ||
       (cell.entry === 'balancer' && finding.pattern === undefined && finding.symptom === 'every-other-request-fails');
-    const failures = cases.map((testCase) => ({ ...failureOf(view, testCase), varies: varies(testCase) }));
+    const failures = cases.map((testCase) => ({
+      ...failureOf(view, testCase),
+      varies: varies(testCase),
+      matchesAnyFailure: sendsAllSpecs && isUnsent(testCase),
+    }));
     return { finding, isMain: isError(finding) || !document.findings.some(isError), cases, failures };
   });
   const evaluated = [...passed, ...withStatus(view.cells, 'fail'), ...withStatus(view.cells, 'unknown'), ...unsent];

@@ -2,13 +2,14 @@ import { dirname } from 'node:path';
 import { plural, readableCaseId, shellQuote } from 'aisbf-check/commands';
 import { groupBy, uniq } from 'es-toolkit';
 import type { Replay, ReplayedResponse } from '../replay/replay.js';
+import type { FailureSimilarity } from './likeness.js';
 import { describeNodeRoutes } from './node-routes.js';
 import type { RecordedResults } from './recorded-findings.js';
 import type { Search, SearchOptions } from './search.js';
 import { lostItsTools } from './spec-failures.js';
 import { type Attempt, emptyTrial, type ReproductionTrial } from './trial.js';
 
-const MAX_LISTED = 3;
+export const MAX_LISTED = 3;
 
 /** Returns a labelled line for each text. A long list is cut short. */
 export function rows(label: string, texts: readonly string[], limit = Number.POSITIVE_INFINITY): readonly string[] {
@@ -24,12 +25,15 @@ export function trialName({ faults, replays }: Pick<ReproductionTrial, 'faults' 
   return [...(replays ? ['the recorded responses'] : []), ...injected].join(' and ') || 'the recorded routes alone';
 }
 
-export function describeMatch({ likeness: { same, of, more } }: ReproductionTrial): string {
-  return `${same} of ${plural(of, 'failure')}${more === 0 ? '' : `, and ${more} that the record does not have`}`;
+const describeCount = ({ same, seen, of }: Pick<FailureSimilarity, 'same' | 'seen' | 'of'>): string =>
+  seen === undefined ? `${same} of ${plural(of, 'failure')}` : `${plural(seen, 'intermittent failure')} against ${of} in the record`;
+
+export function describeMatch({ likeness }: Pick<ReproductionTrial, 'likeness'>): string {
+  return `${describeCount(likeness)}${likeness.more === 0 ? '' : `, and ${likeness.more} that the record does not have`}`;
 }
 
 export const trialLine = (trial: ReproductionTrial): string =>
-  `${trialName(trial)}: ${trial.failed === undefined ? describeMatch(trial) : `not tried: ${trial.failed}`}`;
+  `${trialName(trial)}: ${trial.failed === undefined ? describeMatch(trial) : `not tried. ${trial.failed}`}`;
 
 export function describeResponse({ status, ending, text, delayMs }: ReplayedResponse): string {
   if (delayMs !== undefined) return 'responds late';
@@ -53,10 +57,10 @@ function replayLines({ requests = [], responses = [] }: Replay): readonly string
 }
 
 export function findingRows({ findings }: ReproductionTrial): readonly string[] {
-  const lines = findings.map(({ outcome, same, of, title, severity }) =>
+  const lines = findings.map(({ outcome, title, severity, ...count }) =>
     findings.length === 1
       ? title
-      : `${outcome.replace('-', ' ')}, ${same} of ${of}: ${title}${severity === 'warning' ? ' (a warning)' : ''}`,
+      : `${outcome.replace('-', ' ')}, ${describeCount(count)}: ${title}${severity === 'warning' ? ' (a warning)' : ''}`,
   );
   const missing = uniq(findings.flatMap((finding) => finding.missing)).map(readableCaseId);
   return [...rows(findings.length === 1 ? 'finding' : 'findings', lines), ...rows('missing', missing, MAX_LISTED)];
@@ -77,7 +81,7 @@ function causeLines(best: Attempt, routes: readonly string[]): readonly string[]
 function whyNotReproduced({ trials, untried }: Search): string {
   if (untried > 0) return `the time ran out with ${plural(untried, 'trial')} left. Please raise --within`;
   const failure = trials.every(({ failed }) => failed !== undefined) ? trials[0]?.failed : undefined;
-  if (failure !== undefined) return `the record's tests could not run in the lab: ${failure.replaceAll(/\s*\n\s*/g, ' ')}`;
+  if (failure !== undefined) return `the record's tests could not run in the lab. ${failure.replaceAll(/\s*\n\s*/g, ' ')}`;
   return trials.some(({ replays }) => replays)
     ? 'neither a fault of the lab nor the recorded responses give these failures'
     : 'no fault of the lab gives these failures, and they have no HTTP response to replay';

@@ -3,18 +3,20 @@ import { difference, isEqual, uniqBy } from 'es-toolkit';
 import { forgetFailures } from '../drill/forget-failures.js';
 import { clearProviderCooldown } from '../faults/provider-fault.js';
 import type { Lab } from '../lab.js';
+import { omitUndefined } from '../omit-undefined.js';
 import type { Replay } from '../replay/replay.js';
-import { replayFault } from '../replay/replay-fault.js';
+import { replayFault, takeProviderCalls } from '../replay/replay-fault.js';
+import type { AnsweredCall } from '../replay/replayer.js';
 import { runChecksOnLab } from '../score/diagnose-lab.js';
 import { faultName, type PlacedFault } from './candidates.js';
 import { compareFailures, type FailureSimilarity, failureOf, hasFewOthers, hasMostFailures, similarityOf } from './likeness.js';
 import type { RecordedFinding, RecordedResults } from './recorded-findings.js';
-import { failsOnData, failsOnWords, isSpecCase, type JudgedCase, lostItsTools, specFailureOf } from './spec-failures.js';
+import { failsOnData, failsOnWords, isFailedChat, isSpecCase, type JudgedCase, lostItsTools, specFailureOf } from './spec-failures.js';
 
 /** `reproduced` means that a configuration or a fault gives the failures. `replayed` means that recorded responses do. */
 export type Outcome = 'reproduced' | 'replayed' | 'not-reproduced';
 
-export interface FindingOutcome extends Pick<Finding, 'id' | 'title' | 'severity'>, Pick<FailureSimilarity, 'same' | 'of'> {
+export interface FindingOutcome extends Pick<Finding, 'id' | 'title' | 'severity'>, Pick<FailureSimilarity, 'same' | 'seen' | 'of'> {
   readonly outcome: Outcome;
   /** The ids of its failed test cases that the lab does not show. */
   readonly missing: readonly string[];
@@ -48,6 +50,8 @@ export interface TrialSetup {
   readonly replay?: Replay;
   /** The findings whose responses `replay` holds. */
   readonly replayed?: readonly RecordedFinding[];
+  /** The specs that the lab's made-up answers would pass. If one fails on the words of an answer, the nodes made the difference. */
+  readonly scriptedSpecs?: readonly string[];
 }
 
 export interface Attempt {
@@ -58,6 +62,7 @@ export interface Attempt {
   /** The value of `observeMs` with which the checks ran. */
   readonly observeMs?: number | undefined;
   readonly view?: RunView;
+  readonly calls?: readonly AnsweredCall[];
 }
 
 const restsOnFailedSpecs = ({ cases }: RecordedFinding): boolean =>
@@ -70,21 +75,26 @@ const areAlike = (left: Finding, right: Finding): boolean =>
   suspectsName(left.culprits) === suspectsName(right.culprits);
 
 /** The lab has no model and none of the cluster's data. A spec that fails for that reason shows nothing of the record. */
-function failsInAnyLab(view: RunView, testCase: JudgedCase, recorded: JudgedCase | undefined): boolean {
+function failsInAnyLab(view: RunView, testCase: JudgedCase, recorded: JudgedCase | undefined, scriptedSpecs: readonly string[]): boolean {
   const failure = specFailureOf(view, testCase);
   if (failure === undefined) return false;
   const passesElsewhere = view.cells.some(({ cell, verdict }) => cell.part === testCase.cell.part && verdict.status === 'pass');
   if (passesElsewhere || lostItsTools(view, testCase)) return false;
-  if (failsOnWords(failure) || failure.step?.action.kind === 'sql' || failure.step?.action.kind === 'redis') return true;
+  if (failsOnWords(failure)) return !scriptedSpecs.includes(failure.spec.name);
+  if (failure.step?.action.kind === 'sql' || failure.step?.action.kind === 'redis') return true;
   return failsOnData(failure) && !isEqual(testCase.verdict.data['received'], recorded?.verdict.data['received']);
 }
 
-function compareWithRecord({ view, document, causes }: Assessment, recorded: RecordedResults, { faults, replayed = [] }: TrialSetup) {
+function compareWithRecord({ view, document, causes }: Assessment, recorded: RecordedResults, setup: TrialSetup) {
+  const { faults, replayed = [], scriptedSpecs = [] } = setup;
   const recordedCases = new Map(recorded.findings.flatMap(({ failures, cases }) => failures.map(({ id }, index) => [id, cases[index]])));
   const replayedIds = new Set(replayed.flatMap(({ failures }) => failures.map(({ id }) => id)));
   const labFailures = view.cells
     .filter(({ id, verdict }) => verdict.status === 'fail' || recordedCases.has(id))
-    .filter((one) => (replayedIds.has(one.id) && one.cell.entry !== undefined) || !failsInAnyLab(view, one, recordedCases.get(one.id)))
+    .filter(
+      (one) =>
+        (replayedIds.has(one.id) && one.cell.entry !== undefined) || !failsInAnyLab(view, one, recordedCases.get(one.id), scriptedSpecs),
+    )
     .map((testCase) => failureOf(view, testCase));
   const failuresOf = (findings: readonly RecordedFinding[]) =>
     uniqBy(
@@ -96,7 +106,7 @@ function compareWithRecord({ view, document, causes }: Assessment, recorded: Rec
 
   const results = recorded.findings.map((one) => {
     const { finding, failures, isMain } = one;
-    const { same, of } = similarityOf(failures, comparison);
+    const { same, seen, of } = similarityOf(failures, comparison);
     const twin = document.findings.find((other) => fingerprintOf(other) === fingerprintOf(finding));
     const namesake = twin ?? document.findings.find((other) => areAlike(other, finding));
     // A fault whose diagnosis accuses other components is no cause of this finding.
@@ -108,7 +118,7 @@ function compareWithRecord({ view, document, causes }: Assessment, recorded: Rec
       isMain,
       isSame: restsOnFailedSpecs(one) ? isShown : twin !== undefined,
       inLab: isShown ? (twin ?? failures.flatMap(({ id }) => causes.get(id) ?? [])[0] ?? namesake ?? document.findings[0]) : undefined,
-      summary: { id: finding.id, title: finding.title, severity: finding.severity, outcome, same, of, missing },
+      summary: { id: finding.id, title: finding.title, severity: finding.severity, outcome, same, ...omitUndefined({ seen }), of, missing },
     };
   });
   const main = results.filter(({ isMain }) => isMain);
@@ -163,7 +173,7 @@ export function emptyTrial({ findings }: RecordedResults): ReproductionTrial {
 /** Injects the faults and the replay, diagnoses the lab, and reverts them. */
 export async function runTrial(lab: Lab, setup: TrialSetup, recorded: RecordedResults): Promise<Attempt> {
   const { faults, replay } = setup;
-  const named = { faults: faults.map(faultName), replays: replay !== undefined };
+  const named = { faults: faults.map(faultName), replays: (replay?.responses ?? replay?.providers) !== undefined };
   const injected = [...faults.map(({ fault, target }) => fault.on(lab, target)), ...(replay ? [replayFault(replay).on(lab, '')] : [])];
   // A failed `node-health` test hints at a node that fails intermittently, which needs the default time of observation.
   const observeMs = recorded.findings.some(({ finding }) => finding.checks.includes('node-health')) ? undefined : 0;
@@ -172,8 +182,16 @@ export async function runTrial(lab: Lab, setup: TrialSetup, recorded: RecordedRe
     for (const fault of injected) await fault.inject();
     const { run, checks } = await runNeededChecks(runOnly, recorded, setup);
     const { labFindings, ...compared } = compareWithRecord(run, recorded, setup);
-    if (replay !== undefined && compared.outcome === 'not-reproduced') await forgetProviderFailures(lab);
-    return { setup, labFindings, observeMs, view: run.view, trial: { ...named, ...compared, finding: labFindings[0], checks } };
+    const mayHaveCooldown = named.replays || (replay !== undefined && run.view.record.observations.some(isFailedChat));
+    if (mayHaveCooldown && compared.outcome === 'not-reproduced') await forgetProviderFailures(lab);
+    return {
+      setup,
+      labFindings,
+      observeMs,
+      view: run.view,
+      calls: takeProviderCalls(lab),
+      trial: { ...named, ...compared, finding: labFindings[0], checks },
+    };
   } catch (error) {
     const failed = error instanceof Error ? error.message : String(error);
     return { setup, labFindings: [], trial: { ...emptyTrial(recorded), ...named, failed } };

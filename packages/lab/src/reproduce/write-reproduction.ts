@@ -9,7 +9,7 @@ import type { Replay } from '../replay/replay.js';
 import { LAB_FILE, type LabFile } from './lab-file.js';
 import { isSteadyPattern } from './recorded-findings.js';
 import type { RecordedShape } from './recorded-shape.js';
-import { trialName } from './result-text.js';
+import { describeMatch, trialName } from './result-text.js';
 import type { SearchOptions } from './search.js';
 import { SPECS_CHECK } from './spec-failures.js';
 import type { ReproductionTrial } from './trial.js';
@@ -29,19 +29,27 @@ export interface Reproduction extends Pick<SearchOptions, 'engine' | 'nodeKind'>
   readonly observeMs?: number | undefined;
 }
 
-function renderTest(title: string, { shape, trial, findings, observeMs, engine, nodeKind }: Reproduction): string {
-  const { specs } = shape.spec;
+const inAnyOrder = (names: readonly string[]): string => `expect.arrayContaining(${sourceOf(names)})`;
+
+function renderTest(title: string, { trial, findings, observeMs, engine, nodeKind }: Reproduction): string {
   const expectations = findings.map(withSuspects).map(({ id, suspects, specs: failedSpecs, pattern }) => {
     // Which specs meet an intermittent failure is chance.
     const isSteady = trial.checks?.includes(SPECS_CHECK) === true && isSteadyPattern(pattern);
-    return `  expect(findings).toContainEqual(expect.objectContaining(${sourceOf({ id, suspects, specs: isSteady ? failedSpecs : undefined })}));`;
+    const suspectFields = Object.entries(suspects).map(([kind, names]) => `${sourceOf(kind)}: ${inAnyOrder(names)}`);
+    const specsField = isSteady && failedSpecs !== undefined ? `\n    specs: ${inAnyOrder(failedSpecs)},` : '';
+    return `  expect(findings).toContainEqual(
+  expect.objectContaining({
+    id: ${sourceOf(id)},
+    suspects: { ${suspectFields.join(', ')} },${specsField}
+  }),
+);`;
   });
   return `// Written by \`aisbf-check reproduce\`. This test passes as long as the lab of ${LAB_FILE} shows the recorded failure.
 import { labFrom } from 'aisbf-check/lab/reproduce';
 import { testWithLab } from 'aisbf-check/lab/vitest';
 import { expect } from 'vitest';
-${specs === undefined ? '' : `\nconst specs = ${sourceOf(specs)};\n`}
-const recorded = await labFrom(import.meta.dirname${specs === undefined ? '' : ', specs'});
+
+const recorded = await labFrom(import.meta.dirname);
 const test = testWithLab({ ...recorded, engine: '${engine}', nodeKind: '${nodeKind}' });
 
 test(${literal(title)}, async ({ lab }) => {
@@ -87,10 +95,9 @@ const REPLAY_TEXTS = {
 };
 
 function renderReadme({ title, firstCheck }: Pick<Finding, 'title' | 'firstCheck'>, { trial, shape: { madeUp } }: Reproduction): string {
-  const { likeness } = trial;
   return `# ${title}
 
-A lab that fails as a recorded cluster did, with ${trialName(trial)}. It has ${likeness.same} of ${likeness.of} failures of the record.
+A lab that fails as a recorded cluster did, with ${trialName(trial)}. It shows ${describeMatch(trial)}.
 ${trial.replays ? 'Recorded responses show the symptom. The cause is not known.' : 'This is one cause that gives these failures.'}
 
     npx --no-install aisbf-check lab --from . -- aisbf-check diagnose    # shows it

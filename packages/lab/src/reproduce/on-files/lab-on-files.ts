@@ -1,26 +1,26 @@
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
-import { allChecks } from 'aisbf-check';
 import { findUpSync } from 'find-up-simple';
 import { z } from 'zod';
 import { addressesIn } from '../../config/lab-copy.js';
 import { parseEntry, readFolders, withConfig } from '../../config/with-config.js';
 import { LabUsageError } from '../../errors.js';
-import type { Lab } from '../../lab.js';
 import type { LabOptions } from '../../lab-options.js';
-import { providerRuleSchema } from '../../replay/replay.js';
-import { runChecksOnLab } from '../../score/diagnose-lab.js';
+import { assumptionsSchema, providerRuleSchema } from '../../replay/replay.js';
 import type { LabSpec, WrittenSpec } from '../../spec/spec.js';
 import { upstreamNames } from '../../upstreams/upstream-hosts.js';
 import { labFileSchema } from '../lab-file.js';
-import { isSpecCase, SPECS_CHECK } from '../spec-failures.js';
+import { listedChatModels } from './assumptions.js';
+import { nodeKindFor } from './node-kind.js';
 
 const recordedProviderSchema = providerRuleSchema.omit({ nodes: true }).extend({
   /** The digest of the recorded endpoint. A node whose files name another endpoint does not get the response. */
   endpoint: z.string().optional(),
 });
 
-const recordedSchema = labFileSchema.omit({ faults: true, replay: true }).extend({ providers: z.array(recordedProviderSchema) });
+const recordedSchema = labFileSchema
+  .omit({ faults: true, replay: true })
+  .extend({ providers: z.array(recordedProviderSchema), assumptions: assumptionsSchema.optional() });
 
 export type RecordedProvider = z.infer<typeof recordedProviderSchema>;
 export type RecordedCluster = z.infer<typeof recordedSchema>;
@@ -29,7 +29,8 @@ export interface LabOnFilesOptions extends Pick<LabOptions, 'engine' | 'nodeKind
   /** The folders of `--config`. A relative one is looked up in `from` and its parents, and then in the working directory. */
   readonly config: readonly string[];
   readonly from: string;
-  readonly specs: readonly WrittenSpec[];
+  /** They replace the specs of `recorded`. */
+  readonly specs?: readonly WrittenSpec[];
   /** The cluster and its providers, as `aisbf-check reproduce --config` writes them. */
   readonly recorded: unknown;
 }
@@ -55,6 +56,7 @@ function findFolder(entry: string, from: string): string {
 
 /**
  * Returns the options of a lab that runs your AISBF files as they are now, with the providers of a run record.
+ * Without `nodeKind`, it takes released nodes if they are installed and the files have a setting that fake nodes ignore.
  * @throws {LabUsageError} if a folder is missing, or if AISBF would reject a file
  */
 export function labOnFiles({ config, from, specs, recorded, ...options }: LabOnFilesOptions): LabOptions {
@@ -63,17 +65,20 @@ export function labOnFiles({ config, from, specs, recorded, ...options }: LabOnF
     const why = z.prettifyError(error).replaceAll('\n', ' ');
     throw new LabUsageError(`Failed to read the recorded cluster: ${why}. Please write the test again with reproduce.`, { cause: error });
   }
-  const { undeclared, upstreamHeader, script = [], providers } = data;
+  const { undeclared, upstreamHeader, script = [], providers, assumptions } = data;
   const folders = config.map((entry) => findFolder(entry, from));
   const stores = (['mysql', 'redis'] as const).filter((store) => !undeclared.includes(store));
   // A lab has no real provider to protect, so it sends a spec even after a provider has failed.
-  const spec = withConfig({ ...data.spec, specs, allowsHarm: true }, folders, { nodeKind: options.nodeKind, stores });
+  const spec = withConfig({ ...data.spec, ...(specs && { specs }), allowsHarm: true }, folders, { nodeKind: options.nodeKind, stores });
   const nodesOf = createEndpointFinder(folders, spec);
   const rules = providers.map((rule) => (rule.endpoint === undefined ? rule : { ...rule, nodes: nodesOf(rule) }));
   // A node with another endpoint has a fake provider of its own, named `PROVIDER@NODE`.
   const upstreamsOf = (id: string) => upstreamNames(spec).filter((name) => name === id || name.startsWith(`${id}@`));
+  const models = assumptions?.models && [...assumptions.models, ...listedChatModels(spec)];
+  const replay = { ...(rules.length > 0 && { providers: rules }), ...(assumptions && { assumptions: { ...assumptions, models } }) };
   return {
     ...options,
+    nodeKind: options.nodeKind ?? nodeKindFor(spec),
     shape: { spec, undeclared },
     upstreamHeader,
     script: script.flatMap((rule) =>
@@ -81,16 +86,6 @@ export function labOnFiles({ config, from, specs, recorded, ...options }: LabOnF
         ? rule
         : upstreamsOf(rule.when.provider).map((provider) => ({ ...rule, when: { ...rule.when, provider } })),
     ),
-    ...(rules.length > 0 && { replay: { providers: rules } }),
+    ...(Object.keys(replay).length > 0 && { replay }),
   };
-}
-
-/** Runs one spec of a lab, and returns a line for each of its tests that did not pass. */
-export async function failuresOfSpec(lab: Lab, name: string): Promise<readonly string[]> {
-  const { view } = await runChecksOnLab(lab, { checks: allChecks.filter(({ id }) => id === SPECS_CHECK), specs: [name], observeMs: 0 });
-  const tests = view.cells.filter((one) => isSpecCase(one) && one.cell.part === name && one.verdict.status !== 'not-applicable');
-  if (tests.length === 0) return [`No test of the spec "${name}" ran.`];
-  return tests
-    .filter(({ verdict }) => verdict.status !== 'pass')
-    .map(({ cell, verdict }) => `${cell.node ?? cell.entry ?? 'cluster'}: ${verdict.reason}`);
 }

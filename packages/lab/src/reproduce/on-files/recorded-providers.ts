@@ -1,7 +1,10 @@
 import type { Observation, RunView } from 'aisbf-check';
 import { parseModel } from 'aisbf-check/runs';
-import { groupBy, isEqual, uniqWith } from 'es-toolkit';
+import { difference, groupBy, isEqual, omit, pick, uniqWith } from 'es-toolkit';
+import { readCompletion } from 'fake-aisbf/upstreams';
 import type { ReplayedResponse } from '../../replay/replay.js';
+import type { AnsweredCall } from '../../replay/replayer.js';
+import { dependsOnRequest, responseHolds } from '../../replay/response-holds.js';
 import { type LabSpec, routesOfNode } from '../../spec/spec.js';
 import { listingsOfNode } from '../recorded-listings.js';
 import { kindOf, specPrompts } from '../recorded-replay.js';
@@ -11,6 +14,7 @@ import {
   failsOnData,
   failsOnWords,
   isFailedChat,
+  isSpecCase,
   type JudgedCase,
   lostItsTools,
   specFailureOf,
@@ -21,12 +25,21 @@ type Member = Pick<RecordedProvider, 'provider' | 'model' | 'endpoint'>;
 
 interface RecordedChat {
   readonly observation: Observation;
+  readonly node: string;
   readonly condition: Pick<RecordedProvider, 'contains' | 'stream'>;
   /** The members that the node could have called, in tiers of equal weight, the highest first. */
   readonly tiers: readonly (readonly Member[])[];
 }
 
-const UNAVAILABLE: ReplayedResponse = { status: 503 };
+/** What a member did with a chat. Without a response, it answered. */
+interface MemberCall extends Pick<RecordedProvider, 'isInferred'> {
+  readonly member: Member;
+  readonly condition: RecordedChat['condition'];
+  readonly response?: ReplayedResponse | undefined;
+}
+
+/** With this status, a node moves on to the next member at once. */
+const PASSED_OVER: ReplayedResponse = { status: 400 };
 
 /** The record's listings count, because the files may be repaired already. Only a run without a global token lacks them. */
 function tiersOf(view: RunView, files: LabSpec, node: string, model: string): RecordedChat['tiers'] {
@@ -56,7 +69,7 @@ function recordedChats(view: RunView, files: LabSpec): readonly RecordedChat[] {
     if (node === undefined || kind?.model === undefined || readingOf(observation).author !== 'provider') return [];
     const key = `${node} ${kind.model}`;
     if (!tiers.has(key)) tiers.set(key, tiersOf(view, files, node, kind.model));
-    return [{ observation, condition: { contains: kind.contains, stream: kind.stream === true }, tiers: tiers.get(key) ?? [] }];
+    return [{ observation, node, condition: { contains: kind.contains, stream: kind.stream === true }, tiers: tiers.get(key) ?? [] }];
   });
 }
 
@@ -69,26 +82,43 @@ function namedMember({ observation, tiers }: RecordedChat): Member | undefined {
   return named.length === 1 ? named[0] : undefined;
 }
 
-/** Returns the members that failed every call which the record shows: alone, with their whole rotation, or before a failover. */
-function outagesIn(chats: readonly RecordedChat[]): readonly RecordedProvider[] {
-  const calls = chats.flatMap((chat): readonly { member: Member; response?: ReplayedResponse | undefined }[] => {
-    const { observation, tiers } = chat;
-    const members = tiers.flat();
-    if (isFailedChat(observation)) {
-      const isCertain = members.length === 1 || readingOf(observation).meaning.code === 'all-providers-failed';
-      return isCertain ? members.map((member) => ({ member, response: responseOfProvider(observation) })) : [];
-    }
-    const served = members.length === 1 ? members[0] : namedMember(chat);
-    if (served === undefined) return [];
-    const tier = tiers.findIndex((alike) => alike.includes(served));
-    const skipped = tiers.slice(0, tier).flat();
-    return [{ member: served }, ...skipped.map((member) => ({ member, response: UNAVAILABLE }))];
+function callsOf(chat: RecordedChat): readonly MemberCall[] {
+  const { observation, condition, tiers } = chat;
+  const members = tiers.flat();
+  const passedOver = (end: number) =>
+    tiers
+      .slice(0, end)
+      .flat()
+      .map((member): MemberCall => ({ member, condition, response: PASSED_OVER, isInferred: true }));
+  if (isFailedChat(observation)) {
+    if (members.length > 1 && readingOf(observation).meaning.code !== 'all-providers-failed') return [];
+    // A rotation quotes only its last error.
+    const response = responseOfProvider(observation);
+    return members.map((member) => ({ member, condition, response, ...(!tiers.at(-1)?.includes(member) && { isInferred: true }) }));
+  }
+  const served = members.length === 1 ? members[0] : namedMember(chat);
+  return served === undefined ? [] : [{ member: served, condition }, ...passedOver(tiers.findIndex((alike) => alike.includes(served)))];
+}
+
+/** Returns a rule for each member that failed every call which the record shows, or every call with the prompt of one spec. */
+function failuresIn(chats: readonly RecordedChat[]): readonly RecordedProvider[] {
+  function ruleFor(calls: readonly MemberCall[], condition?: RecordedChat['condition']): RecordedProvider | undefined {
+    const quoted = calls.find(({ isInferred }) => !isInferred) ?? calls[0];
+    if (quoted?.response === undefined || calls.some(({ response }) => response === undefined)) return undefined;
+    return { ...quoted.member, ...condition, isInferred: quoted.isInferred, response: quoted.response };
+  }
+  return Object.values(groupBy(chats.flatMap(callsOf), ({ member }) => JSON.stringify(member))).flatMap((calls) => {
+    const ofSpecs = calls.filter(({ condition }) => condition.contains !== undefined);
+    const byPrompt = Object.values(groupBy(ofSpecs, ({ condition }) => JSON.stringify(condition)));
+    return ruleFor(calls) ?? byPrompt.flatMap((alike) => ruleFor(alike, alike[0]?.condition) ?? []);
   });
-  return Object.values(groupBy(calls, ({ member }) => JSON.stringify(member))).flatMap((alike) => {
-    const quoted = alike.find(({ response }) => response !== UNAVAILABLE) ?? alike[0];
-    const hasWorked = alike.some(({ response }) => response === undefined);
-    return quoted?.response === undefined || hasWorked ? [] : [{ ...quoted.member, response: quoted.response }];
-  });
+}
+
+/** Returns the provider's own part of a response. A node joins the answers to a split prompt, and puts a notice before that of a spare. */
+function withoutNodesPart(response: ReplayedResponse | undefined): ReplayedResponse | undefined {
+  if (response?.body?.includes('"aisbf_chunked"')) return undefined;
+  if (response?.text === undefined || !response.body?.includes('"aisbf_failover"')) return response;
+  return { status: 200, text: response.text.replace(/^.*\n\n/, '') };
 }
 
 /** Whether a spec rejected what the provider had sent, and not what the node had made of the request. */
@@ -102,12 +132,27 @@ export function failsOnResponse(view: RunView, testCase: JudgedCase): boolean {
 /**
  * Returns how the providers behaved in the record: their outages, and the responses on which the specs failed.
  * @param files the lab with the team's files
+ * @param calls what its providers received for these specs
  */
-export function recordedProviders(view: RunView, files: LabSpec, failed: readonly JudgedCase[]): readonly RecordedProvider[] {
+export function recordedProviders(
+  view: RunView,
+  files: LabSpec,
+  failed: readonly JudgedCase[],
+  calls: readonly AnsweredCall[],
+): readonly RecordedProvider[] {
   const chats = recordedChats(view, files);
-  const outages = outagesIn(chats);
-  const isUp = (member: Member): boolean => !outages.some(({ response: _response, ...down }) => isEqual(down, member));
+  // A failure that the files alone gave is not the provider's, whatever the node's error says.
+  const openSpecs = failed.map(({ cell }) => cell.part);
+  const shown = view.cells.filter((one) => isSpecCase(one) && one.verdict.status === 'fail' && !openSpecs.includes(one.cell.part));
+  const promptsOfShown = specPrompts((view.ctx.cluster.specs ?? []).filter(({ name }) => shown.some(({ cell }) => cell.part === name)));
+  const promptsOfOpen = specPrompts((view.ctx.cluster.specs ?? []).filter(({ name }) => openSpecs.includes(name)));
+  const explained = difference(promptsOfShown, promptsOfOpen);
+  const failures = failuresIn(chats.filter(({ condition }) => !explained.includes(condition.contains ?? '')));
+  const changesOf = ({ node, condition: { contains = '' } }: RecordedChat) =>
+    calls.findLast((call) => call.node === node && readCompletion(call.sent).text.includes(contains))?.changes;
   function servingMember(chat: RecordedChat): Member | undefined {
+    const down = failures.filter(({ contains }) => contains === undefined || contains === chat.condition.contains);
+    const isUp = (member: Member): boolean => !down.some((rule) => isEqual(pick(rule, ['provider', 'model', 'endpoint']), member));
     const [tier = []] = chat.tiers.map((members) => members.filter(isUp)).filter(({ length }) => length > 0);
     return namedMember(chat) ?? (tier.length === 1 ? tier[0] : undefined);
   }
@@ -116,16 +161,32 @@ export function recordedProviders(view: RunView, files: LabSpec, failed: readonl
     .filter((testCase) => failsOnResponse(view, testCase))
     .flatMap(({ cell, verdict }) => {
       const passing = view.cells.filter((other) => other.cell.part === cell.part && other.verdict.status === 'pass' && other.cell.node);
-      const passingMembers = passing.flatMap((other) => other.verdict.evidence.flatMap(chatOf)).map(servingMember);
-      return chatOf(verdict.evidence[0]).flatMap((chat) => {
+      const passingChats = passing.flatMap((other) => other.verdict.evidence.flatMap(chatOf));
+      return chatOf(verdict.evidence[0]).flatMap((chat): readonly RecordedProvider[] => {
         const member = servingMember(chat);
-        const response = responseOfProvider(chat.observation);
-        // If the same member passed elsewhere, the failure does not follow the member that the files choose.
-        if (member === undefined || response === undefined || passingMembers.some((other) => isEqual(other, member))) return [];
-        return [{ ...member, ...chat.condition, response }];
+        const response = withoutNodesPart(responseOfProvider(chat.observation));
+        if (member === undefined || response === undefined) return [];
+        const rule = { ...member, ...chat.condition, response };
+        const controls = passingChats.filter((other) => isEqual(servingMember(other), member)).map(changesOf);
+        if (controls.length === 0) return [rule];
+        // The same member passed elsewhere, so only a difference between the nodes' requests can explain its response.
+        const changes = changesOf(chat);
+        return changes && controls.every((other) => other && !responseHolds(response, changes, other)) ? [{ ...rule, changes }] : [];
       });
     });
   const removeAddresses = createAddressRemover(view);
-  const rules = uniqWith([...outages, ...replies], (left, right) => isEqual({ ...left, response: null }, { ...right, response: null }));
+  const rules = uniqWith([...failures, ...replies], (left, right) => isEqual(omit(left, ['response']), omit(right, ['response'])));
   return rules.map((rule) => ({ ...rule, response: removeAddresses(rule.response) }));
+}
+
+/** Ties each response to the requests that got it in the lab, so that a repair which changes them gets another. */
+export function forRequestsAsReceived(rules: readonly RecordedProvider[], calls: readonly AnsweredCall[]): readonly RecordedProvider[] {
+  const keyOf = (rule: RecordedProvider | undefined): string =>
+    JSON.stringify([rule?.provider, rule?.model, rule?.endpoint, rule?.contains, rule?.stream]);
+  return rules.flatMap((rule) => {
+    const received = calls.filter((call) => keyOf(call.rule) === keyOf(rule)).map(({ changes }) => changes);
+    // If the lab's nodes pass a member over without a call, nothing suggests that it failed.
+    if (received.length === 0) return rule.isInferred ? [] : [rule];
+    return dependsOnRequest(rule.response) ? uniqWith(received, isEqual).map((changes) => ({ ...rule, changes })) : [rule];
+  });
 }

@@ -1,37 +1,47 @@
 import process from 'node:process';
 import type { RunView } from 'aisbf-check';
-import { parseModel } from 'aisbf-check/runs';
-import { isEqual, omit, uniq } from 'es-toolkit';
+import { difference, intersection, isEqual, omit, uniq } from 'es-toolkit';
+import type { NodeKindName } from '../../lab-options.js';
+import type { Assumptions } from '../../replay/replay.js';
 import { type LabSpec, routesOfNode } from '../../spec/spec.js';
 import { startLab } from '../../start-lab.js';
 import { expectedResponses } from '../../user-files/expected-responses.js';
+import { unscriptedExpectations } from '../../user-files/unscripted.js';
 import type { ReproductionPlan } from '../plan-reproduction.js';
 import type { RecordedFinding, RecordedResults } from '../recorded-findings.js';
 import { listingsOfNode } from '../recorded-listings.js';
-import { kindOf } from '../recorded-replay.js';
-import { providerStatusOf } from '../recorded-response.js';
 import type { Search, SearchOptions } from '../search.js';
-import { decisiveObservation, isFailedChat, isSpecCase, type JudgedCase, SPECS_CHECK, specFailureOf } from '../spec-failures.js';
+import { isSpecCase, isUnsent, type JudgedCase, SPECS_CHECK, specFailureOf } from '../spec-failures.js';
 import { type Attempt, type Outcome, runTrial } from '../trial.js';
+import { cutAnswersIn, modelsInUse } from './assumptions.js';
 import { createEndpointFinder, labOnFiles, type RecordedCluster, type RecordedProvider } from './lab-on-files.js';
-import { failsOnResponse, recordedProviders } from './recorded-providers.js';
+import { settingsThatFakesIgnore } from './node-kind.js';
+import { failsOnResponse, forRequestsAsReceived, recordedProviders } from './recorded-providers.js';
 import { writeRegressionTest } from './write-regression-test.js';
 
-export interface OnFilesOptions extends Pick<SearchOptions, 'engine' | 'nodeKind'> {
+export interface OnFilesOptions extends Pick<SearchOptions, 'engine'> {
+  /** By default, the settings in the files decide. */
+  readonly nodeKind?: NodeKindName;
   readonly config: readonly string[];
   readonly folder: string;
 }
 
 export interface SearchOnFiles extends Search {
   readonly test: string | undefined;
-  readonly providers: readonly RecordedProvider[];
+  readonly nodeKind: NodeKindName;
+  /** The recorded failures that the lab did not show. */
+  readonly missing: readonly JudgedCase[];
+  /** The specs of the test for which the lab cannot make up an answer that passes. */
+  readonly unscripted: readonly string[];
   /** The nodes that listed other rotations than their files have. */
   readonly otherNodes: readonly string[];
 }
 
 function failuresOfSpecs({ recorded, failedSpecs }: ReproductionPlan): RecordedResults {
   const isRun = (testCase: JudgedCase): boolean =>
-    isSpecCase(testCase) && testCase.verdict.status === 'fail' && failedSpecs.some(({ name }) => name === testCase.cell.part);
+    isSpecCase(testCase) &&
+    (testCase.verdict.status === 'fail' || isUnsent(testCase)) &&
+    failedSpecs.some(({ name }) => name === testCase.cell.part);
   const findings = recorded.findings.flatMap(({ finding, failures, ...all }): readonly RecordedFinding[] => {
     const cases = all.cases.filter(isRun);
     const ids = cases.map(({ id }) => id);
@@ -56,13 +66,9 @@ function nodesWithOtherRotations(view: RunView, files: LabSpec): readonly string
 function outcomeWithProviders(view: RunView, testCase: JudgedCase): Outcome {
   // The lab's nodes differ in nothing but their files.
   if (view.cells.some(({ cell, verdict }) => cell.part === testCase.cell.part && verdict.status === 'pass')) return 'reproduced';
-  // No file keeps a provider up, so that it answers itself.
-  if (specFailureOf(view, testCase)?.assertion?.kind === 'answeredBy') return 'not-reproduced';
-  const observation = decisiveObservation(view, testCase);
-  if (observation === undefined || !failsOnResponse(view, testCase)) return 'reproduced';
-  // A 404 may come from a wrong model or endpoint in the files. Other errors are the provider's own.
-  if (isFailedChat(observation)) return providerStatusOf(observation) === 404 ? 'replayed' : 'not-reproduced';
-  return parseModel(kindOf(observation, [])?.model ?? '')?.kind === 'provider' ? 'not-reproduced' : 'replayed';
+  const restsOnProvider =
+    isUnsent(testCase) || specFailureOf(view, testCase)?.assertion?.kind === 'answeredBy' || failsOnResponse(view, testCase);
+  return restsOnProvider ? 'replayed' : 'reproduced';
 }
 
 const worstOf = (outcomes: readonly Outcome[]): Outcome =>
@@ -76,9 +82,24 @@ function judgeFiles(view: RunView, recorded: RecordedResults, attempt: Attempt):
   return { ...attempt, trial: { ...attempt.trial, findings, outcome: worstOf(findings.map(({ outcome }) => outcome)) } };
 }
 
+const specNamesOf = (cases: readonly JudgedCase[]): readonly string[] => uniq(cases.flatMap(({ cell }) => cell.part ?? []));
+
+function missingIn({ findings }: RecordedResults, { trial }: Attempt): readonly JudgedCase[] {
+  const ids = trial.findings.flatMap(({ missing }) => missing);
+  return uniq(findings.flatMap(({ cases }) => cases)).filter(({ id }) => ids.includes(id));
+}
+
+/** A deployment may fill in the endpoints. The provider's id is then all that the files and the record share. */
+function withoutUnknownEndpoints(rules: readonly RecordedProvider[], view: RunView, config: readonly string[], spec: LabSpec) {
+  const nodesOf = createEndpointFinder(config, spec);
+  const isUniform = ({ provider }: RecordedProvider): boolean =>
+    uniq(spec.nodes.flatMap(({ id }) => listingsOfNode(view, id).providers.get(provider)?.endpoint ?? [])).length < 2;
+  return rules.map((rule) => (isUniform(rule) && nodesOf(rule).length === 0 ? omit(rule, ['endpoint']) : rule));
+}
+
 /**
  * Runs the failed specs on the team's files: first with providers that return what the specs expect, then with those of the record.
- * It writes a test for the specs that a change of the files can repair.
+ * It writes a test for each spec that fails as recorded.
  */
 export async function reproduceOnFiles(
   view: RunView,
@@ -88,42 +109,58 @@ export async function reproduceOnFiles(
 ): Promise<SearchOnFiles> {
   const recorded = failuresOfSpecs(plan);
   const { spec, undeclared, upstreamHeader } = plan.shape;
-  const specsOf = (findings: readonly RecordedFinding[]) => {
-    const names = uniq(findings.flatMap(({ cases }) => cases.map(({ cell }) => cell.part)));
-    return (spec.specs ?? []).filter((_, index) => names.includes(plan.failedSpecs[index]?.name));
-  };
-  const clusterWith = (providers: readonly RecordedProvider[]): RecordedCluster => ({
+  const failed = recorded.findings.flatMap(({ cases }) => cases);
+  const cluster = { ...view.ctx.cluster, routes: [], specs: plan.failedSpecs };
+  const script = [...expectedResponses(cluster)];
+  const clusterWith = (providers: readonly RecordedProvider[], assumptions: Assumptions, names = specNamesOf(failed)): RecordedCluster => ({
     version: 1,
     providers: [...providers],
-    script: [...expectedResponses({ ...view.ctx.cluster, routes: [], specs: plan.failedSpecs })],
+    assumptions,
+    script,
     upstreamHeader,
     undeclared: [...undeclared],
-    // The files replace the providers and routes.
-    spec: { ...omit(spec, ['specs', 'nodeRoutes']), providers: spec.providers.slice(0, 1), rotations: [], autoselects: [] },
+    spec: {
+      ...omit(spec, ['nodeRoutes']),
+      specs: (spec.specs ?? []).filter((_, index) => names.includes(plan.failedSpecs[index]?.name ?? '')),
+      // The files replace the providers and routes.
+      providers: spec.providers.slice(0, 1),
+      rotations: [],
+      autoselects: [],
+    },
   });
-  const labWith = (providers: readonly RecordedProvider[]) =>
-    labOnFiles({ ...options, from: process.cwd(), specs: specsOf(recorded.findings), recorded: clusterWith(providers) });
-  const labOptions = labWith([]);
+  const labWith = (data: RecordedCluster) => labOnFiles({ ...options, from: process.cwd(), recorded: data });
+  const {
+    replay: assumedOnly = {},
+    nodeKind = 'fake',
+    ...labOptions
+  } = labWith(clusterWith([], { cutAnswers: cutAnswersIn(view, failed, []) }));
   const files = labOptions.shape?.spec ?? spec;
-  const result = { spec: files, untried: 0, otherNodes: nodesWithOtherRotations(view, files) };
-  if (recorded.findings.length === 0) return { ...result, best: undefined, trials: [], providers: [], test: undefined };
+  const result = { spec: files, nodeKind, untried: 0, otherNodes: nodesWithOtherRotations(view, files) };
+  if (failed.length === 0) return { ...result, best: undefined, trials: [], missing: [], unscripted: [], test: undefined };
 
-  await using lab = await startLab({ ...labOptions, log });
-  const openIn = ({ trial }: Attempt) => recorded.findings.filter((_, index) => trial.findings[index]?.outcome === 'not-reproduced');
-  const plain = await runTrial(lab, { faults: [] }, recorded);
-  const replayed = openIn(plain);
-  const cases = replayed.flatMap((finding) => finding.cases);
-  const nodesOf = createEndpointFinder(options.config, spec);
-  const isUniform = ({ provider }: RecordedProvider): boolean =>
-    uniq(spec.nodes.flatMap(({ id }) => listingsOfNode(view, id).providers.get(provider)?.endpoint ?? [])).length < 2;
-  // A deployment may fill in the endpoints. The provider's id is then all that the files and the record share.
-  const providers = (cases.length === 0 ? [] : recordedProviders(view, files, cases)).map((rule) =>
-    isUniform(rule) && nodesOf(rule).length === 0 ? omit(rule, ['endpoint']) : rule,
-  );
-  const replay = providers.length === 0 ? undefined : labWith(providers).replay;
-  const best = replay === undefined ? plain : judgeFiles(view, recorded, await runTrial(lab, { faults: [], replay, replayed }, recorded));
+  if (options.nodeKind === undefined && nodeKind === 'real') {
+    log(`Using released nodes, because fake ones ignore ${settingsThatFakesIgnore(files).join(', ')}.`);
+  }
+  await using lab = await startLab({ ...labOptions, nodeKind, log });
+  const unscripted = unscriptedExpectations(cluster, script).map((expectation) => expectation.spec);
+  const setup = { faults: [], scriptedSpecs: difference(specNamesOf(failed), unscripted) };
+  const plain = await runTrial(lab, { ...setup, replay: assumedOnly }, recorded);
 
-  const specs = specsOf(recorded.findings.filter((finding) => !openIn(best).includes(finding)));
-  const test = specs.length === 0 ? undefined : await writeRegressionTest(folder, { ...options, specs, recorded: clusterWith(providers) });
-  return { ...result, best, trials: uniq([plain, best]).map(({ trial }) => trial), providers, test };
+  const { calls = [] } = plain;
+  const open = missingIn(recorded, plain);
+  const cutAnswers = cutAnswersIn(view, failed, calls);
+  const rules = open.length === 0 ? [] : withoutUnknownEndpoints(recordedProviders(view, files, open, calls), view, options.config, spec);
+  const replayed = recorded.findings.filter(({ cases }) => intersection(cases, open).length > 0);
+  const replay = rules.length === 0 ? undefined : labWith(clusterWith(rules, { cutAnswers })).replay;
+  const best = replay === undefined ? plain : judgeFiles(view, recorded, await runTrial(lab, { ...setup, replay, replayed }, recorded));
+
+  const missing = missingIn(recorded, best);
+  const shown = specNamesOf(difference(failed, missing));
+  const models = modelsInUse(files, [...calls, ...(best.calls ?? [])]);
+  const data = clusterWith(forRequestsAsReceived(rules, best.calls ?? []), { models, cutAnswers }, shown);
+  // A test that needs released nodes must not pass on a machine that has only fake ones.
+  const needed = nodeKind === 'real' && { nodeKind };
+  const test = shown.length === 0 ? undefined : await writeRegressionTest(folder, { ...options, ...needed, recorded: data });
+  const trials = uniq([plain, best]).map(({ trial }) => trial);
+  return { ...result, best, trials, missing, unscripted: intersection(shown, unscripted), test };
 }

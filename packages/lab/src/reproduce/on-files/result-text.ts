@@ -1,24 +1,41 @@
 import { shellQuote } from 'aisbf-check/commands';
-import { uniq } from 'es-toolkit';
-import { hasFewOthers, hasMostFailures } from '../likeness.js';
 import { describeNodeRoutes } from '../node-routes.js';
-import { describeMatch, describeResponse, findingRows, lostToolsLines, rows } from '../result-text.js';
+import { describeMatch, findingRows, lostToolsLines, MAX_LISTED, rows } from '../result-text.js';
+import { callRows } from './call-text.js';
+import { ignoredSettingLines } from './node-kind.js';
 import type { SearchOnFiles } from './reproduce-on-files.js';
+import { failureLines } from './run-spec.js';
 
-function whyNotReproduced({ best, otherNodes, test }: SearchOnFiles): string {
+const WHAT_A_LAB_LACKS =
+  "the cause may still be in your files. The lab lacks your applications' traffic, your stored data, your network and real models";
+
+function whyNotReproduced({ best, test }: SearchOnFiles): string {
   if (best === undefined) return 'the record has no failed spec to run on your files. Please write one, or omit --config';
-  const { failed, likeness } = best.trial;
-  if (failed !== undefined) return `the specs could not run in the lab: ${failed.replaceAll(/\s*\n\s*/g, ' ')}`;
-  if (test !== undefined) return 'your files give only some of the findings';
-  if (hasMostFailures(likeness) && hasFewOthers(likeness)) return 'the cause is not in your files, but in what the providers returned';
-  if (otherNodes.length > 0)
-    return `the cause is not in these files, but ${otherNodes.join(', ')} ran other rotations. Please add --config NODE=DIR, or deploy these files`;
+  const { failed } = best.trial;
+  if (failed !== undefined) return `the specs could not run in the lab. ${failed.replaceAll(/\s*\n\s*/g, ' ')}`;
+  if (test !== undefined) return "the lab's failures match the record only in part";
   const hasFailures = best.view?.cells.some(({ verdict }) => verdict.status === 'fail');
-  return hasFailures ? 'the specs fail on your files, but not as in the record' : 'the cause is not in your files: the specs pass on them';
+  return hasFailures ? 'the specs fail in the lab, but not as in the record' : 'the lab did not show the recorded failure';
+}
+
+function differenceRows({ best, missing }: SearchOnFiles): readonly string[] {
+  const specs = missing.map(({ cell }) => cell.part);
+  const inLab = (best?.view?.cells ?? []).filter(({ cell }) => specs.includes(cell.part));
+  return [...rows('recorded', failureLines(missing), MAX_LISTED), ...rows('in the lab', failureLines(inLab), MAX_LISTED)];
+}
+
+function notes({ best, otherNodes, unscripted, spec, nodeKind }: SearchOnFiles): readonly string[] {
+  if (best === undefined) return [];
+  const ofOtherNodes = otherNodes.map((node) => `"${node}" ran other rotations than these files have. Please add --config ${node}=DIR`);
+  return [
+    ...ignoredSettingLines(spec, nodeKind),
+    ...unscripted.map((name) => `the lab cannot make up a right answer for "${name}". Please add one under "script" in regression.json`),
+    ...(best.trial.outcome === 'not-reproduced' ? [...ofOtherNodes, WHAT_A_LAB_LACKS] : []),
+  ];
 }
 
 export function onFilesLines(search: SearchOnFiles, verify: string): readonly string[] {
-  const { best, providers, test } = search;
+  const { best, test } = search;
   const outcome = best?.trial.outcome ?? 'not-reproduced';
   const headlines = {
     reproduced: 'REPRODUCED with your files',
@@ -27,18 +44,18 @@ export function onFilesLines(search: SearchOnFiles, verify: string): readonly st
   };
   const causes = {
     reproduced: best === undefined ? [] : lostToolsLines(best),
-    replayed: ['your files choose the model below; if that choice is right, the cause is not in them'],
+    replayed: ['not known. It may be the provider, the choice of model, or a change to the request'],
     'not-reproduced': [],
   };
-  const replays = uniq(providers.map(({ provider, model, response }) => `${provider}/${model} ${describeResponse(response)}`));
   return [
     headlines[outcome],
     ...rows('cause', causes[outcome]),
     ...rows('routes', describeNodeRoutes(search.spec)),
-    ...rows('replays', replays),
-    ...rows('assumes', test === undefined ? [] : [`${replays.length === 0 ? 'all' : 'other'} models return what the specs expect`]),
+    ...(best?.calls === undefined ? [] : callRows(best.calls)),
     ...(best === undefined ? [] : [...rows('matches', [describeMatch(best.trial)]), ...findingRows(best.trial)]),
-    ...rows('test it', test === undefined ? [] : [`npx vitest run ${shellQuote(test)}   # fails until the files are repaired`]),
+    ...differenceRows(search),
+    ...rows('note', notes(search)),
+    ...rows('test it', test === undefined ? [] : [`npx vitest run ${shellQuote(test)}   # fails until your files avoid the failure`]),
     ...rows('verify', [`${verify}   # on the cluster, after the repair`]),
   ];
 }

@@ -4,47 +4,48 @@ import process from 'node:process';
 import { shortPath } from 'aisbf-check/commands';
 import { parseEntry } from '../../config/with-config.js';
 import { sourceOf } from '../write-reproduction.js';
-import type { LabOnFilesOptions } from './lab-on-files.js';
+import type { LabOnFilesOptions, RecordedCluster } from './lab-on-files.js';
 
 function portableEntry(entry: string): string {
   const { node, folder } = parseEntry(entry);
   return `${node === undefined ? '' : `${node}=`}${folder.startsWith('.') ? folder : shortPath(resolve(folder), process.cwd()) || '.'}`;
 }
 
-/**
- * Writes a test that needs no file beside it, so that it can be moved.
- * @returns its path
- */
-export async function writeRegressionTest(
-  folder: string,
-  { config, specs, recorded, engine, nodeKind }: Required<Omit<LabOnFilesOptions, 'from'>>,
-): Promise<string> {
-  const source = `// Written by \`aisbf-check reproduce --config\`. It fails until the files are repaired, and works anywhere in this project.
-import { failuresOfSpec, labOnFiles } from 'aisbf-check/lab/reproduce';
+const DATA_FILE = 'regression.json';
+
+interface RegressionTest extends Pick<LabOnFilesOptions, 'config' | 'engine' | 'nodeKind'> {
+  readonly recorded: RecordedCluster;
+}
+
+const renderTest = (name: unknown): string => `
+test(${sourceOf(name)}, async ({ lab }) => {
+  const { status, report } = await runSpec(lab, ${sourceOf(name)});
+  expect(status, report).toBe('passed');
+  // The report of a pass says what the lab assumed.
+  console.info(report);
+});
+`;
+
+/** Writes the test and its data, and returns the path of the test. */
+export async function writeRegressionTest(folder: string, { config, recorded, engine, nodeKind }: RegressionTest): Promise<string> {
+  const source = `// Written by \`aisbf-check reproduce --config\`. It runs the specs of ${DATA_FILE} on your AISBF files as they are now.
+import { labOnFiles, runSpec } from 'aisbf-check/lab/reproduce';
 import { testWithLab } from 'aisbf-check/lab/vitest';
 import { expect } from 'vitest';
-
-const config = ${sourceOf(config.map(portableEntry))};
-
-const specs = ${sourceOf(specs)};
+import recorded from './${DATA_FILE}' with { type: 'json' };
 
 const test = testWithLab(
-  labOnFiles({ config, from: import.meta.dirname, specs, recorded: recorded(), engine: '${engine}', nodeKind: '${nodeKind}' }),
+  labOnFiles({
+    config: [${config.map(portableEntry).map(sourceOf).join(', ')}],
+    from: import.meta.dirname,
+    recorded,
+    engine: '${engine}',${nodeKind === undefined ? '' : `\n    nodeKind: '${nodeKind}',`}
+  }),
 );
-
-for (const { name } of specs) {
-  test(name, async ({ lab }) => {
-    expect(await failuresOfSpec(lab, name)).toEqual([]);
-  });
-}
-
-/** \`providers\` holds the recorded responses. Any other call gets what the specs expect, from \`script\`. */
-function recorded() {
-  return ${sourceOf(recorded).replaceAll('\n', '\n  ')};
-}
-`;
+${(recorded.spec.specs ?? []).map(({ name }) => renderTest(name)).join('')}`;
   const file = join(folder, 'regression.test.ts');
   await mkdir(folder, { recursive: true });
   await writeFile(file, source);
+  await writeFile(join(folder, DATA_FILE), `${JSON.stringify(recorded, null, 2)}\n`);
   return file;
 }
