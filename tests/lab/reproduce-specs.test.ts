@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { stringify } from 'yaml';
+import { parse, stringify } from 'yaml';
 import type { Lab } from '../../packages/lab/src/lab.js';
-import { labFrom } from '../../packages/lab/src/reproduce/lab-file.js';
+import { labFrom, labOnFiles, runSpec } from '../../packages/lab/src/reproduce/index.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
 import { aWorkspace } from '../cli/command-line.js';
 
@@ -44,7 +44,8 @@ test('names the fault whose routes the record shows, and writes a test with the 
   const { exitCode, stdout, stderr } = await reproduce('--json');
   expect(exitCode, stderr).toBe(0);
   expect(JSON.parse(stdout).trials).toMatchObject([{ faults: ['node-lacks-rotation:aisbf-2'], findsTheSame: true }]);
-  expect(await readFile(join(workspace.folder, 'repro/repro.test.ts'), 'utf8')).toContain('Is it true that support answers?');
+  expect(await readFile(join(workspace.folder, 'repro/lab.json'), 'utf8')).toContain('Is it true that support answers?');
+  expect(await readFile(join(workspace.folder, 'repro/repro.test.ts'), 'utf8')).toContain('specs: expect.arrayContaining(');
 });
 
 test("replays a model's wrong answer without names or addresses, and claims no cause", async () => {
@@ -60,7 +61,7 @@ test("replays a model's wrong answer without names or addresses, and claims no c
   expect(await readFile(join(workspace.folder, 'repro/README.md'), 'utf8')).toMatch(/^# The recorded responses .*aisbf-check judge/s);
 });
 
-test('replays the page of a stray upstream, and says that the files are not its cause', async () => {
+test('replays the page of a stray upstream, and does not clear the files', async () => {
   lab.balancer.interpose((request, response) => {
     if (request.method === 'POST') response.writeHead(405, { 'content-type': 'text/html' }).end('<html>Team chat</html>');
     return request.method === 'POST';
@@ -69,8 +70,33 @@ test('replays the page of a stray upstream, and says that the files are not its 
   const replayed = await reproduce();
   expect(replayed.stdout, replayed.stderr).toMatch(/^REPLAYED .*the balancer returns the recorded 405/s);
   const onFiles = await reproduce('--config', join(lab.node('aisbf-1').home, '.aisbf'));
-  expect(onFiles.stdout, onFiles.stderr).toMatch(/^NOT REPRODUCED: the cause is not in your files.*aisbf-check replay run.ndjson/s);
+  expect(onFiles.stdout, onFiles.stderr).toMatch(
+    /^NOT REPRODUCED: the lab did not show .*405.*may still be in your files.*aisbf-check replay run.ndjson/s,
+  );
   expect([replayed.exitCode, onFiles.exitCode]).toEqual([0, 1]);
+});
+
+test('writes a test for a large logged request that was held back because its route had failed', async () => {
+  // As YAML, the text would exceed a limit, and `cache` would be taken for a key of the step.
+  const messages = [{ role: 'user', content: `{{name}} ${'a\n'.repeat(210_000)}` }];
+  await workspace.write('logged.json', JSON.stringify({ model: 'beta/chat-model', messages, cache: false }));
+  const { nodes, identities } = parse(lab.clusterFile);
+  const routes = [{ id: 'app', model: 'beta/chat-model', identities: ['ops'] }];
+  const specs = [{ name: 'logged', as: 'ops', chat: { file: 'logged.json' } }];
+  await workspace.write('small.yaml', stringify({ nodes: nodes.slice(0, 1), identities, routes, specs, allow: ['spends'] }));
+  await lab.upstreams.behave('beta', { kind: 'status', status: 401 });
+  const gate = await workspace.runWith(lab.env, 'gate', '--quick', '--cluster', 'small.yaml', '--record', 'run.ndjson');
+  await lab.reset();
+  expect(gate.stdout, gate.stderr).toContain('not sent');
+
+  const config = [join(lab.node('aisbf-1').home, '.aisbf')];
+  const { stdout, stderr } = await reproduce('--config', ...config);
+  expect(stdout, stderr).toMatch(/^REPLAYED .*the node dropped cache.*returns the recorded 401/s);
+
+  const recorded: unknown = JSON.parse(await readFile(join(workspace.folder, 'repro/regression.json'), 'utf8'));
+  await using written = await startLab(labOnFiles({ config, from: workspace.folder, recorded, engine: 'native' }));
+  expect(await runSpec(written, 'logged')).toEqual({ status: 'failed', report: expect.stringMatching(/401.*dropped cache/s) });
+  expect(JSON.stringify((await written.upstreams.requests('beta')).map(({ body }) => body))).toContain('{{name}} a');
 });
 
 test('searches for a fault if the routes do not explain the failure, and says if the time ran out', async () => {

@@ -95,15 +95,16 @@ test("the guide's test is red and then green: a wrong weight, one node's file, a
   const reproduced = await run([...command('aisbf-check reproduce'), '--config', 'aisbf-2=second-node', '--node-kind', 'real']);
   expect(reproduced.exitCode, reproduced.all).toBe(0);
   for (const text of block('text').split(/\n| {2,}|\.{3}/)) expect(reproduced.stdout).toContain(text);
-  expect(reproduced.stdout).toContain('cloud/chat returns the recorded 503');
+  expect(reproduced.stdout).toContain('"cloud/chat" fails this request');
 
   const red = await run(command('vitest run'));
   expect(red.all).toMatch(/Tests +3 failed \(3\)/);
-  for (const reason of [/aisbf-1: .*30 days/, /aisbf-2: .*Welcome/, /aisbf-1: .*get_order/]) expect(red.all).toMatch(reason);
-  expect(red.all).not.toMatch(/aisbf-1: .*Welcome/);
+  for (const reason of [/on aisbf-1.*30 days/, /on aisbf-2.*Welcome/, /on aisbf-1.*get_order/, /the node dropped tools/])
+    expect(red.all).toMatch(reason);
+  expect(red.all).not.toMatch(/on aisbf-1.*Welcome/);
 
   await writeFiles(project, false);
-  await rename(path('tests/returns/regression.test.ts'), path('tests/returns.test.ts'));
+  await rename(path('tests/returns'), path('tests/returns-moved'));
   const green = await run(command('vitest run'));
   expect(green.all).toMatch(/Tests +3 passed \(3\)/);
   expect(green.exitCode).toBe(0);

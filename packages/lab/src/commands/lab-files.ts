@@ -1,5 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parse } from 'yaml';
+import { writeClusterFile } from '../files/write-cluster-file.js';
 import type { Lab } from '../lab.js';
 import { type UserClusterFile, writeLabClusterFile } from '../user-files/lab-cluster-file.js';
 import { mysqlClientOptions, playbookVariables } from './playbook-variables.js';
@@ -23,7 +25,8 @@ function shellQuote(value: string): string {
 
 async function writeDefaultClusterFile(lab: Lab): Promise<string> {
   const file = join(labFolder(lab), 'aisbf-check.yaml');
-  await writeFile(file, lab.clusterFile, { mode: OWNER_ONLY_MODE });
+  if (lab.spec.specs === undefined) await writeFile(file, lab.clusterFile, { mode: OWNER_ONLY_MODE });
+  else await writeClusterFile(file, parse(lab.clusterFile));
   return file;
 }
 

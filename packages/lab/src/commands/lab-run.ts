@@ -68,7 +68,11 @@ async function runInLab(
   command: readonly string[],
   subcommands: readonly string[],
 ): Promise<number> {
-  if (options.writeCluster !== undefined) await writeFile(options.writeCluster, await readFile(files.clusterFile), { mode: 0o600 });
+  if (options.writeCluster !== undefined) {
+    // The copy has no request files beside it, so it holds recorded chats itself.
+    const text = lab.spec.specs === undefined ? await readFile(files.clusterFile) : lab.clusterFile;
+    await writeFile(options.writeCluster, text, { mode: 0o600 });
+  }
   const checkerCommandLine = [process.execPath, process.argv[1] ?? ''];
   if (command.length > 0) return (await runToolOrCommand(command, files.env, subcommands, checkerCommandLine)).exitCode;
   // Listen before printing the Ctrl-C hint, or an immediate Ctrl-C would end this process without stopping the lab.

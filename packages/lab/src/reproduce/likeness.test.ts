@@ -21,3 +21,8 @@ test.each([
   const likeness = similarityOf(recorded, compareFailures(recorded, inLab, passed));
   expect(hasMostFailures(likeness) && hasFewOthers(likeness)).toBe(matches);
 });
+
+test('keeps the count that the lab had, where it compares by rate', () => {
+  const recorded = failures(0, 4).map((failure) => ({ ...failure, varies: true }));
+  expect(similarityOf(recorded, compareFailures(recorded, failures(0, 1), new Set()))).toMatchObject({ seen: 1, of: 4 });
+});

@@ -1,4 +1,4 @@
-import type { Assessment, CaseId, Finding } from 'aisbf-check';
+import type { Assessment, CaseId, Finding, RunView } from 'aisbf-check';
 import { checksThatShow } from 'aisbf-check/runs';
 import { intersection, uniq } from 'es-toolkit';
 import { failureOf, type RecordedFailure } from './likeness.js';

@@ -1,6 +1,8 @@
 import type { Observation, RunView } from 'aisbf-check';
 import { groupBy, sortBy, uniq } from 'es-toolkit';
+import { readCompletion } from 'fake-aisbf/upstreams';
 import type { Replay, ReplayedResponse, RequestKind } from '../replay/replay.js';
+import type { AnsweredCall } from '../replay/replayer.js';
 import { requestKindOf } from '../replay/request-kind.js';
 import { promptOf } from '../user-files/expected-responses.js';
 import { modelCallsInSpecs, type Spec } from '../user-files/spec-calls.js';
@@ -12,6 +14,12 @@ export type ReplayDepth = 'provider' | 'node';
 
 export const specPrompts = (specs: readonly Spec[]): readonly string[] =>
   uniq(modelCallsInSpecs(specs).flatMap(({ messages }) => promptOf(messages) || []));
+
+/** Leaves out the calls for the checker's own control chats. */
+export function callsOfSpecs({ ctx }: RunView, calls: readonly AnsweredCall[]): readonly AnsweredCall[] {
+  const prompts = modelCallsInSpecs(ctx.cluster.specs ?? []).flatMap(({ messages }) => (messages.length > 0 ? promptOf(messages) : []));
+  return calls.filter(({ sent }) => prompts.length === 0 || prompts.some((prompt) => readCompletion(sent).text.includes(prompt)));
+}
 
 export function kindOf({ question, outcome }: Observation, prompts: readonly string[]): RequestKind | undefined {
   if (question.kind !== 'http' || question.to.kind === 'neighbour' || outcome.kind === 'withheld') return undefined;

@@ -11,6 +11,7 @@ import { runChecksOnLab } from '../score/diagnose-lab.js';
 import { faultName, type PlacedFault } from './candidates.js';
 import { compareFailures, type FailureSimilarity, failureOf, hasFewOthers, hasMostFailures, similarityOf } from './likeness.js';
 import type { RecordedFinding, RecordedResults } from './recorded-findings.js';
+import { callsOfSpecs } from './recorded-replay.js';
 import { failsOnData, failsOnWords, isFailedChat, isSpecCase, type JudgedCase, lostItsTools, specFailureOf } from './spec-failures.js';
 
 /** `reproduced` means that a configuration or a fault gives the failures. `replayed` means that recorded responses do. */
@@ -189,7 +190,7 @@ export async function runTrial(lab: Lab, setup: TrialSetup, recorded: RecordedRe
       labFindings,
       observeMs,
       view: run.view,
-      calls: takeProviderCalls(lab),
+      calls: callsOfSpecs(run.view, takeProviderCalls(lab)),
       trial: { ...named, ...compared, finding: labFindings[0], checks },
     };
   } catch (error) {

@@ -1,8 +1,7 @@
-import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Document, type RunChecksOptions, type RunChecksResult, runChecks } from 'aisbf-check/runs';
 import { parseDocument } from 'yaml';
-import { yamlText } from '../files/yaml-text.js';
+import { writeClusterFile } from '../files/write-cluster-file.js';
 import type { Lab } from '../lab.js';
 import { startOtherClients } from '../other-clients.js';
 
@@ -19,7 +18,7 @@ export async function runChecksOnLab(lab: Lab, { observeMs, completions, ...opti
   const clusterYaml = parseDocument(lab.clusterFile);
   if (observeMs !== undefined) clusterYaml.setIn(['limits', 'observeMs'], observeMs);
   if (completions !== undefined) clusterYaml.setIn(['budget', 'completions'], completions);
-  await writeFile(file, yamlText(clusterYaml.toJS()), { mode: 0o600 });
+  await writeClusterFile(file, clusterYaml.toJS());
   return await runChecks({ ...options, cluster: file, env: lab.env });
 }
 

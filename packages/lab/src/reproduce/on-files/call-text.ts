@@ -47,11 +47,15 @@ export function receivedLines(calls: readonly AnsweredCall[]): readonly string[]
   });
 }
 
-function describeAssumption({ rule, assumed, limit }: AnsweredCall): string | undefined {
+const isQuoted = ({ isInferred, response }: ProviderRule): boolean => !isInferred && response.status !== undefined;
+
+function describeAssumption({ rule, assumed, limit, changes }: AnsweredCall): string | undefined {
   if (rule?.isInferred) return 'fails this request, because the recorded chat went on to another member';
+  if (rule !== undefined) return isQuoted(rule) ? undefined : 'drops the connection, because the recorded error quotes no response';
+  const lostTools = 'tools' in changes.fields && changes.fields['tools']?.to === undefined;
   const length = assumed?.tokens === undefined ? '' : `; the whole answer takes ${assumed.tokens} tokens, twice the recorded part`;
   const texts = {
-    expected: `returns what the spec expects${length}`,
+    expected: lostTools ? `returns the expected text, but can call no tool${length}` : `returns what the spec expects${length}`,
     cut: `stops at its limit of ${limit} tokens${length}`,
     'incomplete-prompt': 'cannot answer without the whole prompt',
     'unknown-model': 'returns 404, because neither the record nor providers.json has it as a chat model',
@@ -59,7 +63,7 @@ function describeAssumption({ rule, assumed, limit }: AnsweredCall): string | un
   return assumed && texts[assumed.kind];
 }
 
-const describeReplay = ({ rule }: AnsweredCall) => (rule === undefined || rule.isInferred ? undefined : describeResponse(rule.response));
+const describeReplay = ({ rule }: AnsweredCall) => (rule === undefined || !isQuoted(rule) ? undefined : describeResponse(rule.response));
 
 /** Returns the rows that say what the providers received, and where their responses came from. */
 export function callRows(calls: readonly AnsweredCall[]): readonly string[] {

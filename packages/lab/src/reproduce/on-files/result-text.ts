@@ -1,6 +1,7 @@
 import { shellQuote } from 'aisbf-check/commands';
 import { describeNodeRoutes } from '../node-routes.js';
 import { describeMatch, findingRows, lostToolsLines, MAX_LISTED, rows } from '../result-text.js';
+import { isSpecCase } from '../spec-failures.js';
 import { callRows } from './call-text.js';
 import { ignoredSettingLines } from './node-kind.js';
 import type { SearchOnFiles } from './reproduce-on-files.js';
@@ -18,9 +19,8 @@ function whyNotReproduced({ best, test }: SearchOnFiles): string {
   return hasFailures ? 'the specs fail in the lab, but not as in the record' : 'the lab did not show the recorded failure';
 }
 
-function differenceRows({ best, missing }: SearchOnFiles): readonly string[] {
-  const specs = missing.map(({ cell }) => cell.part);
-  const inLab = (best?.view?.cells ?? []).filter(({ cell }) => specs.includes(cell.part));
+function failureRows({ best, missing }: SearchOnFiles): readonly string[] {
+  const inLab = (best?.view?.cells ?? []).filter(isSpecCase);
   return [...rows('recorded', failureLines(missing), MAX_LISTED), ...rows('in the lab', failureLines(inLab), MAX_LISTED)];
 }
 
@@ -53,7 +53,7 @@ export function onFilesLines(search: SearchOnFiles, verify: string): readonly st
     ...rows('routes', describeNodeRoutes(search.spec)),
     ...(best?.calls === undefined ? [] : callRows(best.calls)),
     ...(best === undefined ? [] : [...rows('matches', [describeMatch(best.trial)]), ...findingRows(best.trial)]),
-    ...differenceRows(search),
+    ...failureRows(search),
     ...rows('note', notes(search)),
     ...rows('test it', test === undefined ? [] : [`npx vitest run ${shellQuote(test)}   # fails until your files avoid the failure`]),
     ...rows('verify', [`${verify}   # on the cluster, after the repair`]),

@@ -5,6 +5,7 @@ import { standInNote } from '../../config/provider-types.js';
 import type { Lab } from '../../lab.js';
 import { takeProviderCalls } from '../../replay/replay-fault.js';
 import { runChecksOnLab } from '../../score/diagnose-lab.js';
+import { callsOfSpecs } from '../recorded-replay.js';
 import { rows } from '../result-text.js';
 import { isSpecCase, type JudgedCase, SPECS_CHECK } from '../spec-failures.js';
 import { callRows } from './call-text.js';
@@ -18,9 +19,12 @@ export interface SpecResult {
 
 const placeOf = ({ cell }: JudgedCase): string => cell.node ?? cell.entry ?? 'cluster';
 
-async function testsOf(lab: Lab, name: string): Promise<readonly JudgedCase[]> {
+async function run(lab: Lab, name: string) {
+  // Calls of earlier requests do not belong to this spec.
+  takeProviderCalls(lab);
   const { view } = await runChecksOnLab(lab, { checks: allChecks.filter(({ id }) => id === SPECS_CHECK), specs: [name], observeMs: 0 });
-  return view.cells.filter((one) => isSpecCase(one) && one.cell.part === name && one.verdict.status !== 'not-applicable');
+  const tests = view.cells.filter((one) => isSpecCase(one) && one.cell.part === name && one.verdict.status !== 'not-applicable');
+  return { tests, calls: callsOfSpecs(view, takeProviderCalls(lab)) };
 }
 
 const didNotPass = ({ verdict }: JudgedCase): boolean => verdict.status !== 'pass';
@@ -34,16 +38,14 @@ export const failureLines = (tests: readonly JudgedCase[]): readonly string[] =>
 
 /** Runs one spec of a lab, and returns a line for each of its tests that did not pass. */
 export async function failuresOfSpec(lab: Lab, name: string): Promise<readonly string[]> {
-  const tests = await testsOf(lab, name);
+  const { tests } = await run(lab, name);
   return tests.length === 0 ? [nothingRan(name)] : tests.filter(didNotPass).map((test) => `${placeOf(test)}: ${test.verdict.reason}`);
 }
 
 /** Runs one spec of a lab that was started with the options of `labOnFiles`. */
 export async function runSpec(lab: Lab, name: string): Promise<SpecResult> {
-  takeProviderCalls(lab);
-  const tests = await testsOf(lab, name);
+  const { tests, calls } = await run(lab, name);
   if (tests.length === 0) return { status: 'failed', report: nothingRan(name) };
-  const calls = takeProviderCalls(lab);
   const failures = failureLines(tests);
   const standIns = (lab.spec.config?.standIns ?? []).filter(({ provider }) => calls.some((call) => call.provider === provider));
   const lines = [

@@ -1,0 +1,69 @@
+import { noop } from 'es-toolkit';
+import { describe, expect, test } from 'vitest';
+import type { Replay, ReplayedResponse } from './replay.js';
+import { Replayer } from './replayer.js';
+import { requestChanges } from './request-changes.js';
+
+const PATH = '/v1/chat/completions';
+const PROVIDER = { id: 'beta', type: 'kilo', host: 'beta.internal', endpoint: 'http://beta.internal/v1', model: 'chat' } as const;
+const image = { type: 'image_url', image_url: { url: 'data:image/png;base64,AAAA' } };
+const system = { role: 'system', content: 'Be brief.' };
+const question = { role: 'user', content: [{ type: 'text', text: 'Which\ncolour?' }, image] };
+const sent = { model: 'rotation/shop', messages: [system, question] };
+const asOnePrompt = { messages: undefined, prompt: `system: Be brief.\n\nuser: ${JSON.stringify(question.content)}` };
+const received = (fields: object) => ({ ...sent, model: 'chat', ...fields });
+
+async function call(replay: Replay, fields: object) {
+  const request = (json: object) => ({ method: 'POST', url: PATH, headers: {}, body: Buffer.alloc(0), json, onClose: noop });
+  const replayer = new Replayer(replay, () => [{ text: 'It is a dark red.' }]);
+  replayer.toClient(request(sent), 'n1', true);
+  const response = await replayer.toNode(request(received(fields)), 'n1', [PROVIDER]);
+  return { ...replayer.calls[0], response };
+}
+
+test('compares requests across protocols', () => {
+  const arrived = received({ ...asOnePrompt, stream: false, options: { num_predict: 50, temperature: 1 } });
+  expect(requestChanges({ ...sent, max_tokens: 99, seed: 7 }, '/api/generate', arrived)).toEqual({
+    fields: { max_tokens: { from: 99, to: 50 }, seed: { from: 7 }, temperature: { to: 1 } },
+    lostMessages: 0,
+    lostAttachments: 1,
+    addedMessages: 0,
+  });
+});
+
+describe('an assumed answer', () => {
+  test.each([
+    ['the request as it was sent', 'expected', {}],
+    ['a low limit', 'cut', { max_tokens: 2 }],
+    ['a dropped message', 'incomplete-prompt', { messages: [question] }],
+    ['an image as text', 'incomplete-prompt', asOnePrompt],
+    ['another model', 'unknown-model', { model: 'caht' }],
+  ])('for %s is %s', async (_name, kind, fields) => {
+    expect((await call({ assumptions: { models: ['beta/chat'], cutAnswers: [] } }, fields)).assumed?.kind).toBe(kind);
+  });
+
+  test('stays cut off until the limit has room for it', async () => {
+    const replay = { assumptions: { cutAnswers: [{ contains: 'colour?', tokens: 512, text: 'It is' }] } };
+    expect((await call(replay, { max_tokens: 300 })).response?.body).toContain('"content":"It is"},"finish_reason":"length"');
+    expect((await call(replay, { max_tokens: 512 })).assumed?.kind).toBe('expected');
+  });
+});
+
+const error = (body: string): ReplayedResponse => ({ status: 400, body });
+const tooLarge = error('max_tokens is too large: 99000. The model gpt-4 has at most 16,384.');
+const cached = { messages: [{ ...system, cache_control: {} }, question] };
+
+test.each([
+  [tooLarge, { max_tokens: 99_000 }, { max_tokens: 20_000 }, true],
+  [tooLarge, { max_tokens: 99_000 }, { max_tokens: 16_384 }, false],
+  [error('Unsupported parameter: max_tokens'), { max_tokens: 99 }, { max_tokens: 50 }, true],
+  [error('Unsupported parameter: max_tokens'), { max_tokens: 99 }, {}, false],
+  [error('cache_control is unsupported'), { ...cached, max_tokens: 99 }, cached, true],
+  [error('cache_control is unsupported'), cached, {}, false],
+  [error('The model takes no images.'), {}, { max_tokens: 99 }, true],
+  [{ status: 200, text: 'Blue.' }, { max_tokens: 99 }, { max_tokens: 999 }, true],
+  [{ status: 200, text: 'Blue.' }, { messages: [question] }, {}, false],
+])('the response %j, recorded for %j, is returned for %j: %s', async (response, before, after, holds) => {
+  const providers = [{ provider: 'beta', response, changes: requestChanges(sent, PATH, received(before)) }];
+  expect((await call({ providers, assumptions: { cutAnswers: [] } }, after)).rule !== undefined).toBe(holds);
+});
