@@ -1,6 +1,7 @@
 import { plural } from 'aisbf-check/commands';
 import { groupBy, uniq } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
+import { LAB_PROVIDER_KEY } from '../../files/build-setup.js';
 import type { ProviderRule } from '../../replay/replay.js';
 import type { AnsweredCall } from '../../replay/replayer.js';
 import type { RequestChanges } from '../../replay/request-changes.js';
@@ -11,7 +12,8 @@ const nameOf = ({ provider, model }: Pick<ProviderRule, 'provider' | 'model'>): 
 function describeChanges({ fields, lostMessages, lostAttachments, addedMessages }: RequestChanges): readonly string[] {
   const fieldLines = Object.entries(fields).map(([name, { from, to }]) => {
     if (to === undefined) return `dropped ${name}`;
-    if (from === undefined) return to === true ? `added ${name}` : `added ${name} = ${JSON.stringify(to)}`;
+    // The lab's key replaces every value that may be a secret.
+    if (from === undefined) return to === true || to === LAB_PROVIDER_KEY ? `added ${name}` : `added ${name} = ${JSON.stringify(to)}`;
     return from === to ? `changed ${name}` : `changed ${name} from ${JSON.stringify(from)} to ${JSON.stringify(to)}`;
   });
   return [

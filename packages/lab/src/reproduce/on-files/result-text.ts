@@ -44,7 +44,7 @@ export function onFilesLines(search: SearchOnFiles, verify: string): readonly st
   };
   const causes = {
     reproduced: best === undefined ? [] : lostToolsLines(best),
-    replayed: ['not known. It may be the provider, the choice of model, or a change to the request'],
+    replayed: ['not known. It may be the provider, the choice of model, or a setting of the nodes'],
     'not-reproduced': [],
   };
   return [
