@@ -152,7 +152,7 @@ describe('exit code 2 names the check, why, and what to do', () => {
       'a declaration that is demanded',
       withResult(cache, skippedForMissingSetting('routes', 'no route is declared')),
       { require: ['shared-cache'] },
-      'no route is declared; add routes: ["autoselect:chat-default"]. Add that line to the cluster file, or remove shared-cache from require.',
+      'no route is declared; add routes: ["autoselect:chat-default"]). Add that line to the cluster file, or remove shared-cache from require.',
     ],
   ])('%s', (_name, testCase, cluster, text) => {
     const line = lineOf([green, testCase], { cluster });
@@ -175,7 +175,7 @@ describe('exit code 2 names the check, why, and what to do', () => {
   it('for a required check that no setting would enable', () => {
     const one = { cluster: { require: ['shared-cache'] }, notApplicable: [{ check: 'shared-cache', why: 'it takes two nodes' }] };
     expect(lineOf([green], one)).toContain(
-      'it takes two nodes. Remove shared-cache from require, or see aisbf-check explain shared-cache.',
+      'it takes two nodes). Remove shared-cache from require, or see aisbf-check explain shared-cache.',
     );
   });
 

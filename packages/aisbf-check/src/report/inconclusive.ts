@@ -31,7 +31,7 @@ const HINTS: Readonly<Record<string, string>> = {
   'endpoint-may-harm': 'Use the path below /api/u/USER, or send it anyway with --allow harm.',
   'in-production': 'Set convergence.inProduction: true in the cluster file, or exclude the spec with --tag.',
   unscripted: 'Add a rule to the file of lab --script, or run that spec on the cluster.',
-  'fake-node': 'Released nodes serve that request.',
+  'fake-node': 'The lab then starts released nodes, which do.',
   'slow-pattern': 'Simplify that regular expression.',
   'not-in-response': 'Remove that expectation from the spec, or use a route whose responses show it.',
   'would-trip-cooldown': 'Fix the earlier provider failure, or send it anyway with --allow harm.',

@@ -127,7 +127,7 @@ function unlessUnscripted({ ctx, spec }: StepCall, evaluation: Mismatch | Undeci
 function lackedByFakeNode({ request, http }: ExchangeWithResponse): Undecided | undefined {
   const [path = ''] = request.path.split('?', 1);
   if (http.headers['x-fake-aisbf'] !== 'not-implemented' || !isReleasedPath(path)) return undefined;
-  return undecided(`the fake node does not implement this ${request.method} ${path}, so use --node-kind real`, 'fake-node');
+  return undecided(`the fake node does not implement this request to ${path}, so use --node-kind real`, 'fake-node');
 }
 
 function* judgeResponse(call: StepCall, { request, members }: SentStep, observation: Observation, response: Response): Judging<SpecResult> {

@@ -26,6 +26,8 @@ export interface SettleOptions {
   readonly failsOptionalChecks?: boolean;
   /** The run does not pass if none of these tests ran for lack of a permission. Vitest sets it to the selected tests. */
   readonly mustRunOneOf?: ReadonlySet<CaseId> | undefined;
+  /** A run without any result may pass, as Vitest passes a file of skipped tests. The plugin sets it. */
+  readonly mayTestNothing?: boolean;
 }
 
 interface DiagnosedRun extends Diagnosis, SettleOptions {
@@ -143,6 +145,6 @@ export function settle(run: DiagnosedRun): Settlement {
     !comparison?.notCompared.some(({ effect }) => effect === 'inconclusive') &&
     missingShardsIn(view.record).length === 0 &&
     unmetChecks(view, checks).length === 0 &&
-    view.cells.some((testCase) => isPassedCase(testCase) || isFailedCase(testCase));
+    (run.mayTestNothing || view.cells.some((testCase) => isPassedCase(testCase) || isFailedCase(testCase)));
   return { tests, forbidden, nodeChange, exitCode: isComplete ? 0 : 2 };
 }

@@ -129,7 +129,7 @@ it.each([
   [String.raw`content: { not: { matches: '\AHello' } }`, /^warn/],
   [String.raw`content: { not: { matches: '\\d+' } }`, /^warn/],
   ['content: { not: [beta, sorry] }', /^warn.*contains/],
-  ['content: { not: { contains: beta, matches: sorry } }', /^warn.*together/],
+  ['content: { not: { contains: beta, matches: sorry } }', /^warn.*only if all of them hold/],
   ['headers: { content-tpye: { not: { contains: json } } }', /^warn.*did you mean content-type/],
   ['headers: { etag: null, server: { exists: false } }', PASS],
   ['schema: { properties: { chioces: { maxItems: 0 } } }', /^warn.*did you mean choices/],

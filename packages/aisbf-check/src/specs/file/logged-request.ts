@@ -49,7 +49,7 @@ export function readLoggedRequest(field: Field, path: string, overridden: readon
   if (file === undefined) return undefined;
   const { value } = file;
   const isTemplate = overridden.includes('messages') && isMap(value) && 'model' in value && !('choices' in value);
-  if (!isMap(value) || (value['messages'] == null && !isTemplate)) return file.fail([], `not a chat request: ${whyNoRequest(value)}`);
+  if (!isMap(value) || (value['messages'] == null && !isTemplate)) return file.fail([], `not a chat request; ${whyNoRequest(value)}`);
   // Clients log a field that is not set as null.
   const sent = omitBy(value, (item, key) => item === null || overridden.includes(key));
   const credential = Object.keys(sent).find((key) => CREDENTIAL_KEY.test(key));

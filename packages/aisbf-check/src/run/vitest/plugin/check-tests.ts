@@ -1,6 +1,7 @@
 import type { Check } from '../../../engine/check.js';
 import { casesOfCheck } from '../../../judge/result-queries.js';
 import { SPECS_CHECK } from '../../../model/spec.js';
+import { blocksRun } from '../../../model/standing.js';
 import type { Inconclusive } from '../../../report/inconclusive.js';
 import { terminalText } from '../../../report/terminal-text.js';
 import type { CaseOutcomes } from '../case-outcomes.js';
@@ -23,6 +24,15 @@ export const inconclusiveTests = ({ assessment: { document, view } }: CaseOutcom
       cases: [],
       specs: entry.check === SPECS_CHECK ? view.ctx.cluster.specs?.map(({ name }) => name) : undefined,
     }));
+
+/** Returns a failing test if the run does not pass and no other test shows that, so that Vitest is never greener than the verdict. */
+export function unshownVerdictTests({ settlement }: CaseOutcomes, runTests: readonly FindingTest[]): readonly FindingTest[] {
+  const isShown =
+    runTests.some(({ outcome }) => outcome.state !== 'skipped') || settlement.tests.some(({ standing }) => blocksRun(standing));
+  if (settlement.exitCode === 0 || isShown) return [];
+  const message = 'Failed to complete the run: something required was not tested. Please run aisbf-check gate, which says what.';
+  return [{ name: 'the run has a result', outcome: { state: 'broken', message }, cases: [] }];
+}
 
 const skipped = (reason: string): TestOutcome => ({ state: 'skipped', message: terminalText(inPluginTerms(reason)) });
 

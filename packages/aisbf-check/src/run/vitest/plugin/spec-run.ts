@@ -17,7 +17,7 @@ import { addSpent, followUpOptions, NOTHING_SPENT, runInSession } from '../sessi
 import { nothingSentTests, skippedSpecNotices } from '../skipped-specs.js';
 import type { Retry, TestOutcome } from '../test-outcome.js';
 import { throwWithEnvAdvice } from '../unset-variables.js';
-import { checkTest, deselectedCheckTest, inconclusiveTests } from './check-tests.js';
+import { checkTest, deselectedCheckTest, inconclusiveTests, unshownVerdictTests } from './check-tests.js';
 import { fileOfFinding } from './finding-file.js';
 import { coverageNotices, filterNotices, findingNotices } from './notices.js';
 import type { FileTests, RunJob } from './protocol.js';
@@ -107,9 +107,16 @@ export async function runSpecs(job: RunJob, signal: AbortSignal): Promise<SpecRu
   const runOptions = { cluster, rollout, ...narrowed, record, failOn, timeoutMs, baseline, signal };
   const result = await runInSession(sessionFolder, runOptions);
   const selectedIds = new Set(selectedSpecs.flatMap(({ tests }) => idsOf(tests)));
-  const outcomes = new CaseOutcomes(result, { failOn, mustRunOneOf: selectedIds, withAllure, hasSpecFilesAsTests: true });
+  const outcomes = new CaseOutcomes(result, {
+    failOn,
+    mustRunOneOf: selectedIds,
+    mayTestNothing: true,
+    withAllure,
+    hasSpecFilesAsTests: true,
+  });
   const selectedCases = result.view.cells.filter(({ id }) => selectedIds.has(id));
   const runTests = [...findingTests(outcomes), ...inconclusiveTests(outcomes), ...nothingSentTests(outcomes, 'aisbfCheck')];
+  runTests.push(...unshownVerdictTests(outcomes, runTests));
   const findingsByFile = groupBy(runTests, (finding) => fileOfFinding(finding, scope, outcomes));
   const checkTests = selectedChecks.map((check) => checkTest(check, outcomes, runTests));
 
