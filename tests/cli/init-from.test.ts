@@ -66,7 +66,7 @@ test('omits routes without members, but declares a rotation whose member names n
   await using place = await aWorkspace();
   await using node = await startTinyNode({ pages });
   const { stderr } = await place.run('init', '--from', node.url, ...WITH_TOKEN);
-  expect(stderr).toContain('Routes without members are left out: "autoselect:hollow", "autoselect:shipped", "rotation:none".');
+  expect(stderr).toContain('The file omits routes without members: "autoselect:hollow", "autoselect:shipped", "rotation:none".');
   expect(written(place, 'aisbf-check.yaml')).toMatchObject({ routes: [{ model: 'autoselect:chat' }, { model: 'rotation:all' }] });
 });
 

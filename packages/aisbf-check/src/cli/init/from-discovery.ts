@@ -98,10 +98,7 @@ async function checkGlobalToken({ options, discovery, report, reachableUrls }: C
   const results = await discovery.globalToken(options.globalToken, reachableUrls);
   if (isUserToken(results)) {
     const advice = `Please run init again with --force, and replace --token-env by --user NAME --user-token-env ${options.globalToken}`;
-    report(
-      'bad',
-      `Failed to use $${options.globalToken} as a global token: it belongs to a user, so it is left out of the file. ${advice}.`,
-    );
+    report('bad', `Failed to use $${options.globalToken} as a global token: it belongs to a user, so the file omits it. ${advice}.`);
     return results;
   }
   report(results.every(({ accepted }) => accepted) ? 'good' : 'bad', tokenLine(`global token $${options.globalToken}`, results));
@@ -160,7 +157,7 @@ async function discoverRedis({ options, discovery, report }: Context): Promise<I
   function prefixOf(purpose: string, option: string, candidates: readonly string[]): string | undefined {
     const doubt = prefixDoubt(purpose, candidates);
     if (doubt === undefined) return candidates[0];
-    report('left-out', `Redis is left out of the file, because ${doubt}. Please run init again with --force ${option} PREFIX.`);
+    report('left-out', `The file omits Redis, because ${doubt}. Please run init again with --force ${option} PREFIX.`);
     return undefined;
   }
   const cachePrefix = options.cachePrefix ?? prefixOf("the nodes' cache", '--cache-prefix', found.cache);
@@ -188,7 +185,7 @@ function chooseRoutes(
   const callable = proposals.filter(({ kind }) => isCallable(kind, globalToken, discoveredUser.answer));
   const chosen = routesToWrite(callable);
   if (chosen.length > 0) report('good', `routes: ${quotedList(chosen)}`);
-  if (emptyRoutes.length > 0) report('left-out', `Routes without members are left out: ${quotedList(emptyRoutes)}.`);
+  if (emptyRoutes.length > 0) report('left-out', `The file omits routes without members: ${quotedList(emptyRoutes)}.`);
   const unchosen = callable.filter(({ model, isEmpty }) => !chosen.includes(model) && !isEmpty);
   if (unchosen.length > 0)
     report(
@@ -198,7 +195,7 @@ function chooseRoutes(
   if (proposals.length > callable.length)
     report(
       'left-out',
-      `The file leaves out ${countWithNoun(proposals.length - callable.length, 'global route')}, which only a global token or an admin may call. To test what your applications call, name it with --routes.`,
+      `The file omits ${countWithNoun(proposals.length - callable.length, 'global route')}, which only a global token or an admin may call. To test what your applications call, name it with --routes.`,
     );
   return chosen;
 }

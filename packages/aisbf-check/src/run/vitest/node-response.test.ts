@@ -2,7 +2,10 @@ import { expect, test } from 'vitest';
 import { nodeResponse } from './node-response.js';
 
 const responseWith = (body: string, more = {}) =>
-  nodeResponse('GET /', { kind: 'answered', answer: { kind: 'http', status: 200, headers: {}, body, truncated: false, ...more } });
+  nodeResponse('GET /', {
+    kind: 'answered',
+    answer: { kind: 'http', status: 200, headers: {}, headersMs: 1, body, truncated: false, ...more },
+  });
 
 test('json() parses the body, or says why it cannot', () => {
   expect(responseWith('[1]').json()).toEqual([1]);

@@ -6,7 +6,7 @@ import type { Inconclusive } from '../../../report/inconclusive.js';
 import { terminalText } from '../../../report/terminal-text.js';
 import type { CaseOutcomes } from '../case-outcomes.js';
 import { checkTestName } from '../test-names.js';
-import { type FindingTest, type TestOutcome } from '../test-outcome.js';
+import type { FindingTest, TestOutcome } from '../test-outcome.js';
 import { inPluginTerms } from './notices.js';
 
 const noResult = ({ reason, hint }: Inconclusive): TestOutcome => ({
@@ -38,7 +38,7 @@ const skipped = (reason: string): TestOutcome => ({ state: 'skipped', message: t
 
 export const deselectedCheckTest = (check: Check): FindingTest => ({
   name: checkTestName(check),
-  outcome: skipped('the filter leaves it out'),
+  outcome: skipped('the filter excludes it'),
   cases: [],
 });
 
