@@ -4,7 +4,6 @@ export const QUICK_FILES: readonly string[] = [
   'tests/diagnosis/corpus/corpus.test.ts',
   'tests/contract/contract.test.ts',
   'tests/contract/release-files.test.ts',
-  'tests/contract/verify.test.ts',
   'tests/probe/specs/',
   'tests/integrations/vitest/plugin.test.ts',
   'tests/integrations/vitest/set-up.test.ts',
@@ -14,7 +13,6 @@ export const QUICK_FILES: readonly string[] = [
   'tests/integrations/vitest/versions.test.ts',
   'tests/cli/smoke.test.ts',
   'tests/lab/smoke.test.ts',
-  'tests/package/entry-points/one-verdict.test.ts',
 ];
 
 /** Returns true in `npm test` without `--all` or a path. The corpus, the diagnosis scenarios and the contract suite then run a fixed part of their cases. */

@@ -6,7 +6,6 @@ import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { isQuickRun } from '../../support/quick-files.js';
 import { install, packInto } from '../../support/tarballs.js';
 import { ENTRY_POINTS, type Place, VITEST_FILES } from './entry-points.js';
 
@@ -29,8 +28,7 @@ const COLUMNS = [
   { column: 'a waived failure', fault: FAULT, keys: { waivers: [WAIVER] }, notPassedOn: ['node-2'], exitCode: 0 },
 ];
 
-const ROWS = ENTRY_POINTS.filter(({ name }) => !isQuickRun() || name === 'the plugin');
-const ROWS_IN_LAB = ROWS.filter(({ name }) => name !== 'the action');
+const ROWS_IN_LAB = ENTRY_POINTS.filter(({ name }) => name !== 'the action');
 
 let cwd: string;
 const plainEnv = { PATH: process.env['PATH'], HOME: process.env['HOME'], NO_COLOR: '1' };
@@ -67,7 +65,7 @@ describe.for(COLUMNS)('$column', ({ fault, keys, notPassedOn, exitCode }) => {
     ]),
   );
 
-  async function expectVerdict({ start, isVitest }: (typeof ROWS)[number], env: Place['env']): Promise<void> {
+  async function expectVerdict({ start, isVitest }: (typeof ENTRY_POINTS)[number], env: Place['env']): Promise<void> {
     const { output, ...seen } = await start({ cwd, env });
     expect(seen, output).toEqual({ exitCode: isVitest ? Math.min(exitCode, 1) : exitCode, tests });
     if ('waivers' in keys && !isVitest) expect(output.replace(/\s+/g, ' ')).toContain('5 of 6 passed, 1 waived');
@@ -84,7 +82,7 @@ describe.for(COLUMNS)('$column', ({ fault, keys, notPassedOn, exitCode }) => {
     test.for(ROWS_IN_LAB)('$name inside it', (row) => expectVerdict(row, lab.env));
 
     if (kind === '--config') return;
-    test.for(ROWS)('$name directly on its nodes', async (row) => {
+    test.for(ENTRY_POINTS)('$name directly on its nodes', async (row) => {
       const { nodes } = parse(await readFile(lab.env.AISBF_CHECK_CLUSTER, 'utf8'));
       await writeCluster({ ...keys, nodes });
       await expectVerdict(row, { ...plainEnv, ADMIN_TOKEN: lab.env.AISBF_TOKEN_ADMIN });
