@@ -18,7 +18,20 @@ import { createQuoteRemover, wordsIn } from './quote-remover.js';
 type Remove = (message: string) => string;
 
 /** The fields of results and reports that can quote a request or a response. */
-const MESSAGE_FIELDS = ['title', 'facts', 'quote', 'firstCheck', 'likely', 'reason', 'hint', 'message', 'expected', 'received', 'remarks'];
+const MESSAGE_FIELDS = [
+  'title',
+  'facts',
+  'quote',
+  'firstCheck',
+  'likely',
+  'reason',
+  'hint',
+  'message',
+  'expected',
+  'received',
+  'remarks',
+  'conditions',
+];
 const EMPTIED_FIELDS = ['sourceLine', 'expectedJson', 'receivedJson'];
 
 const knownWords = once((): ReadonlySet<string> => new Set([...publicWords(), ...textsIn(catalogue).flatMap(wordsIn)]));
