@@ -64,6 +64,13 @@ test('--check narrows the plan', async () => {
   expect(plan.cells.map(({ id }) => id)).toEqual(['-', 'connections', 'steady'].map((part) => `node-health/n1/-/-/-/${part}`));
 });
 
+test('--check streaming plans a stream for a direct route that declares none', async () => {
+  await using place = await aWorkspace();
+  await place.write('aisbf-check.yaml', fileFor('http://127.0.0.1:9'));
+  const plan = planSchema.parse(JSON.parse((await place.run('diagnose', '--plan', '--json', '--check', 'streaming')).stdout));
+  expect(plan.cells.map(({ id }) => id)).toEqual(['streaming/n1/ops/r/direct/-']);
+});
+
 test('a cost budget without a price is an error in the cluster file', async () => {
   await using place = await aWorkspace();
   await place.write('aisbf-check.yaml', fileFor('http://127.0.0.1:9', 'budget: { cost: 2 }\n'));

@@ -47,7 +47,7 @@ describe.each(allChecks)('$id', (check) => {
   });
 
   test('declares its permissions and has unique test case ids', () => {
-    const ctx = context({ consistency: [{ id: 'mine', request: 'GET /version', as: 'ops', expect: 'agree' }] });
+    const ctx = context({ consistency: [{ id: 'mine', request: 'GET /version', as: 'ops', expect: 'agree' }], require: ['streaming'] });
     // A new check may need a declaration that this cluster lacks.
     if (!isRecorded(check) && check.notApplicable(ctx) !== undefined) return;
     expect(check.notApplicable(ctx)).toBeUndefined();
@@ -59,7 +59,7 @@ describe.each(allChecks)('$id', (check) => {
   });
 
   test('neither passes nor throws for a test case without any response', () => {
-    const ctx = context();
+    const ctx = context({ require: ['streaming'] });
     for (const testCase of check.cells(ctx)) {
       const result = judged(check, testCase, ctx, nothing);
       if (testCase.part !== 'declared') expect(result.status).not.toBe('pass');

@@ -34,6 +34,8 @@ export interface CheckContext {
   readonly sharedChats?: { readonly specs: ReadonlySet<string> };
   /** The routes that only specs declare, as a record states them. By default they are worked out from `cluster`. */
   readonly specRoutes?: readonly Route[];
+  /** The checks that the user selected by name. It is set only while a run is planned. */
+  readonly namedChecks?: readonly string[] | undefined;
   /** Set while a test case runs again, to tell the possible causes of a failure apart. */
   readonly isRepetition?: true;
   /** Set instead while a spec is sent again as it is: 2 for the first repeat. Only its own requests are new. */

@@ -163,7 +163,13 @@ async function executeRun(
     session.context = planningContext;
     const isRequired = (cell: TestCase): boolean => isInQuickRun(cluster, cell) || options.namedChecks?.includes(cell.check) === true;
     session.depth = new OptionalDepth(session.ledgers, session.signal, options.timeoutMs, isRequired);
-    const plan = planRun(checks, planningContext, selection, (text) => session.problem(text), shard);
+    const plan = planRun(
+      checks,
+      { ...planningContext, namedChecks: options.namedChecks },
+      selection,
+      (text) => session.problem(text),
+      shard,
+    );
     if (specRoutes.length > 0 && cluster.budget !== undefined)
       session.budget.reserve(budgetReserve(checks, planningContext, runStarted), session.ledgers.specProbes);
     const { cells, notApplicable, worstCase, share } = plan;

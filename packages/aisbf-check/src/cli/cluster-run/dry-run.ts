@@ -30,7 +30,7 @@ export function planDocument(cluster: Cluster, selected: Selected, { disambiguat
   const [contract] = possibleContracts(cluster);
   if (contract === undefined) throw new Error('Failed to plan: there is no contract. Please report this.');
   const problems: string[] = [];
-  const ctx = { cluster, contract, seed: '' };
+  const ctx = { cluster, contract, seed: '', namedChecks: selected.namedChecks };
   const plan = planRun(selected.checks, ctx, selectionOf(selected), (text) => problems.push(text), shard);
   const usual = usualCostOfPlan(plan, ctx, selected.quick);
   const testCases = plan.cells.map(({ cell }, index) => {

@@ -59,7 +59,9 @@ export function possibleContracts(cluster: Cluster): readonly Contract[] {
 
 function leavesTestCases(cluster: Cluster, selected: Selected): boolean {
   const selection = selectionOf(selected);
-  return possibleContracts(cluster).some((contract) => selectsAnyCase(selected.checks, { cluster, contract, seed: '' }, selection));
+  return possibleContracts(cluster).some((contract) =>
+    selectsAnyCase(selected.checks, { cluster, contract, seed: '', namedChecks: selected.namedChecks }, selection),
+  );
 }
 
 const describeFilters = (options: SelectionOptions): string =>

@@ -15,7 +15,7 @@ export function assertValidShard(cluster: Cluster, selected: Selected, { shard, 
     );
   // The run may detect its contract only later, so the shards must suit each candidate.
   const maxShardsByContract = possibleContracts(cluster).map((contract) => {
-    const ctx = { cluster, contract, seed };
+    const ctx = { cluster, contract, seed, namedChecks: selected.namedChecks };
     const ignoreProblem = (): void => undefined;
     const plan = planRun(selected.checks, ctx, selectionOf(selected), ignoreProblem);
     return maxShardCount(ctx, plan);

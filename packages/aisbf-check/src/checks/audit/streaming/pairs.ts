@@ -7,9 +7,12 @@ export interface StreamPair {
   readonly route: string;
 }
 
-/** Some accounts may not stream a model, and one rejected stream starts a cooldown. So the cluster file must accept that risk. */
-const allowsUndeclaredStream = ({ cluster, legacyChats }: CheckContext, { forceStream }: Route): boolean =>
-  forceStream === true || cluster.allow.includes('harm') || cluster.require?.includes('streaming') === true || legacyChats !== undefined;
+/** Some accounts may not stream a model, and one rejected stream starts a cooldown. So the user must accept that risk. */
+const allowsUndeclaredStream = ({ cluster, legacyChats, namedChecks = [] }: CheckContext, { forceStream }: Route): boolean =>
+  forceStream === true ||
+  cluster.allow.includes('harm') ||
+  [...namedChecks, ...(cluster.require ?? [])].includes('streaming') ||
+  legacyChats !== undefined;
 
 /**
  * Returns the identities that send a stream over a route. A route with `expect.streaming: true` is streamed by all its identities.
