@@ -15,9 +15,10 @@ test('the reference names every key', () => {
   expect(keys.filter((key) => !reference.includes(`\`${key}\``))).toEqual([]);
 });
 
-test('the ten recipes of the guide pass on a healthy lab', { timeout: 180_000 }, async () => {
+test('the first spec and the ten recipes of the guide pass on a healthy lab', { timeout: 180_000 }, async () => {
   const script = [
     { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
+    { when: { contains: 'return an order' }, text: 'Within 30 days.' },
     { when: { contains: 'as JSON' }, json: { status: 'shipped' } },
   ];
   await using lab = await startLab({ nodes: 2, engine: 'native', script });
@@ -29,6 +30,6 @@ test('the ten recipes of the guide pass on a healthy lab', { timeout: 180_000 },
   expect(stdout, stderr).not.toBe('');
   const { specs = [] } = documentSchema.parse(JSON.parse(stdout));
   expect(specs.flatMap(({ tests }) => tests).filter(({ status }) => status !== 'pass')).toEqual([]);
-  expect(new Set(specs.filter(({ tests }) => tests.length > 0).map(({ file }) => file)).size).toBe(10);
+  expect(new Set(specs.filter(({ tests }) => tests.length > 0).map(({ file }) => file)).size).toBe(11);
   expect(exitCode).toBe(0);
 });

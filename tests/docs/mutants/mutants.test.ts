@@ -46,6 +46,7 @@ const script = [
   SPLIT_REPLY,
   { when: { contains: 'both orders' }, toolCalls: [{ name: 'get_order' }, { name: 'get_order' }] },
   { when: { contains: 'order 4711' }, toolCall: { name: 'get_order', arguments: { id: 4711 } } },
+  { when: { contains: 'return an order' }, text: 'Within 30 days.' },
   { when: { contains: 'status as JSON' }, json: { status: 'shipped' } },
   { when: { contains: 'Classify' }, json: { topic: 'shipping' } },
   // Like a real provider, the fake one gives the expected embedding only for the model that it has.

@@ -24,7 +24,7 @@ type Row = readonly [when: Partial<Situation>, exitCode: number, junit: Colour, 
 
 /** The first row that fits a situation holds for it. */
 const TABLE: readonly Row[] = [
-  [{ filter: 'home' }, 0, 'green', 'green', 'is left out by your filter'],
+  [{ filter: 'home' }, 0, 'green', 'green', 'is excluded by your filter'],
   [{ result: 'skip', filter: 'none' }, 0, 'green', 'green', 'has `skip`'],
   [{ result: 'skip', require: 'specs' }, 2, 'red', 'red'],
   [{ result: 'skip' }, 2, 'red', 'green'],
