@@ -16,7 +16,10 @@ const UPDATES: Tasks = {
     steps: [BUILD_STEP, [...VITEST, 'tests/docs/shown-commands.test.ts']],
     env: { AISBF_CHECK_WRITE_DOCS: '1' },
   },
-  picture: { description: 'the picture of the HTML report in docs/nightly.md', steps: [BUILD_STEP, ['scripts/picture.mjs']] },
+  picture: {
+    description: 'the pictures of the nightly page and of Allure',
+    steps: [BUILD_STEP, ['node_modules/jiti/lib/jiti-cli.mjs', 'tools/pictures/cli.ts']],
+  },
   'healthy-record': {
     description: 'the record of a healthy lab that unit tests replay',
     steps: [BUILD_STEP, ['tools/record-healthy/run.mjs']],

@@ -1,4 +1,4 @@
-import { copyFile, cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -28,10 +28,8 @@ const ALL_NIGHTS: readonly (readonly string[])[] = [
   [],
 ];
 const home = process.cwd();
-/** If set, the reports and records are copied to this folder. `npm run update -- picture` uses that. */
-const kept = process.env['AISBF_CHECK_KEEP_NIGHTS'];
 /** An ordinary run takes the first half. */
-const NIGHTS = takesAllCases() || kept !== undefined ? ALL_NIGHTS : ALL_NIGHTS.slice(0, ALL_NIGHTS.length / 2);
+const NIGHTS = takesAllCases() ? ALL_NIGHTS : ALL_NIGHTS.slice(0, ALL_NIGHTS.length / 2);
 const dateOf = (night: number): string => `2026-12-${String(night).padStart(2, '0')}`;
 /** The other version is tolerated until the ninth night. */
 const WAIVER = `waivers:\n  - { finding: node-other-version, culprits: [aisbf-1], reason: an upgrade under way, expires: "${dateOf(9)}" }\n`;
@@ -48,7 +46,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   process.chdir(home);
-  if (kept !== undefined) await cp(join(folder, 'reports'), join(kept, 'reports'), { recursive: true });
   await receivers?.[Symbol.asyncDispose]();
   await lab?.stop();
   await rm(folder, { recursive: true, force: true });
@@ -106,7 +103,6 @@ it(`${NIGHTS.length} of ${ALL_NIGHTS.length} nights: one message for each cause 
     const { exitCode, stderr } = await at(threeOClock(night), (io) => nightly({ cluster: file, failOn: 'error' }, io));
     expect(stderr).not.toContain('Failed');
     exitCodes.push(exitCode);
-    if (kept !== undefined) await copyFile(join(folder, 'reports', 'report.html'), join(kept, `night-${night}.html`));
     if (messages().length > before) told[night] = messages().slice(before).toSorted();
   }
   const expected = Object.entries({

@@ -73,7 +73,10 @@ describe.each(['npm', 'pnpm'])('a user who is not root, with %s and the newest V
     await write('package.json', '{ "type": "module" }');
     await write('pnpm-workspace.yaml', isNode20 ? settings.replace('{', '{ msw: false,') : settings);
     await user.own(project);
-    const add = shown('docs/reference/compatibility.md', 'pnpm add').replace('vitest', isNode20 ? 'vitest@4 msw@2 openai@6' : 'vitest msw openai');
+    const add = shown('docs/reference/compatibility.md', 'pnpm add').replace(
+      'vitest',
+      isNode20 ? 'vitest@4 msw@2 openai@6' : 'vitest msw openai',
+    );
     await succeed(`npm install --global pnpm@latest\n${add}pnpm peers check`, project);
   }
 
