@@ -5,6 +5,7 @@ import { addRecords } from './add-records.js';
 import { type Choice, chooseRecords } from './choose.js';
 import { type Difference, differenceOf, differenceText } from './difference.js';
 import { judgeAll } from './judge-all.js';
+import { plantedBlameText } from './planted-blame.js';
 import { type Pack, readPacks, writeExpected } from './store.js';
 import type { Expectation } from './stored.js';
 import { traceOf } from './trace.js';
@@ -92,6 +93,7 @@ async function compare(corpus: string, packs: readonly Pack[], choice: Choice, a
   const accepted = differences.filter(({ worse }) => accepting.worse || (accepting.better && worse.length === 0));
   accept(corpus, packs, judged, accepted);
   for (const difference of differences) print(differenceText(difference));
+  print(plantedBlameText([...judged.values()].flatMap(({ planted = [] }) => planted)));
   print(summaryText(judged));
   const seconds = ((performance.now() - started) / 1000).toFixed(1);
   print(

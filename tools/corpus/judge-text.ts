@@ -5,7 +5,7 @@ import { departures } from './departures.js';
 import { errorsIn } from './errors-in.js';
 import { brokenFindingRules } from './finding-rules.js';
 import { eventsIn } from './pack.js';
-import { upheldPlantedBlame } from './planted-blame.js';
+import { plantBlame } from './planted-blame.js';
 import { snapshotOf } from './snapshot.js';
 import type { InForce, Said } from './stored.js';
 import { brokenVerdictRules } from './verdict-rules.js';
@@ -39,7 +39,9 @@ export function judgeText(text: string, faults: readonly InForce[], wanted?: Wan
   const { exitCode, findings } = document;
   const casesExplainedBy = (finding: Finding) => [...causes].flatMap(([id, explaining]) => (explaining.includes(finding) ? id : []));
   const waived = findings.length === 0 ? { claims: [], wrong: [] } : tryWaivers(view, findings);
+  const planted = plantBlame(view, waived.claims);
   return {
+    planted,
     says: [`exit code ${exitCode}`, ...findings.map(findingLine).toSorted()],
     wrong: [
       ...(wanted === undefined ? errorsIn(findings, faults) : departures(document, wanted)),
@@ -47,7 +49,9 @@ export function judgeText(text: string, faults: readonly InForce[], wanted?: Wan
       ...brokenFindingRules(assessment),
       ...brokenLaws(assessment),
       ...waived.wrong,
-      ...upheldPlantedBlame(view, waived.claims),
+      ...planted
+        .filter(({ kind, isSameKind, isRejected }) => kind === 'node' && isSameKind && !isRejected)
+        .map(({ finding }) => `${finding} passes the verifier with a healthy node as its suspect`),
     ],
     fails: faults.length === 1 && wanted === undefined ? failuresIn(view) : undefined,
     snapshot: findings.flatMap((finding) => snapshotOf(finding, casesExplainedBy(finding))),

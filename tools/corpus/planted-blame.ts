@@ -1,27 +1,52 @@
-import type { RunView } from 'aisbf-check';
+import type { RunView, Suspect } from 'aisbf-check';
+import { levelsOf } from '../../packages/aisbf-check/src/diagnose/facts/factors.js';
 import { suspectsOf } from '../../packages/aisbf-check/src/diagnose/resolve/laws/law.js';
 import { isRefuted } from '../../packages/aisbf-check/src/diagnose/resolve/verify.js';
 import type { Claim } from '../../packages/aisbf-check/src/diagnose/rule.js';
-import { dataString, probedNodesOf } from '../../packages/aisbf-check/src/judge/result-queries.js';
+import { dataString, isConclusive, unique } from '../../packages/aisbf-check/src/judge/result-queries.js';
 
-/** Moves the blame of each claim against nodes to a node that no claim and no check suspects. */
-function plantBlame(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const suspects = [
-    ...claims.flatMap((claim) => suspectsOf(claim, 'node')),
+const KINDS = ['node', 'identity', 'route', 'provider', 'entry'] as const;
+
+type Kind = (typeof KINDS)[number];
+
+/** Returns a tested component that no claim and no check suspects. The only one of its kind has no control, and is left out. */
+function innocentOf(view: RunView, claims: readonly Claim[], factor: Kind): Suspect | undefined {
+  const suspected = [
+    ...claims.flatMap(({ finding }) => [...finding.culprits, ...finding.rivals.flat()]).map(({ level }) => level),
     ...view.cells.map((testCase) => dataString(testCase, 'faultyNode')),
   ];
-  const level = probedNodesOf(view).find((node) => !suspects.includes(node));
-  if (level === undefined) return [];
-  return claims
-    .filter((claim) => suspectsOf(claim, 'node').length > 0)
-    .map(({ finding, ...claim }) => ({
-      ...claim,
-      finding: { ...finding, culprits: [{ factor: 'node', level }, ...finding.culprits.filter(({ factor }) => factor !== 'node')] },
-    }));
+  const tested = unique(view.cells.filter(isConclusive).flatMap((testCase) => levelsOf(testCase, factor)));
+  const level = tested.find((name) => !suspected.includes(name) && (factor !== 'entry' || name === 'balancer'));
+  return level === undefined || tested.length < 2 ? undefined : { factor, level };
 }
 
-/** Returns a line for each planted claim that the verifier lets pass. */
-export const upheldPlantedBlame = (view: RunView, claims: readonly Claim[]): readonly string[] =>
-  plantBlame(view, claims)
-    .filter((claim) => !isRefuted(view, claim))
-    .map(({ finding }) => `${finding.id} passes the verifier with a healthy node as its suspect`);
+/** What the verifier said of a claim whose blame was moved to an innocent component. */
+export interface PlantedBlame {
+  readonly finding: string;
+  readonly kind: Kind;
+  /** True if the claim had a suspect of that kind before. */
+  readonly isSameKind: boolean;
+  readonly isRejected: boolean;
+}
+
+/** Moves the blame of each claim to one innocent component of each kind. */
+export function plantBlame(view: RunView, claims: readonly Claim[]): readonly PlantedBlame[] {
+  return KINDS.flatMap((kind) => {
+    const innocent = claims.length === 0 ? undefined : innocentOf(view, claims, kind);
+    if (innocent === undefined) return [];
+    return claims.map((claim) => {
+      const { finding } = claim;
+      const isSameKind = suspectsOf(claim, kind).length > 0;
+      const culprits = [innocent, ...finding.culprits.filter(({ factor }) => isSameKind && factor !== kind)];
+      return { finding: finding.id, kind, isSameKind, isRejected: isRefuted(view, { ...claim, finding: { ...finding, culprits } }) };
+    });
+  });
+}
+
+export function plantedBlameText(planted: readonly PlantedBlame[]): string {
+  const counts = KINDS.map((kind) => {
+    const ofKind = planted.filter((blame) => blame.kind === kind);
+    return `${kind} ${ofKind.filter(({ isRejected }) => isRejected).length} of ${ofKind.length}`;
+  });
+  return `planted blame that the verifier rejects: ${counts.join(', ')}`;
+}

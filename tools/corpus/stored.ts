@@ -1,3 +1,4 @@
+import type { PlantedBlame } from './planted-blame.js';
 import type { Wanted } from './wanted.js';
 
 /** A fault that was injected during a recorded run, and the components that it breaks: `node aisbf-2`, `store redis`. */
@@ -25,6 +26,8 @@ export interface Said {
   readonly wrong: readonly string[];
   /** The comma-separated `CHECK CODE` of the failing test cases, for records with one fault. It is never compared: `reproduce` ranks faults by it. */
   readonly fails?: string | undefined;
+  /** What the verifier said of planted blame. It is counted, and not stored. */
+  readonly planted?: readonly PlantedBlame[];
   /** The findings in full: every text, and the test cases that each explains. */
   readonly snapshot: readonly string[];
 }

@@ -1,23 +1,11 @@
 import { partition, uniqBy } from 'es-toolkit';
 import type { Exchange } from '../../contracts/exchange.js';
-import {
-  casesOfCheck,
-  casesWithIds,
-  dataStrings,
-  didNotPass,
-  failedWith,
-  isFailedCase,
-  isPassedCase,
-  unique,
-} from '../../judge/result-queries.js';
+import { casesWithIds, isFailedCase, isPassedCase } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import type { CaseId } from '../../model/case-id.js';
-import type { FactorName } from '../../model/finding.js';
 import { memoizePerObject } from '../../model/once.js';
 import { hasMainTitle } from '../claims/describe-finding.js';
 import { chatsOf } from '../facts/answerers.js';
 import { sentExchanges } from '../facts/expectation.js';
-import { caseKeyBy, fieldsIndependentOf, levelsOf } from '../facts/factors.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import type { FindingId } from '../findings/catalogue.js';
 import { attributedClaim } from '../locate/cases/attributed-claim.js';
@@ -27,51 +15,7 @@ import { withSpecsAsRouteCalls } from '../specs/route-calls.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
 import { explainedBy, failuresOf, type Law, suspectsOf } from './laws/law.js';
 import { locatedClaims } from './located-claims.js';
-
-/** The kinds of suspect that have controls. Every request may need a store or a setting. */
-const COMPARED_KINDS = ['node', 'identity', 'route', 'provider', 'entry'] as const satisfies readonly FactorName[];
-
-const isComparison = (testCase: JudgedCase): boolean => failedWith(testCase, 'differs', 'differs-no-majority');
-
-/** True if one of the suspects has no greater share of these failures than the other components of its kind. */
-function hasSuspectLikeControls(view: RunView, claim: Claim, kind: FactorName, ids: readonly CaseId[]): boolean {
-  const suspects = suspectsOf(claim, kind);
-  const cases = casesWithIds(view, ids).filter(didNotPass);
-  const failures = cases.some(isFailedCase) ? cases.filter(isFailedCase) : cases;
-  const blamedBy = (failure: JudgedCase): readonly string[] => {
-    // A comparison fails on the minority, and either side of it may be the wrong one.
-    const otherSide = kind === 'node' && isComparison(failure) ? dataStrings(failure, 'comparedWith') : [];
-    const own = levelsOf(failure, kind);
-    const isOtherSide =
-      otherSide.length > 0 && otherSide.every((node) => suspects.includes(node)) && !own.some((node) => suspects.includes(node));
-    return isOtherSide ? otherSide : own;
-  };
-  const fields = fieldsIndependentOf([{ factor: kind, level: '' }]);
-  const failedKeys = new Set(failures.filter((failure) => blamedBy(failure).length > 0).map(({ cell }) => caseKeyBy(fields, cell)));
-  const failed = failures.map(blamedBy);
-  const passed = unique(failures.map(({ cell }) => cell.check))
-    .flatMap((check) => casesOfCheck(view, check))
-    .filter((testCase) => isPassedCase(testCase) && failedKeys.has(caseKeyBy(fields, testCase.cell)))
-    .map((testCase) => levelsOf(testCase, kind));
-  const rateOf = (isCounted: (levels: readonly string[]) => boolean): number => {
-    const count = failed.filter(isCounted).length;
-    return count === 0 ? 0 : count / (count + passed.filter(isCounted).length);
-  };
-  const ofControls = rateOf((levels) => levels.length > 0 && !levels.some((level) => suspects.includes(level)));
-  const isLikeControls = (suspect: string): boolean => {
-    const isOfSuspect = (levels: readonly string[]): boolean => levels.includes(suspect);
-    const rate = rateOf(isOfSuspect);
-    return passed.some(isOfSuspect) ? rate <= ofControls : rate === 0 && ofControls > 0;
-  };
-  // Some routes with the same broken member may still work, because they have spares.
-  return kind === 'route' ? suspects.every(isLikeControls) : suspects.some(isLikeControls);
-}
-
-/** A cause may show in its own evidence or in its effects, so both must speak against it. */
-const isRefutedByControls = (view: RunView, claim: Claim): boolean =>
-  COMPARED_KINDS.filter((kind) => suspectsOf(claim, kind).length > 0).some((kind) =>
-    [claim.restsOn ?? claim.explains, claim.explains].every((ids) => hasSuspectLikeControls(view, claim, kind, ids)),
-  );
+import { COMPARED_KINDS, isComparison, isRefutedByControls } from './verify-suspects.js';
 
 type Successes = (view: RunView) => readonly Exchange[];
 
