@@ -4,7 +4,7 @@ import { wasGivenUp } from '../../../contracts/given-up.js';
 import { casesWithIds, failedWith, plural, probedNodesOf, providersOf, unique } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { makeClaim } from '../../claims/make-claim.js';
-import { chatsOf, nodeOfChat, reachableBy } from '../../facts/answerers.js';
+import { chatsOf, decisiveChat, nodeOfChat, reachableBy } from '../../facts/answerers.js';
 import { sentExchanges } from '../../facts/expectation.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { timedOut, unreachableNodes } from '../../facts/node-states.js';
@@ -27,7 +27,7 @@ const timeoutsIn = (view: RunView): readonly Exchange[] =>
     return outcome !== undefined && wasGivenUp(request, outcome) && http?.status !== 502;
   });
 
-const suspectsOnly = (claim: Claim, kind: 'node' | 'spec'): boolean =>
+const suspectsOnly = (claim: Claim, kind: 'node' | 'provider' | 'spec'): boolean =>
   claim.finding.culprits.length > 0 && suspectsOf(claim, kind).length === claim.finding.culprits.length;
 
 const under = (claims: readonly Claim[], cause: Claim, effects: readonly Claim[], ...facts: readonly string[]): readonly Claim[] =>
@@ -110,14 +110,20 @@ function claimAgainstNodes(view: RunView, nodes: readonly string[], effects: rea
   });
 }
 
+const timesOutOnlyThroughBalancer = (view: RunView, claim: Claim): boolean =>
+  suspectsOnly(claim, 'spec') && failuresOf(view, claim).every((failure) => timedOut(failure) && failure.cell.entry === 'balancer');
+
 /** Time-outs name the balancer only if the nodes responded meanwhile. Else the nodes that were silent take its place. */
 function withControlsForBalancer(view: RunView, claims: readonly Claim[]): readonly Claim[] {
-  const againstBalancer = claims.filter((claim) => suspectsOf(claim, 'entry').includes('balancer'));
+  const againstBalancer = claims.filter(
+    (claim) => suspectsOf(claim, 'entry').includes('balancer') || timesOutOnlyThroughBalancer(view, claim),
+  );
   if (againstBalancer.length === 0) return claims;
   const throughBalancer = sentExchanges(view).filter(({ request }) => request.to.kind === 'balancer');
   const lost = timeoutsIn(view).filter(({ request }) => request.to.kind === 'balancer');
   const longestChatMs = Math.max(0, ...chatsOf(view).flatMap((chat) => (isCompleted(chat) && nodeOfChat(chat) ? chat.tookMs : [])));
-  if (lost.length === throughBalancer.length || lost.every(({ tookMs }) => tookMs <= MAX_CALLS_IN_QUEUE * longestChatMs)) return claims;
+  const givesUpEarly = lost.every(({ http, tookMs }) => http !== undefined && tookMs <= MAX_CALLS_IN_QUEUE * longestChatMs);
+  if (lost.length === throughBalancer.length || givesUpEarly) return claims;
   const silent = nodesSilentBeside(view, lost);
   const lostKeys = new Set(lost.map(({ request }) => request.key));
   const effects = againstBalancer.filter(({ explains }) =>
@@ -130,9 +136,38 @@ function withControlsForBalancer(view: RunView, claims: readonly Claim[]): reado
   return under(claims, claims.find(isAgainstSilent) ?? claimAgainstNodes(view, silent, effects, lost), effects, fact);
 }
 
+/** True if the chat timed out on a node that had responded to nothing since it lost a chat with one of these providers. */
+function waitedBehind(view: RunView, chat: Exchange | undefined, providers: readonly string[]): boolean {
+  if (chat === undefined || nodeOfChat(chat) === undefined || intersection(reachableBy(chat), providers).length > 0) return false;
+  const onNode = sentExchanges(view).filter((other) => nodeOfChat(other) === nodeOfChat(chat));
+  const lost = intersection(onNode, timeoutsIn(view));
+  const blocksChat = (earlier: Exchange): boolean =>
+    earlier.toMs <= chat.fromMs &&
+    providers.includes(earlier.request.factors.provider ?? '') &&
+    !onNode.some(({ http, toMs }) => http !== undefined && toMs > earlier.toMs && toMs < chat.toMs);
+  return lost.includes(chat) && lost.some(blocksChat);
+}
+
+/** A node goes on waiting for a provider after its client has given up. The chats behind that one say nothing about their own provider. */
+function withBlockingProviderAsCause(view: RunView, claims: readonly Claim[], claim: Claim): readonly Claim[] {
+  if (!suspectsOnly(claim, 'provider') && !suspectsOnly(claim, 'spec')) return claims;
+  const chats = [
+    ...failuresOf(view, claim).map((failure) => decisiveChat(view, failure)),
+    ...chatsOf(view).filter((chat) => suspectsOf(claim, 'provider').includes(chat.request.factors.provider ?? '') && !isCompleted(chat)),
+  ];
+  if (chats.length === 0 || chats.some((chat) => chat?.lost === undefined)) return claims;
+  const cause = claims.find((other) => other !== claim && chats.every((chat) => waitedBehind(view, chat, suspectsOf(other, 'provider'))));
+  return cause === undefined
+    ? claims
+    : under(claims, cause, [claim], 'other chats timed out on a node that had been silent since such a call');
+}
+
 /** "Only" needs a control, also where requests time out. */
 export const requireControlsForTimeouts: Law = (view, proposed) => {
   const claims = withStoreAsCause(view, withControlsForBalancer(view, proposed));
   // A claim that has absorbed another is a cause, and is no longer in the list as it was.
-  return claims.reduce((all, claim) => (all.includes(claim) ? withCauseOfTimeouts(view, all, claim) : all), claims);
+  return [withCauseOfTimeouts, withBlockingProviderAsCause].reduce(
+    (before, correct) => before.reduce((all, claim) => (all.includes(claim) ? correct(view, all, claim) : all), before),
+    claims,
+  );
 };
