@@ -6,6 +6,7 @@ import { nonEmptyString } from './value-schemas.js';
 const optionalText = z.exactOptional(z.union([z.string(), z.number()]).transform(String));
 
 const acceptedDifference = z.strictObject({
+  node: optionalText.describe('The node that differs from the other nodes, which are then the reference. Omit it for gate --against.'),
   topic: z.enum(COMPARED_TOPICS).describe('What kind of configuration differs.'),
   name: optionalText.describe('The provider, rotation, autoselect, table or user that differs.'),
   field: optionalText.describe('Its member, model, column or setting that differs. Omit it if only one cluster has the name.'),

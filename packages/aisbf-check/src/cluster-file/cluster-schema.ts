@@ -321,7 +321,7 @@ export function clusterSchema(sources: ValueSources) {
       .default([])
       .describe('Findings that are tolerated until a date.'),
     acceptedDifferences: optional(acceptedDifferencesSchema).describe(
-      'Differences to the reference cluster that do not fail gate --against. The gate prints each entry.',
+      'Intended differences between nodes, or to the reference cluster of gate --against. The report prints each entry.',
     ),
   });
 }

@@ -327,7 +327,7 @@ export interface Cluster {
   /** The default is {@link DEFAULT_CONVERGENCE}. */
   readonly convergence?: Convergence;
   readonly waivers: readonly Waiver[];
-  /** The differences that do not fail `gate --against`. It is absent if the file lacks the key. */
+  /** The intended differences between nodes, or to the reference of `gate --against`. It is absent if the file lacks the key. */
   readonly acceptedDifferences?: readonly AcceptedDifference[];
   /** True lets alerts, traces and reports that are sent to a URL quote prompts and answers. */
   readonly shareChatTexts?: boolean;

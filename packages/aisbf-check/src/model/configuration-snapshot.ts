@@ -80,6 +80,8 @@ export interface ComparedClusters {
 
 /** Identifies one difference exactly. `from` is the reference's value and `to` the candidate's. Each is absent if that cluster lacks the item. */
 export interface DifferenceKey {
+  /** Set for a difference within one cluster. This node is then the candidate, and the other nodes are the reference. */
+  readonly node?: string;
   readonly topic: ComparedTopic;
   readonly name?: string;
   readonly field?: string;

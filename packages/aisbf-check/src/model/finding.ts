@@ -114,6 +114,8 @@ export interface Finding {
   readonly likely?: readonly LikelyCause[];
   /** What an operator should inspect first. */
   readonly firstCheck: string;
+  /** For differences between nodes that failed no request: the lines for the cluster file that accept exactly these. */
+  readonly acceptLines?: readonly string[];
   /** The command to run next. */
   readonly next: string;
   /** The ids of the checks whose test cases this finding explains. */

@@ -62,6 +62,11 @@ export function reproduceCommand({ id }: Finding, recordPath: string | null | un
   return `aisbf-check reproduce ${shellQuote(recordPath)}`;
 }
 
+export const ACCEPT_ADVICE =
+  'No request of this run failed with this difference. If it is intended, add these acceptedDifferences to the cluster file:';
+
+export const acceptTextOf = ({ acceptLines = [], waived }: Finding): string => (waived === null ? acceptLines.join('\n') : '');
+
 export interface FindingTextOptions {
   readonly style: Style;
   readonly width: number;
@@ -94,5 +99,10 @@ export function renderFinding(finding: Finding, { style, width, record, brief = 
   const reproduce = reproduceCommand(finding, record);
   if (reproduce !== undefined) addCommand('reproduce', reproduce);
   if (finding.waived !== null) add('waived', waivedText(finding.waived));
+  if (acceptTextOf(finding) !== '') {
+    add('accept', ACCEPT_ADVICE);
+    // The lines are neither indented nor wrapped, so that they can be pasted.
+    lines.push(acceptTextOf(finding));
+  }
   return lines.join('\n');
 }

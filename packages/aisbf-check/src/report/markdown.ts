@@ -6,7 +6,15 @@ import { renderComparisonMarkdown } from './comparison/comparison-markdown.js';
 import { convergenceOf, convergenceTable } from './convergence.js';
 import type { Document } from './document.js';
 import { groupSimilarCases } from './failing-cases.js';
-import { evidenceLines, explainedSpecLines, likelyCauseLines, reproduceCommand, waivedText } from './finding-text.js';
+import {
+  ACCEPT_ADVICE,
+  acceptTextOf,
+  evidenceLines,
+  explainedSpecLines,
+  likelyCauseLines,
+  reproduceCommand,
+  waivedText,
+} from './finding-text.js';
 import { gridOf } from './grid-data.js';
 import { headlineOf } from './headline.js';
 import { markdownCode, markdownRow, markdownText } from './markdown-text.js';
@@ -50,6 +58,7 @@ function renderFinding(finding: Finding, recordPath: string | null): string {
     [markdownRow(['', '']), markdownRow(['---', '---']), ...rows].join('\n'),
     'Next:',
     markdownCode(next, 'sh'),
+    ...(acceptTextOf(finding) === '' ? [] : [ACCEPT_ADVICE, markdownCode(acceptTextOf(finding), 'yaml')]),
   ].join('\n\n');
 }
 

@@ -1,6 +1,6 @@
+import { acceptLines, differenceId } from '../../cluster-file/acceptances.js';
 import type { Cluster } from '../../cluster-file/cluster.js';
 import { type AcceptedDifference, COMPARED_TOPICS, type ComparedClusters, type ComparedTopic } from '../../model/configuration-snapshot.js';
-import { acceptLines, differenceId } from './acceptances.js';
 import { type ClusterLabels, type Comparison, type ConfigurationDifference, unacceptedDifferences } from './comparison.js';
 import { differencesIn, type FoundDifference } from './differences.js';
 import { whyExpected } from './expected-differences.js';
@@ -50,7 +50,7 @@ function withStatus(
  */
 export function compareClusters(clusters: ComparedClusters, cluster: Cluster): Comparison {
   const labels = labelsOf(clusters);
-  const { acceptedDifferences = [] } = cluster;
+  const acceptedDifferences = (cluster.acceptedDifferences ?? []).filter(({ node }) => node === undefined);
   const acceptances = new Map(acceptedDifferences.map((accepted) => [differenceId(accepted), accepted]));
   const topics = COMPARED_TOPICS.map((topic) => compareTopic(topic, clusters, labels));
   const differences = topics.flatMap((topic) => topic.differences).map((found) => withStatus(found, clusters, acceptances));

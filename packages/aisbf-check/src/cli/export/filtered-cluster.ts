@@ -9,11 +9,19 @@ import type { WordFilter } from './word-filter.js';
 const KEPT_KEYS = new Set([
   ...['id', 'dns', 'name', 'environment', 'contract', 'release', 'kind', 'username', 'scope', 'role', 'upstream', 'upstreamHeader'],
   ...['model', 'identities', 'schema', 'finding', 'culprits', 'require', 'allow', 'as', 'request', 'project', 'sql', 'expect', 'counted'],
-  ...['by', 'source', 'cachePrefix', 'responsePrefix'],
+  ...['by', 'source', 'cachePrefix', 'responsePrefix', 'node', 'topic', 'field'],
 ]);
 
-/** Converts the cluster to plain JSON, without 2 fields that an export must not hold. A secret is serialised as its name, not its value. */
-const serialise = (cluster: Cluster): unknown => JSON.parse(JSON.stringify(omit(cluster, ['file', 'acceptedDifferences'])));
+/**
+ * Converts the cluster to plain JSON, without its path and its differences to another cluster. Those between nodes decide results, and stay.
+ * A secret is serialised as its name, not its value.
+ */
+function serialise(cluster: Cluster): unknown {
+  const betweenNodes = cluster.acceptedDifferences?.filter(({ node }) => node !== undefined) ?? [];
+  return JSON.parse(
+    JSON.stringify({ ...omit(cluster, ['file']), acceptedDifferences: betweenNodes.length > 0 ? betweenNodes : undefined }),
+  );
+}
 
 export function keptClusterValues(cluster: Cluster): readonly string[] {
   const keptValues: string[] = [];

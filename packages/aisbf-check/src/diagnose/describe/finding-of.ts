@@ -10,6 +10,7 @@ import { failedRequestCommand } from '../phrases/failed-request.js';
 import { suspectNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
 import { isSpecClaim } from '../specs/spec-claims.js';
+import { acceptLinesOf } from './accept-lines.js';
 import { bothResponsesFacts } from './both-responses.js';
 import { factsOf, textsOf } from './claim-texts.js';
 import { decisiveRequestCommand } from './decisive-request.js';
@@ -54,6 +55,7 @@ export function findingOf(view: RunView, ruleView: RunView, claim: Claim): Findi
     title: specificTitle(view, claim) ?? title,
     ...(advice ?? { ...ownAdvice, firstCheck: knownAdvice(view, claim) ?? ownAdvice.firstCheck }),
     ...omitUndefined({ pattern }),
+    ...acceptLinesOf(view, claim),
     symptom: observedSymptom(view, claim),
     // Many callers only compare findings, so the command is built when it is first read.
     get next() {

@@ -1,7 +1,15 @@
 import { html } from 'hono/html';
 import { changeLines } from '../../model/change-lines.js';
 import type { Finding } from '../../model/finding.js';
-import { evidenceLines, explainedSpecLines, likelyCauseLines, reproduceCommand, waivedText } from '../finding-text.js';
+import {
+  ACCEPT_ADVICE,
+  acceptTextOf,
+  evidenceLines,
+  explainedSpecLines,
+  likelyCauseLines,
+  reproduceCommand,
+  waivedText,
+} from '../finding-text.js';
 import { FIX_WORDS, formatOtherSuspects, SYMPTOM_WORDS } from '../words.js';
 import type { Markup } from './markup.js';
 
@@ -26,6 +34,7 @@ function fieldsOf(finding: Finding, recordPath: string | null): readonly Field[]
     ['next', command(next)],
     ['explain', command(`aisbf-check explain ${id}`)],
     reproduce === undefined ? undefined : ['reproduce', command(reproduce)],
+    acceptTextOf(finding) === '' ? undefined : ['accept', html`<p>${ACCEPT_ADVICE}</p>${command(acceptTextOf(finding))}`],
     waived === null ? undefined : ['waived', waivedText(waived)],
   ];
   return fields.filter((field) => field !== undefined);

@@ -1,3 +1,4 @@
+import { acceptLine } from '../../../cluster-file/acceptances.js';
 import { type Check, type CheckContext, defineCheck } from '../../../engine/check.js';
 import type { SkipReason } from '../../../engine/declare.js';
 import { toJson } from '../../../engine/json.js';
@@ -11,6 +12,7 @@ import { memoizePerObject } from '../../../model/once.js';
 import type { TestCase } from '../../../model/test-case.js';
 import type { TestResult } from '../../../model/test-result.js';
 import { comparisonOf, judgeAgainstExpected, judgeAgainstMajority, type NodeItemValue, type NodeValue } from './compare.js';
+import { entriesToAccept } from './intended-differences.js';
 import type { AgreementItem } from './items.js';
 import type { AgreementKind } from './kind.js';
 import { alignWithRows } from './rows.js';
@@ -58,7 +60,7 @@ export function agreementCheck({ id, title, items, noItemsReason, namesReader = 
       const reads = probedNodes(ctx.cluster).map(function* ({ id: node }): Judging<NodeValue> {
         return { node, read: yield* attempt(readValue(ctx, { node, agreementItem })) };
       });
-      return yield* comparisonOf(ctx, yield* together(reads));
+      return yield* comparisonOf(ctx, agreementItem, yield* together(reads));
     },
   );
 
@@ -74,7 +76,11 @@ export function agreementCheck({ id, title, items, noItemsReason, namesReader = 
       return fail('empty', `${node} has nothing to compare for ${item.id}`, nodeValue.evidence, { item: item.id });
     if (item.expect === 'equal') return judgeAgainstExpected(nodeValue, toJson(item.value), 'declared');
     if (item.expect === 'rows') return yield* judgeRows(ctx, agreementItem, nodeValue);
-    return judgeAgainstMajority(nodeValue, yield* compareAcrossNodes(ctx, agreementItem));
+    const comparison = yield* compareAcrossNodes(ctx, agreementItem);
+    const result = judgeAgainstMajority(nodeValue, comparison);
+    const toAccept =
+      result.status === 'fail' ? entriesToAccept(ctx.cluster, agreementItem, nodeValue, comparison.groups[0]?.value ?? null) : [];
+    return toAccept.length === 0 ? result : { ...result, data: { ...result.data, acceptLines: toAccept.map(acceptLine) } };
   }
 
   return defineCheck({

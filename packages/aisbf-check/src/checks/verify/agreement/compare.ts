@@ -9,6 +9,8 @@ import { containsAll, structuralDiff } from '../../../engine/structural-diff.js'
 import { fromExistingResponses } from '../../../engine/without-sending.js';
 import type { Json, TestResult } from '../../../model/test-result.js';
 import { identifyNodeProcesses } from '../../audit/separate-processes/separations.js';
+import { withoutIntendedDifferences } from './intended-differences.js';
+import type { AgreementItem } from './items.js';
 import type { AgreementKind } from './kind.js';
 
 /**
@@ -40,10 +42,10 @@ export interface NodeValue {
 }
 
 /** The majority is counted in processes, because several declared nodes may turn out to be the same process. */
-export function* comparisonOf(ctx: CheckContext, reads: readonly NodeValue[]): Judging<Comparison> {
+export function* comparisonOf(ctx: CheckContext, item: AgreementItem, reads: readonly NodeValue[]): Judging<Comparison> {
   const values = reads.flatMap(({ node, read }) => (read.kind === 'ended' ? [] : { node, value: read.value.value }));
   const processOf = yield* processByNode(ctx, undefined);
-  return compareValues(values, reads.length, processOf);
+  return compareValues(withoutIntendedDifferences(ctx.cluster, item, values), reads.length, processOf);
 }
 
 export interface NodeItemValue extends Reading<Json> {

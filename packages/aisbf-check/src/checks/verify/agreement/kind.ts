@@ -10,6 +10,8 @@ export interface AgreementKind {
     readonly declared: Json;
     /** The differences: `-` missing, `+` added, `~` changed. */
     readonly diff: readonly string[];
+    /** The entries of `acceptedDifferences` that would accept them, as lines of YAML. */
+    readonly acceptLines: readonly string[];
     /** True if the node has all that the majority has, so it differs by additions only. */
     readonly hasOnlyMore: boolean;
     /** The nodes that have the same value as this node. */

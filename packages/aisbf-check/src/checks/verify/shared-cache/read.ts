@@ -65,7 +65,14 @@ export function* judgeRepetition(
   const endpoint = yield* attempt(cacheKeyEndpoint(ctx, node, entry.writer));
   if (endpoint.kind === 'value' && endpoint.value.value !== entry.endpoint) {
     const reason = `${node} and ${writer} have different endpoints, so they share no entry of that provider`;
-    return unknown('inconclusive', reason, endpoint.value.evidence, { ...data, because: 'endpoint-differs' });
+    const endpoints = [endpoint.value.value, entry.endpoint];
+    const isIntended = ctx.cluster.acceptedDifferences?.some(
+      ({ node: owner, to = '' }) => (owner === node || owner === writer) && endpoints.includes(to),
+    );
+    return (isIntended ? notApplicable : unknown)('inconclusive', reason, endpoint.value.evidence, {
+      ...data,
+      because: 'endpoint-differs',
+    });
   }
   // The repetition keeps the settings with which the runner protects providers.
   const writersRequest = entry.chat;

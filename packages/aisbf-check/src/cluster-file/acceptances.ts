@@ -1,7 +1,7 @@
-import type { Cluster } from '../../cluster-file/cluster.js';
-import type { DifferenceKey } from '../../model/configuration-snapshot.js';
+import type { DifferenceKey } from '../model/configuration-snapshot.js';
+import type { Cluster } from './cluster.js';
 
-const KEY_FIELDS = ['topic', 'name', 'field', 'from', 'to'] as const;
+const KEY_FIELDS = ['node', 'topic', 'name', 'field', 'from', 'to'] as const;
 
 /** The id includes both values (`from` and `to`), so a later change needs a new acceptance. */
 export const differenceId = (key: DifferenceKey): string => JSON.stringify(KEY_FIELDS.map((field) => key[field] ?? null));
@@ -25,7 +25,9 @@ export function acceptLine(key: DifferenceKey): string {
   return `  - { ${fields.join(', ')}, reason: "intended change" }`;
 }
 
-export function acceptLines(differences: readonly DifferenceKey[], { acceptedDifferences = [] }: Cluster): readonly string[] {
-  if (differences.length === 0) return [];
-  return [...(acceptedDifferences.length === 0 ? ['acceptedDifferences:'] : []), ...differences.map(acceptLine)];
-}
+/** Puts the key before these lines, unless the cluster file has entries under it already. */
+export const underAcceptKey = (lines: readonly string[], { acceptedDifferences = [] }: Cluster): readonly string[] =>
+  lines.length > 0 && acceptedDifferences.length === 0 ? ['acceptedDifferences:', ...lines] : lines;
+
+export const acceptLines = (differences: readonly DifferenceKey[], cluster: Cluster): readonly string[] =>
+  underAcceptKey(differences.map(acceptLine), cluster);

@@ -1,0 +1,15 @@
+import { underAcceptKey } from '../../cluster-file/acceptances.js';
+import { casesWithIds, dataStrings, isFailedCase, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import type { Finding } from '../../model/finding.js';
+import { differencesOf } from '../resolve/laws/what-works.js';
+import type { Claim } from '../rule.js';
+
+/** A difference between nodes may be intended, unless a request fails with it. */
+export function acceptLinesOf(view: RunView, claim: Claim): Pick<Finding, 'acceptLines'> {
+  const failures = casesWithIds(view, claim.explains).filter(isFailedCase);
+  const failsRequests = claim.wording?.variants.includes('fails-there') || claim.wording?.values['item'] !== undefined;
+  if (failsRequests || failures.length !== differencesOf(view, claim).length) return {};
+  const lines = unique(failures.flatMap((failure) => dataStrings(failure, 'acceptLines')));
+  return lines.length === 0 ? {} : { acceptLines: underAcceptKey(lines, view.ctx.cluster) };
+}
