@@ -24,7 +24,7 @@ test('the wrong answers to three specs name their node', async () => {
 test('specs that fail for a dropped field are one finding, without its warning', async () => {
   const specs = ['a', 'b'].map((name) => chat(name, 'alpha/m', ', response_format: { type: json_object }')).join('');
   const { findings } = await runSpecs(specs, () => says('no'), SPENDS);
-  expect(findings).toMatchObject([{ title: 'Nodes drop response_format, so several specs fail', suspects: ['a', 'b'] }]);
+  expect(findings).toMatchObject([{ title: 'Several specs that send response_format fail', suspects: ['a', 'b'] }]);
 });
 
 test('a dropped field that decides nothing is no cause, and the provider that answered is named', async () => {

@@ -1,6 +1,7 @@
 import type { ErrorClass, HttpResponse, Outcome } from '../model/observation.js';
 import type { ProbeRequest } from '../model/probe-request.js';
 import type { ChatMeaning } from './contract.js';
+import { isOwnRejection } from './error-texts.js';
 import { responseView } from './http-response.js';
 import { classifyChatResponse } from './meaning.js';
 import { isMadeByGateway } from './node-grammar.js';
@@ -46,7 +47,9 @@ export function authorOfHttp(request: ProbeRequest, http: HttpResponse): Author 
   if (isFromGateway(request, http)) return request.to.kind === 'balancer' ? 'balancer' : 'proxy';
   if (http.status >= 500 && isStoreError(responseMessageOf(http))) return 'store';
   if (request.chat === undefined) return 'node';
-  const { code, reachedProvider, detail } = classifyChatResponse(responseView(http));
+  const meaning = classifyChatResponse(responseView(http));
+  if (isOwnRejection(meaning) || meaning.joinedParts !== undefined) return 'node';
+  const { code, reachedProvider, detail } = meaning;
   const reportsProviderResult = CODES_AFTER_PROVIDER_CALL.has(code) || detail.includes(UNEXPECTED_SHAPE);
   return reachedProvider && reportsProviderResult ? 'provider' : 'node';
 }

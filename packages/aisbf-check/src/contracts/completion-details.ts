@@ -68,10 +68,14 @@ export function joinToolCalls(parts: readonly z.output<typeof toolCallPart>[]): 
 const estimateFirstTokenMs = (events: readonly unknown[], { arrivalsMs = [] }: HttpResponse): number | undefined =>
   arrivalsMs[events.findIndex(hasToken)] ?? arrivalsMs.at(-1);
 
+const isStreamed = (http: HttpResponse): boolean => responseView(http).contentType.startsWith('text/event-stream');
+
+const eventsOf = (http: HttpResponse): readonly unknown[] =>
+  isStreamed(http) ? streamEvents(responseView(http).body).map(({ json }) => json) : [responseView(http).json];
+
 export function completionDetails(http: HttpResponse): CompletionDetails {
-  const view = responseView(http);
-  const isStream = view.contentType.startsWith('text/event-stream');
-  const events = isStream ? streamEvents(view.body).map(({ json }) => json) : [view.json];
+  const isStream = isStreamed(http);
+  const events = eventsOf(http);
   const firstChoices = events.flatMap((event) => choicesSchema.safeParse(event).data?.choices.slice(0, 1) ?? []);
   const parts = firstChoices.flatMap((choice) => (choice.message ?? choice.delta)?.tool_calls ?? []);
   return {
@@ -79,5 +83,22 @@ export function completionDetails(http: HttpResponse): CompletionDetails {
     toolCalls: joinToolCalls(isStream ? parts : parts.map((part, index) => ({ ...part, index }))),
     finishReason: firstChoices.findLast((choice) => choice.finish_reason)?.finish_reason ?? undefined,
     firstTokenMs: isStream ? (http.firstTokenMs ?? estimateFirstTokenMs(events, http)) : undefined,
+  };
+}
+
+const tokenCount = z.number().positive().optional().catch(undefined);
+const accountSchema = z.looseObject({
+  model: z.string().optional().catch(undefined),
+  usage: z.looseObject({ prompt_tokens: tokenCount, completion_tokens: tokenCount, effective_context: tokenCount }).nullish(),
+});
+
+/** Returns the model and the token counts that a completion reports. A node's own count of the prompt is preferred to the provider's. */
+export function reportedUsage(http: HttpResponse) {
+  const events = eventsOf(http).map((event) => accountSchema.safeParse(event).data);
+  const usage = events.findLast((event) => event?.usage)?.usage;
+  return {
+    model: events.findLast((event) => event?.model)?.model,
+    promptTokens: usage?.effective_context ?? usage?.prompt_tokens,
+    completionTokens: usage?.completion_tokens,
   };
 }

@@ -50,6 +50,8 @@ export interface ChatMeaning {
   readonly isEmpty?: true;
   /** The response says that a rotation's first choice failed and another member responded. */
   readonly failedOver?: true;
+  /** The node split the request into this many calls, and composed the completion itself. */
+  readonly joinedParts?: number;
   /** The provider that served the chat, if the response names it. */
   readonly servedBy?: string;
   /** The providers that a failed rotation tried, as the response lists them. */

@@ -61,3 +61,8 @@ export const DETAIL_RULES: readonly TextRule[] = [
 
 export const meaningOfDetail = (status: number, detail: string): TextRule | undefined =>
   DETAIL_RULES.find((rule) => rule.statuses.includes(status) && rule.text.test(detail));
+
+/** A node that catches its own rejection reports it like a provider's error, as `STATUS: REASON`. No provider type writes that form. */
+const OWN_REJECTION = /^(400|508): |^(rotation )?delegation (loop|depth limit)/i;
+
+export const isOwnRejection = ({ lastError, detail }: ChatMeaning): boolean => OWN_REJECTION.test(lastError ?? detail);

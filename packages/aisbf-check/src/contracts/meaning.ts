@@ -86,7 +86,7 @@ function meaningOfCompletion(response: ResponseView): ChatMeaning | undefined {
     );
   }
   const provider = servedBy(response.json);
-  const { id, choices, usage } = chat.data;
+  const { id, choices, usage, aisbf_total_chunks: parts } = chat.data;
   const total = usage?.total_tokens;
   const hasUsefulChoice = choices.some((choice) => hasUsefulContent(choice.message, choice.finish_reason, usage));
   return meaningOfValidCompletion(hasUsefulChoice, {
@@ -94,6 +94,7 @@ function meaningOfCompletion(response: ResponseView): ChatMeaning | undefined {
     text: textOf(choices[0]?.message.content),
     ...omitUndefined({ servedBy: provider }),
     ...(failedOver(response.json) && { failedOver: true as const }),
+    ...(typeof parts === 'number' && { joinedParts: parts }),
     ...(typeof total === 'number' && { totalTokens: total }),
   });
 }

@@ -34,9 +34,13 @@ export function droppedFields({ release }: Release, body: unknown): readonly str
   return fields.filter((field) => !FIELDS_PASSED_ON.includes(field));
 }
 
-/** Returns the parts of a chat that the node did not pass on, because a provider of the type `ollama` answered it. */
-export function droppedForOllama({ release }: Release, body: unknown, { completionId }: ChatMeaning): readonly ('tools' | 'images')[] {
+/** Returns the parts of a chat that not every provider takes. */
+export function optionalPartsOf(body: unknown): readonly ('tools' | 'images')[] {
   const chat = chatBody.safeParse(body).data;
-  if (release === AS_DESIGNED || chat === undefined || completionId?.startsWith('ollama-') !== true) return [];
+  if (chat === undefined) return [];
   return [...(chat.tools?.length ? (['tools'] as const) : []), ...(isEqual(withoutAttachments(chat), chat) ? [] : (['images'] as const))];
 }
+
+/** Returns the parts of a chat that the node did not pass on, because a provider of the type `ollama` answered it. */
+export const droppedForOllama = ({ release }: Release, body: unknown, { completionId }: ChatMeaning): readonly ('tools' | 'images')[] =>
+  release !== AS_DESIGNED && completionId?.startsWith('ollama-') === true ? optionalPartsOf(body) : [];

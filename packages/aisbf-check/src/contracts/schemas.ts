@@ -56,7 +56,9 @@ export const usageSchema = z.looseObject({
 });
 
 /** The content of a message is a text, or a list of parts as Mistral's reasoning models send it. */
-const contentSchema = z.union([z.string(), z.array(z.looseObject({ type: z.string().nullish(), text: z.unknown().optional() }))]).nullish();
+export const contentSchema = z
+  .union([z.string(), z.array(z.looseObject({ type: z.string().nullish(), text: z.unknown().optional() }))])
+  .nullish();
 
 export type Content = z.output<typeof contentSchema>;
 

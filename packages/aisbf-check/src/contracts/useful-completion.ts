@@ -6,7 +6,8 @@ export const LEGACY_MAX_TOKENS = { usual: 64, brief: 16, spec: 256 } as const;
 
 /** A message may hold these fields in place of text: tool calls, a refusal, the thoughts of a reasoning model, or audio. */
 const FIELDS_INSTEAD_OF_TEXT = ['tool_calls', 'function_call', 'refusal', 'reasoning_content', 'reasoning', 'audio'] as const;
-const FINISH_REASONS_WITHOUT_TEXT: readonly string[] = ['length', 'max_tokens', 'model_length', 'content_filter'];
+export const FINISH_REASONS_AT_LIMIT: readonly string[] = ['length', 'max_tokens', 'model_length'];
+const FINISH_REASONS_WITHOUT_TEXT: readonly string[] = [...FINISH_REASONS_AT_LIMIT, 'content_filter'];
 
 const reasoningUsage = z.object({ completion_tokens_details: z.object({ reasoning_tokens: z.number().positive() }) });
 

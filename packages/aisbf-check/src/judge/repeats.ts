@@ -47,7 +47,11 @@ function comparisonOfMembers(testCase: JudgedCase, rounds: readonly TestResult[]
   const membersIn = (list: 'passingMembers' | 'failingMembers') =>
     unique(rounds.flatMap((verdict) => dataStrings({ ...testCase, verdict }, list)));
   const [passingMembers, failingMembers] = [membersIn('passingMembers'), membersIn('failingMembers')];
-  return { passingMembers, failingMembers: failingMembers.some((member) => passingMembers.includes(member)) ? [] : failingMembers };
+  return {
+    memberErrors: rounds[0]?.data['memberErrors'] ?? {},
+    passingMembers,
+    failingMembers: failingMembers.some((member) => passingMembers.includes(member)) ? [] : failingMembers,
+  };
 }
 
 /** The test case passes only if every attempt passed. */

@@ -68,7 +68,8 @@ const TABLE = [
   { id: 'file-permission', words: /\[Errno 13\]/ },
   {
     id: 'software',
-    words: /no module named|cannot import name|unexpected keyword argument|required positional argument|' is not defined/i,
+    words:
+      /no module named|cannot import name|unexpected keyword argument|required positional argument|' is not defined|' object is not callable|^unsupported operand type|not supported between instances/i,
   },
 
   {

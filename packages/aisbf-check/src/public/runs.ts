@@ -26,7 +26,7 @@ export { parseModel } from '../contracts/model-grammar.js';
 export { interpretResponse } from '../contracts/reading.js';
 export { checksThatShow } from '../diagnose/diagnose.js';
 export { locate } from '../diagnose/locate/locate.js';
-export { droppedPartOf } from '../diagnose/specs/answer-facts.js';
+export { droppedPartOf } from '../diagnose/specs/response-clues.js';
 export { routesOf } from '../engine/declared-routes.js';
 export { classifyError } from '../model/error-classes.js';
 export type { Finding, Suspect } from '../model/finding.js';

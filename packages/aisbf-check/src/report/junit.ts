@@ -1,7 +1,7 @@
 import type { TestCase, TestSuite } from 'junit-report-builder';
-import { acceptLine } from '../changes/against/acceptances.js';
 import type { Comparison } from '../changes/against/comparison.js';
 import { differenceText } from '../changes/against/differences.js';
+import { acceptLine } from '../cluster-file/acceptances.js';
 import { diagnoseFully } from '../diagnose/diagnose.js';
 import { findingsByCase } from '../diagnose/diagnosis.js';
 import { casesOfCheck } from '../judge/result-queries.js';

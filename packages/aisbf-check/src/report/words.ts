@@ -12,9 +12,9 @@ export const SYMPTOM_WORDS: Readonly<Record<Symptom, string>> = {
 };
 
 export const FIX_WORDS: Readonly<Record<Fix, string>> = {
-  infrastructure: 'fix the infrastructure',
+  infrastructure: 'repair the infrastructure',
   'route-policy': 'change route policy',
-  credentials: 'fix the credentials',
+  credentials: 'correct the credentials',
   harness: 'change the cluster file or this machine',
 };
 

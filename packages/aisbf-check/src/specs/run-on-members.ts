@@ -73,6 +73,7 @@ export function* runOnMembers(test: SpecTest): Judging<SpecResult> {
   const step = onlyChatOf(test.spec);
   const passing: string[] = [];
   const failing: string[] = [];
+  const memberErrors: Record<string, string> = {};
   if (step !== undefined) {
     const members = yield* allowedMembers(test, step);
     const hasSpare = members.some(({ isSpare }) => isSpare);
@@ -81,7 +82,8 @@ export function* runOnMembers(test: SpecTest): Judging<SpecResult> {
       const { status, data } = yield* runTest({ ...test, spec: { ...omit(test.spec, ['passes']), steps } });
       if (status === 'pass') passing.push(member.provider);
       if (status === 'fail' && data.meaning === 'completed') failing.push(member.provider);
+      else if (data.received !== undefined) memberErrors[`${member.provider}/${member.model}`] = data.received;
     }
   }
-  return pass('the members were compared', [], { passingMembers: uniq(passing), failingMembers: uniq(failing) });
+  return pass('the members were compared', [], { passingMembers: uniq(passing), failingMembers: uniq(failing), memberErrors });
 }

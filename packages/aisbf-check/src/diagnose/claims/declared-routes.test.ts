@@ -29,9 +29,9 @@ it.each([
   ],
   [503, "Provider 'alpha' is in failure cooldown for another 200s", 'Provider alpha is in cooldown on every node'],
   [500, "Client error '404 Not Found' for url 'http://alpha'", 'Calls to provider alpha fail with HTTP 404'],
-  [500, 'Error code: 404 - The model `chat-model` does not exist', 'Provider alpha does not have the requested model'],
+  [500, 'Error code: 404 - The model `chat-model` does not exist', 'Provider alpha returns an error about the requested model'],
   [500, 'Error code: 503 - busy', 'Calls to provider alpha fail with HTTP 503'],
-  [500, 'Error code: 402 - pay first', 'The quota or credit at provider alpha is used up'],
+  [500, 'Error code: 402 - pay first', 'Provider alpha returns a quota or credit error'],
   [500, 'Error code: 401 - no', 'Provider alpha rejects the API key of every node'],
   [500, 'Connection error.', 'Calls to provider alpha fail, and so does a declared route'],
 ])('%i %s is an error only where a declared route depends on the provider', (status, detail, title) => {

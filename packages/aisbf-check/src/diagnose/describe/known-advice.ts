@@ -5,6 +5,7 @@ import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { destinationName } from '../../model/key.js';
 import { hasStockAdvice } from '../claims/describe-finding.js';
 import { decisiveChat, modelOfChat } from '../facts/answerers.js';
+import { missingMemberOf } from '../facts/chat-members.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import { isCompleted } from '../facts/provider-calls.js';
 import { isBareServerError } from '../facts/stated-error.js';
@@ -84,12 +85,15 @@ function adviceForResponse(view: RunView, failures: readonly JudgedCase[]): stri
   const refusal = common(failures, (failure) => decisiveExchange(view, failure)?.reading.refusal);
   if (refusal !== undefined)
     return `The nodes reject the caller (${refusalText(refusal)}). Compare its token, scope and role with the path of the request.`;
+  const missing = common(failures, (failure) => missingMemberOf(view, failure));
+  if (missing !== undefined)
+    return `The nodes do not find "${missing}", to which the route refers. Compare that name in autoselect.json and rotations.json with the ids that a node lists.`;
   const unknownModel = common(failures, (failure) => {
     const chat = decisiveChat(view, failure);
     return chat?.reading.meaning.code.endsWith('-unknown') ? modelOfChat(chat) : undefined;
   });
   if (unknownModel !== undefined)
-    return `No node knows ${unknownModel}. Compare that name with the models that a node lists for this caller.`;
+    return `The nodes report "${unknownModel}" as unknown. Compare that name with the models that a node lists for this caller.`;
   const crashed = common(failures, (failure) => {
     const exchange = decisiveExchange(view, failure);
     return exchange && isBareServerError(exchange) ? (modelOfChat(exchange) ?? requestLine(exchange.request)) : undefined;
@@ -105,7 +109,7 @@ function adviceForResponse(view: RunView, failures: readonly JudgedCase[]): stri
   });
   return (
     answerer &&
-    `Provider ${answerer} answered. Send the request to its endpoint itself: if the answer is the same, change the prompt, the route's members or the expectation. If not, the request is altered in transit.`
+    `Provider ${answerer} answered. Send the request to its endpoint itself. If the answer is the same, change the prompt, the route's members or the expectation. If not, \`aisbf-check reproduce --config\` shows what the nodes send on.`
   );
 }
 

@@ -9,7 +9,7 @@ import { isRuledOutByControl } from '../facts/answerers.js';
 import { errorResponsesOf, mostFrequentResponse } from '../facts/error-responses.js';
 import { failedCallsTo } from '../facts/provider-calls.js';
 import { hasError } from '../facts/spec-cases.js';
-import { errorTextOf, fieldsOf, majorityErrorClass, quotedStatusIn } from '../facts/stated-error.js';
+import { errorTextOf, fieldsOf, majorityErrorClass, quotedStatusIn, unsentFieldOf } from '../facts/stated-error.js';
 import { ERROR_ADVICE, type Parties } from '../phrases/error-advice.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
 import type { Claim } from '../rule.js';
@@ -75,6 +75,8 @@ function partiesOf(errorClass: QuotedError['errorClass'], errors: readonly Excha
         caller: node,
         target: `the endpoint of ${name}`,
         reporter: areRelayed(errorClass, errors) ? name : node,
+        isProvider: true,
+        unsentField: commonName(errors.map(unsentFieldOf)),
         param: commonName(fields.map(({ param }) => param)),
       };
     }

@@ -1,4 +1,5 @@
 import { isPlainObject } from 'es-toolkit';
+import { isOwnRejection } from '../../contracts/error-texts.js';
 import type { Exchange } from '../../contracts/exchange.js';
 import { groupedBy } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -30,9 +31,13 @@ export const isEmptyStream = ({ request, http }: Exchange): boolean =>
 export const isProviderError = (chat: Exchange): boolean =>
   (chat.reading.author === 'provider' && !isCompleted(chat)) || isEmptyStream(chat);
 
+/** True if a node wrote the response itself, although it looks like the answer or the error of a provider. */
+export const isComposed = ({ reading: { meaning } }: Exchange): boolean => meaning.joinedParts !== undefined || isOwnRejection(meaning);
+
 export function mayHaveFailedAtProvider(call: Exchange): boolean {
   // The error `observer` means that this machine failed to send the request.
   if (call.http === undefined) return call.lost !== 'observer';
+  if (isComposed(call)) return false;
   return isProviderError(call) || (call.reading.meaning.reachedProvider && !isCompleted(call));
 }
 

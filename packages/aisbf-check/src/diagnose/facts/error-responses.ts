@@ -1,4 +1,5 @@
 import { maxBy } from 'es-toolkit';
+import { innermostMessage } from '../../contracts/error-message.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { groupedBy, hasCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
@@ -40,7 +41,8 @@ function quote(exchange: ExchangeWithResponse): QuotedResponse {
   // A single replacement character may be a character that was cut in two.
   const replacements = body.slice(0, MAX_LENGTH.body).split(REPLACEMENT_CHARACTER).length - 1;
   if (replacements > 1) return { ...response, body: 'binary' };
-  const quotation = shortenInMiddle(errorTextOf(exchange), isError(exchange) ? MAX_LENGTH.error : MAX_LENGTH.body);
+  const text = errorTextOf(exchange);
+  const quotation = isError(exchange) ? shortenInMiddle(innermostMessage(text), MAX_LENGTH.error) : shortenInMiddle(text, MAX_LENGTH.body);
   return quotation === '' ? { ...response, body: 'empty' } : { ...response, body: 'text', quotation };
 }
 

@@ -1,3 +1,4 @@
+import { errorTextIn, quotedField } from '../../contracts/error-message.js';
 import type { Exchange } from '../../contracts/exchange.js';
 import { responseView } from '../../contracts/http-response.js';
 import { providerErrorIn } from '../../contracts/provider-error.js';
@@ -8,9 +9,6 @@ import { classifyError, type ErrorFields, type QuotedErrorClass } from '../../mo
 /** Matches a provider's status as a node quotes it: `Error code: 404 - ...`, `Client error '404 Not Found' for url ...`, `... error (404)`. */
 const QUOTED_STATUS = /(?:Error code: |(?:(?:Client|Server) error|Redirect response) '|error \()(\d{3})/;
 
-/** The client library httpx appends this link to every status that it reports. */
-const HELP_LINK = /\s*For more information check: \S+$/;
-
 /** Nodes return these messages for many different causes, so such a message neither supports nor contradicts a class. */
 const VAGUE_MESSAGES = [
   /^$/,
@@ -20,17 +18,10 @@ const VAGUE_MESSAGES = [
   /:$/, // The reason after the colon is empty.
 ];
 
-/** Returns the error message of a response. If a node tried several providers in turn, this is the error of the last attempt. */
-export function errorTextOf({ reading }: Exchange): string {
-  const { lastError, streamError } = reading.meaning;
-  return (lastError ?? streamError ?? reading.words).replace(HELP_LINK, '');
-}
+export const errorTextOf = ({ reading }: Exchange): string => errorTextIn(reading);
 
 /** Returns the provider's HTTP status that a node's error message quotes, or 0 if it quotes none. */
 export const quotedStatusIn = (text: string): number => Number(QUOTED_STATUS.exec(text)?.[1] ?? 0);
-
-/** A node quotes an OpenAI error object as JSON or as a Python dictionary, and may cut it off. */
-const quotedField = (text: string, name: string): string | undefined => new RegExp(`["']${name}["']: ?["']([^"']+)["']`).exec(text)?.[1];
 
 export function fieldsInText(text: string): ErrorFields {
   const codes = ['code', 'type'].flatMap((name) => quotedField(text, name) ?? []);
@@ -74,3 +65,11 @@ export function majorityErrorClass<Error extends Exchange>(
 
 /** True for the response that a node sends after an uncaught exception. The reason is only in the node's log. */
 export const isBareServerError = ({ http }: Exchange): boolean => http?.status === 500 && http.body.trim() === 'Internal Server Error';
+
+/** Returns the first field that a provider's message names, if the request has none of those fields. A node may have added it. */
+export function unsentFieldOf(exchange: Exchange): string | undefined {
+  const text = errorTextOf(exchange);
+  const fields = (quotedField(text, 'message') ?? text).match(/\b[a-z]+(?:_[a-z]+)+\b|\btemperature\b/g) ?? [];
+  const sent = JSON.stringify(exchange.request.body ?? null);
+  return exchange.request.body === undefined || fields.some((field) => sent.includes(field)) ? undefined : fields[0];
+}

@@ -200,7 +200,7 @@ export const unattributed = {
   layer: null,
   symptom: null,
   fix: null,
-  firstCheck: 'Read the failing test cases of {checks} one by one: they have nothing in common.',
+  firstCheck: 'Read the failing test cases of {checks} one by one. The run found nothing that they have in common.',
   variants: {
     'one-failure': { title: '1 failure in {checks} does not correlate with any component' },
   },

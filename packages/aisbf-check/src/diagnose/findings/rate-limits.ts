@@ -1,7 +1,12 @@
-import { dataFieldIs, dataObject, failedWith, failsWith, numberAtKey } from '../../judge/result-queries.js';
+import { minBy, partition } from 'es-toolkit';
+import { clientRateLimitIn } from '../../contracts/client-limits.js';
+import type { Exchange } from '../../contracts/exchange.js';
+import { dataFieldIs, dataObject, failedWith, failsWith, numberAtKey, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { isDirect, isThroughBalancer } from '../facts/case-kinds.js';
+import { sentExchanges } from '../facts/expectation.js';
+import { decisiveExchange } from '../facts/gateway-responses.js';
 import { areOnEveryWorkingNode, areSpecificToNode } from '../facts/node-comparisons.js';
 import { hasOneNode, isOnBrokenNode } from '../facts/node-of-case.js';
 import { isClientRateLimited } from '../facts/partial-failures.js';
@@ -64,15 +69,45 @@ export const nodeRateLimits = {
   },
 } as const satisfies FindingDefinition;
 
+/** A node counts the requests to these paths by token, and all others by address. */
+const COUNTED_BY_TOKEN = /^\/(api\/|mcp\/|v1\/(chat\/completions|models))/;
+
+/** Returns the counter to which a node adds a request. It never limits its health check. */
+function counterOf({ request: { path, factors } }: Exchange): string | undefined {
+  if (path.startsWith('/health')) return undefined;
+  return COUNTED_BY_TOKEN.test(path) ? `token ${factors.identity}` : 'address';
+}
+
+/** Counts the requests of this run that the nodes accepted, and added to the counter that rejected the first one. */
+function acceptedBeforeLimit({ view }: Match): number {
+  const [rejected, others] = partition(sentExchanges(view), ({ http }) => http !== undefined && clientRateLimitIn(http) !== undefined);
+  const first = minBy(rejected, ({ toMs }) => toMs);
+  return others.filter((sent) => first === undefined || (sent.fromMs <= first.toMs && counterOf(sent) === counterOf(first))).length;
+}
+
+function limitedCallers({ view, failures }: Match): string {
+  const [identity, ...others] = unique(failures.map((failure) => decisiveExchange(view, failure)?.request.factors.identity));
+  return identity === undefined || others.length > 0 ? 'requests' : `the token of "${identity}"`;
+}
+
+const rejectionFacts = ({ view, failures }: Match) => [
+  factIfDefined`${countText(failures, 'request')} were rate-limited, on every node`,
+  singleIdentityFact(view, failures),
+];
+
 export const everyNodeRateLimits = {
   id: 'every-node-rate-limits',
-  title: 'Every node rate-limited this run (HTTP 429)',
+  title: 'Every node rate-limits {callers} (HTTP 429)',
   severity: 'error',
   layer: 'node',
   symptom: null,
-  fix: 'harness',
+  fix: null,
+  likely: [
+    { cause: 'This run sends more than the limit allows', check: '`aisbf-check diagnose --plan` counts more requests for a node' },
+    { cause: 'Other clients with the same token or address use it up', check: "the nodes' logs have 429 outside this run too" },
+  ],
   firstCheck:
-    'Compare client_rate_limiting in aisbf.json with what a run sends (aisbf-check diagnose --plan): send less with --check, --route and --node, or exempt the address of this machine.',
+    'Compare client_rate_limiting in aisbf.json with what the applications and this run send. A node counts API requests by token.',
   outranks: ['node-rate-limits'],
   detect: {
     component: 'cluster',
@@ -84,17 +119,29 @@ export const everyNodeRateLimits = {
       ...blockedCases(match),
       ...affectedBalancerReads(match),
     ],
-    facts: ({ view, failures }) => [
-      factIfDefined`${countText(failures, 'request')} were rate-limited, on every node`,
-      singleIdentityFact(view, failures),
+    facts: (match) => [
+      `before the first 429, the nodes had accepted ${plural(acceptedBeforeLimit(match), 'request')} of this run under that limit`,
+      ...rejectionFacts(match),
     ],
     comparedWith: 'same-checks',
   },
+  values: { callers: limitedCallers },
   variants: {
+    'used-up': {
+      when: (match) => acceptedBeforeLimit(match) === 0,
+      likely: [
+        { cause: 'Applications with the same token or address used the limit up', check: "the nodes' logs have 429 before this run" },
+        { cause: 'An earlier run used it up', check: 'one ran within the last hour' },
+      ],
+      firstCheck:
+        'Compare client_rate_limiting in aisbf.json with what the applications send. The limit was already used up when the first request of this run arrived.',
+    },
     'by-edge': {
       when: isLimitedByProxy,
       title: 'An edge in front of every node rate-limits this run (HTTP 429)',
       layer: 'balancer',
+      fix: 'harness',
+      facts: rejectionFacts,
       firstCheck:
         "Read the rate limit of the proxy that the nodes' addresses lead to, and exempt the address of this machine, or send less.",
     },
@@ -162,7 +209,8 @@ export const clientRefused = {
   layer: null,
   symptom: null,
   fix: 'harness',
-  firstCheck: 'Exempt the address of this machine from the rate limit or the guard against password guessing, or send less with --check.',
+  firstCheck:
+    'If a proxy refused the requests, exempt the address of this machine there. If the nodes did, raise client_rate_limiting in aisbf.json. Or send less with --check.',
   outranks: [
     'balancer-fails',
     'balancer-rate-limits',

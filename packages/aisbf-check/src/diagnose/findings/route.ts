@@ -1,11 +1,14 @@
-import { intersection } from 'es-toolkit';
+import { intersection, isSubset } from 'es-toolkit';
 import { failedWith, isChat, isFailedCase, isOfCheck, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { memoizePerObject } from '../../model/once.js';
 import { isUnknownRoute } from '../facts/case-kinds.js';
-import { declaredItems, itemName, kindsThatNoNodeHas } from '../facts/node-listings.js';
+import { missingMemberOf } from '../facts/chat-members.js';
+import { declaredItems, itemName, kindsThatNoNodeHas, nodeListings } from '../facts/node-listings.js';
 import { settingSuspect } from '../facts/suspects.js';
 import { countText, factIfDefined, joinDistinct } from '../phrases/fact-text.js';
+import { errorResponseFacts } from '../phrases/quote-responses.js';
+import { joinNamesShort } from '../phrases/suspect-names.js';
 import type { FindingDefinition, Match } from './definition.js';
 import { blockedCases } from './effects.js';
 
@@ -17,6 +20,19 @@ function calledItem({ cell }: JudgedCase, view: RunView): string | undefined {
   const declared = declaredItems(view).find(({ route }) => route === cell.route);
   return declared === undefined ? cell.route : itemName(declared.item);
 }
+
+const missingMembers = ({ view, failures }: Match): string =>
+  joinNamesShort(unique(failures.flatMap((failure) => missingMemberOf(view, failure) ?? [])).map((name) => `"${name}"`));
+
+function nodesListingRoute({ view, failures }: Match): readonly string[] {
+  const items = declaredItems(view).filter(({ route }) => failures.some(({ cell }) => cell.route === route));
+  return nodeListings(view).flatMap(({ node, ids }) => (items.some(({ item }) => ids?.[item.kind].includes(item.id)) ? node : []));
+}
+
+const factsOfListedRoute = (match: Match) => [
+  ...errorResponseFacts(match.view, match.failures),
+  factIfDefined`${modelNames(match)} itself is listed by ${joinNamesShort(nodesListingRoute(match)) || undefined}`,
+];
 
 export const routeMissing = {
   id: 'route-missing',
@@ -39,9 +55,36 @@ export const routeMissing = {
       ...match.cases.filter(isChat).filter(isUnknownRoute),
       ...blockedCases(match).filter((testCase) => isOfCheck(testCase, 'route-matrix')),
     ],
-    facts: (match) => [factIfDefined`${countText(match.nodes, 'node')} reported ${modelNames(match)} as unknown; no node has it`],
+    facts: (match) => [factIfDefined`${countText(match.nodes, 'node')} reported ${modelNames(match)} as unknown`],
   },
-  values: { model: modelNames },
+  values: { model: modelNames, missing: missingMembers },
+  variants: {
+    listed: {
+      when: (match) => isSubset(nodesListingRoute(match), match.nodes),
+      title: {
+        one: 'Route "{suspect}" is listed, but its chats get "not found"',
+        several: 'Chats on the listed routes {suspects} get "not found"',
+      },
+      fix: null,
+      likely: [
+        { cause: 'The caller may not use the route', check: 'the same chat succeeds with a global token' },
+        { cause: 'The route refers to something that was renamed or removed', check: "a node's log names it" },
+      ],
+      firstCheck: "Read a node's log for one chat with {model}. It says which name the node looked for.",
+      facts: factsOfListedRoute,
+    },
+    member: {
+      when: (match) => missingMembers(match) !== '',
+      title: {
+        one: 'Route "{suspect}" refers to {missing}, which nodes do not find',
+        several: 'Routes {suspects} refer to the unknown {missing}',
+      },
+      fix: 'route-policy',
+      firstCheck:
+        'Compare each name that {model} refers to in autoselect.json or rotations.json with the ids that the nodes list. Start with {missing}.',
+      facts: factsOfListedRoute,
+    },
+  },
 } as const satisfies FindingDefinition;
 
 const FILE_BY_KIND = { provider: 'providers.json', rotation: 'rotations.json', autoselect: 'autoselect.json' } as const;

@@ -1,11 +1,9 @@
+import { CLUE_ADVICE } from './clue-advice.js';
 import type { FindingDefinition } from './definition.js';
 
-const droppedForOllama = <const Part extends string>(part: Part) =>
-  ({
-    firstCheck: `Nodes drop ${part} for the provider type ollama. Give {answerers} an OpenAI-compatible type and endpoint, or change the members of the route.`,
-  }) as const;
-
-const RELEASE_LIMITS = { tools: droppedForOllama('tools'), images: droppedForOllama('images') } as const;
+/** A title says what was seen, because a clue proves no cause. */
+const failsWith = <const Seen extends string>(seen: Seen) =>
+  ({ one: `Spec "{name}" fails ${seen}`, several: `Several specs fail ${seen}` }) as const;
 
 export const specFails = {
   id: 'spec-fails',
@@ -18,12 +16,18 @@ export const specFails = {
   isStockAdvice: true,
   firstCheck: 'Compare the received response with that line of the spec. Either may be wrong.',
   variants: {
-    ...RELEASE_LIMITS,
+    ...CLUE_ADVICE,
+    'own-error': { ...CLUE_ADVICE['own-error'], title: failsWith('with an error of the nodes') },
+    exception: { ...CLUE_ADVICE.exception, title: failsWith('with an exception in the nodes') },
+    split: { ...CLUE_ADVICE.split, title: failsWith('after nodes split its request') },
+    'cut-off': { ...CLUE_ADVICE['cut-off'], title: failsWith('with a cut-off answer') },
+    'cut-off-with-limit': { ...CLUE_ADVICE['cut-off-with-limit'], title: failsWith('with a cut-off answer') },
+    filtered: { ...CLUE_ADVICE.filtered, title: failsWith('with a filtered answer') },
+    spare: { ...CLUE_ADVICE.spare, title: failsWith('after a failover from {provider}') },
+    'spare-after-error': { ...CLUE_ADVICE['spare-after-error'], title: failsWith('after an error with {provider}') },
     'dropped-field': {
-      title: { one: 'Nodes drop {fields}, so spec "{name}" fails', several: 'Nodes drop {fields}, so several specs fail' },
-      layer: 'node',
-      firstCheck:
-        'No node of this release forwards {fields}, so changing the provider or route will not help. Get the same result through the prompt or a tool, or have the application call the provider itself.',
+      ...CLUE_ADVICE['dropped-field'],
+      title: { one: 'Spec "{name}" fails', several: 'Several specs that send {fields} fail' },
     },
     varies: {
       title: { one: 'Spec "{name}" fails intermittently', several: 'Several specs fail intermittently' },
@@ -65,7 +69,8 @@ export const specFailsOnComponent = {
   adviceFits: [],
   firstCheck: 'Compare the configuration, release and database of {suspects} with a node on which the spec passes.',
   variants: {
-    ...RELEASE_LIMITS,
+    ...CLUE_ADVICE,
+    'not-called': { ...CLUE_ADVICE['not-called'], title: '{specsFail} without a call to a provider' },
     cache: {
       title: '{specsFail} with a cached response',
       layer: 'cache',
@@ -117,7 +122,7 @@ export const specFailsOnComponent = {
       layer: 'provider',
       fix: null,
       firstCheck:
-        'Send the request to the endpoint of {suspects} itself. If it fails there too, change the model or the route. If not, the request is altered in transit.',
+        'Send the request to the endpoint of {suspects} itself. If it fails there too, change the model or the route. If not, `aisbf-check reproduce --config` shows what the nodes send on.',
     },
     'provider-error': {
       title: '{specsFail} with an error from {anySuspect}',

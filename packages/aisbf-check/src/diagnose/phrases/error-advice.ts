@@ -11,6 +11,10 @@ export interface Parties {
   readonly reporter: string;
   /** The reporter is the balancer or a proxy, which stands between applications and nodes. */
   readonly isGateway?: true;
+  /** The error came from a call to a provider. */
+  readonly isProvider?: true;
+  /** A field that the error names, and the request lacks. */
+  readonly unsentField?: string | undefined;
   /** The parameter of the request that the error names. */
   readonly param?: string | undefined;
 }
@@ -25,6 +29,9 @@ interface Advice {
   readonly firstCheck: (parties: Parties) => string;
   readonly likely?: (parties: Parties) => readonly LikelyCause[];
 }
+
+const NODES_SHAPE_REQUEST =
+  'Then check the model and its settings in rotations.json and providers.json, because nodes choose the model and may add fields.';
 
 export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   tokenizer: {
@@ -168,12 +175,13 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   },
   quota: {
     name: 'a used-up quota',
-    firstCheck: ({ reporter }) => `Look at the plan and billing of the account at ${reporter}: waiting or sending less does not help.`,
+    firstCheck: ({ reporter }) => `Compare the quoted error with the plan, billing and limits of the account at ${reporter}.`,
   },
   'too-large': {
     name: 'a size limit',
     isAboutRequest: true,
-    firstCheck: ({ reporter }) => `Compare the size of the request with the limit of ${reporter} that the error names.`,
+    firstCheck: ({ reporter, isProvider }) =>
+      `Compare the size of the request with the limit of ${reporter} that the error names.${isProvider ? ` ${NODES_SHAPE_REQUEST}` : ''}`,
   },
   'content-policy': {
     name: 'a content filter',
@@ -192,8 +200,10 @@ export const ERROR_ADVICE: Readonly<Record<QuotedErrorClass, Advice>> = {
   'bad-request': {
     name: 'a rejected request',
     isAboutRequest: true,
-    firstCheck: ({ reporter, param, isGateway }) =>
-      `Compare ${param === undefined ? 'the request' : `the parameter ${param}`} with what the quoted error requires. If the same request used to work, find what changed at ${reporter}: ${isGateway ? 'a rule or filter' : 'the model or its API'}.`,
+    firstCheck: ({ reporter, param, isGateway, unsentField }) =>
+      unsentField !== undefined
+        ? `The error names ${unsentField}, which the request does not contain. Look for a setting that adds it in providers.json and rotations.json, or add it if the provider requires it.`
+        : `Compare ${param === undefined ? 'the request' : `the parameter ${param}`} with what the quoted error requires. ${isGateway ? `If the same request used to work, look for a new rule or filter at ${reporter}.` : NODES_SHAPE_REQUEST}`,
   },
   'not-found': {
     name: 'an unknown path',

@@ -1,3 +1,4 @@
+import { innermostMessage } from '../../contracts/error-message.js';
 import { casesOfCheck, dataString, dataStrings, directChats, failedWith, plural, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
@@ -7,6 +8,7 @@ import { providerControlsOf } from '../facts/controls.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
 import { majorityErrorClass } from '../facts/stated-error.js';
 import { nodeSuspect } from '../facts/suspects.js';
+import { errorResponseFacts } from '../phrases/quote-responses.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
 
@@ -59,12 +61,18 @@ function claimFor(view: RunView, cases: readonly JudgedCase[]): Claim {
         ? [`skipped ${plural(skippedChats.length, 'more chat')} on ${joinAllNames(stoppedRoutes)} to protect the providers`]
         : []),
       ...unique(cases.flatMap((testCase) => dataString(testCase, 'lastError') ?? [])).map(
-        (message) => `last error that the node reported: ${message}`,
+        (message) => `last error that the node reported: ${innermostMessage(message)}`,
       ),
     ],
     explains: [...cases, ...chatsInCooldown, ...skippedChats],
     ...(nodes.length > 1 ? {} : { attribution: 'aliased' as const, rivals: [nodes.map(nodeSuspect)] }),
   };
+  if (cases.every(({ basis }) => basis?.author === 'node'))
+    return makeClaim('rotation-members', {
+      ...evidence,
+      finding: { id: 'provider-down', variant: 'not-called' },
+      facts: errorResponseFacts(view, cases),
+    });
   const failing = makeClaim('rotation-members', {
     ...evidence,
     finding:

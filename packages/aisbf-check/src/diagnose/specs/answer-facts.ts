@@ -1,56 +1,10 @@
-import { droppedFields, droppedForOllama } from '../../contracts/release-limits.js';
 import { dataStrings, isPassedCase, unique } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
-import type { Expected } from '../../model/spec.js';
-import { decisiveExchange } from '../facts/gateway-responses.js';
-import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
+import { casesBySpec, isComposedByNode, specOfCase } from '../facts/spec-cases.js';
 import { joinNamesShort } from '../phrases/suspect-names.js';
 import { cachedResponseOf } from './cached-responses.js';
-import { answersTo, areOfOneEach, failedAssertionOf, hasWrongAnswer, possibleAnswerers } from './equal-requests.js';
+import { answersTo, areOfOneEach, hasWrongAnswer, possibleAnswerers } from './equal-requests.js';
 import { rateOfRepeats } from './repeat-counts.js';
-
-/** Returns what the nodes dropped from all these chats, if that fits what the tests missed. */
-export function droppedPartOf(view: RunView, failures: readonly JudgedCase[]): 'tools' | 'images' | undefined {
-  const parts = failures.map((failure) => {
-    const exchange = failure.verdict.code === 'unmet-expectation' && hasWrongAnswer(view, failure) && decisiveExchange(view, failure);
-    if (!exchange) return undefined;
-    const dropped = droppedForOllama(view.ctx.contract, exchange.request.body, exchange.reading.meaning);
-    const kind = failedAssertionOf(view, failure)?.kind;
-    const isAboutText = kind === 'content' || kind === 'contentSchema' || kind === 'contentJson';
-    return dropped.find((part) => (part === 'images' ? isAboutText : kind === 'toolCall' || kind === 'finishReason' || kind === 'json'));
-  });
-  return unique(parts).length === 1 ? parts[0] : undefined;
-}
-
-const TEXT: readonly Expected['kind'][] = ['content', 'contentSchema', 'contentJson', 'json', 'body', 'schema'];
-const LENGTH: readonly Expected['kind'][] = [...TEXT, 'finishReason', 'maxTokens'];
-const CALLS: readonly Expected['kind'][] = ['toolCall', 'noToolCall', 'noOtherToolCall', 'finishReason', 'json'];
-
-/** The expectations that a field of a chat decides. Other fields, such as `user` and `top_p`, explain no failure. */
-const DECIDED_BY_FIELD: Readonly<Record<string, readonly Expected['kind'][]>> = {
-  response_format: TEXT,
-  logit_bias: TEXT,
-  stop: LENGTH,
-  max_completion_tokens: ['finishReason', 'maxTokens', 'json'],
-  seed: ['sameOnAllNodes'],
-  n: ['json', 'schema'],
-  logprobs: ['json', 'schema'],
-  top_logprobs: ['json', 'schema'],
-  parallel_tool_calls: CALLS,
-  functions: CALLS,
-  function_call: CALLS,
-};
-
-/** Returns the fields that nodes dropped from all these chats, and that decide what the tests missed. */
-export function droppedFieldsOf(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
-  const fields = failures.map((failure) => {
-    const kind = failedAssertionOf(view, failure)?.kind;
-    const exchange = decisiveExchange(view, failure);
-    if (kind === undefined || exchange?.reading.meaning.code !== 'completed') return [];
-    return droppedFields(view.ctx.contract, exchange.request.body).filter((field) => DECIDED_BY_FIELD[field]?.includes(kind));
-  });
-  return fields.every(({ length }) => length > 0) ? unique(fields.flat()) : [];
-}
 
 /** Returns `alpha, beta`. A choice such as `beta or gamma` is named only if no response of either is known. */
 function providerList(choices: readonly (readonly string[])[]): string {
@@ -69,7 +23,7 @@ function passingSiblings(view: RunView, failure: JudgedCase): readonly string[] 
 
 /** Says who gave the wrong answers, and which controls passed. */
 export function answerFacts(view: RunView, failures: readonly JudgedCase[]): readonly string[] {
-  const wrong = failures.filter((failure) => hasWrongAnswer(view, failure));
+  const wrong = failures.filter((failure) => hasWrongAnswer(view, failure) && !isComposedByNode(view, failure));
   const passes = unique(wrong.map((failure) => answersTo(view, failure))).flatMap((answers) => answers.passes);
   const control = passes.length === 0 ? '' : `; the same request passes with ${providerList(passes)}`;
   const siblings = passes.length === 0 && failures[0] !== undefined ? passingSiblings(view, failures[0]) : [];

@@ -18,7 +18,7 @@ import { chatsOf, decisiveChat, isProviderError, modelOfChat, reachableBy } from
 import { jsonFrom } from '../facts/node-listings.js';
 import { timedOut } from '../facts/node-states.js';
 import { commonPermanentCause, isCompleted } from '../facts/provider-calls.js';
-import { casesBySpec, hasError, specCases } from '../facts/spec-cases.js';
+import { casesBySpec, hasError, isComposedByNode, specCases } from '../facts/spec-cases.js';
 import { cachedResponseOf } from './cached-responses.js';
 
 /** Returns the model of a chat that should complete, on the target and as the identity of its test. */
@@ -77,7 +77,7 @@ function resultAsCall(view: RunView, spec: Spec, model: ModelRef, test: JudgedCa
   if (gotCompletion(view, test)) return { ...verdict, status: 'pass', code: 'ok' };
   if (!isFailedCase(test)) return verdict;
   const missedOwnTimeout = timedOut(test) && spec.steps.some(({ timeoutMs }) => timeoutMs !== undefined);
-  if (!hasError(test) || missedOwnTimeout || cachedResponseOf(view, test) !== undefined) return undefined;
+  if (!hasError(test) || missedOwnTimeout || isComposedByNode(view, test) || cachedResponseOf(view, test) !== undefined) return undefined;
   const chat = decisiveChat(view, test);
   if (completesSomewhere || chat === undefined) return verdict;
   // A request that is written out may have the wrong path or headers for its token.

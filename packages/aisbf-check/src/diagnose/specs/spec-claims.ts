@@ -3,6 +3,7 @@ import { dataNumber, dataString, groupedBy, isFailedCase, unique } from '../../j
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { CaseId } from '../../model/case-id.js';
 import { suspectsName } from '../../model/fingerprint.js';
+import { describeFinding } from '../claims/describe-finding.js';
 import { makeClaim } from '../claims/make-claim.js';
 import { decisiveExchange } from '../facts/gateway-responses.js';
 import { casesBySpec, specOfCase } from '../facts/spec-cases.js';
@@ -10,22 +11,25 @@ import { repeatRequestCommand } from '../phrases/failed-request.js';
 import { rerunDiagnoseCommand } from '../phrases/follow-up.js';
 import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim } from '../rule.js';
-import { answerFacts, cacheFacts, droppedFieldsOf, droppedPartOf, repeatFacts } from './answer-facts.js';
+import { answerFacts, cacheFacts, repeatFacts } from './answer-facts.js';
 import { cachedResponseOf } from './cached-responses.js';
 import { hasWrongAnswer, possibleAnswerers } from './equal-requests.js';
 import type { FailureScope, ScopedFailures } from './failure-scope.js';
 import { failsSometimes } from './repeat-counts.js';
+import { cluesOf } from './response-clues.js';
 import { scopesAcrossSpecs } from './scope-across-specs.js';
 
 const RULE = 'specs';
 const MAX_FACTS = 4;
 /** A longer curl command, as for a long prompt, would fill the screen. */
 export const MAX_COMMAND_LENGTH = 800;
-/** The longest spec name that keeps a title within 70 characters, for titles without and with the name of a component. */
-const MAX_NAME_LENGTH = { alone: 57, varying: 42, withComponent: 26, withField: 26 } as const;
+const MAX_TITLE_LENGTH = 70;
+/** A title keeps this much of a spec's name, however long its other words are. */
+const MIN_NAME_LENGTH = 26;
 
 function answerVariantOf(view: RunView, failures: readonly JudgedCase[], kind: FailureScope['kind']) {
   const isEmptyAnswer = (failure: JudgedCase): boolean => decisiveExchange(view, failure)?.reading.meaning.isEmpty === true;
+  if (kind === 'cache' && failures.every((failure) => cachedResponseOf(view, failure)?.isKnownLimit)) return 'cache-key';
   if (kind === 'provider-error' && failures.every(isEmptyAnswer)) return 'empty-answer';
   return kind === 'node' && failures.every((failure) => hasWrongAnswer(view, failure)) ? 'completions' : undefined;
 }
@@ -71,53 +75,43 @@ function factsOfScope(view: RunView, failures: readonly JudgedCase[], scope: Fai
   return scope === undefined || scope.kind === 'provider' ? answerFacts(view, failures) : [];
 }
 
-/** Returns the variant for a limit of the release that explains all these failures. */
-function knownLimitOf(view: RunView, failures: readonly JudgedCase[], scope: FailureScope | undefined) {
-  if (scope?.kind === 'cache') return failures.every((failure) => cachedResponseOf(view, failure)?.isKnownLimit) ? 'cache-key' : undefined;
-  return scope === undefined || scope.kind === 'provider' ? droppedPartOf(view, failures) : undefined;
-}
-
 /** A variant of the finding `spec-fails`, with the values of its texts. */
 interface Wording {
   readonly variant: string;
   readonly values: Readonly<Record<string, string>>;
 }
 
-function droppedFieldWording(view: RunView, failures: readonly JudgedCase[], name: string): Wording | undefined {
-  const fields = joinAllNames(droppedFieldsOf(view, failures));
-  return fields === '' ? undefined : { variant: 'dropped-field', values: { fields, name: shortened(name, MAX_NAME_LENGTH.withField) } };
-}
-
 function claimFor(view: RunView, failures: readonly JudgedCase[], scope: FailureScope | undefined, wording?: Wording): Claim {
   const [name = '', ...otherNames] = specNamesOf(failures);
-  const limit = knownLimitOf(view, failures, scope);
+  const clues = isCache(scope) ? [] : cluesOf(view, failures, scope === undefined || scope.kind === 'provider');
+  // A later variant overrides an earlier one, so the strongest clue comes last.
+  const clueVariants = clues.map(({ variant }) => variant).toReversed();
+  const clueValues = Object.fromEntries(clues.flatMap(({ values = {} }) => Object.entries(values)));
   const answerers = joinAllNames(unique(failures.flatMap((failure) => possibleAnswerers(view, failure))));
   const commonFields = {
-    facts: [...repeatFacts(view, failures), ...factsOfScope(view, failures, scope), ...factsOf(failures)],
+    facts: [
+      ...clues.flatMap(({ facts }) => facts),
+      ...repeatFacts(view, failures),
+      ...factsOfScope(view, failures, scope),
+      ...factsOf(failures),
+    ],
     next: nextCommand(view, failures),
     explains: failures,
     isHarmless: failures.every((testCase) => specOfCase(view, testCase)?.severity === 'warning'),
   };
   if (scope === undefined) {
-    const { variant, values } = droppedFieldWording(view, failures, name) ?? wording ?? {};
-    const finding = {
-      id: 'spec-fails',
-      variants: [limit ?? variant ?? (failures.some(failsSometimes) ? 'varies' : undefined)],
-      values: {
-        name: shortened(name, failures.some(failsSometimes) ? MAX_NAME_LENGTH.varying : MAX_NAME_LENGTH.alone),
-        answerers,
-        ...values,
-      },
-    } as const;
+    const variants = [wording?.variant ?? (failures.some(failsSometimes) ? 'varies' : undefined), ...clueVariants];
+    const unnamed = { id: 'spec-fails', variants, values: { name: '', answerers, ...wording?.values, ...clueValues } } as const;
+    const room = Math.max(MIN_NAME_LENGTH, MAX_TITLE_LENGTH - describeFinding(unnamed, []).title.length);
+    const finding = { ...unnamed, values: { ...unnamed.values, name: shortened(name, room) } };
     return makeClaim(RULE, { ...commonFields, finding, suspects: [{ factor: 'spec', level: name }] });
   }
-  const titleStart =
-    otherNames.length === 0 ? `Spec "${shortened(name, MAX_NAME_LENGTH.withComponent)}" fails` : `${otherNames.length + 1} specs fail`;
+  const titleStart = otherNames.length === 0 ? `Spec "${shortened(name, MIN_NAME_LENGTH)}" fails` : `${otherNames.length + 1} specs fail`;
   const { kind, suspects, rivals = [] } = scope;
   const finding = {
     id: 'spec-fails-on-component',
-    variants: [kind, answerVariantOf(view, failures, kind) ?? limit],
-    values: { specsFail: titleStart, answerers, anySuspect: suspects.map(({ level }) => level).join(' or ') },
+    variants: [kind, answerVariantOf(view, failures, kind), ...clueVariants],
+    values: { ...clueValues, specsFail: titleStart, answerers, anySuspect: suspects.map(({ level }) => level).join(' or ') },
   } as const;
   const claim = makeClaim(RULE, { ...commonFields, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });
   // Without its repeats, the finding would have named the spec.
@@ -138,15 +132,16 @@ export function claimsForFailedTests(view: RunView, isOpen: (testCase: JudgedCas
     const failures = tests.filter((testCase) => isFailedCase(testCase) && isOpen(testCase));
     return failures.length === 0 ? [] : scopesAcrossSpecs(view, failures, tests);
   });
-  return [...groupedBy(scoped, groupKeyOf).values()].map((group) => {
+  return [...groupedBy(scoped, groupKeyOf).values()].flatMap((group) => {
     const scopes = group.flatMap(({ scope }) => scope ?? []);
     // The scope `may-vary` rests only on a model's output or on timing, so any other scope is preferred.
     const scope = scopes.find(({ kind }) => kind !== 'may-vary') ?? scopes[0];
-    return claimFor(
-      view,
-      group.flatMap(({ failures }) => failures),
-      scope,
-    );
+    const failures = group.flatMap((scoped) => scoped.failures);
+    const claim = claimFor(view, failures, scope);
+    // A provider is not charged with a response that the node composed. Waivers and baselines may still name it.
+    const isOfNodes =
+      scope?.suspects.some(({ factor }) => factor === 'provider') && cluesOf(view, failures, true).some(({ isOfNode }) => isOfNode);
+    return isOfNodes ? claimsWithoutScope(view, failures).map((unscoped) => ({ ...unscoped, replaced: [claim] })) : claim;
   });
 }
 

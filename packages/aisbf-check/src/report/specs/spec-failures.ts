@@ -95,7 +95,9 @@ export function failureDetails(failure: SpecFailure, view: RunView, maxCommandLe
     targets: targetsOf(cases),
     frame: codeFrame(spec, at),
     fields: [
-      ...(reason === comparison ? [] : [['reason', oneLine(reason.replace(comparison, 'not as expected'), MAX_TEXT_LENGTH)] as const]),
+      ...(reason === comparison
+        ? []
+        : [['reason', oneLine(reason.replace(comparison, 'the expectation below was not met'), MAX_TEXT_LENGTH)] as const]),
       ...(expected === undefined ? [] : [['expected', oneLine(expected, MAX_TEXT_LENGTH)] as const]),
       ...receivedFields(cases),
       ...sentField(first, view),

@@ -1,3 +1,4 @@
+import { errorTextIn, innermostMessage } from '../../contracts/error-message.js';
 import type { ExchangeWithResponse } from '../../contracts/exchange.js';
 import { describeResponseBody } from '../../contracts/http-response.js';
 import { REJECTIONS } from '../../engine/chat/chat-result.js';
@@ -14,8 +15,10 @@ export interface StatusMismatch {
   readonly at: SourceLocation;
 }
 
-const describeResponse = ({ http, reading: { words } }: HttpExchange): string =>
-  words === '' ? String(http.status) : `${http.status}: ${words}`;
+function describeResponse({ http, reading }: HttpExchange): string {
+  const message = http.status < 400 ? reading.words : innermostMessage(errorTextIn(reading));
+  return message === '' ? String(http.status) : `${http.status}: ${message}`;
+}
 
 function resultCodeOf({ http: { status }, reading }: HttpExchange): SpecResult['code'] {
   if (reading.refusal !== undefined) return 'refused';
@@ -42,7 +45,8 @@ export function evaluateStatusOf(assertion: ExpectedOf<'status' | 'refused'>, ex
 function incompleteResponse({ http, request, reading: { meaning } }: HttpExchange): Mismatch | undefined {
   if (http.incomplete === true || http.undecodable === true) return mismatch('a whole response', describeResponseBody(http));
   if (request.chat === undefined || !matchesStatus(http.status, ['2xx'])) return undefined;
-  if (meaning.code !== 'completed') return mismatch('a completion', `${http.status}: ${meaning.detail}`);
+  if (meaning.code !== 'completed')
+    return mismatch('a completion', `${http.status}: ${innermostMessage(meaning.lastError ?? meaning.detail)}`);
   const isStream = http.headers['content-type']?.startsWith('text/event-stream') === true;
   return request.chat.stream === true && !isStream ? mismatch('a stream', describeResponseBody(http)) : undefined;
 }

@@ -1,3 +1,4 @@
+import { CLUE_ADVICE } from '../clue-advice.js';
 import type { FindingDefinition } from '../definition.js';
 import { ENDPOINT_CHECK, providerCallsTitle } from './wording.js';
 
@@ -23,6 +24,7 @@ export const providerDown = {
   firstCheck: ENDPOINT_CHECK,
   variants: {
     'with-error': NAMED_ERROR_VARIANT,
+    'not-called': { ...CLUE_ADVICE['not-called'], title: 'Rotations fail without a call to {suspects}', fix: null },
     // In the next 2 variants, only the responses of rotations name the failing provider. They come from several nodes, or from one.
     'named-by-rotations': {
       title: { one: 'Provider {suspect} fails on {count} nodes', several: 'Providers {suspects} fail on {count} nodes' },

@@ -25,16 +25,19 @@ export const providerRateLimits = {
 /** The default texts are for a used-up quota. The variants cover the other reasons for a rejection. */
 export const providerRejectsCalls = {
   id: 'provider-rejects-calls',
-  title: { one: 'The quota or credit at provider {suspect} is used up', several: 'The quota or credit at {suspects} is used up' },
+  title: { one: 'Provider {suspect} returns a quota or credit error', several: '{suspects} return a quota or credit error' },
   severity: 'error',
   layer: 'provider',
   symptom: null,
   fix: 'route-policy',
-  firstCheck: 'Look at the plan and billing of the account at {suspect}: waiting or sending less does not help.',
+  firstCheck: 'Compare the quoted error with the plan, billing and limits of the account at {suspect}.',
   variants: {
     model: {
-      title: { one: 'Provider {suspect} does not have the requested model', several: '{suspects} do not have the requested models' },
-      firstCheck: 'List the models of {suspect}, and name another one in routes and rotations.',
+      title: {
+        one: 'Provider {suspect} returns an error about the requested model',
+        several: '{suspects} return errors about the requested models',
+      },
+      firstCheck: 'List the models of {suspect} with the key that the nodes use, and compare them with those in routes and rotations.',
     },
     'not-found': {
       title: providerCallsTitle('fail with HTTP 404'),
@@ -115,7 +118,7 @@ export const providerUnavailable = {
     },
     cooldown: {
       title: 'Provider {suspect} is in cooldown on every node',
-      firstCheck: "Search the nodes' logs for the last errors from {suspect}: calls from applications failed before this run.",
+      firstCheck: "Search the nodes' logs for what began the cooldown of {suspect}, such as failed calls or a token limit.",
     },
   },
 } as const satisfies FindingDefinition;

@@ -10,12 +10,11 @@ import {
   isEmptyStream,
   isProviderError,
   mayHaveFailedAtProvider,
-  modelOfChat,
   neverCompletes,
   nodeOfChat,
   reachableBy,
 } from '../../facts/answerers.js';
-import { nodeListings } from '../../facts/node-listings.js';
+import { rotationsOfChat } from '../../facts/chat-members.js';
 import { isCompleted } from '../../facts/provider-calls.js';
 import { isBareServerError } from '../../facts/stated-error.js';
 import { isAttributed } from '../../locate/cases/attributed-claim.js';
@@ -25,18 +24,6 @@ import type { Claim } from '../../rule.js';
 import { failedAssertionOf } from '../../specs/equal-requests.js';
 import { isSpecClaim } from '../../specs/spec-claims.js';
 import { absorbing, type Law, replacing, suspectsOf, withFacts } from './law.js';
-
-/** Returns the rotations that a chat may use, as its node lists them. */
-function rotationsOf(view: RunView, chat: Exchange): readonly (readonly Member[])[] {
-  const model = view.ctx.contract.parseModel(modelOfChat(chat) ?? '');
-  const node = nodeOfChat(chat);
-  return nodeListings(view)
-    .filter((listings) => node === undefined || listings.node === node)
-    .flatMap(({ rotations, autoselects }) => {
-      const ids = model?.kind === 'autoselect' ? (autoselects.get(model.id)?.rotations ?? []) : [model?.id ?? ''];
-      return ids.map((id) => rotations.get(id) ?? []);
-    });
-}
 
 const hasFailedBefore = (view: RunView, provider: string, chat: Exchange): boolean =>
   chatsOf(view).some((other) => other.toMs <= chat.fromMs && isProviderError(other) && answerersOf(view, other).join() === provider);
@@ -50,7 +37,7 @@ function wasAnsweredBySpare(view: RunView, failure: JudgedCase, chat: Exchange, 
   const spares = answerersOf(view, chat);
   const weightIn = (members: readonly Member[], providers: readonly string[]): number =>
     Math.max(...members.filter((member) => providers.includes(member.provider)).map(({ weight = 1 }) => weight));
-  return rotationsOf(view, chat).some(
+  return rotationsOfChat(view, chat).some(
     (members) => Number.isFinite(weightIn(members, spares)) && weightIn(members, [provider]) > weightIn(members, spares),
   );
 }

@@ -144,7 +144,7 @@ describe('what the record knows', () => {
     const [finding, ...others] = findingsWith(betaFails(['aisbf-1', 'aisbf-2', 'aisbf-3'], inSuccess));
     expect(others).toEqual([]);
     expect(finding).toMatchObject({
-      title: 'The quota or credit at provider beta is used up',
+      title: 'Provider beta returns a quota or credit error',
       evidence: { quote: expect.stringContaining('Top up first.') },
     });
   });

@@ -1,0 +1,91 @@
+import type { Variant } from './definition.js';
+
+const droppedForOllama = <const Part extends string>(part: Part) =>
+  ({
+    firstCheck: `Nodes drop ${part} for the provider type ollama. Give {answerers} an OpenAI-compatible type and endpoint, or change the members of the route.`,
+  }) as const;
+
+const LIMIT_OF_PROVIDER = {
+  cause: 'The provider has a limit of its own, or the context is full',
+  check: 'the answer from its endpoint itself ends there too',
+} as const;
+
+/** Where to look first for each clue in a failed chat. */
+export const CLUE_ADVICE = {
+  'own-error': {
+    layer: 'node',
+    adviceFits: 'any',
+    firstCheck:
+      "Search a node's log for the quoted error. Then look for the policy or route that it names in aisbf.json, providers.json, rotations.json and autoselect.json.",
+  },
+  exception: {
+    layer: 'node',
+    adviceFits: 'any',
+    likely: [
+      { cause: 'This request and a setting of its route meet a defect of the release', check: 'a short chat on that route succeeds' },
+      { cause: "The nodes' image or packages are broken", check: 'they changed with the last deployment' },
+    ],
+    firstCheck: "Search a node's log for the quoted error. The lines before it say what the node was doing with the request.",
+  },
+  'not-called': {
+    layer: null,
+    adviceFits: 'any',
+    likely: [
+      { cause: 'The providers are disabled or in cooldown', check: 'GET /api/v1/providers/health says so' },
+      { cause: 'A token limit or content filter of the route leaves no member', check: 'look at its members in rotations.json' },
+    ],
+    firstCheck: "Read a node's log for one such chat. It says why the node passed over each provider.",
+  },
+  split: {
+    layer: 'node',
+    firstCheck:
+      'Compare the size of the request with max_request_tokens and default_max_request_tokens in rotations.json and providers.json. A node sends a larger request in parts.',
+  },
+  'cut-off': {
+    layer: null,
+    likely: [{ cause: 'The nodes add a limit from their files', check: 'it equals the number of tokens in the answer' }, LIMIT_OF_PROVIDER],
+    firstCheck: "Look for max_tokens and default_max_tokens in the nodes' providers.json, rotations.json and autoselect.json.",
+  },
+  'cut-off-with-limit': {
+    layer: null,
+    likely: [{ cause: 'max_tokens of the request is too low', check: 'the answer is complete with a higher one' }, LIMIT_OF_PROVIDER],
+    firstCheck:
+      "Raise max_tokens of the request. If the application sends none, look for max_tokens and default_max_tokens in the nodes' providers.json, rotations.json and autoselect.json.",
+  },
+  filtered: { firstCheck: 'Compare the prompt with the content filter of the account at {answerers}.' },
+  spare: {
+    likely: [
+      { cause: '{preferred} rejects or fails this request', check: "a node's log has its error" },
+      { cause: 'The nodes skip it for a cooldown, token limit or content filter', check: 'their log has no call to it' },
+    ],
+    firstCheck:
+      "Find out why {preferred} did not answer, although the route prefers it. Read a node's log for this chat, or send the request to that provider's own endpoint.",
+  },
+  'spare-after-error': {
+    firstCheck: 'Start with the quoted error for {preferred}. The route prefers that member, and a spare answered in its place.',
+  },
+  'failover-notice': {
+    firstCheck:
+      "Read in a node's log why the first member failed. If the application cannot take the notice, switch notify_on_failover off in rotations.json.",
+  },
+  'short-prompt': {
+    likely: [
+      { cause: 'The nodes condense the messages', check: 'the model has condense_context and a small context_size in their files' },
+      { cause: 'The provider cuts the prompt, or does not count all of it', check: 'its endpoint itself reports the same count' },
+    ],
+    firstCheck:
+      "Check whether the whole prompt reaches {answerers}. `aisbf-check reproduce --config` with the nodes' files shows what they send on.",
+  },
+  tools: droppedForOllama('tools'),
+  images: droppedForOllama('images'),
+  'dropped-field': {
+    likely: [
+      { cause: 'The model needs {fields}, which nodes drop', check: "the provider's answer is right only with it" },
+      { cause: 'The model, the prompt or the expectation does not fit', check: 'its answer is wrong both times' },
+    ],
+    firstCheck:
+      "Send the request to the provider's own endpoint, with and without {fields}. If that decides the result, ask for the same in the prompt or through a tool.",
+  },
+} as const satisfies Readonly<Record<string, Variant>>;
+
+export type ClueVariant = keyof typeof CLUE_ADVICE;

@@ -1,0 +1,85 @@
+import { expect, test } from 'vitest';
+import { completion, type Received, type Reply, runSpecs } from './scripted-cluster.js';
+
+const allow = ['spends'] as const;
+const providers = { alpha: { endpoint: null, type: 'openai' }, beta: { endpoint: null, type: 'openai' } };
+
+const spec = (model: string, fields = '', prompt = '') =>
+  `- { name: a, as: ops, chat: { model: "${model}", prompt: "which bird? ${prompt}"${fields} }, expect: { content: heron } }`;
+
+/** Nodes with the rotation `r`, on which every chat but that of the spec succeeds. */
+const nodes =
+  (answer: (model: string) => Reply, weightOfBeta = 1) =>
+  ({ method, url, body }: Received): Reply => {
+    if (method === 'POST') return body.includes('which bird?') ? answer(JSON.parse(body.toString()).model) : completion({ content: 'ok' });
+    const models = [
+      { name: 'large', provider_id: 'alpha', weight: 10, rate_limit: null },
+      { name: 'small', provider_id: 'beta', weight: weightOfBeta, rate_limit: null },
+    ];
+    return { json: url.startsWith('/api/rotations') ? { r: { model_name: 'r', models } } : { status: 'ok', providers } };
+  };
+
+const endsWith = (reason: string): Reply => ({
+  json: { choices: [{ message: { content: 'her' }, finish_reason: reason }], usage: { completion_tokens: 20 } },
+});
+const error = (detail: string): Reply => ({ status: 500, json: { detail } });
+const JSON_MODE = ', response_format: { type: json_object }';
+
+test.each([
+  ['with a cut-off answer', JSON_MODE, endsWith('length'), /^Look for max_tokens and default_max_tokens/],
+  ['with a cut-off answer', ', max_tokens: 20', endsWith('stop'), /^Raise max_tokens/],
+  ['with a filtered answer', '', endsWith('content_filter'), /content filter/],
+  ['after nodes split its request', '', completion({ content: '' }, { aisbf_chunked: true, aisbf_total_chunks: 3 }), /max_request_tokens/],
+  ['with an error of the nodes', '', error('400: Prompt blocked by local security policy'), /node's log/],
+])('a spec that fails %s blames no provider', async (seen, fields, reply, firstCheck) => {
+  const respond = nodes(() => reply);
+  const { document } = await runSpecs(spec('alpha/large', fields), respond, { allow, balancer: respond });
+  expect(document.findings).toMatchObject([
+    { title: `Spec "a" fails ${seen}`, culprits: [{ factor: 'spec' }], firstCheck: expect.stringMatching(firstCheck) },
+  ]);
+});
+
+test('a prompt that arrived shorter is a fact, and its causes are only likely', async () => {
+  const respond = nodes(() => completion({ content: 'no' }, { usage: { prompt_tokens: 9 } }));
+  const [finding] = (await runSpecs(spec('alpha/large', '', 'word '.repeat(98)), respond, { allow })).document.findings;
+  expect(finding).toMatchObject({ title: 'Spec "a" fails', likely: { length: 2 } });
+  expect(finding?.evidence.facts).toContain('the request had 100 words, but the response counts 9 prompt tokens');
+});
+
+test.each([
+  ['Spec "a" fails after a failover from alpha', 1, {}, 'alpha/large answered other chats of this run, but not this request'],
+  ['Spec "a" fails after an error with alpha', 1, { disambiguate: true }, 'Error code: 400 - No birds.'],
+  ['Spec "a" fails', 10, {}, 'answered by'],
+])('an answer of the second member gives: %s', async (title, weightOfBeta, options, fact) => {
+  const answer = (model: string): Reply =>
+    model === 'alpha/large'
+      ? error("Error code: 400 - {'error': {'message': 'No birds.'}}")
+      : completion({ content: 'no' }, { model: 'small-v2' });
+  const { document } = await runSpecs(spec('rotation:r'), nodes(answer, weightOfBeta), { allow, ...options });
+  expect(document.findings).toMatchObject([{ title }]);
+  expect(document.findings[0]?.evidence.facts.join()).toContain(fact);
+});
+
+test.each([
+  ['', /^The error names max_tokens, which the request does not contain/],
+  [', max_tokens: 99999', /^Compare the request/],
+])('an error about a field says whether the request had it (%s)', async (fields, firstCheck) => {
+  const respond = nodes(() => error('Error code: 400 - max_tokens is too large'));
+  const { document } = await runSpecs(spec('alpha/large', fields), respond, { allow });
+  expect(document.findings[0]?.firstCheck).toMatch(firstCheck);
+});
+
+test('a route whose member is not found is not called missing', async () => {
+  const respond = nodes(() => ({ status: 400, json: { detail: 'Rotation old not found' } }));
+  const { findings } = await runSpecs(spec('rotation:r'), respond, { allow });
+  expect(findings).toMatchObject([{ title: 'Route "r" refers to "old", which nodes do not find' }]);
+});
+
+test('a limit that rejects the first request is not blamed on the run', async () => {
+  const limited = { status: 429, headers: { 'retry-after': '3000' }, json: { error: 'Too many requests', retry_after: 3000 } };
+  const respond = ({ url }: Received): Reply => (url.startsWith('/api') ? limited : { json: { status: 'ok' } });
+  const { document } = await runSpecs(spec('alpha/large'), respond, { allow });
+  expect(document.findings).toMatchObject([
+    { title: 'Every node rate-limits the token of "ops" (HTTP 429)', fix: null, firstCheck: expect.stringContaining('already used up') },
+  ]);
+});
