@@ -7,7 +7,7 @@ const droppedForOllama = <const Part extends string>(part: Part) =>
 
 const LIMIT_OF_PROVIDER = {
   cause: 'The provider has a limit of its own, or the context is full',
-  check: 'the answer from its endpoint itself ends there too',
+  check: 'the reply from its endpoint itself ends there too',
 } as const;
 
 /** Where to look first for each clue in a failed chat. */
@@ -43,12 +43,12 @@ export const CLUE_ADVICE = {
   },
   'cut-off': {
     layer: null,
-    likely: [{ cause: 'The nodes add a limit from their files', check: 'it equals the number of tokens in the answer' }, LIMIT_OF_PROVIDER],
+    likely: [{ cause: 'The nodes add a limit from their files', check: 'it equals the number of tokens in the reply' }, LIMIT_OF_PROVIDER],
     firstCheck: "Look for max_tokens and default_max_tokens in the nodes' providers.json, rotations.json and autoselect.json.",
   },
   'cut-off-with-limit': {
     layer: null,
-    likely: [{ cause: 'max_tokens of the request is too low', check: 'the answer is complete with a higher one' }, LIMIT_OF_PROVIDER],
+    likely: [{ cause: 'max_tokens of the request is too low', check: 'the reply is complete with a higher one' }, LIMIT_OF_PROVIDER],
     firstCheck:
       "Raise max_tokens of the request. If the application sends none, look for max_tokens and default_max_tokens in the nodes' providers.json, rotations.json and autoselect.json.",
   },
@@ -59,10 +59,10 @@ export const CLUE_ADVICE = {
       { cause: 'The nodes skip it for a cooldown, token limit or content filter', check: 'their log has no call to it' },
     ],
     firstCheck:
-      "Find out why {preferred} did not answer, although the route prefers it. Read a node's log for this chat, or send the request to that provider's own endpoint.",
+      "Find out why {preferred} did not serve this request, although the route prefers it. Read a node's log, or run diagnose with --disambiguate to get its error.",
   },
   'spare-after-error': {
-    firstCheck: 'Start with the quoted error for {preferred}. The route prefers that member, and a spare answered in its place.',
+    firstCheck: 'Start with the quoted error for {preferred}. The route prefers that member, and a spare replied in its place.',
   },
   'failover-notice': {
     firstCheck:
@@ -80,11 +80,11 @@ export const CLUE_ADVICE = {
   images: droppedForOllama('images'),
   'dropped-field': {
     likely: [
-      { cause: 'The model needs {fields}, which nodes drop', check: "the provider's answer is right only with it" },
-      { cause: 'The model, the prompt or the expectation does not fit', check: 'its answer is wrong both times' },
+      { cause: 'The model needs {fields}, which nodes drop', check: "the provider's reply is right only with it" },
+      { cause: 'The model, the prompt or the expectation does not fit', check: 'its reply is wrong both times' },
     ],
     firstCheck:
-      "Send the request to the provider's own endpoint, with and without {fields}. If that decides the result, ask for the same in the prompt or through a tool.",
+      "Send the request to the provider's own endpoint, with and without {fields}. If that decides the result, get the same through the prompt or a tool.",
   },
 } as const satisfies Readonly<Record<string, Variant>>;
 

@@ -20,9 +20,9 @@ export const specFails = {
     'own-error': { ...CLUE_ADVICE['own-error'], title: failsWith('with an error of the nodes') },
     exception: { ...CLUE_ADVICE.exception, title: failsWith('with an exception in the nodes') },
     split: { ...CLUE_ADVICE.split, title: failsWith('after nodes split its request') },
-    'cut-off': { ...CLUE_ADVICE['cut-off'], title: failsWith('with a cut-off answer') },
-    'cut-off-with-limit': { ...CLUE_ADVICE['cut-off-with-limit'], title: failsWith('with a cut-off answer') },
-    filtered: { ...CLUE_ADVICE.filtered, title: failsWith('with a filtered answer') },
+    'cut-off': { ...CLUE_ADVICE['cut-off'], title: failsWith('with a cut-off reply') },
+    'cut-off-with-limit': { ...CLUE_ADVICE['cut-off-with-limit'], title: failsWith('with a cut-off reply') },
+    filtered: { ...CLUE_ADVICE.filtered, title: failsWith('with a filtered reply') },
     spare: { ...CLUE_ADVICE.spare, title: failsWith('after a failover from {provider}') },
     'spare-after-error': { ...CLUE_ADVICE['spare-after-error'], title: failsWith('after an error with {provider}') },
     'dropped-field': {

@@ -99,12 +99,12 @@ const earlyEnd: ClueReader = (failed) => {
   if (!isAboutAnswer(failed)) return undefined;
   const { http, request } = failed.chat;
   const reason = completionDetails(http).finishReason?.toLowerCase() ?? '';
-  if (reason === 'content_filter') return { variant: 'filtered', facts: ['the answer ended with finish_reason "content_filter"'] };
+  if (reason === 'content_filter') return { variant: 'filtered', facts: ['the reply ended with finish_reason "content_filter"'] };
   const tokens = reportedUsage(http).completionTokens;
   const limit = requestSchema.safeParse(request.body).data?.max_tokens ?? undefined;
   // A node reports `stop` for every answer of some provider types.
   if (!FINISH_REASONS_AT_LIMIT.includes(reason) && (limit === undefined || tokens !== limit)) return undefined;
-  const end = `the answer ended with finish_reason "${reason}"${tokens === undefined ? '' : ` after ${plural(tokens, 'token')}`}`;
+  const end = `the reply ended with finish_reason "${reason}"${tokens === undefined ? '' : ` after ${plural(tokens, 'token')}`}`;
   return limit === undefined
     ? { variant: 'cut-off', facts: [`${end}, and the request had no max_tokens`] }
     : { variant: 'cut-off-with-limit', facts: [`${end}, and the request had max_tokens ${limit}`] };
@@ -136,7 +136,7 @@ const answerOfSpare: ClueReader = (failed) => {
 
 const failoverNotice: ClueReader = ({ chat, missed }) =>
   chat.reading.meaning.failedOver && isAmong(TEXT, missed)
-    ? { variant: 'failover-notice', facts: ['the node reports a failover, and put its notice before the answer (notify_on_failover)'] }
+    ? { variant: 'failover-notice', facts: ['the node reports a failover, and put its notice before the reply (notify_on_failover)'] }
     : undefined;
 
 /** Some providers only estimate their usage, so a small difference means nothing. */
