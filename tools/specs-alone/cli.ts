@@ -30,7 +30,7 @@ interface Options {
 const outcomeSchema = z.object({
   exitCode: z.number(),
   findings: z.array(z.string()),
-  suspects: z.array(z.string()),
+  suspects: z.array(z.string()).readonly(),
   /** Whether the suspects and the exit code are those that the catalogue states for the fault. */
   isAsExpected: z.boolean(),
 });
