@@ -54,7 +54,7 @@ describe("README's file on a healthy cluster", () => {
   test('passes with a budget for the spec alone, and says what that left out', async () => {
     const { document } = await gate(readmeFile({ ...prefixes, budget: { completions: 3 } }));
     expect(document).toMatchObject({ exitCode: 0, tests: { declared: { passed: 3 } } });
-    expect(headlineOf(document)?.text).toContain('Nothing tested that the nodes use Redis, because the budget has no room');
+    expect(headlineOf(document)?.text).toContain('Nothing tested that the nodes use Redis, because the budget is too small');
   });
 
   test('is inconclusive with that budget if the cache is required', async () => {

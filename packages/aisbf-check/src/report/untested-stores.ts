@@ -91,11 +91,11 @@ export function isStoreUntested(view: RunView, check: string): boolean {
 
 function obstacleOf(view: RunView, check: string, store: Store): Obstacle {
   const cases = nodeCases(view, check);
-  if (cases.length === 0) return { why: `this run left out the check ${check}`, advice: 'run all checks' };
+  if (cases.length === 0) return { why: `this run skipped the check ${check}`, advice: 'run all checks' };
   const inClusterFile = store.obstacleIn(view.ctx);
   if (inClusterFile !== undefined) return inClusterFile;
   if (cases.some((testCase) => isOverBudget(view, testCase)))
-    return { why: 'the budget has no room for a chat on each node', advice: 'raise it to what --plan shows' };
+    return { why: 'the budget is too small for a chat on each node', advice: 'raise it to what --plan shows' };
   const setting = cases.map(({ verdict }) => verdict.data.missingSetting).find(isDeclarationName);
   if (setting !== undefined) return { why: 'the cluster file gives too little access', advice: `add ${declarationLabel(setting)}` };
   if (cases.some(({ verdict: { data } }) => data['chat'] !== undefined || data['because'] === 'would-trip-cooldown'))

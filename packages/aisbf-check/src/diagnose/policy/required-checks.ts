@@ -1,7 +1,7 @@
 import { needsSpecRoute } from '../../checks/spec-route-cases.js';
 import type { Check, CheckContext } from '../../engine/check.js';
 import { isSkippedForMissingSetting } from '../../engine/results.js';
-import { casesOfCheck, dataString } from '../../judge/result-queries.js';
+import { casesOfCheck, dataString, hasCode } from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Allowance, Effect } from '../../model/effect.js';
 import { SPECS_CHECK } from '../../model/spec.js';
@@ -106,7 +106,8 @@ export function isExcused(testCase: JudgedCase, view: RunView): boolean {
     return isOptional || (lacksPermission && !isRequired);
   }
   // The spec decides whether its route works. The report names what a check could not test on that route.
-  if (!isRequired && needsSpecRoute(view.ctx, testCase.cell)) return true;
+  const mayHideFault = hasCode(testCase, 'observer-failed', 'store-unreachable') || skipReason === 'interrupted';
+  if (!isRequired && !mayHideFault && needsSpecRoute(view.ctx, testCase.cell)) return true;
   const lacksDeclaration = isSkippedForMissingSetting(testCase.verdict);
   return lacksDeclaration && !isRequired && !testsDeclaredRoute(view, testCase);
 }
