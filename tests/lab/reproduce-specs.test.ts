@@ -81,13 +81,15 @@ test('writes a test for a large logged request that was held back because its ro
   const messages = [{ role: 'user', content: `{{name}} ${'a\n'.repeat(210_000)}` }];
   await workspace.write('logged.json', JSON.stringify({ model: 'beta/chat-model', messages, cache: false }));
   const { nodes, identities } = parse(lab.clusterFile);
-  const routes = [{ id: 'app', model: 'beta/chat-model', identities: ['ops'] }];
-  const specs = [{ name: 'logged', as: 'ops', chat: { file: 'logged.json' } }];
-  await workspace.write('small.yaml', stringify({ nodes: nodes.slice(0, 1), identities, routes, specs, allow: ['spends'] }));
+  const specs = [
+    { name: 'first', as: 'ops', chat: { model: 'beta/chat-model', prompt: 'Hello' } },
+    { name: 'logged', as: 'ops', chat: { file: 'logged.json' } },
+  ];
+  await workspace.write('small.yaml', stringify({ nodes: nodes.slice(0, 1), identities, specs, allow: ['spends'] }));
   await lab.upstreams.behave('beta', { kind: 'status', status: 401 });
   const gate = await workspace.runWith(lab.env, 'gate', '--quick', '--cluster', 'small.yaml', '--record', 'run.ndjson');
   await lab.reset();
-  expect(gate.stdout, gate.stderr).toContain('not sent');
+  expect(gate.stdout, gate.stderr).toMatch(/✗ first.*2 specs: 1 failed/s);
 
   const config = [join(lab.node('aisbf-1').home, '.aisbf')];
   const { stdout, stderr } = await reproduce('--config', ...config);

@@ -57,7 +57,7 @@ function describeAssumption({ rule, assumed, limit, changes }: AnsweredCall): st
   const lostTools = 'tools' in changes.fields && changes.fields['tools']?.to === undefined;
   const length = assumed?.tokens === undefined ? '' : `; the whole answer takes ${assumed.tokens} tokens, twice the recorded part`;
   const texts = {
-    expected: lostTools ? `returns the expected text, but can call no tool${length}` : `returns what the spec expects${length}`,
+    expected: lostTools ? `answers with a text, because it got no tools${length}` : `returns what the spec expects${length}`,
     cut: `stops at its limit of ${limit} tokens${length}`,
     'incomplete-prompt': 'cannot answer without the whole prompt',
     'unknown-model': 'returns 404, because neither the record nor providers.json has it as a chat model',

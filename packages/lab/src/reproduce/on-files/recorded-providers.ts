@@ -110,7 +110,10 @@ function failuresIn(chats: readonly RecordedChat[]): readonly RecordedProvider[]
   return Object.values(groupBy(chats.flatMap(callsOf), ({ member }) => JSON.stringify(member))).flatMap((calls) => {
     const ofSpecs = calls.filter(({ condition }) => condition.contains !== undefined);
     const byPrompt = Object.values(groupBy(ofSpecs, ({ condition }) => JSON.stringify(condition)));
-    return ruleFor(calls) ?? byPrompt.flatMap((alike) => ruleFor(alike, alike[0]?.condition) ?? []);
+    const outage = ruleFor(calls);
+    // That a provider rejects the request of one spec says nothing about other requests.
+    if (outage !== undefined && (ofSpecs.length < calls.length || !dependsOnRequest(outage.response))) return outage;
+    return byPrompt.flatMap((alike) => ruleFor(alike, alike[0]?.condition) ?? []);
   });
 }
 

@@ -1,6 +1,6 @@
 import process from 'node:process';
 import type { RunView } from 'aisbf-check';
-import { difference, intersection, isEqual, omit, uniq } from 'es-toolkit';
+import { difference, intersection, isEqual, omit, partition, uniq } from 'es-toolkit';
 import type { NodeKindName } from '../../lab-options.js';
 import type { Assumptions } from '../../replay/replay.js';
 import { type LabSpec, routesOfNode } from '../../spec/spec.js';
@@ -43,8 +43,10 @@ function failuresOfSpecs({ recorded, failedSpecs }: ReproductionPlan): RecordedR
     (testCase.verdict.status === 'fail' || isUnsent(testCase)) &&
     failedSpecs.some(({ name }) => name === testCase.cell.part);
   const findings = recorded.findings.flatMap(({ finding, failures, ...all }): readonly RecordedFinding[] => {
-    const cases = all.cases.filter(isRun);
-    const ids = cases.map(({ id }) => id);
+    const [unsent, sent] = partition(all.cases.filter(isRun), isUnsent);
+    const cases = [...sent, ...unsent];
+    // A spec that was held back might have passed, so it decides the outcome only if no spec was sent.
+    const ids = (sent.length > 0 ? sent : unsent).map(({ id }) => id);
     return cases.length === 0 ? [] : [{ finding, isMain: true, cases, failures: failures.filter(({ id }) => ids.includes(id)) }];
   });
   return { findings, passed: recorded.passed, checks: [SPECS_CHECK], failingChecks: [SPECS_CHECK] };
@@ -155,7 +157,8 @@ export async function reproduceOnFiles(
   const best = replay === undefined ? plain : judgeFiles(view, recorded, await runTrial(lab, { ...setup, replay, replayed }, recorded));
 
   const missing = missingIn(recorded, best);
-  const shown = specNamesOf(difference(failed, missing));
+  const failedInLab = (best.view?.cells ?? []).filter(({ verdict }) => verdict.status === 'fail');
+  const shown = intersection(specNamesOf(difference(failed, missing)), specNamesOf(failedInLab));
   const models = modelsInUse(files, [...calls, ...(best.calls ?? [])]);
   const data = clusterWith(forRequestsAsReceived(rules, best.calls ?? []), { models, cutAnswers }, shown);
   // A test that needs released nodes must not pass on a machine that has only fake ones.
