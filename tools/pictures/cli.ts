@@ -76,7 +76,7 @@ async function makePictures(root: string): Promise<void> {
     await screenshot(pathToFileURL('reports/report.html').href, '1160,1200', join(root, 'docs/images/report.png'));
     await execa(process.execPath, [join(root, 'scripts/allure-pages.mjs'), join(folder, 'reports')]);
     const page = `${pathToFileURL('reports/allure-report/shop/index.html')}#${anchorOfFailedSpec('reports/allure-results/shop')}`;
-    await screenshot(page, '1160,760', join(root, 'docs/images/allure.png'));
+    await screenshot(page, '1160,900', join(root, 'docs/images/allure.png'));
   } finally {
     process.chdir(root);
     rmSync(folder, { recursive: true, force: true });
