@@ -1,4 +1,8 @@
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { allChecks } from '../../../packages/aisbf-check/src/checks/registry.js';
+import { readRecord } from '../../../packages/aisbf-check/src/record/reader.js';
+import { assessOnItsDay } from '../../../packages/aisbf-check/src/run/assess.js';
 import { completion, type Reply, runSpecs } from './scripted-cluster.js';
 
 const SPENDS = { allow: ['spends'] } as const;
@@ -51,4 +55,12 @@ test.each([
     SPENDS,
   );
   expect(findings).toMatchObject(expected);
+});
+
+// Released nodes gave this record. Their provider had failed before the run, so the error of the spec began its cooldown.
+test('chats that meet the cooldown after a rejected spec go under that spec, and not under the balancer', async () => {
+  const record = await readRecord(join(import.meta.dirname, 'cooldown-after-spec.ndjson.gz'));
+  const { findings } = assessOnItsDay(record, allChecks).document;
+  expect(findings).toMatchObject([{ id: 'spec-fails-on-component', culprits: [{ level: 'beta' }] }]);
+  expect(findings[0]?.evidence.facts).toContain('2 later chats failed because nodes then skipped beta');
 });

@@ -44,7 +44,7 @@ function wasAnsweredBySpare(view: RunView, failure: JudgedCase, chat: Exchange, 
 
 const hasNoSuspect = ({ finding }: Claim): boolean => finding.culprits.every(({ factor }) => factor === 'spec');
 
-type Link = 'same-error' | 'spare' | 'crash';
+type Link = 'same-error' | 'spare' | 'crash' | 'cooldown';
 
 /** Says how a failure follows from a claim against a provider, if it does. */
 function linkTo(view: RunView, cause: Claim, effect: Claim, failure: JudgedCase): Link | undefined {
@@ -53,6 +53,11 @@ function linkTo(view: RunView, cause: Claim, effect: Claim, failure: JudgedCase)
   const isOnSuspects = (one: Exchange): boolean => nodes.length === 0 || nodes.includes(nodeOfChat(one) ?? nodes[0] ?? '');
   if (chat === undefined || !isOnSuspects(chat)) return undefined;
   const providers = suspectsOf(cause, 'provider').filter((provider) => reachableBy(chat).includes(provider));
+  const { skippedProviders = [] } = chat.reading.meaning;
+  const isCoolingDown = (provider: string): boolean => providers.includes(provider) && hasFailedBefore(view, provider, chat);
+  if (skippedProviders.length > 0 && skippedProviders.every(isCoolingDown)) return 'cooldown';
+  // An error that only a spec gets explains no other failure, apart from the cooldown that it began.
+  if (isSpecClaim(cause)) return undefined;
   if (providers.some((provider) => wasAnsweredBySpare(view, failure, chat, provider))) return 'spare';
   const effectKeys = new Set(casesWithIds(view, effect.explains).flatMap(({ verdict }) => verdict.evidence.slice(0, 1)));
   const errors = chatsOf(view).filter(
@@ -81,16 +86,17 @@ function factsOf(view: RunView, cause: Claim, failuresBy: (link: Link) => readon
   const crashFacts = errorResponseFacts(view, crashes).map(
     (fact) => `${plural(crashes.length, 'more chat')} that may reach ${providers} failed; ${fact}`,
   );
-  return unique([...spareFacts, ...crashFacts]);
+  const refused = failuresBy('cooldown').length;
+  const cooldownFacts = refused === 0 ? [] : [`${plural(refused, 'later chat')} failed because nodes then skipped ${providers}`];
+  return unique([...spareFacts, ...crashFacts, ...cooldownFacts]);
 }
 
 function withCauseOf(view: RunView, claims: readonly Claim[], effect: Claim): readonly Claim[] {
   const failures = casesWithIds(view, effect.explains).filter(isFailedCase);
-  if (failures.length === 0) return claims;
+  if (failures.length === 0 || !claims.includes(effect)) return claims;
   const cause = claims.find(
     (claim) =>
       claim !== effect &&
-      !isSpecClaim(claim) &&
       suspectsOf(claim, 'provider').length > 0 &&
       failures.every((failure) => linkTo(view, claim, effect, failure) !== undefined),
   );
