@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { completion, type Reply, runSpecs } from './scripted-cluster.js';
+import { completion, type Reply, type Respond, runSpecs } from './scripted-cluster.js';
 
 const TOOLS = ['book', 'refund', 'mail'].map((name) => ({ type: 'function', function: { name, parameters: { type: 'object' } } }));
 const CHAT = `as: ops, chat: { model: beta/m, prompt: Hi, tools: ${JSON.stringify(TOOLS)} }`;
@@ -48,4 +48,14 @@ test('a baseline covers fewer conditions in another order, and one without condi
   const older = findings.map((finding) => ({ ...finding, unmet: [{ spec: 'page', expectation: 'body' }] }));
   const other = await runSpecs(fileWith('a, b, c'), () => ({ text: 'a b' }), { baseline: { name: 'monday', findings: older } });
   expect([fewer.exitCode, other.exitCode]).toEqual([0, 0]);
+});
+
+test('a baseline of a broken node covers a request of the balancer that meets that node', async () => {
+  const file = `- { name: page, ${PAGE}, expect: { json: { colour: red } } }`;
+  const page = (colour: string): Reply => ({ json: { colour } });
+  const nodes: Respond = ({ node }) => page(node === 'n3' ? 'blue' : 'red');
+  const monday = await runSpecs(file, nodes, { balancer: () => page('red') });
+  const baseline = { name: 'monday', findings: monday.document.findings, view: monday.view };
+  const today = await runSpecs(file, nodes, { balancer: () => page('blue'), baseline });
+  expect([monday.exitCode, today.exitCode]).toEqual([1, 0]);
 });

@@ -325,3 +325,15 @@ it.each([
 ])('the hint for %s does not mean the opposite', (keys, hint) => {
   expect(() => stepOf(`${CHAT}, expect: { ${keys} }`)).toThrow(hint);
 });
+
+it.each([
+  ['a tool call', calling(['get', {}]), PASS],
+  ['an empty completion', chat({ content: '' }), /^warn.*is empty/],
+])('a ban on content warns only if the reply has nothing at all, given %s', (_, response, outcome) => {
+  expect(outcomeOf(stepOf(`${CHAT}, expect: { content: { not: { contains: sorry } } }`), response)).toMatch(outcome);
+});
+
+it('a field whose name only contains "not" is compared as a value', () => {
+  const step = stepOf('request: GET /, expect: { json: { item: { annotation: 1 } } }');
+  expect(outcomeOf(step, http({ item: { annotation: 1 } }))).toMatch(PASS);
+});
