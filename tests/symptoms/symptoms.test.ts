@@ -2,7 +2,7 @@
 import { startLab } from 'aisbf-check/lab';
 import { expect, test } from 'vitest';
 import { askStagingThenProduction, callTwoEndpoints, sendSixChats, tryNewTokenOnEachNode } from './support/application.js';
-import { engine, loadScenario, runGate, runSpecs } from './support/scenario.js';
+import { engine, injectFault, loadScenario, runGate, runSpecs } from './support/scenario.js';
 
 const SYMPTOMS = [
   {
@@ -39,7 +39,7 @@ for (const { file, application, broken, repaired } of SYMPTOMS) {
     await using lab = await startLab({ engine, nodes: scenario.nodes, nodeKind: scenario.nodeKind });
 
     // Break it, and see the symptom as an application does.
-    const fault = await lab.inject(scenario.faultName);
+    const fault = await injectFault(lab, scenario.faultName);
     expect(await application(lab)).toEqual(broken);
 
     // The gate is red: the right specs fail on the right nodes, and the finding names the cause.

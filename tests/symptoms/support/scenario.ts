@@ -6,6 +6,7 @@ import { readScenario, type Scenario } from 'aisbf-check/lab/scenarios';
 import { sortBy } from 'es-toolkit';
 import { expect } from 'vitest';
 import { dockerEngine } from '../../../packages/lab/src/docker/docker-engine.js';
+import { findFault } from '../../../packages/lab/src/faults/find-fault.js';
 import { specResultsOf, toScenarioFinding } from '../../../packages/lab/src/scenarios/differences.js';
 import { prepareRun } from '../../../packages/lab/src/scenarios/scenario-lab.js';
 import { runUntilNotBusy, scenarioSeed } from '../../diagnosis/clusters/diagnose-lab.js';
@@ -45,6 +46,12 @@ export async function loadScenario(file: string) {
     faultName,
     failedSpecs,
   } as const;
+}
+
+/** Injects a fault that is given as `ID:TARGET`. */
+export function injectFault(lab: Lab, name: string) {
+  const { fault, target } = findFault(name, lab.spec);
+  return lab.inject(fault, target ? { on: target } : {});
 }
 
 const summarize = ({ view, document }: RunChecksResult) => ({
