@@ -38,7 +38,7 @@ it('a history of an earlier version has the same series and findings', () => {
   expect(store.series().map(({ id, runs }) => [id, runs])).toEqual([['example', 3]]);
   expect(historyText(historyOf(store, 'example', '') ?? expect.fail())).toBe(
     'example: 3 runs from 2026-12-24 to 2026-12-24, the last ended with exit code 0\n' +
-      'RESOLVED  error    aisbf-2 does not use the shared database  (2026-12-24 to 2026-12-24, 2 runs)\n',
+      'RESOLVED  error    aisbf-2 does not use the shared database  (seen in 2 runs from 2026-12-24 to 2026-12-24)\n',
   );
 });
 
