@@ -25,8 +25,10 @@ export interface CheckContext {
   readonly legacyWrites?: true;
   /** Set for the record of an older version, which sent no stream to a route that has an Ollama provider as a spare. */
   readonly legacyStreams?: true;
-  /** Set for the record of an older version, which limited every chat, and streamed every direct route. Its quick runs were brief. */
-  readonly legacyChats?: { readonly areBrief: boolean };
+  /** Set for the record of an older version, which limited every chat, and streamed every direct route. */
+  readonly legacyChats?: true;
+  /** Set in a quick run. With `legacyChats`, a built-in chat then has a lower limit, unless its answer is judged. */
+  readonly briefChats?: true;
   /**
    * Set in a quick run until a chat fails. One control chat for each provider then serves all nodes, and the chat of one of these specs may
    * count as the call of a route.

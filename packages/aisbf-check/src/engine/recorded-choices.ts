@@ -18,7 +18,7 @@ interface PlannedCases {
   readonly sharesChats?: boolean;
 }
 
-type Choices = Pick<CheckContext, 'soleCallers' | 'legacyStreams' | 'legacyChats' | 'sharedChats'>;
+type Choices = Pick<CheckContext, 'soleCallers' | 'legacyStreams' | 'legacyChats' | 'briefChats' | 'sharedChats'>;
 
 const specNamesIn = ({ cells }: PlannedCases): ReadonlySet<string> =>
   new Set(cells.flatMap(({ check, part }) => (check === SPECS_CHECK ? (part ?? []) : [])));
@@ -28,7 +28,8 @@ export function recordedChoices({ probes = 1, quick }: Start, planned: PlannedCa
   return {
     ...omitUndefined({ soleCallers: planned && soleCallersIn(planned) }),
     ...(probes < 2 && { legacyStreams: true }),
-    ...(probes < 3 && { legacyChats: { areBrief: probes === 2 && quick === true } }),
+    ...(probes < 3 && { legacyChats: true }),
+    ...(probes >= 2 && quick === true && { briefChats: true }),
     ...(planned?.sharesChats === true && { sharedChats: { specs: specNamesIn(planned) } }),
   };
 }

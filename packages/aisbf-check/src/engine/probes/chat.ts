@@ -109,7 +109,7 @@ export function tokenLimitOf(
 ): number | undefined {
   if (ctx.legacyChats === undefined) return ctx.cluster.limits.maxAnswerTokens;
   const { usual, brief } = LEGACY_MAX_TOKENS;
-  if (!ctx.legacyChats.areBrief || stream === true || prompt !== undefined) return usual;
+  if (ctx.briefChats !== true || stream === true || prompt !== undefined) return usual;
   return routesByModel(ctx)[modelName(model)]?.some((route) => judgesAnswer(ctx.cluster, route)) ? usual : brief;
 }
 
