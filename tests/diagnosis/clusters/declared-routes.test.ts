@@ -172,7 +172,7 @@ describe('a declared stream', () => {
     expect(inconclusive).toMatchObject([
       {
         check: 'streaming',
-        reason: expect.stringMatching(/0\.99\.87 .* Ollama .* cooldown/),
+        reason: expect.stringMatching(/0\.99\.87, .* Ollama .* cooldown/),
         hint: expect.stringContaining('forceStream: true'),
       },
     ]);

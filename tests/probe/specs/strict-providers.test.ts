@@ -37,7 +37,8 @@ test.each([
   ['routes: [{ id: a, model: alpha/m, forceStream: true }]', true],
   ['routes: [alpha/m]\nrequire: [streaming]', true],
 ])('%j is streamed: %s', async (clusterKeys, isStreamed) => {
-  const { chats } = await run(spec({ prompt: 'hi' }), { checks: [routeMatrix, streaming], clusterKeys });
+  // Without `skipped`, the list would count as `--check streaming`, which accepts any stream.
+  const { chats } = await run(spec({ prompt: 'hi' }), { checks: [routeMatrix, streaming], skipped: [], clusterKeys });
   expect(chats.length).toBeGreaterThan(0);
   expect(chats.some((chat) => chat.stream)).toBe(isStreamed);
 });
