@@ -20,7 +20,7 @@ function innocentOf(view: RunView, claims: readonly Claim[], factor: Kind): Susp
   return level === undefined || tested.length < 2 ? undefined : { factor, level };
 }
 
-/** What the verifier said of a claim whose blame was moved to an innocent component. */
+/** The decision of the verifier on a claim whose blame was moved to an innocent component. */
 export interface PlantedBlame {
   readonly finding: string;
   readonly kind: Kind;

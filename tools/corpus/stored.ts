@@ -26,7 +26,7 @@ export interface Said {
   readonly wrong: readonly string[];
   /** The comma-separated `CHECK CODE` of the failing test cases, for records with one fault. It is never compared: `reproduce` ranks faults by it. */
   readonly fails?: string | undefined;
-  /** What the verifier said of planted blame. It is counted, and not stored. */
+  /** The decision of the verifier on planted blame. It is counted, and not stored. */
   readonly planted?: readonly PlantedBlame[];
   /** The findings in full: every text, and the test cases that each explains. */
   readonly snapshot: readonly string[];

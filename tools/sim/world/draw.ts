@@ -26,7 +26,7 @@ export interface Shape {
   readonly serialModels: boolean;
   /** `limits.perNode`, if the cluster file raises it. */
   readonly perNode: number | undefined;
-  /** What the first member of the rotation rejects. Applications send nothing of that kind. */
+  /** The kind of request that the first member of the rotation rejects. Applications send nothing of that kind. */
   readonly firstMember: Dialect;
   /** The gate's `--timeout`, if it is not the default. */
   readonly timeoutMs?: number;

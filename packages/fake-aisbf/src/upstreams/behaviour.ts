@@ -73,7 +73,7 @@ export const upstreamRequestSchema = z.object({
   model: z.string().nullable(),
   /** The keys of its JSON body, which show what a node passed on. */
   fields: z.array(z.string()),
-  /** Its JSON body. Only the last 100 requests keep theirs. */
+  /** The JSON body of the request. Only the last 100 requests keep theirs. */
   body: z.unknown().optional(),
   /** Milliseconds since the epoch. */
   at: z.number(),

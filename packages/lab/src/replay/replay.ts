@@ -38,7 +38,7 @@ export const providerRuleSchema = z.strictObject({
   model: z.string().optional(),
   stream: z.boolean().optional(),
   contains: z.string().optional(),
-  /** What the node had changed in the request that got this response. Without it, the response holds for any request. */
+  /** The changes that the node made to the request that got this response. Without them, the response holds for any request. */
   changes: requestChangesSchema.optional(),
   /** The record shows that the provider was passed over, but not its response. */
   isInferred: z.literal(true).optional(),

@@ -31,7 +31,7 @@ interface RecordedChat {
   readonly tiers: readonly (readonly Member[])[];
 }
 
-/** What a member did with a chat. Without a response, it answered. */
+/** The outcome of a chat at one member. Without a response, the member answered. */
 interface MemberCall extends Pick<RecordedProvider, 'isInferred'> {
   readonly member: Member;
   readonly condition: RecordedChat['condition'];
