@@ -10,6 +10,7 @@ import {
 } from '../../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { isBlockedByOtherFailure } from '../../facts/consequences.js';
+import { providerControlsOf } from '../../facts/controls.js';
 import { cacheCasesBlockedByRedis, casesDelayedByStore, casesDelayedOrBlockedByStore, unresponsiveStoreOf } from '../../facts/look-ups.js';
 import { timedOut } from '../../facts/node-states.js';
 import { isAccessError, isRedisClusterError, storeErrorMatches } from '../../facts/store-errors.js';
@@ -38,6 +39,9 @@ function isLateEverywhere(view: RunView): boolean {
   const countDistinct = (kind: 'node' | 'provider'): number => new Set(late.flatMap(({ factors }) => factors[kind] ?? [])).size;
   return countDistinct('provider') > 1 && countDistinct('node') === probedNodesOf(view).length;
 }
+
+const hasUnansweredControl = (view: RunView): boolean =>
+  providerControlsOf(view).some(({ outcome }) => typeof outcome === 'object' && outcome.code === 'no-answer');
 
 function waitingNodesFact(view: RunView): string | undefined {
   const late = casesDelayedByStore(view);
@@ -100,7 +104,7 @@ export const cacheUnreachable = {
       title: 'The shared Redis times out',
     },
     'from-here': {
-      when: ({ view }) => casesDelayedByStore(view).length === 0,
+      when: ({ view }) => casesDelayedByStore(view).length === 0 && !hasUnansweredControl(view),
       title: 'The shared Redis is unreachable from here',
       likely: UNREACHABLE_CAUSES,
     },

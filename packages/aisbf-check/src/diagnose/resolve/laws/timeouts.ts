@@ -6,6 +6,7 @@ import type { JudgedCase, RunView } from '../../../judge/run-view.js';
 import { makeClaim } from '../../claims/make-claim.js';
 import { chatsOf, decisiveChat, nodeOfChat, reachableBy } from '../../facts/answerers.js';
 import { sentExchanges } from '../../facts/expectation.js';
+import { isSlowOrTimedOut } from '../../facts/look-ups.js';
 import { passesOnSomeNode } from '../../facts/node-comparisons.js';
 import { timedOut, unreachableNodes } from '../../facts/node-states.js';
 import { isCompleted } from '../../facts/provider-calls.js';
@@ -41,28 +42,37 @@ function suspectsStallingStore(view: RunView, claim: Claim): boolean {
   );
 }
 
-/** True if every node has responded to something and has let something time out. */
-function doAllNodesTimeOut(view: RunView): boolean {
-  const nodes = new Set(timeoutsIn(view).map(({ request }) => request.factors.node));
+/** True if every node has responded to something, and has let something time out or exceed its latency limit. */
+function areAllNodesDelayed(view: RunView): boolean {
+  const slowCases = view.cells.filter((testCase) => failedWith(testCase, 'too-slow'));
+  const nodes = new Set([...timeoutsIn(view).map(({ request }) => request.factors.node), ...slowCases.map(({ cell }) => cell.node)]);
   return probedNodesOf(view).every((node) => nodes.has(node) && !unreachableNodes(view).has(node));
 }
 
 const stallingStoreIn = (view: RunView, claims: readonly Claim[]): Claim | undefined =>
   claims.find((claim) => suspectsOf(claim, 'store').length > 0 && !isAttributed(claim) && suspectsStallingStore(view, claim));
 
-/** While a store hangs or is slow, and requests time out on every node, time-outs are no evidence against anything else behind the balancer. */
+/** A claim against a provider may rest on control chats alone, which are no test cases. */
+const failedChatsOfSuspects = (view: RunView, claim: Claim): readonly Exchange[] =>
+  chatsOf(view).filter((chat) => suspectsOf(claim, 'provider').includes(chat.request.factors.provider ?? '') && !isCompleted(chat));
+
+/** While a store hangs or is slow, and requests are delayed on every node, delays are no evidence against anything else behind the balancer. */
 function withStoreAsCause(view: RunView, claims: readonly Claim[]): readonly Claim[] {
   const candidates = claims.filter((claim) => suspectsOf(claim, 'entry').length === 0);
   const store = stallingStoreIn(view, candidates);
-  if (store === undefined || !doAllNodesTimeOut(view)) return claims;
+  if (store === undefined || !areAllNodesDelayed(view)) return claims;
   const lostKeys = new Set(timeoutsIn(view).map(({ request }) => request.key));
-  const hasTimedOut = (failure: JudgedCase): boolean => timedOut(failure) || failure.verdict.evidence.some((key) => lostKeys.has(key));
+  const isDelayed = (failure: JudgedCase): boolean =>
+    isSlowOrTimedOut(failure) || failure.verdict.evidence.some((key) => lostKeys.has(key));
   const effects = candidates.filter((claim) => {
-    const failures = failuresOf(view, claim);
     const isOtherStore = !isAttributed(claim) && suspectsOf(claim, 'store').length > 0;
-    return !isOtherStore && failures.length > 0 && failures.every(hasTimedOut);
+    if (isOtherStore) return false;
+    const failures = failuresOf(view, claim);
+    if (failures.length > 0) return failures.every(isDelayed);
+    const controls = failedChatsOfSuspects(view, claim);
+    return controls.length > 0 && controls.every(({ request }) => lostKeys.has(request.key));
   });
-  return effects.length === 0 ? claims : under(claims, store, effects, 'requests to every node timed out too');
+  return effects.length === 0 ? claims : under(claims, store, effects, 'requests to every node were slow or timed out too');
 }
 
 const stoodStillFor = (view: RunView, claim: Claim, failures: readonly JudgedCase[]): boolean =>
@@ -151,10 +161,7 @@ function waitedBehind(view: RunView, chat: Exchange | undefined, providers: read
 /** A node goes on waiting for a provider after its client has given up. The chats behind that one say nothing about their own provider. */
 function withBlockingProviderAsCause(view: RunView, claims: readonly Claim[], claim: Claim): readonly Claim[] {
   if (!suspectsOnly(claim, 'provider') && !suspectsOnly(claim, 'spec')) return claims;
-  const chats = [
-    ...failuresOf(view, claim).map((failure) => decisiveChat(view, failure)),
-    ...chatsOf(view).filter((chat) => suspectsOf(claim, 'provider').includes(chat.request.factors.provider ?? '') && !isCompleted(chat)),
-  ];
+  const chats = [...failuresOf(view, claim).map((failure) => decisiveChat(view, failure)), ...failedChatsOfSuspects(view, claim)];
   if (chats.length === 0 || chats.some((chat) => chat?.lost === undefined)) return claims;
   const cause = claims.find((other) => other !== claim && chats.every((chat) => waitedBehind(view, chat, suspectsOf(other, 'provider'))));
   return cause === undefined
