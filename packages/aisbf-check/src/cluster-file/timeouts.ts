@@ -37,7 +37,9 @@ export const nonChatTimeouts = memoizePerObject(
   (limits: Limits): Timeouts => buildTimeouts((key) => ({ ms: limits[key], key: `limits.${key}` })),
 );
 
-export const specTimeouts = (ms: number): Timeouts => buildTimeouts(() => ({ ms, key: 'timeoutMs of the spec' }));
+const SPEC_KEY = 'timeoutMs of the spec';
+
+export const specTimeouts = (ms: number): Timeouts => buildTimeouts(() => ({ ms, key: SPEC_KEY }));
 
 /** A program may also change a limit after loading the file, so any non-default value counts too. */
 export function isDeclared(limits: Limits, key: TimeoutKey): boolean {
@@ -49,7 +51,7 @@ export function isDeclared(limits: Limits, key: TimeoutKey): boolean {
 function routeTimeout(limits: Limits, key: TimeoutKey, route: Route | undefined): Timeout {
   const fromLimits = nonChatTimeouts(limits)[key];
   const maxLatencyMs = route?.expect.maxLatencyMs;
-  const routeKey = 'routes[].timeoutMs';
+  const routeKey = route === undefined || route.isFromSpecs ? SPEC_KEY : 'routes[].timeoutMs';
   const fromRoute = route?.timeoutMs === undefined ? undefined : { ms: route.timeoutMs, key: routeKey };
   if (maxLatencyMs !== undefined && limits.declaredTimeouts !== undefined)
     return longer(fromRoute ?? fromLimits, { ms: maxLatencyMs + LATENCY_MARGIN_MS, key: 'routes[].expect.maxLatencyMs' });

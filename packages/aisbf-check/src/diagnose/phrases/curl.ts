@@ -2,6 +2,7 @@ import type { Cluster } from '../../cluster-file/cluster.js';
 import { curlProxy } from '../../cluster-file/proxy-arguments.js';
 import { type TargetAddress, targetAddressOf } from '../../cluster-file/target-address.js';
 import { chatTimeouts, nonChatTimeouts } from '../../cluster-file/timeouts.js';
+import { routesOf } from '../../engine/declared-routes.js';
 import type { Bearer, FormValue, HttpRequest } from '../../model/probe-request.js';
 import { holdsRedacted } from '../../model/redacted.js';
 import type { Secret } from '../../model/secret.js';
@@ -97,7 +98,8 @@ export function curlCommandFor(
   if (address === undefined || needsFileOrSecret(request)) return undefined;
   const target = curlTarget(address, request.path, cluster);
   const output = statusOnly ? "-o /dev/null -w '%{http_code}\\n'" : '-i';
-  const { requestTimeoutMs } = request.chat === undefined ? nonChatTimeouts(cluster.limits) : chatTimeouts(cluster.limits, cluster.routes);
+  const { requestTimeoutMs } =
+    request.chat === undefined ? nonChatTimeouts(cluster.limits) : chatTimeouts(cluster.limits, routesOf({ cluster }));
   const timeoutMs = request.step?.timeoutMs ?? requestTimeoutMs.ms;
   const words = ['curl', '-sS', output, '--max-time', String(Math.ceil(timeoutMs / 1000)), ...target.words];
   if (compressed) words.push('--compressed');

@@ -3,13 +3,13 @@ import { chatTimeouts, nonChatTimeouts, specTimeouts, type Timeouts } from '../.
 import { memoizePerObject } from '../../model/once.js';
 import type { HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
-import { specRouteTo } from '../declared-routes.js';
+import { routesOf, specRouteTo } from '../declared-routes.js';
 import { modelName, routesByModel } from './chat.js';
 
 const timeoutsByModel = memoizePerObject((ctx: CheckContext) => {
   const { cluster, contract } = ctx;
   // A model that no route names is being tested as a member of a rotation, and any route may depend on it.
-  const timeoutsOfAllRoutes = chatTimeouts(cluster.limits, cluster.routes);
+  const timeoutsOfAllRoutes = chatTimeouts(cluster.limits, routesOf(ctx));
   return memoize((requestedModel: string): Timeouts => {
     const model = contract.parseModel(requestedModel);
     const routes = model === undefined ? undefined : routesByModel(ctx)[modelName(model)];
