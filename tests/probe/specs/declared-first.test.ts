@@ -1,5 +1,7 @@
-import { expect, test } from 'vitest';
+import { range } from 'es-toolkit';
+import { describe, expect, test } from 'vitest';
 import { routeMatrix } from '../../../packages/aisbf-check/src/checks/verify/route-matrix/check.js';
+import { timeoutsOf } from '../../../packages/aisbf-check/src/engine/probes/request-timeouts.js';
 import { completion, type Received, type Reply, runSpecs } from './scripted-cluster.js';
 
 const SPEC = '- { name: support, as: ops, chat: { model: "rotation:support", prompt: hi } }';
@@ -42,4 +44,53 @@ test.each(FORMS)('a %s whose first member is in cooldown passes on every node, w
 
 test.each(FORMS)('a %s that its dead spare breaks fails', async (_, options) => {
   expect(await runWith({ 'beta/m': DOWN, 'rotation/support': DOWN }, options)).toMatchObject({ exitCode: 1, routeCalls: 1 });
+});
+
+describe('a first member that rejects the specs, but no built-in chat', () => {
+  const models = [
+    { name: 'large', provider_id: 'alpha', weight: 10 },
+    { name: 'small', provider_id: 'beta', weight: 5 },
+  ];
+  const specs = range(4).map((index) => SPEC.replace('name: support', `name: support ${index}`));
+
+  async function runWithAnswer(answer: object, quick = false) {
+    const failures = new Map<string, number>();
+    let mostFailures = 0;
+    const respond = (request: Received): Reply => {
+      if (request.method === 'GET')
+        return { json: request.url === '/api/rotations' ? { support: { model_name: 'support', models } } : { status: 'ok' } };
+      const isSpec = modelOf(request) === 'rotation/support';
+      const before = modelOf(request) === 'alpha/large' ? 0 : (failures.get(request.node) ?? 0);
+      failures.set(request.node, before + Number(isSpec));
+      mostFailures = Math.max(mostFailures, ...failures.values());
+      return completion({ content: 'ok' }, { object: 'chat.completion', created: 1, model: 'm', ...(isSpec && answer) });
+    };
+    const balancer = (request: Received) => respond({ ...request, node: 'n1' });
+    const run = await runSpecs(specs.join('\n'), respond, { allow: ['spends'], balancer, quick });
+    return { ...run, mostFailures, failuresLeft: [...failures.values()] };
+  }
+
+  test.each([
+    ['its provider', { id: 'ollama-1', model: 'beta/small' }, false],
+    ['its model', { model: 'small-2026' }, true],
+  ])('never reaches the 3 failures of a cooldown, if the spare names %s', async (_, answer, quick) => {
+    const run = await runWithAnswer(answer, quick);
+    expect(run.mostFailures).toBeLessThan(3);
+    expect(run).toMatchObject({ exitCode: 0, failuresLeft: [0, 0, 0] });
+  });
+
+  test('gets only its control chats, if it answers itself', async () => {
+    const { received } = await runWithAnswer({ model: 'large' });
+    expect(received.filter((request) => request.method === 'POST' && modelOf(request) === 'alpha/large')).toHaveLength(3);
+  });
+});
+
+test('the control chats of a slow route wait as long as its spec does', async () => {
+  const respond = ({ method, url }: Received): Reply =>
+    method === 'GET' ? { json: url === '/api/rotations' ? ROTATIONS : { status: 'ok' } } : completion({ content: 'ok' });
+  const { view } = await runSpecs(SPEC.replace('as: ops', 'as: ops, timeoutMs: 300000'), respond, { allow: ['spends'] });
+  const timeouts = view.record.observations.flatMap(({ question }) =>
+    question.kind === 'http' && question.chat?.kind === 'direct' ? timeoutsOf(view.ctx, question).requestTimeoutMs : [],
+  );
+  expect(timeouts).toEqual(Array(6).fill({ ms: 300_000, key: 'timeoutMs of the spec' }));
 });

@@ -13,6 +13,7 @@ import { allStepsOf } from './permissions.js';
 import { maxPolls } from './poll.js';
 import { dashboardAccountOf } from './send/login.js';
 import { planReloadAfter } from './send/reload.js';
+import { MAX_RESET_MEMBERS } from './send/reset-failures.js';
 import { isStoreAction } from './send/store-request.js';
 import type { SpecTest } from './step-call.js';
 import { stepTargets } from './targets.js';
@@ -74,8 +75,12 @@ function maxCostOfStep(test: SpecTest, step: SpecStep, index: number): readonly 
   };
   // `sameOnAllNodes` sends the step to every node. If the spec is a single read-only step, all its tests share those requests.
   const sharedAs = isSingleStepReadSpec(spec) ? JSON.stringify(['comparison', spec.name, identity, index]) : undefined;
+  const mayFailOver = isPaid && maxControlChats(test, step) === MAX_MEMBERS;
+  const reachedNodes = comparesNodes(step) ? probedNodes(ctx.cluster) : targets.flatMap((to) => nodesReachedThrough(ctx, to));
+  const resets = mayFailOver ? reachedNodes.length * maxPolls(step) * attempts * MAX_RESET_MEMBERS : 0;
   return [
     costOnTargets(targets.length),
+    { requests: resets, completions: resets },
     ...(comparesNodes(step) ? [{ ...costOnTargets(probedNodes(ctx.cluster).length), sharedAs }] : []),
     // The nodes are asked whether a rejected route exists.
     ...(isPaid && expectedRejectionOf(step) ? [{ ...costOfReads(probedNodes(ctx.cluster).length), sharedAs: 'listed routes' }] : []),

@@ -1,10 +1,11 @@
 import { groupBy, partition, sum, uniq } from 'es-toolkit';
 import type { Identity } from '../../cluster-file/cluster.js';
 import type { Member, ModelRef } from '../../contracts/contract.js';
+import { omitUndefined } from '../../model/omit-undefined.js';
 import { memoizePerObject } from '../../model/once.js';
 import type { Destination, HttpRequest } from '../../model/probe-request.js';
 import type { CheckContext } from '../check.js';
-import { attempt, type Judging, observe, together } from '../judging.js';
+import { attempt, type Judging, observe, observeAll, together } from '../judging.js';
 import { identityOf, nodesReachedThrough, probedNodes, routesExpectedToSucceed } from '../nodes.js';
 import { chatRequest } from '../probes/chat.js';
 import { toNode } from '../probes/http.js';
@@ -50,7 +51,7 @@ function rankedCallers(ctx: CheckContext, to: Destination, member: Member): read
 }
 
 /** Builds the control chat for a member, with the best caller that the destination accepts. The list is empty if nobody can call it. */
-function* controlChatOf(ctx: CheckContext, to: Destination, member: Member): Judging<readonly HttpRequest[]> {
+function* controlChatOf(ctx: CheckContext, to: Destination, member: Member, nth?: string): Judging<readonly HttpRequest[]> {
   const candidates = rankedCallers(ctx, to, member).filter((caller) => canCall(ctx, caller));
   // If the destination rejects every caller, the best one is used anyway.
   let chosen = candidates[0];
@@ -60,7 +61,7 @@ function* controlChatOf(ctx: CheckContext, to: Destination, member: Member): Jud
     break;
   }
   if (chosen === undefined) return [];
-  const request = chatRequest(ctx, { to, ...chosen, providers: [member.provider] });
+  const request = chatRequest(ctx, { to, ...chosen, providers: [member.provider], ...omitUndefined({ nth }) });
   return request === undefined ? [] : [request];
 }
 
@@ -103,6 +104,16 @@ function* sendControl({ own, shared }: Control): Judging<HttpRequest> {
 /** Sends the control chats of these members, and returns the chat that decided for each provider. */
 export function* sendControlChats(ctx: CheckContext, to: Destination, members: readonly Member[]): Judging<readonly HttpRequest[]> {
   return yield* together((yield* controlsFor(ctx, to, members)).map(sendControl));
+}
+
+/** Sends one more chat to each of these members whose control chat has completed. `nth` tells the repeats apart. */
+export function* repeatControlChats(ctx: CheckContext, to: Destination, members: readonly Member[], nth: string): Judging<void> {
+  for (const member of members) {
+    const [control] = yield* sendControlChats(ctx, to, [member]);
+    if (control === undefined || (yield* sendAndClassifyChat(control))?.code !== 'completed') continue;
+    const repeats = yield* controlChatOf(ctx, to, member, nth);
+    yield* observeAll(repeats.map((repeat) => ({ ...repeat, isOptional: true })));
+  }
 }
 
 /** Hands a declared call to the scheduler together with the control chats of its members, so that the scheduler can send the call first. */

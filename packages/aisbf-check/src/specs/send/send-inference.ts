@@ -11,6 +11,7 @@ import { omitUndefined } from '../../model/omit-undefined.js';
 import type { ChatHarm, HttpRequest } from '../../model/probe-request.js';
 import type { SentStep, StepCall } from '../step-call.js';
 import { httpRequest, type RequestParts } from './http-request.js';
+import { resetFailuresAfterFailover } from './reset-failures.js';
 import { callerOf, routeMembers } from './route-members.js';
 
 /** A request that may reach a provider. If it fails, the node counts that towards the provider's cooldown. */
@@ -95,5 +96,6 @@ export function* sendInference(call: StepCall, inference: Inference): Judging<Se
   const provider = model !== undefined && providerRoutingKind(model) === 'direct' ? model.id : undefined;
   const request = inferenceRequest(call, inference.partsFor(call), isChat ? harm : { ...harm, isOtherInference: true }, provider);
   yield* observe(request);
+  if (model !== undefined && provider === undefined && members !== undefined) yield* resetFailuresAfterFailover(call, model, request);
   return { request, members };
 }
