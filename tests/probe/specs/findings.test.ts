@@ -83,3 +83,11 @@ test('a spec does not pass if one of its steps has no node to run on', async () 
   const { results } = await runSpecs(spec, () => ({}), { nodeIds: ['n1'] });
   expect(results).toMatchObject([{ status: 'not-applicable', reason: 'the step at line 1 has no node to run on' }]);
 });
+
+test("a provider's error on one node names no node, if the spec passes on none", async () => {
+  const respond = ({ node }: Received) =>
+    node === 'n3' ? { status: 503, json: { detail: 'Provider temporarily unavailable' } } : completion({ content: 'no' });
+  const spec = '- { name: a, as: ops, severity: warning, chat: { model: alpha/m, prompt: hi }, expect: { content: { contains: yes } } }';
+  const { findings } = await runSpecs(spec, respond, { allow: ['spends'] });
+  expect(findings.map(({ suspects }) => suspects)).toEqual([['a']]);
+});

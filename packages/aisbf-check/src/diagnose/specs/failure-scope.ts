@@ -123,7 +123,8 @@ const missedOnlyExpectation = (testCase: JudgedCase): boolean =>
 /** Splits the failures in two, if some nodes reject the request and all others only miss an expectation. The rejecting nodes get a scope. */
 function splitOffRejectingNodes(failures: readonly JudgedCase[], passes: readonly JudgedCase[]): readonly ScopedFailures[] | undefined {
   const [accepted, rejected] = partition(failures, missedOnlyExpectation);
-  if (accepted.length === 0 || rejected.length === 0) return undefined;
+  // A provider may fail, or go into cooldown, between the calls of two nodes.
+  if (accepted.length === 0 || rejected.every((failure) => failedWith(failure, ...PROVIDER_ERRORS))) return undefined;
   const rejectedScope = scopeAmongTargets(rejected, [...passes, ...accepted]);
   const acceptedScope = scopeAmongTargets(accepted, passes);
   if (rejectedScope?.kind !== 'node' || acceptedScope !== undefined) return undefined;
