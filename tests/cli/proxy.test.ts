@@ -185,7 +185,7 @@ describe.skipIf(own === undefined)('proxy environment variables, for a node that
     const { node, proxy, place, env } = here;
     const doctor = await place.runWith(env, 'doctor');
     expect(doctor.stdout).toMatch(
-      /– proxy +none is declared, so probes go directly: http_proxy, HTTP_PROXY, .* has no effect without proxy: env/,
+      /– proxy +none is declared, so probes go directly; http_proxy, HTTP_PROXY, .* has no effect without proxy: env/,
     );
     await place.runWith(env, ...DIAGNOSE);
     await place.runWith(env, 'contract', 'verify', '--url', node.url, '--token', TINY_TOKEN);

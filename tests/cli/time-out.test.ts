@@ -44,5 +44,5 @@ test('an invalid duration is a usage error', async () => {
   await using place = await aWorkspace();
   const ran = await place.run('diagnose', '--timeout', 'soon');
   expect(ran).toMatchObject({ exitCode: 64, stdout: '' });
-  expect(ran.stderr).toContain("'soon' is not a valid duration: write 90s, 5m or 1h.");
+  expect(ran.stderr).toContain("'soon' is not a valid duration; write 90s, 5m or 1h.");
 });

@@ -14,6 +14,6 @@ export function chooseById<T extends { readonly id: string }>(kind: string, id: 
   if (found !== undefined) return found;
   const ids = items.map((item) => item.id);
   throw new LabUsageError(
-    `Failed to find the ${kind} ${id}: there is none of that name.${didYouMean(String(id), ids)} Please choose one of: ${ids.join(', ')}.`,
+    `Failed to find the ${kind} ${id}: there is none of that name.${didYouMean(String(id), ids)} Please choose one of ${ids.join(', ')}.`,
   );
 }

@@ -10,7 +10,7 @@ const engine = (name: Engine['name'], available: true | string): Engine => ({
 });
 
 const noDocker = engine('docker', 'no container engine responds. Please start Docker');
-const noNative = engine('native', 'mariadbd not found. Please run: apt-get install mariadb-server');
+const noNative = engine('native', 'mariadbd not found. Please run apt-get install mariadb-server');
 const chosen = async (wanted: Engine['name'] | 'auto', ...engines: readonly Engine[]) =>
   (await chooseEngine(wanted, undefined, engines)).name;
 
@@ -31,7 +31,7 @@ describe('chooseEngine', () => {
     await expect(chosen('auto', noDocker, noNative)).rejects.toThrow(
       'Failed to start the lab: no engine can be used here.\n' +
         '  docker: no container engine responds. Please start Docker.\n' +
-        '  native: mariadbd not found. Please run: apt-get install mariadb-server.',
+        '  native: mariadbd not found. Please run apt-get install mariadb-server.',
     );
   });
 });

@@ -48,5 +48,5 @@ test('prints the command to run when there are no results', async () => {
   await using workspace = await aWorkspace();
   const result = await makePages(workspace.folder);
   expect(result.exitCode).not.toBe(0);
-  expect(result.all).toContain('Please run: npx --no-install aisbf-check gate --allure');
+  expect(result.all).toContain('Please run npx --no-install aisbf-check gate --allure');
 });

@@ -30,7 +30,7 @@ test('outside an npm script, Windows starts npm through its shell, with quoted a
 });
 
 test.each([
-  ['darwin', 'Please run: brew install mariadb redis openssl'],
+  ['darwin', 'Please run brew install mariadb redis openssl'],
   ['win32', 'Please use WSL'],
 ])('the setup on %s, without MariaDB and Redis, says: %s', async (platform, advice) => {
   const { stderr } = await evaluate(

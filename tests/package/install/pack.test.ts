@@ -92,7 +92,7 @@ test.each([
 ])('%s without its packages says how to add them from a clone, before any probe', async (command, missing) => {
   const { stdout, stderr, exitCode } = await inProject('npx', '--no-install', 'aisbf-check', ...command.split(' '));
   expect(stderr).toBe(
-    `Failed to run ${command}: ${missing} is not installed. Please run: npm run pack in a clone of aisbf-check, then the install command that it prints`,
+    `Failed to run ${command}: ${missing} is not installed. Please run npm run pack in a clone of aisbf-check, then the install command that it prints`,
   );
   expect({ stdout, exitCode }).toEqual({ stdout: '', exitCode: 70 });
   expect(node.requests).toEqual([]);
@@ -147,7 +147,7 @@ test('traces need no additional package except for gRPC, where the error names i
   await inProject('env', ...diagnose, 'otlp=trace.jsonl');
   expect(await readFile(join(project, 'trace.jsonl'), 'utf8')).toContain('"name":"run tiny"');
   const { stderr, exitCode } = await inProject('env', 'OTEL_EXPORTER_OTLP_PROTOCOL=grpc', ...diagnose, 'otlp');
-  expect(stderr).toMatch(/is not installed\. Please run: npm install --save-dev @opentelemetry\/exporter-trace-otlp-grpc@\S+$/m);
+  expect(stderr).toMatch(/is not installed\. Please run npm install --save-dev @opentelemetry\/exporter-trace-otlp-grpc@\S+$/m);
   expect(exitCode).toBe(0);
 }, 120_000);
 

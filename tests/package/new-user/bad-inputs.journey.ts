@@ -3,10 +3,10 @@ import { BAD_INPUTS, type BadInput } from './support/bad-inputs.js';
 import type { GetWorld } from './support/world.js';
 
 /** Truncates lists of all checks or faults to 3 items, so that a new one does not change the snapshot. */
-const shortened = (text: string) => text.replaceAll(/(Please choose one of: (?:[\w-]+, ){3})(?:[\w-]+, ){4,}[\w-]+/g, '$1...');
+const shortened = (text: string) => text.replaceAll(/(Please choose one of (?:[\w-]+, ){3})(?:[\w-]+, ){4,}[\w-]+/g, '$1...');
 
 /** Keeps only the best match, because any edit of a page changes the ranking of the others. */
-const bestMatchOnly = (text: string) => text.replaceAll(/(The nearest are: [\w-]+)(?:, [\w-]+)+/g, '$1, OTHERS');
+const bestMatchOnly = (text: string) => text.replaceAll(/(The nearest are [\w-]+)(?:, [\w-]+)+/g, '$1, OTHERS');
 
 /** Removes what differs between machines and versions, such as the path of the folder. */
 const normalize = (text: string, folder: string) =>

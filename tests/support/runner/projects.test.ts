@@ -33,6 +33,6 @@ test.each([
 
 test('an unknown name is rejected with the valid names', async () => {
   await expect(chooseProjects({ named: ['real'] }, equipped)).rejects.toThrow(
-    /there is no real\. Please take some of: faults, deploy, containers, released/,
+    /there is no real\. Please take some of faults, deploy, containers, released/,
   );
 });

@@ -15,16 +15,16 @@ const PORT_TEXT = /[:;]([^\]]*)$/;
  */
 export function addressProblem(text: string, protocols: readonly string[], form: string): string {
   const [, protocol = '', afterProtocol = ''] = PROTOCOL_AND_REST.exec(text) ?? [];
-  const generalAdvice = `not a valid address: write ${protocols.map((allowed) => `${allowed}//${form}`).join(' or ')}`;
+  const generalAdvice = `not a valid address; write ${protocols.map((allowed) => `${allowed}//${form}`).join(' or ')}`;
   const withoutColon = (name: string): string => name.slice(0, -1);
   if (!protocols.includes(protocol.toLowerCase()))
     return `${generalAdvice}${didYouMean(withoutColon(protocol), protocols.map(withoutColon))}`;
-  if (UNENCODED_PASSWORD.test(afterProtocol)) return 'not a valid address: percent-encode / ? and # in the password';
+  if (UNENCODED_PASSWORD.test(afterProtocol)) return 'not a valid address; percent-encode / ? and # in the password';
   const afterCredentials = afterProtocol.replace(/^.*@/, '');
   const [hostAndPort = ''] = afterCredentials.split(/[/?#]/);
-  if (IPV6_WITHOUT_BRACKETS.test(hostAndPort)) return 'not a valid address: write an IPv6 address in brackets, [ADDRESS]:PORT';
+  if (IPV6_WITHOUT_BRACKETS.test(hostAndPort)) return 'not a valid address; write an IPv6 address in brackets, [ADDRESS]:PORT';
   const port = PORT_TEXT.exec(hostAndPort)?.[1];
   if (port === undefined) return generalAdvice;
   const isValidPort = /^\d+$/.test(port) && Number(port) <= MAX_PORT;
-  return isValidPort ? generalAdvice : `not a valid port: write a number from 1 to ${MAX_PORT} after the colon`;
+  return isValidPort ? generalAdvice : `not a valid port; write a number from 1 to ${MAX_PORT} after the colon`;
 }

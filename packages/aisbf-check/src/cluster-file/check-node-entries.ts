@@ -12,16 +12,16 @@ function checkEntry(entry: WrittenEntry, index: number, ids: readonly unknown[])
     key in entry ? [{ path: ['nodes', index, key], at: 'key', message }] : [];
   if (!('dns' in entry)) {
     const missingUrl = 'url' in entry ? [] : [missingValueError(['nodes', index, 'url'], 'add a string')];
-    return [...missingUrl, ...atKey('count', 'url is one node: write dns in its place for a name with several addresses')];
+    return [...missingUrl, ...atKey('count', 'url is one node; write dns in its place for a name with several addresses')];
   }
   const prefix = `${entry['id']}-`;
   const takenId = ids.find((id) => typeof id === 'string' && id.startsWith(prefix) && /^\d+$/.test(id.slice(prefix.length)));
   return [
-    ...atKey('url', 'cannot be combined with dns: remove one of them'),
-    ...KEYS_OF_ONE_NODE.flatMap((key) => atKey(key, 'applies to one node: list that node with id and url beside this entry')),
+    ...atKey('url', 'cannot be combined with dns; remove one of them'),
+    ...KEYS_OF_ONE_NODE.flatMap((key) => atKey(key, 'applies to one node; list that node with id and url beside this entry')),
     ...(takenId === undefined
       ? []
-      : atKey('dns', `its nodes are named ${prefix}1, ${prefix}2 ..., but ${takenId} is taken: set another id`)),
+      : atKey('dns', `its nodes are named ${prefix}1, ${prefix}2 ..., but ${takenId} is taken; set another id`)),
   ];
 }
 

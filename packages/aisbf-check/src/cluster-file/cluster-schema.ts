@@ -91,7 +91,7 @@ const budget = z
   })
   .refine(({ cost, costPerMillionTokens }) => cost === undefined || costPerMillionTokens !== undefined, {
     path: ['cost'],
-    message: 'needs a price: add costPerMillionTokens',
+    message: 'needs a price; add costPerMillionTokens',
   });
 
 const convergence = z.strictObject({

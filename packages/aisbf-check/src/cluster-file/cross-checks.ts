@@ -131,7 +131,7 @@ function checkCredentials(
 
   const errors: ValidationError[] = [];
   if (needsCredential && identity[neededKey] === undefined) errors.push(missing(neededKey, `a ${kind} identity needs one`));
-  if (identity[forbiddenKey] !== undefined) errors.push(forbidden(forbiddenKey, `a ${kind} identity takes no ${forbiddenKey}: remove it`));
+  if (identity[forbiddenKey] !== undefined) errors.push(forbidden(forbiddenKey, `a ${kind} identity takes no ${forbiddenKey}; remove it`));
   if (isDashboard && identity.username === undefined) errors.push(missing('username', 'which dashboard account logs in?'));
   if (isDashboard && identity.harness !== undefined)
     errors.push(forbidden('harness', 'only a user identity can be the dedicated test user'));
@@ -140,13 +140,13 @@ function checkCredentials(
 
 function checkUsersNeedAuthentication({ authentication, identities }: Outline): readonly ValidationError[] {
   if (authentication !== false) return [];
-  const message = 'a node without authentication knows no user: remove this identity, or authentication: false';
+  const message = 'a node without authentication knows no user; remove this identity, or authentication: false';
   return identities.flatMap(({ kind }, index) => (kind === 'user' ? [{ path: ['identities', index], at: 'value', message }] : []));
 }
 
 function checkSingleResponseCache({ mysql, redis }: Outline): readonly ValidationError[] {
   if (mysql?.responseCache !== true || redis?.responseCache !== true) return [];
-  return [{ path: ['mysql', 'responseCache'], at: 'value', message: 'redis.responseCache is true as well: nodes have one response cache' }];
+  return [{ path: ['mysql', 'responseCache'], at: 'value', message: 'redis.responseCache is true as well; nodes have one response cache' }];
 }
 
 function checkSingleTestUser({ identities }: Outline): readonly ValidationError[] {

@@ -20,7 +20,7 @@ function findEndpointPaths({ entry, nodes }: ClusterFile): readonly ValidationEr
   ];
   return targets.flatMap(({ url, path }) => {
     const end = ENDPOINT.exec(new URL(url).pathname)?.[0];
-    return end === undefined ? [] : [problemAt(path, `remove ${end}: probes add AISBF's own paths to this address`)];
+    return end === undefined ? [] : [problemAt(path, `remove ${end}; probes add AISBF's own paths to this address`)];
   });
 }
 
@@ -45,7 +45,7 @@ function findWaiversOfPositions({ nodes, waivers }: ClusterFile): readonly Valid
     culprits.flatMap((culprit, position) => {
       const id = /^(?:node:)?(.+)-\d+$/.exec(culprit)?.[1];
       if (id === undefined || !dnsIds.includes(id)) return [];
-      const message = `${culprit} is another node after each rollout: write its address, or ${id} for any node of that name`;
+      const message = `${culprit} is another node after each rollout; write its address, or ${id} for any node of that name`;
       return [problemAt(['waivers', index, 'culprits', position], message)];
     }),
   );
@@ -70,7 +70,7 @@ function findTlsParameters(file: ClusterFile, pattern: RegExp): readonly Validat
     const usesTls = tls !== undefined || url.protocol === 'rediss:';
     const parameter = usesTls ? undefined : pattern.exec(url.search)?.[1];
     if (parameter === undefined) return [];
-    return [problemAt([store, key], `?${parameter} does not enable TLS here: remove it, and add tls: {} under ${store}`)];
+    return [problemAt([store, key], `?${parameter} does not enable TLS here; remove it, and add tls: {} under ${store}`)];
   });
 }
 

@@ -47,7 +47,7 @@ function findDuplicateAddresses(nodes: readonly NodeEntry[]): readonly Validatio
     if (firstNodeId === undefined) firstNodeIdByAddress.set(address, id);
     return firstNodeId === undefined
       ? []
-      : [{ path: ['nodes', index, 'url'], at: 'value', message: `same address as ${firstNodeId}: list each node once` }];
+      : [{ path: ['nodes', index, 'url'], at: 'value', message: `same address as ${firstNodeId}; list each node once` }];
   });
 }
 

@@ -41,9 +41,9 @@ function parseProxyUrl(address: string, secretName: string): Resolved<ProxyServe
   const withScheme = address.includes('://') ? address : `http://${address}`;
   const url = URL.canParse(withScheme) ? new URL(withScheme) : undefined;
   if (url === undefined || !['http:', 'https:'].includes(url.protocol) || url.hostname === '')
-    return failed('not the address of an HTTP proxy: write http://HOST:PORT or https://HOST:PORT');
+    return failed('not the address of an HTTP proxy; write http://HOST:PORT or https://HOST:PORT');
   if (!['', '/'].includes(url.pathname) || url.search !== '' || url.hash !== '')
-    return failed('remove everything after the port: a proxy address has no path');
+    return failed('remove everything after the port; a proxy address has no path');
   const { origin, username, password } = url;
   if (username === '' && password === '') return { ok: true, value: { url: origin } };
   return { ok: true, value: { url: origin, login: new Secret(secretName, `${percentDecode(username)}:${percentDecode(password)}`) } };

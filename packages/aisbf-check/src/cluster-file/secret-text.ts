@@ -31,12 +31,12 @@ const MAX_SECRET_LENGTH = 16_000;
 /** Explains why a value cannot be a token or password, and what to do. Returns undefined if it can be one. The message never quotes the value. */
 export function secretProblem(value: string, kind: 'token' | 'password'): string | undefined {
   if (value === '') return 'is empty';
-  if (value.length > MAX_SECRET_LENGTH) return `exceeds the limit of ${MAX_SECRET_LENGTH} characters: keep only the ${kind}`;
-  if (ASSIGNMENTS.some((pattern) => pattern.test(value))) return `looks like NAME=value: keep only the ${kind}`;
-  if (START_OF_JSON.test(value)) return `looks like JSON: keep only the ${kind}`;
+  if (value.length > MAX_SECRET_LENGTH) return `exceeds the limit of ${MAX_SECRET_LENGTH} characters; keep only the ${kind}`;
+  if (ASSIGNMENTS.some((pattern) => pattern.test(value))) return `looks like NAME=value; keep only the ${kind}`;
+  if (START_OF_JSON.test(value)) return `looks like JSON; keep only the ${kind}`;
   if (kind === 'password') return undefined;
-  if (UNEXPANDED_VARIABLE.test(value)) return 'holds a variable that was not expanded: put the token itself there';
-  if (/^(# |```)/.test(value)) return 'is a comment or a Markdown fence: keep only the token';
-  if (/[\r\n]/.test(value)) return 'has several lines: keep only the token';
-  return VISIBLE_ASCII_ONLY.test(value) ? undefined : 'contains spaces or non-ASCII characters: copy the token again';
+  if (UNEXPANDED_VARIABLE.test(value)) return 'holds a variable that was not expanded; put the token itself there';
+  if (/^(# |```)/.test(value)) return 'is a comment or a Markdown fence; keep only the token';
+  if (/[\r\n]/.test(value)) return 'has several lines; keep only the token';
+  return VISIBLE_ASCII_ONLY.test(value) ? undefined : 'contains spaces or non-ASCII characters; copy the token again';
 }

@@ -52,12 +52,12 @@ export const unquoted = (text: string): string => text.replace(IN_ANY_QUOTES, '$
 /** YAML would treat the quotes as part of the value. */
 export const isInTypographicQuotes = (text: string): boolean => IN_TYPOGRAPHIC_QUOTES.test(text);
 
-export const TYPOGRAPHIC_QUOTES_MESSAGE = 'typographic quotes (“ ”) become part of the value: use straight ones (")';
+export const TYPOGRAPHIC_QUOTES_MESSAGE = 'typographic quotes (“ ”) become part of the value; use straight ones (")';
 
-export const UNQUOTED_VARIABLE_MESSAGE = 'YAML reads these braces as a map: put the whole value with its {{variable}} in quotes';
+export const UNQUOTED_VARIABLE_MESSAGE = 'YAML reads these braces as a map; put the whole value with its {{variable}} in quotes';
 
-export const TAB_INDENT_MESSAGE = 'indented with a tab: use spaces';
-export const TYPOGRAPHIC_DASH_MESSAGE = 'a typographic dash or bullet does not begin a list item: write a hyphen (-)';
+export const TAB_INDENT_MESSAGE = 'indented with a tab; use spaces';
+export const TYPOGRAPHIC_DASH_MESSAGE = 'a typographic dash or bullet does not begin a list item; write a hyphen (-)';
 
 interface TypingMistake {
   /** Counted from 1. */
@@ -76,7 +76,7 @@ const TYPOGRAPHIC_LIST_MARKER = /^\s*[\u2010-\u2015\u2022\u2212]\s/;
 const WRONG_SEPARATOR = /^\s*\w+\s*[=\uff1a]/;
 
 export function findTypingMistake(line: string): TypingMistake | undefined {
-  if (FENCE.test(line)) return { column: 1, message: 'a Markdown fence is not YAML: remove this line' };
+  if (FENCE.test(line)) return { column: 1, message: 'a Markdown fence is not YAML; remove this line' };
   if (/^ *\t/.test(line)) return { column: 1, message: TAB_INDENT_MESSAGE };
   if (TYPOGRAPHIC_LIST_MARKER.test(line)) return { column: line.search(/\S/) + 1, message: TYPOGRAPHIC_DASH_MESSAGE };
   if (WRONG_SEPARATOR.test(line))

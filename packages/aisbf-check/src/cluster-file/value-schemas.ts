@@ -19,16 +19,16 @@ import {
 export const idSchema = z.string().regex(/^\S(.*\S)?$/, 'must not be empty, or begin or end with a space');
 export const nonEmptyString = z.string().min(1, 'must not be empty');
 
-export const isoDateSchema = z.iso.date('not a valid date: write YYYY-MM-DD');
+export const isoDateSchema = z.iso.date('not a valid date; write YYYY-MM-DD');
 
 export const modelNameSchema = z
   .string()
   .refine(
     (value) => parseModel(value) !== undefined,
-    'not a model name: write autoselect:ID, rotation:ID, user-provider:ID, user-rotation:ID, user-autoselect:ID (or the same with /) or PROVIDER/MODEL',
+    'not a model name; write autoselect:ID, rotation:ID, user-provider:ID, user-rotation:ID, user-autoselect:ID (or the same with /) or PROVIDER/MODEL',
   );
 
-export const getRequestSchema = z.string().regex(/^GET \/\S*$/, 'not a valid request: write GET /path');
+export const getRequestSchema = z.string().regex(/^GET \/\S*$/, 'not a valid request; write GET /path');
 
 export const regularExpression = z.string().refine(
   canCompile((value) => new RegExp(value)),

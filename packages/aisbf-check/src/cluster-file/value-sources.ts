@@ -60,7 +60,7 @@ export function resolveToken(
     } catch (cause) {
       // A control character shows that YAML has read a part of a Windows path, such as `\t`, as an escape.
       if (/\p{Cc}/u.test(written.file))
-        return { ok: false, problems: ['a backslash in double quotes begins an escape: put the path in single quotes'] };
+        return { ok: false, problems: ['a backslash in double quotes begins an escape; put the path in single quotes'] };
       return { ok: false, problems: [`cannot read ${written.file}: ${whyUnreadable(cause)}`] };
     }
     const [firstLine = ''] = text.trim().split(/[\r\n]/, 1);
@@ -137,7 +137,7 @@ export function resolveHttpUrl(written: string, sources: ValueSources): Resolved
     return { ok: false, problems: [addressProblem(expanded.value, ['http:', 'https:'], 'HOST:PORT')] };
   }
   const hasMistypedPortSeparator = /[;,]\d+$/.test(url.hostname);
-  if (hasMistypedPortSeparator) return { ok: false, problems: ['not a valid port: write a colon before it'] };
+  if (hasMistypedPortSeparator) return { ok: false, problems: ['not a valid port; write a colon before it'] };
   if (url.username !== '' || url.password !== '')
     return { ok: false, problems: ['remove the user and password from the address; tokens go under identities'] };
   if (url.search !== '' || url.hash !== '') return { ok: false, problems: ['remove the query (?) or fragment (#) from the address'] };

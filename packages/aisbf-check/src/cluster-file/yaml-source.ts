@@ -43,18 +43,18 @@ export interface YamlSource {
 
 /** Our messages for the error codes of the YAML library. Its own messages quote the text, which may contain secrets. */
 const MESSAGES: Readonly<Record<string, string>> = {
-  DUPLICATE_KEY: 'duplicate key: remove one of the two',
+  DUPLICATE_KEY: 'duplicate key; remove one of the two',
   TAB_AS_INDENT: TAB_INDENT_MESSAGE,
-  BAD_INDENT: 'wrong indentation: align this line with the others of its block',
-  MULTILINE_IMPLICIT_KEY: 'a colon or the space after it is missing: write key: value',
+  BAD_INDENT: 'wrong indentation; align this line with the others of its block',
+  MULTILINE_IMPLICIT_KEY: 'a colon or the space after it is missing; write key: value',
   MISSING_CHAR: 'a closing quote, bracket or comma is missing here',
-  BLOCK_AS_IMPLICIT_KEY: 'unexpected key: check the indentation here and on the next line, and quote a value that contains ": "',
-  BAD_DQ_ESCAPE: 'a backslash in double quotes begins an escape: use single quotes for Windows paths and regular expressions',
+  BLOCK_AS_IMPLICIT_KEY: 'unexpected key; check the indentation here and on the next line, and quote a value that contains ": "',
+  BAD_DQ_ESCAPE: 'a backslash in double quotes begins an escape; use single quotes for Windows paths and regular expressions',
   BAD_SCALAR_START: 'a value that begins with this character needs quotes',
   BAD_ALIAS: 'a value that begins with * or & needs quotes',
   TAG_RESOLVE_FAILED: 'a value that begins with ! needs quotes',
   BLOCK_IN_FLOW: 'a comma or a closing bracket is missing before this',
-  MULTIPLE_DOCS: 'a second document begins here (---): move it to a file of its own',
+  MULTIPLE_DOCS: 'a second document begins here (---); move it to a file of its own',
   UNEXPECTED_TOKEN: `unexpected character (within { } and [ ], \${NAME} must be in quotes)`,
 };
 
@@ -77,8 +77,8 @@ function typingMistakesIn(text: string, errorLines: readonly number[]): readonly
 const NO_ANCHOR_MESSAGE = 'an alias (*NAME) has no anchor (&NAME) before it; a text that begins with * needs quotes';
 
 const OTHER_ENCODING_MESSAGE =
-  'this character is not UTF-8: the file was saved in another encoding, such as Windows-1252 or Latin-1. Save it as UTF-8';
-const ZERO_BYTES_MESSAGE = 'zero bytes: the file is binary, UTF-32, or partly UTF-16 (as after >> in PowerShell). Save it as UTF-8';
+  'this character is not UTF-8; the file was saved in another encoding, such as Windows-1252 or Latin-1. Save it as UTF-8';
+const ZERO_BYTES_MESSAGE = 'zero bytes; the file is binary, UTF-32, or partly UTF-16 (as after >> in PowerShell). Save it as UTF-8';
 
 function misreadValuesIn(document: Document.Parsed, text: string, positionAt: (offset: number) => SourcePosition): readonly Problem[] {
   const problems: Problem[] = [];
@@ -124,7 +124,7 @@ function libraryProblemsIn(document: Document.Parsed, text: string, positionAt: 
     problems.push({
       ...position,
       path: key,
-      message: specificMessage(error) ?? MESSAGES[error.code] ?? 'invalid YAML: check the quotes, colons and indentation of this line',
+      message: specificMessage(error) ?? MESSAGES[error.code] ?? 'invalid YAML; check the quotes, colons and indentation of this line',
     });
   }
   return problems;

@@ -80,12 +80,12 @@ function translateIssue(issue: z.core.$ZodIssue, schema: z.ZodType, value: unkno
 
 /** In YAML, quotes often decide the type. */
 function quotingHint(expected: string, found: unknown): string {
-  if (expected === 'string' && (typeof found === 'number' || typeof found === 'boolean')) return ': put it in quotes';
+  if (expected === 'string' && (typeof found === 'number' || typeof found === 'boolean')) return '; put it in quotes';
   if (typeof found !== 'string') return '';
   const looksLikeUrl = /^(\w+:\/\/|\$\{\w*URL\})/.test(found);
-  if (expected === 'object' && looksLikeUrl) return ': write { url: ADDRESS }';
-  if (expected === 'number' && /^\d/.test(found)) return ': write digits only, without quotes, separators or a unit';
-  return expected === 'boolean' && /^(true|false)$/.test(found) ? ': remove the quotes' : '';
+  if (expected === 'object' && looksLikeUrl) return '; write { url: ADDRESS }';
+  if (expected === 'number' && /^\d/.test(found)) return '; write digits only, without quotes, separators or a unit';
+  return expected === 'boolean' && /^(true|false)$/.test(found) ? '; remove the quotes' : '';
 }
 
 /**

@@ -68,7 +68,7 @@ export function isHeapFullerThan(share: number, moreBytes = 0): boolean {
 
 export function heapLimitAdvice(): string {
   const limitMib = Math.round(HEAP_LIMIT / MIB);
-  return `the memory limit of ${limitMib} MB that Node.js has here. Please raise that limit: NODE_OPTIONS=--max-old-space-size=${Math.max(4096, 2 * limitMib)}`;
+  return `the memory limit of ${limitMib} MB that Node.js has here. Please raise that limit with NODE_OPTIONS=--max-old-space-size=${Math.max(4096, 2 * limitMib)}`;
 }
 
 /** Throws if `moreBytes` would not fit into the heap. Without this check V8 would abort the process, which no code can catch. */

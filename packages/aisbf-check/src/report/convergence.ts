@@ -63,7 +63,7 @@ export function convergenceTable({ check, vantage, withinMs, changes }: Converge
   const columns = [...new Set(changes.flatMap(({ nodes }) => Object.keys(nodes)))];
   const timeText = (ms: number | null | undefined): string => (typeof ms === 'number' ? `${ms} ms` : '–');
   return {
-    title: `${check}${vantage === undefined ? '' : `, seen from ${vantage}`}: time until each node showed each change (declared: ${withinMs / 1000} s)`,
+    title: `${check}${vantage === undefined ? '' : `, seen from ${vantage}`}: time until each node showed each change (${withinMs / 1000} s are allowed)`,
     columns,
     rows: changes.map(({ change, nodes }) => [change, ...columns.map((node) => timeText(nodes[node]))]),
   };

@@ -74,7 +74,7 @@ function missingShardsText({ missing, of, vantage, testCases }: Gap): string {
 function partialRunHeadline(document: Document): Headline | undefined {
   const { shard, missingShards, verdict } = document;
   if (shard !== undefined) {
-    const text = `Shard ${shard.index} of ${shard.of} only: ${coveredText(document)} Merge the records of all shards for the diagnosis: aisbf-check merge RECORD...`;
+    const text = `Shard ${shard.index} of ${shard.of} only. ${coveredText(document)} Merge the records of all shards for the diagnosis, with aisbf-check merge RECORD...`;
     return { word: 'PART', text };
   }
   if (missingShards === undefined) return undefined;
@@ -96,7 +96,7 @@ export function headlineOf(document: Document, brief = false): Headline | undefi
   const warnings = warningCount === 0 ? '' : `${plural(warningCount, 'warning')}; `;
   if (verdict === 'unknown') {
     const [first, ...otherChecks] = inconclusive;
-    if (first === undefined) return { word: 'INCONCLUSIVE', text: `Nothing could be evaluated: ${coveredText(document)}` };
+    if (first === undefined) return { word: 'INCONCLUSIVE', text: `Nothing could be evaluated. ${coveredText(document)}` };
     const otherChecksText = otherChecks.length === 0 ? '' : ` Also without a result: ${otherChecks.map(({ check }) => check).join(', ')}.`;
     return {
       word: 'INCONCLUSIVE',

@@ -40,7 +40,7 @@ export function parseBehaviour(behaviour: unknown): Behaviour {
   const schema = behaviourSchema.options.find(({ shape }) => shape.kind.value === kind);
   if (schema === undefined) {
     const why = kind === undefined ? 'it has no kind.' : `there is no kind ${kind}. Did you mean ${closestBehaviourKind(kind)}?`;
-    throw new Error(`Failed to set the behaviour: ${why} Please use { kind } with one of: ${KINDS.join(', ')}.`, { cause: error });
+    throw new Error(`Failed to set the behaviour: ${why} Please use { kind } with one of ${KINDS.join(', ')}.`, { cause: error });
   }
   const problems = error?.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');
   const fields = Object.keys(schema.shape).join(', ');

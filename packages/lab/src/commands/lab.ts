@@ -26,7 +26,7 @@ export function labCommand({ Command, InvalidArgumentError, Option }: CommandKit
     .addOption(new Option('--engine <engine>', 'local processes or containers').choices(['native', 'docker', 'auto']).default('auto'))
     .addOption(new Option('--database <program>', 'in containers: the shared database').choices(['mysql', 'mariadb']))
     .addOption(new Option('--cache <program>', 'in containers: the shared cache').choices(['redis', 'valkey']))
-    .addOption(new Option('--balancer <program>', 'in containers: the load balancer (default: nginx)').choices(['nginx', 'haproxy']))
+    .addOption(new Option('--balancer <program>', 'the load balancer in containers (default: nginx)').choices(['nginx', 'haproxy']))
     .addOption(new Option('--node-kind <kind>', 'fake or released nodes').choices(['fake', 'real']).default('fake'))
     .addOption(
       new Option('--contract <contract>', 'nodes behave like AISBF as released or as documented')

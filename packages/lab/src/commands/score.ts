@@ -36,7 +36,7 @@ export function scoreCommand({ Command, InvalidArgumentError, io, Option }: Comm
     .option('--one-target', 'inject each fault at one random target')
     .option('--drawn-sizes', 'inject each fault at one target, in a new lab with a random number of nodes, identities and routes')
     .option('--sample <n>', 'a random sample of n faults or variations (0: only healthy labs)', toCount)
-    .option('--healthy <n>', 'how many healthy labs of random sizes (default: 20, real: 5)', toCount)
+    .option('--healthy <n>', 'how many healthy labs of random sizes (default: 20, or 5 with released nodes)', toCount)
     .option('--seed <n>', 'seed for all random choices, such as samples, sizes and names (default: a random one)', toCount)
     .option('--draws <n>', 'inject each fault that has parameters n times, with random values and targets', toCount)
     .option('--other-clients <n>', 'background traffic to each cluster, in requests per second (default: none)', toCount)

@@ -138,7 +138,7 @@ async function tryConnect(): Promise<Docker | string> {
     return await connectDocker();
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    return `no container engine responds (${why}). ${adviceForRepositoryOrPackage('Please start Docker, or as root run: node scripts/ensure-docker.mjs', 'Please start Docker')}`;
+    return `no container engine responds (${why}). ${adviceForRepositoryOrPackage('Please start Docker, or as root run node scripts/ensure-docker.mjs', 'Please start Docker')}`;
   }
 }
 

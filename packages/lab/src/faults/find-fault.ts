@@ -42,7 +42,7 @@ export function findTarget(fault: Fault, target: string | undefined, spec: LabSp
     throw new LabUsageError(`Failed to inject ${id}: it has no target in a lab of ${spec.nodes.length} nodes. Please use more nodes.`);
   }
   if (targets.includes(target)) return { fault, target };
-  const advice = targets.length === 0 ? 'Please give its name only, it takes no target.' : `Please choose one of: ${targets.join(', ')}.`;
+  const advice = targets.length === 0 ? 'Please give its name only, it takes no target.' : `Please choose one of ${targets.join(', ')}.`;
   throw new LabUsageError(`Failed to inject ${id} at ${target}: the fault has no such target.${didYouMean(target, targets)} ${advice}`);
 }
 

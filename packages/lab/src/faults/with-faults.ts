@@ -16,15 +16,15 @@ export async function assertFaultIsActive(fault: TargetedFault, earlierFaults: r
   const { isActive, observed } = await proveWithRetries(fault, true);
   if (isActive) return;
   const earlierIds = earlierFaults.map(({ id }) => id);
-  const advice = earlierIds.length === 0 ? 'Please report this' : `Please revert what may hide it: ${earlierIds.join(', ')}`;
-  throw new LabNotStarted(`Failed to inject ${fault.id}: it is not in force: ${observed}. ${advice}.`);
+  const advice = earlierIds.length === 0 ? 'Please report this' : `Please revert ${earlierIds.join(', ')}, which may hide it`;
+  throw new LabNotStarted(`Failed to inject ${fault.id}: it is not in force (${observed}). ${advice}.`);
 }
 
 /** `when` completes the error message, e.g. "before it is injected". */
 async function proveAbsent(faults: readonly TargetedFault[], when: string): Promise<void> {
   for (const fault of faults) {
     const { isActive, observed } = await proveWithRetries(fault, false);
-    if (isActive) throw new Error(`Failed to prove ${fault.id}: it is in force ${when}: ${observed}. Please report this.`);
+    if (isActive) throw new Error(`Failed to prove ${fault.id}: it is in force ${when} (${observed}). Please report this.`);
   }
 }
 

@@ -40,5 +40,5 @@ export async function findPython(log: (line: string) => void): Promise<string> {
   await execa(apt, APT_INSTALL_ARGS, { env, reject: false, stdio: 'ignore' });
   const installed = await findInstalled();
   if (installed !== undefined) return installed;
-  throw new Error(`Failed to install Python 3.11 or newer with venv. Please run: ${installCommand}`);
+  throw new Error(`Failed to install Python 3.11 or newer with venv. Please run ${installCommand}`);
 }

@@ -13,7 +13,7 @@ function assertKnownIds(kind: string, wanted: readonly string[] | undefined, kno
   const unknownId = wanted?.find((id) => !known.includes(id));
   if (unknownId === undefined) return;
   throw new LabUsageError(
-    `Failed to plan a lab with the ${kind} ${unknownId}: there is none. Did you mean ${closest(unknownId, [...known])}? Please take some of: ${known.join(', ')}.`,
+    `Failed to plan a lab with the ${kind} ${unknownId}: there is none. Did you mean ${closest(unknownId, [...known])}? Please take some of ${known.join(', ')}.`,
   );
 }
 

@@ -106,7 +106,7 @@ async function sendControl(port: number, method: 'GET' | 'PUT' | 'POST', path: s
   const text = await response.body.text();
   if (response.statusCode >= 300) {
     throw new Error(
-      `Failed to control the providers: ${method} ${path} returned ${response.statusCode}: ${text}. Please check the provider's name and the behaviour.`,
+      `Failed to control the providers: ${method} ${path} returned ${response.statusCode} (${text}). Please check the provider's name and the behaviour.`,
     );
   }
   return text;

@@ -47,6 +47,6 @@ export function findVariation(id: string): Variation {
   if (found !== undefined) return found;
   const validIds = allVariations.map((variation) => variation.id);
   throw new LabUsageError(
-    `Failed to find the variation ${id}: there is none of that name. Did you mean ${closest(id, validIds)}? Please choose one of: ${validIds.join(', ')}.`,
+    `Failed to find the variation ${id}: there is none of that name. Did you mean ${closest(id, validIds)}? Please choose one of ${validIds.join(', ')}.`,
   );
 }

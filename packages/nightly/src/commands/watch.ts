@@ -7,7 +7,7 @@ const MINUTE_MS = 60_000;
 export function watchCommand({ Command, io }: CommandKit): Command {
   return withSelectionOptions(withClusterArgument(new Command('watch')))
     .description('probe repeatedly during an incident, and show what changes')
-    .option('--every <duration>', 'time from the start of one run to the next: 30s, 5m (default: 60s)', parseDuration, MINUTE_MS)
+    .option('--every <duration>', 'time from the start of one run to the next, such as 30s or 5m (default: 60s)', parseDuration, MINUTE_MS)
     .option(
       '--for <duration>',
       'end after this time (default: at Ctrl-C, or when the budget of the cluster file is used up)',

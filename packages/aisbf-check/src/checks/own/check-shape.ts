@@ -36,7 +36,7 @@ export function describeInvalidFields(value: object): string {
   const { error } = checkSchema.safeParse(value);
   const descriptions = (error?.issues ?? []).map(({ path, message }) => {
     const isPresent = String(path[0]) in value;
-    return `${path.join('.')}: ${isPresent ? message : 'missing'}`;
+    return `"${path.join('.')}" ${isPresent ? `is invalid, ${message.replace(/^Invalid \w+: /, '')}` : 'is missing'}`;
   });
   return descriptions.join('; ');
 }

@@ -50,7 +50,7 @@ async function findLastGreenRun(after: Assessment, archive: RunArchive): Promise
   const green = await lastGreenBefore(startOf(after), archive, Number.POSITIVE_INFINITY);
   if (green !== undefined) return green;
   throw new UsageError(
-    `Failed to find a green run before ${after.document.record}: no earlier run in ${archive.folder} had exit code 0. Please name a record: aisbf-check changes BEFORE`,
+    `Failed to find a green run before ${after.document.record}: no earlier run in ${archive.folder} had exit code 0. Please name a record, as in aisbf-check changes BEFORE`,
   );
 }
 

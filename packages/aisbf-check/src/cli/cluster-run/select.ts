@@ -26,7 +26,7 @@ export const idsOf = (things: readonly { readonly id: string }[]): readonly stri
 function assertNamesExist(kind: string, wanted: readonly string[] | undefined, validNames: readonly string[]): void {
   for (const name of wanted ?? []) {
     if (validNames.includes(name)) continue;
-    const choice = validNames.length === 0 ? 'Please omit it' : `Please choose one of: ${validNames.join(', ')}`;
+    const choice = validNames.length === 0 ? 'Please omit it' : `Please choose one of ${validNames.join(', ')}`;
     throw new UsageError(`Failed to select the ${kind} ${name}: there is none${didYouMean(name, validNames)}. ${choice}.`);
   }
 }

@@ -27,7 +27,7 @@ export function proxyComplaints(cluster: Cluster, env: Io['env']): readonly Comp
     {
       title,
       state: 'note',
-      detail: `none is declared, so probes go directly: ${setVariables} has no effect without proxy: env or --proxy env`,
+      detail: `none is declared, so probes go directly; ${setVariables} has no effect without proxy: env or --proxy env`,
     },
   ];
 }

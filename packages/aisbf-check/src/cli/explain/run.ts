@@ -50,7 +50,7 @@ const unknownPageError = (query: string, pages: readonly Page[], hits: readonly 
     .map(({ id }) => id);
   const nearest = [...new Set([...similarIds, ...hits.map(({ id }) => id)])];
   const guess = similarIds[0] === undefined ? '' : ` (did you mean ${similarIds[0]}?)`;
-  const suggestions = nearest.length === 0 ? '' : ` The nearest are: ${nearest.slice(0, MAX_SUGGESTIONS).join(', ')}.`;
+  const suggestions = nearest.length === 0 ? '' : ` The nearest are ${nearest.slice(0, MAX_SUGGESTIONS).join(', ')}.`;
   return new UsageError(
     `Failed to explain ${query}: there is no such page${guess}.${suggestions} Please give an id or describe the symptom; aisbf-check explain lists all pages.`,
   );

@@ -6,7 +6,7 @@ import { type InitAnswers, isHttps } from './answers.js';
 async function assertCertificateFile(file: string, cwd: string): Promise<void> {
   if (/\.ya?ml$/.test(file))
     throw new UsageError(
-      `Failed to read --ca: ${file} is no certificate. Please name the cluster file first: aisbf-check init ${file} --ca FILE...`,
+      `Failed to read --ca: ${file} is no certificate. Please name the cluster file first, as in aisbf-check init ${file} --ca FILE...`,
     );
   const text = await readConfigurationText(resolve(cwd, file)).catch((cause: unknown) => {
     throw new UsageError(`Failed to read --ca ${file}: ${whyUnreadable(cause)}. Please name a readable file.`, { cause });

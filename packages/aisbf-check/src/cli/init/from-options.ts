@@ -80,7 +80,7 @@ export function parseFromOptions(options: FromOptions, from: readonly string[], 
   const file = from.find((word) => /\.ya?ml$/.test(word) && !word.includes('://'));
   if (file !== undefined)
     throw new UsageError(
-      `Failed to read --from: ${file} is not a valid address. Please name the file first: aisbf-check init ${file} --from URL...`,
+      `Failed to read --from: ${file} is not a valid address. Please name the file first, as in aisbf-check init ${file} --from URL...`,
     );
   assertValid('--from', nodesProblem(from.join(' ')));
   if (options.entry !== undefined) assertValid('--entry', urlProblem(options.entry));

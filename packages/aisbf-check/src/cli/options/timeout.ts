@@ -16,7 +16,7 @@ const BUSY_CHAT_MS = durationMs('1m');
 export function parseDuration(text: string): number {
   const ms = durationMs(text);
   if (ms > 0) return ms;
-  throw new InvalidArgumentError(`'${text}' is not a valid duration: write 90s, 5m or 1h.`);
+  throw new InvalidArgumentError(`'${text}' is not a valid duration; write 90s, 5m or 1h.`);
 }
 
 /**

@@ -32,7 +32,7 @@ function missingPackage(error: unknown): string | undefined {
 function messageOf(error: unknown): string {
   const missing = missingPackage(error);
   if (missing !== undefined)
-    return `Failed to load ${missing}: this command needs it, and it is not installed. Please run: ${installCommand([missing])}`;
+    return `Failed to load ${missing}: this command needs it, and it is not installed. Please run ${installCommand([missing])}`;
   const message = error instanceof Error ? error.message : String(error);
   // Messages that were written for users begin with "Failed to". Any other message comes from an unexpected error.
   if (/^Failed to /.test(message)) return message;

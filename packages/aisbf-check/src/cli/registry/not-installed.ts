@@ -29,7 +29,7 @@ export class NotInstalled extends Error {
     const packagesToInstall = Object.entries({ ...packages, ...companions }).map(([name, version]) => `${name}@${version}`);
     const install = installCommand(packagesToInstall);
     super(
-      `Failed to run ${command}: ${joinAllNames(missingNames)} ${missingNames.length === 1 ? 'is' : 'are'} not installed. Please run: ${install}`,
+      `Failed to run ${command}: ${joinAllNames(missingNames)} ${missingNames.length === 1 ? 'is' : 'are'} not installed. Please run ${install}`,
     );
     this.install = install;
   }

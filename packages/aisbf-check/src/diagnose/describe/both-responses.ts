@@ -64,6 +64,6 @@ export function bothResponsesFacts(view: RunView, claim: Claim): readonly string
   if (pair === undefined) return [];
   const { failed, direct } = pair;
   return [
-    `${requestLine(failed.request)} through the balancer: ${describeResponse(failed)}; on ${destinationName(direct.request.to)}: ${describeResponse(direct)}`,
+    `${requestLine(failed.request)} through the balancer got ${describeResponse(failed)}; on ${destinationName(direct.request.to)} it got ${describeResponse(direct)}`,
   ];
 }

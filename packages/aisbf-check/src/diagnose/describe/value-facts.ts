@@ -10,7 +10,7 @@ const describeSide = ({ nodes, value }: Side): string => `${value ?? 'missing'} 
 
 /** Says which nodes have which value: `rotation agent: spare/gpt has weight 5 on n1 and n3, 50 on n2`. */
 function factOf({ item, path, member, sides: [own, other] }: ValueDifference): string {
-  const label = compact([item, path]).join(': ');
+  const label = compact([item, path]).join('.');
   if (own.value === undefined && other.value === undefined) return `${label}: the same values, but reordered or repeated`;
   const values = (other.value === undefined ? [own, other] : [other, own]).map(describeSide).join(', ');
   return member === undefined ? `${label}: ${values}` : `rotation ${path}: ${member.provider}/${member.model} has weight ${values}`;

@@ -7,7 +7,7 @@ export const coverageTooSmall = {
   layer: null,
   symptom: null,
   fix: 'harness',
-  firstCheck: 'Add a user to the cluster file: {example}.',
+  firstCheck: 'Add a user to the cluster file, such as {example}.',
 } as const satisfies FindingDefinition;
 
 export const shardFails = {

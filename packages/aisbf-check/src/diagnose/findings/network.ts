@@ -136,7 +136,7 @@ export const nodesStoppedResponding = {
   symptom: null,
   fix: 'infrastructure',
   firstCheck:
-    "Send a request to a node from another machine. If it responds there, something blocks this machine after too many requests: a firewall, a WAF, fail2ban. Allow this machine's address there. If not, check what all nodes need: MySQL, Redis, their network.",
+    "Send a request to a node from another machine. If it responds there, something blocks this machine after too many requests, such as a firewall, a WAF or fail2ban. Allow this machine's address there. If not, check what all nodes need: MySQL, Redis, their network.",
   outranks: ['every-node-drops-connections', 'every-chat-fails'],
 } as const satisfies FindingDefinition;
 

@@ -161,7 +161,7 @@ function waiverFinding(finding: NamedFinding, waiver: Waiver): Finding {
       inside: { failed: 0, of: 0 },
       outside: { failed: 0, of: 0 },
       facts: [
-        `finding: ${waiver.finding}; culprits: ${waiver.culprits.join(', ') || 'none'}; expires: ${waiver.expires}; reason: ${waiver.reason}`,
+        `it waives "${waiver.finding}"${waiver.culprits.length === 0 ? '' : ` for ${waiver.culprits.join(', ')}`} until ${waiver.expires}: ${waiver.reason}`,
         ...unknownIdHint(waiver.finding),
       ],
     },

@@ -25,6 +25,9 @@ const add = (first: Usage, second: Usage): Usage => ({
   tokens: first.tokens + second.tokens,
 });
 
+const usedUp = (limit: number, unit: string, sent: number): string =>
+  `the budget of ${limit} ${unit}${limit === 1 ? '' : 's'} is used up, with ${sent} sent`;
+
 /**
  * Enforces the budget of the cluster file on HTTP requests. Statements on MySQL and Redis are free.
  * A chat reserves an estimate of its tokens before it is sent. `settle` later replaces the reservation with the real number.
@@ -51,10 +54,10 @@ export class BudgetLedger {
     const { requests, completions, tokens } = probeRequests.map(usageOf).reduce(add, add(this.#used, this.#reservedFrom(probeRequests)));
     const { limit } = this;
     if (limit.requests !== undefined && requests > limit.requests) {
-      return `the budget of ${limit.requests} requests is used up (${this.#used.requests} sent)`;
+      return usedUp(limit.requests, 'request', this.#used.requests);
     }
     if (limit.completions !== undefined && completions > limit.completions) {
-      return `the budget of ${limit.completions} completions is used up (${this.#used.completions} sent)`;
+      return usedUp(limit.completions, 'completion', this.#used.completions);
     }
     // Earlier chats may have exceeded the token budget. Requests that need no tokens are still allowed.
     const needsNoTokens = tokens === this.#used.tokens;

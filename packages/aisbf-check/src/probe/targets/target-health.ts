@@ -33,7 +33,7 @@ function failureAfter({ limits }: Cluster, seen: readonly Seen[], isOwnFault: (r
   const hasStopped = inRow.length >= TIMEOUTS_IN_ROW_TO_GIVE_UP.all && ownFaults.length >= TIMEOUTS_IN_ROW_TO_GIVE_UP.ownFault;
   if (failure === undefined || (lastResponse >= 0 && !hasStopped)) return undefined;
   // A proxy's error already says what is unreachable and what to do.
-  return failure.class === 'proxy' ? failure : { ...failure, message: `known unreachable, not probed again: ${failure.message}` };
+  return failure.class === 'proxy' ? failure : { ...failure, message: `${failure.message} (known unreachable, not probed again)` };
 }
 
 function needsOnlyNode(request: ProbeRequest, cluster: Cluster): boolean {

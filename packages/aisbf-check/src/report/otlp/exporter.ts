@@ -20,7 +20,7 @@ async function grpcExporter(): Promise<SpanExporter> {
   } catch (cause) {
     if (!(cause instanceof Error && 'code' in cause && cause.code === 'ERR_MODULE_NOT_FOUND')) throw cause;
     throw new ExporterSetupError(
-      `${GRPC_PACKAGE} is not installed. Please run: npm install --save-dev ${GRPC_PACKAGE}@${packageInfo().devDependencies[GRPC_PACKAGE]}`,
+      `${GRPC_PACKAGE} is not installed. Please run npm install --save-dev ${GRPC_PACKAGE}@${packageInfo().devDependencies[GRPC_PACKAGE]}`,
       {
         cause,
       },

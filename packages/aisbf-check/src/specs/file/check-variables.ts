@@ -18,7 +18,7 @@ export interface VariableScope {
 
 function variableProblem(name: string, { cluster, identities, captured, allCaptures, eachNames }: VariableScope): string | undefined {
   if (captured.has(name)) return undefined;
-  if (allCaptures.has(name)) return `{{${name}}} is used before it is set: only a later step can use a capture`;
+  if (allCaptures.has(name)) return `{{${name}}} is used before it is set; only a later step can use a capture`;
   if (name === 'username') {
     const identityWithoutUsername = identities.find((identity) => usernameOf(identity, cluster) === undefined);
     return identityWithoutUsername === undefined
@@ -40,7 +40,7 @@ export function checkVariables(field: Field, scope: VariableScope): void {
     // For `{{user.name}}`, `variableWithField` is `user`.
     const variableWithField = /\{\{\s*(\w+)\.[\w.]+\s*\}\}/.exec(field.value)?.[1];
     if (variableWithField !== undefined && (scope.eachNames.includes(variableWithField) || scope.allCaptures.has(variableWithField))) {
-      field.fail(`a variable has no fields: give each value of {{${variableWithField}}} a variable of its own`);
+      field.fail(`a variable has no fields; give each value of {{${variableWithField}}} a variable of its own`);
     }
     // A response shows a secret of the cluster file under its name, so an expectation may look for that name.
     const isExpectedSecret = (name: string): boolean => field.path.includes('expect') && JSON.stringify(scope.cluster).includes(name);

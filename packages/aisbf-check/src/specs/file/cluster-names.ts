@@ -52,11 +52,11 @@ function readTargets(field: Field, cluster: Cluster, keywords: readonly string[]
   const hasBalancer = cluster.entry !== undefined;
   const names = readNames(field, (name) => {
     if (nodeIds.includes(name)) return undefined;
-    if (name === BALANCER && !hasBalancer) return 'the cluster file declares no balancer: add entry there';
+    if (name === BALANCER && !hasBalancer) return 'the cluster file declares no balancer; add entry there';
     if (keywords.includes(name) && field.items.length > 1) return `"${name}" cannot be combined with other targets`;
     if (validNames.includes(name)) return undefined;
     if (name === 'same' || name === 'others') return `"${name}" refers to the node of the first step, so only a later step can use it`;
-    if (cluster.dns?.some(({ id }) => id === name)) return `${name} is a DNS name: write nodes, or ${name}-1 for one of its nodes`;
+    if (cluster.dns?.some(({ id }) => id === name)) return `${name} is a DNS name; write nodes, or ${name}-1 for one of its nodes`;
     return `no node has the id "${name}"${suggest(name, validNames)}`;
   });
   if (names.length <= 1) return names;

@@ -24,9 +24,9 @@ function positionAt(text: string, offset: number): SourcePosition {
 function describeSyntaxError(text: string, { error, offset }: ParseError): string {
   const code = printParseErrorCode(error);
   if (text.trim() === '') return 'the file is empty';
-  if (code === 'EndOfFileExpected') return 'more text follows the JSON: keep only one value in the file';
+  if (code === 'EndOfFileExpected') return 'more text follows the JSON; keep only one value in the file';
   if (/^['“”‘’]/.test(text.slice(offset))) return 'JSON needs straight double quotes; in Python, write the file with json.dump';
-  if (text.slice(0, offset).trim() === '') return 'this is not JSON: keep only the JSON, without the text around it';
+  if (text.slice(0, offset).trim() === '') return 'this is not JSON; keep only the JSON, without the text around it';
   return `invalid JSON: ${lowerCase(code)}`;
 }
 
@@ -74,7 +74,7 @@ export interface DataFile {
 export function readDataFile(field: Field, file: string): DataFile | undefined {
   const bytes = readReferencedFile(field, file);
   if (bytes === undefined) return undefined;
-  if (encodingOf(bytes) === 'utf-8' && !isUtf8(bytes)) return field.fail(`${file} is not a text in UTF-8 or UTF-16: save it as UTF-8`);
+  if (encodingOf(bytes) === 'utf-8' && !isUtf8(bytes)) return field.fail(`${file} is not a text in UTF-8 or UTF-16; save it as UTF-8`);
   const parsed = (/\.ya?ml$/i.test(file) ? parseYaml : parseJson)(decodeText(bytes));
   const failAt = ({ line, column }: SourcePosition, message: string): undefined => field.fail(`${file}:${line}:${column} ${message}`);
   if ('problem' in parsed) return failAt(parsed.problem, parsed.problem.message);

@@ -5,8 +5,8 @@ import { type Binding, type Bindings, RUN_VARIABLES, VARIABLE_NAME } from './var
 
 function checkVariableNames(field: Field): void {
   for (const name of field.keys) {
-    if (!VARIABLE_NAME.test(name)) field.get(name).failKey('not a valid variable name: use letters, digits and _');
-    if (RUN_VARIABLES.includes(name)) field.get(name).failKey(`{{${name}}} has a value already: choose another name`);
+    if (!VARIABLE_NAME.test(name)) field.get(name).failKey('not a valid variable name; use letters, digits and _');
+    if (RUN_VARIABLES.includes(name)) field.get(name).failKey(`{{${name}}} has a value already; choose another name`);
   }
 }
 

@@ -53,9 +53,9 @@ export function readLoggedRequest(field: Field, path: string, overridden: readon
   // Clients log a field that is not set as null.
   const sent = omitBy(value, (item, key) => item === null || overridden.includes(key));
   const credential = Object.keys(sent).find((key) => CREDENTIAL_KEY.test(key));
-  if (credential !== undefined) return file.fail([credential], 'may hold a credential: remove it, and name an identity with as');
+  if (credential !== undefined) return file.fail([credential], 'may hold a credential; remove it, and name an identity with as');
   if (!overridden.includes('model') && !modelNameSchema.safeParse(sent['model']).success)
-    return file.fail(['model'], 'names no route: add model beside file, such as rotation:ID or PROVIDER/MODEL');
+    return file.fail(['model'], 'names no route; add model beside file, such as rotation:ID or PROVIDER/MODEL');
   const fields = file.read(requestSchema, sent);
   return fields && literalFields(fields);
 }

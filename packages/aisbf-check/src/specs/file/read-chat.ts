@@ -50,7 +50,7 @@ function readContent(field: Field, content: Json, scope: VariableScope): Json {
   const path = textFileSchema.safeParse(content).data?.file;
   if (path === undefined) {
     if (typeof content === 'string' && /^file:\/\/\S+$/.test(content))
-      field.warnAsUnclear('this text is sent as it is: to send a file, write { file: PATH }');
+      field.warnAsUnclear('this text is sent as it is; to send a file, write { file: PATH }');
     return content;
   }
   const text = field.withText(readTextFile(field.get('file'), path) ?? '');

@@ -100,7 +100,7 @@ export function readMatcher(field: Field, valueType?: JsonType): Matcher {
   const isConditions = isMap(field.value) && (valueType !== undefined || field.keys.some(looksLikeCondition));
   if (!isConditions) return { equals: field.read(anyJsonSchema) === undefined ? null : readOperand(field, valueType) };
   if (field.keys.every((key) => key === 'ignoreCase'))
-    field.fail(`needs a condition: one of ${CONDITIONS.filter((name) => name !== 'ignoreCase').join(', ')}`);
+    field.fail(`needs one of the conditions ${CONDITIONS.filter((name) => name !== 'ignoreCase').join(', ')}`);
   const unknownKeys = field.keys.filter((key) => !CONDITIONS.includes(key));
   const escapeHint = valueType === undefined ? '. To compare with a map, write { equals: MAP }' : '';
   for (const key of unknownKeys) field.get(key).failKey(`unknown condition${adviceForCondition(key)}${escapeHint}`);
@@ -127,7 +127,7 @@ export function readMatcher(field: Field, valueType?: JsonType): Matcher {
 
 /** Reads a matcher for a header, body or completion. */
 export function readTextMatcher(field: Field): Matcher {
-  if (Array.isArray(field.value)) field.fail('a text never equals a list: write { oneOf: [...] }');
+  if (Array.isArray(field.value)) field.fail('a text never equals a list; write { oneOf: [...] }');
   return readMatcher(field, 'string');
 }
 

@@ -37,11 +37,11 @@ function holdsCredential(value: string): boolean {
 
 function headerProblem(name: string, value: string): string | undefined {
   if (!headerName.safeParse(name).success) return 'not a valid header name';
-  if (TRANSPORT_HEADERS.includes(name)) return 'the HTTP client sets this header: remove it';
+  if (TRANSPORT_HEADERS.includes(name)) return 'the HTTP client sets this header; remove it';
   const hasForbiddenCharacter = /[^\t\x20-\x7e\xa0-\xff]/.test(value);
   if (hasForbiddenCharacter) return 'a header cannot hold line breaks or characters outside Latin-1';
   if (!CREDENTIAL_HEADERS.includes(name) || !holdsCredential(value)) return undefined;
-  return 'a spec file holds no credential: name an identity with as, or use a captured {{variable}}. To test a rejection, write a made-up value such as wrong-token';
+  return 'a spec file holds no credential; name an identity with as, or use a captured {{variable}}. To test a rejection, write a made-up value such as wrong-token';
 }
 
 /** Reads a map of headers that has passed the schema, and reports forbidden headers. The names become lower case. */
@@ -80,13 +80,13 @@ function readBody(step: Field, { json, form, multipart, body }: WrittenStep): Re
 
 function readRequestLine(field: Field, line: string): Pick<RequestAction, 'method' | 'path'> | undefined {
   const [, writtenMethod = '', path = ''] = /^(\S+)\s+(\S.*)$/.exec(line.trim()) ?? [];
-  if (/^\w+:\/\//.test(path)) return field.fail('a spec holds no address: write METHOD /path, and choose nodes with on');
-  if (!path.startsWith('/')) return field.fail('not a valid request: write METHOD /path, such as GET /health');
+  if (/^\w+:\/\//.test(path)) return field.fail('a spec holds no address; write METHOD /path, and choose nodes with on');
+  if (!path.startsWith('/')) return field.fail('not a valid request; write METHOD /path, such as GET /health');
   const method = METHODS.find((known) => known === writtenMethod.toUpperCase());
   if (method === undefined)
     return field.fail(`unknown method${didYouMean(writtenMethod, METHODS) || `; use one of ${METHODS.join(', ')}`}`);
-  if (/\s/.test(withVariablePlaceholders(path))) return field.fail('a path cannot hold spaces: write %20, or put parameters under query');
-  if (/(?<!\{)\{username\}/.test(path)) return field.fail('a variable of a spec has two braces: write {{username}}');
+  if (/\s/.test(withVariablePlaceholders(path))) return field.fail('a path cannot hold spaces; write %20, or put parameters under query');
+  if (/(?<!\{)\{username\}/.test(path)) return field.fail('a variable of a spec has two braces; write {{username}}');
   return { method, path };
 }
 

@@ -62,7 +62,7 @@ function targetFieldOf(spec: Field, firstStep: Field, defaults: Defaults): Field
   // A spec without `steps` is its own first step. `on: same` only repeats the targets of the spec.
   const stepNamesTargets = firstStep !== spec && stepTargets.exists && stepTargets.value !== 'same';
   if (!stepNamesTargets) return specTargets.or(defaults.field.get('on'));
-  if (specTargets.exists) stepTargets.failKey('the first step runs where its spec does: keep only one of the two on keys');
+  if (specTargets.exists) stepTargets.failKey('the first step runs where its spec does; keep only one of the two on keys');
   return specTargets.or(stepTargets);
 }
 
@@ -87,7 +87,7 @@ export function readSpec(spec: Field, defaults: Defaults, cluster: Cluster, each
   const identities = identityField.exists ? readIdentities(identityField, cluster) : [NOBODY];
   const on = readSpecTargets(targetFieldOf(spec, firstStep, defaults), cluster);
   const hasOnlySqlOrRedisSteps = stepFields.length > 0 && !stepAndCleanupFields.some(isHttpStep);
-  if (hasOnlySqlOrRedisSteps && spec.get('on').exists) spec.get('on').failKey('does not apply: sql and redis steps go to no node');
+  if (hasOnlySqlOrRedisSteps && spec.get('on').exists) spec.get('on').failKey('does not apply; sql and redis steps go to no node');
 
   const captured = new Set<string>();
   const inheritedBySteps = {

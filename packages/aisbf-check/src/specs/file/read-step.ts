@@ -51,7 +51,7 @@ function readActionKind(step: Field): Action['kind'] | undefined {
     const isMisspelt = step.keys.some((key) => didYouMean(key, [...ACTIONS, 'steps']) !== '');
     return isMisspelt ? undefined : step.fail(`needs one of ${ACTIONS.join(', ')}`);
   }
-  for (const key of extraActions) step.get(key).failKey(`a step does one thing, and this one has ${kind} already: list both under steps`);
+  for (const key of extraActions) step.get(key).failKey(`a step does one thing, and this one has ${kind} already; list both under steps`);
   for (const key of ACTION_OPTIONS) {
     if (step.get(key).exists && !KEYS_BY_ACTION[kind].includes(key)) step.get(key).failKey(`does not apply to a ${kind} step`);
   }
@@ -93,8 +93,8 @@ function readCaptures(
   const isHttp = kind !== 'sql' && kind !== 'redis';
   return Object.entries(written ?? {}).flatMap(([name, value]): readonly Capture[] => {
     const entry = field.get(name);
-    if (!VARIABLE_NAME.test(name)) entry.failKey('not a valid variable name: use letters, digits and _');
-    if ([...RUN_VARIABLES, ...eachNames].includes(name)) entry.failKey(`{{${name}}} has a value already: choose another name`);
+    if (!VARIABLE_NAME.test(name)) entry.failKey('not a valid variable name; use letters, digits and _');
+    if ([...RUN_VARIABLES, ...eachNames].includes(name)) entry.failKey(`{{${name}}} has a value already; choose another name`);
     const { json, header, matches, secret }: Exclude<typeof value, string> = typeof value === 'string' ? { json: value } : value;
     warnOfCutTexts(entry.get('matches'));
     if (matches !== undefined) checkPattern(entry.get('matches'), matches);

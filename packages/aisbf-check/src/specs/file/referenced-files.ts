@@ -31,7 +31,7 @@ export function readTextFile(field: Field, path: string): string | undefined {
   if (bytes === undefined) return undefined;
   const text = decodeText(bytes).replaceAll('\r\n', '\n').replace(/\n$/, '');
   if (text.includes(REPLACEMENT_CHARACTER) || text.includes('\0'))
-    return field.fail(`${path} is not a text in UTF-8 or UTF-16: save it as UTF-8`);
+    return field.fail(`${path} is not a text in UTF-8 or UTF-16; save it as UTF-8`);
   return text.trim() === '' ? field.fail(`${path} is empty`) : text;
 }
 
@@ -95,7 +95,7 @@ export function readJsonSchema(field: Field, written: string | JsonSchema, built
   // A path must have a dot or a slash. Any other text is taken for a misspelt name of a built-in schema.
   if (typeof written === 'string' && !/[./\\]/.test(written)) {
     const choices = builtInNames.length === 0 ? '' : `, or one of ${builtInNames.join(', ')}`;
-    return field.fail(`unknown schema${didYouMean(written, builtInNames)}: write a JSON Schema, the path of a file${choices}`);
+    return field.fail(`unknown schema${didYouMean(written, builtInNames)}; write a JSON Schema, the path of a file${choices}`);
   }
   const reference = typeof written === 'object' && typeof written['file'] === 'string' ? written['file'] : written;
   const schema = typeof reference === 'string' ? readSchemaFile(field, reference) : reference;

@@ -37,7 +37,7 @@ export function withReferencedSchemas(root: JsonSchema, rootPath: string, readFi
   function localReference(reference: string, from: string): string {
     const inFile = from === rootPath ? '' : ` in ${from}`;
     if (/^[a-z][\w+.-]+:/i.test(reference))
-      throw new Error(`$ref ${reference}${inFile} is not fetched: save that schema, and name its file`);
+      throw new Error(`$ref ${reference}${inFile} is not fetched; save that schema, and name its file`);
     const [file = '', fragment = ''] = reference.split('#');
     const path = file === '' ? from : posix.join(posix.dirname(from), decodeURIComponent(file));
     if (path === rootPath) return `#${fragment}`;

@@ -29,7 +29,7 @@ const SQL_WRITE = /\b(INTO|UPDATE|DELETE|LOCK|FOR\s+SHARE|GET_LOCK)\b/i;
 /** Reports a statement that does more than read. Even a SELECT or WITH can write a file, change rows or hold locks. */
 export function checkStatementReads(sql: Field, statement: string): void {
   const keyword = SQL_WRITE.exec(sqlCodeOf(withVariablePlaceholders(statement)))?.[0];
-  if (keyword !== undefined) sql.fail(`must only read: remove ${keyword.toUpperCase()}`);
+  if (keyword !== undefined) sql.fail(`must only read; remove ${keyword.toUpperCase()}`);
 }
 
 const testUserOf = ({ identities }: Cluster) => identities.find(({ harness, kind }) => harness === true && kind === 'user');
@@ -52,7 +52,7 @@ export function checkMutation(request: Field, identity: string, cluster: Cluster
       ? 'mark one with harness: true in the cluster file'
       : `write as: ${testUser.id}, or name a dashboard account of that user`;
   request.fail(
-    `may change the cluster, so it runs only as the dedicated test user, not as ${identity}: ${remedy}. If it changes nothing, add effect: read`,
+    `may change the cluster, so it runs only as the dedicated test user, not as ${identity}; ${remedy}. If it changes nothing, add effect: read`,
   );
 }
 
@@ -74,7 +74,7 @@ export function checkFreezesUserConfig(request: Field, { method, path }: Request
     .find((start) => routed.startsWith(start));
   if (userPrefix === undefined) return;
   const listing = routed.slice(userPrefix.length);
-  const message = `this listing freezes the configuration of ${username} on a released node: later changes stay invisible there until a reload. List as the dedicated test user, or add mayFreezeConfig: true to the spec`;
+  const message = `this listing freezes the configuration of ${username} on a released node; later changes stay invisible there until a reload. List as the dedicated test user, or add mayFreezeConfig: true to the spec`;
   if (MODEL_LISTING.test(listing)) request.fail(message);
   else if (ROUTE_LISTING.test(listing)) request.warn(message);
 }

@@ -14,7 +14,7 @@ import { SpecSource } from './spec-source.js';
 /** Reading a parameterized spec stops after this many errors, because one mistake is usually repeated in every spec that it generates. */
 const MAX_ERRORS_OF_ONE_ITEM = 100;
 
-const NO_SPECS = 'the file holds no spec: add one, or remove the file';
+const NO_SPECS = 'the file holds no spec; add one, or remove the file';
 
 /** Keys that begin with `x-` are ignored, so that users can define YAML anchors below them. */
 const isAnchorKey = (key: string): boolean => key.startsWith('x-');
@@ -78,7 +78,7 @@ export class SpecCollector {
     const isFromSameItem = existing.file === spec.file && existing.at.line === spec.at.line;
     if (eachNames.length > 0 && isFromSameItem) {
       const variables = eachNames.map((variable) => `{{${variable}}}`).join(', ');
-      nameField.fail(`each makes several specs of one name: use ${variables} in it, and list no value twice`);
+      nameField.fail(`each makes several specs of one name; use ${variables} in it, and list no value twice`);
     } else nameField.fail(`the spec at ${existing.file}:${existing.at.line} has the same name`);
   }
 }
@@ -87,11 +87,11 @@ export class SpecCollector {
 function specListOf(root: Field): Field | undefined {
   if (Array.isArray(root.value)) return root;
   if (root.value === null || root.value === undefined) return root.fail(NO_SPECS);
-  if (root.get('name').exists && !root.get('specs').exists) return root.fail('a spec file is a list: begin each spec with "- name:"');
+  if (root.get('name').exists && !root.get('specs').exists) return root.fail('a spec file is a list; begin each spec with "- name:"');
   const hasKnownKey = root.get('specs').exists || root.get('defaults').exists;
   // A single unknown key may be a misspelt `specs`, which the schema reports below.
   if (!hasKnownKey && root.keys.length !== 1) {
-    return root.fail('not a spec file: it must be a list of specs, or have the key specs. Move it, or exclude it with "!PATH" under specs');
+    return root.fail('not a spec file; it must be a list of specs, or have the key specs. Move it, or exclude it with "!PATH" under specs');
   }
   const written = root.readValidKeys(specFileSchema);
   if (written === undefined) return undefined;

@@ -65,7 +65,7 @@ export function* judgeWrites(ctx: CheckContext): Judging<TestResult<RedisHealthK
   const { writes, denied, forMs } = watch;
   const [firstError] = writes.words;
   if (firstError !== undefined && writes.words.every(isAccountError))
-    return notApplicable('not-permitted', `no canary key: Redis rejected the account in redis.url: ${firstError}`, evidence, {
+    return notApplicable('not-permitted', `no canary key, because Redis rejected the account in redis.url: ${firstError}`, evidence, {
       denied: ['SET'],
     });
   const refusal = refusalOf(watch);

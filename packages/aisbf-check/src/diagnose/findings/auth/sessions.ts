@@ -63,7 +63,7 @@ export const sessionsNotShared = {
   symptom: 'token-works-here-not-there',
   fix: 'infrastructure',
   firstCheck:
-    'Give all nodes one session_secret.key: each node creates its own at its first start. If the balancer keeps each session on one node, set entry.stickySessions: true in the cluster file.',
+    'Give all nodes one session_secret.key, because each node creates its own at its first start. If the balancer keeps each session on one node, set entry.stickySessions: true in the cluster file.',
   detect: {
     component: 'node',
     codes: ['session-refused', 'differs-no-majority'],

@@ -187,7 +187,7 @@ export const balancerFails = {
       refinesWhen: (match) => errorKindOf(match) === 'partly',
       title: 'Some requests fail through the balancer but never directly on a node',
       firstCheck:
-        "Read the balancer's log for one failed request: which upstream did it choose? Compare all its instances and processes: one may have an old configuration.",
+        "Read the balancer's log for one failed request: which upstream did it choose? Compare all its instances and processes, because one may have an old configuration.",
     },
     'chats-only': { when: ({ cases }) => cases.filter(isBalancerReadsCase).some(isPassedCase), next: suggestResendingChat },
   },
@@ -199,7 +199,7 @@ export const balancerUnreachable = {
   likely: [
     { cause: 'the balancer is down, or does not listen at `entry.url`', check: "run `ss -ltn` on the balancer's machine" },
     { cause: 'a firewall or name lookup keeps this machine from reaching it', check: "send the request from an application's machine" },
-    { cause: 'its connection limit is reached', check: 'compare its open connections with the limit (HAProxy: `maxconn`)' },
+    { cause: 'its connection limit is reached', check: 'compare its open connections with the limit (`maxconn` in HAProxy)' },
   ],
   severity: 'error',
   layer: 'balancer',

@@ -83,7 +83,7 @@ export const balancerRateLimits = {
   likely: [
     {
       cause: 'the balancer limits the requests of one client',
-      check: 'its log has a line for each rejection (nginx: `limiting requests`)',
+      check: 'its log has a line for each rejection (`limiting requests` in nginx)',
     },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,
@@ -108,6 +108,6 @@ export const balancerTimesOut = {
   layer: 'balancer',
   symptom: 'every-other-request-fails',
   fix: 'infrastructure',
-  firstCheck: "Compare the balancer's response timeout (nginx: proxy_read_timeout, HAProxy: timeout server) with the slowest route.",
+  firstCheck: "Compare the balancer's response timeout (proxy_read_timeout in nginx, timeout server in HAProxy) with the slowest route.",
   outranks: ['balancer-fails'],
 } as const satisfies FindingDefinition;

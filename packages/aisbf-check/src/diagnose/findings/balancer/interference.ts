@@ -69,7 +69,7 @@ export const balancerMisdeliversResponses = {
   likely: [
     {
       cause: 'the balancer caches or mixes up private responses',
-      check: 'search its configuration for a response cache (nginx: `proxy_cache`)',
+      check: 'search its configuration for a response cache (`proxy_cache` in nginx)',
     },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,
@@ -130,7 +130,7 @@ export const balancerReplacesErrors = {
   likely: [
     {
       cause: 'an error-page rule of the balancer covers the API',
-      check: 'search its configuration for that rule (nginx: `error_page`, `try_files`)',
+      check: 'search its configuration for that rule (`error_page` or `try_files` in nginx)',
     },
     EDGE_BEFORE_BALANCER,
     PROXY_BEHIND_BALANCER,

@@ -44,5 +44,5 @@ export const failingStreamsWording = {
   symptom: null,
   adviceFits: [...UPSTREAM_ERRORS, 'protocol', 'forbidden'],
   firstCheck:
-    'Check whether the balancer passes chunked responses and `text/event-stream` (nginx: `proxy_http_version 1.1`), and whether a filter needs the whole body.',
+    'Check whether the balancer passes chunked responses and `text/event-stream` (`proxy_http_version 1.1` in nginx), and whether a filter needs the whole body.',
 } as const satisfies Variant;

@@ -88,7 +88,7 @@ export const balancerKeepsDeadNode = {
   likely: [
     {
       cause: 'the upstream is a node that was removed, or a mistyped address',
-      check: "send GET / to it from the balancer's machine: it does not respond",
+      check: "it does not respond to GET / from the balancer's machine",
     },
     { cause: 'the upstream is a new node that fails', check: 'it responds, and its log shows the errors' },
   ],

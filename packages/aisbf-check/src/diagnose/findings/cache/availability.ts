@@ -158,10 +158,10 @@ export const cacheRespondsLate = {
   title: 'The shared Redis is slow to respond',
   likely: [
     {
-      cause: 'Redis is busy: large commands, a slow disk, an overloaded machine',
+      cause: 'Redis is busy (large commands, a slow disk, an overloaded machine)',
       check: '`redis-cli --latency` shows the delays on its own machine too',
     },
-    { cause: 'the link to Redis stalls: a tunnel, a proxy, lost packets', check: '`redis-cli --latency` is fast on the Redis host' },
+    { cause: 'the link to Redis stalls (a tunnel, a proxy, lost packets)', check: '`redis-cli --latency` is fast on the Redis host' },
   ],
   severity: 'error',
   layer: 'cache',

@@ -40,7 +40,7 @@ export const prefixesOverlap = {
     component: 'environment',
     codes: ['prefixes-overlap'],
     facts: ({ failures }) => [
-      factIfDefined`ours: ${joinDistinct(failures, 'ours')}; theirs: ${joinDistinct(failures, 'theirs')}: one contains the other`,
+      factIfDefined`ours is "${joinDistinct(failures, 'ours')}" and theirs is "${joinDistinct(failures, 'theirs')}", so one contains the other`,
     ],
   },
 } as const satisfies FindingDefinition;

@@ -64,7 +64,7 @@ export const noNodeUsesTheCache = {
   symptom: 'stale-or-cross-environment-cache',
   fix: 'infrastructure',
   firstCheck:
-    "Compare the Redis host, port, password and database number in the nodes' aisbf.json with redis.url: a node that cannot log in caches in memory, and its startup log says so. If the cache is off or in memory on purpose, set redis.responseCache: false; if it is in MySQL, mysql.responseCache: true.",
+    "Compare the Redis host, port, password and database number in the nodes' aisbf.json with redis.url. A node that cannot log in caches in memory, and its startup log says so. If the cache is off or in memory on purpose, set redis.responseCache: false; if it is in MySQL, mysql.responseCache: true.",
   detect: {
     component: 'cluster',
     codes: ['key-nowhere'],

@@ -93,8 +93,8 @@ export const nodeShowsChangesLate = {
   symptom: 'change-not-visible',
   fix: 'infrastructure',
   firstCheck: {
-    one: 'Compare the database host of {suspect} with the declared one: is it a replica, and how far does it lag? If only user configuration is stale, restart the node: it caches that after the first read.',
-    all: 'Compare the database host of the nodes with the declared one: is it a replica, and how far does it lag? If only user configuration is stale, restart the node: it caches that after the first read.',
+    one: 'Compare the database host of {suspect} with the declared one: is it a replica, and how far does it lag? If only user configuration is stale, restart the node, because it caches that after the first read.',
+    all: 'Compare the database host of the nodes with the declared one: is it a replica, and how far does it lag? If only user configuration is stale, restart the node, because it caches that after the first read.',
   },
   detect: {
     component: 'node',

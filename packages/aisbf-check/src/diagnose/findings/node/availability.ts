@@ -26,7 +26,7 @@ import { someFailureHasData } from '../match-queries.js';
 
 const OUTAGE_CAUSES: Wording['likely'] = [
   {
-    cause: 'the process ends or restarts: out of memory, a failing liveness probe, a crash',
+    cause: 'the process ends or restarts (out of memory, a failing liveness probe, a crash)',
     check: '`journalctl -u UNIT`, `docker inspect` or `kubectl describe pod` shows it',
   },
   {

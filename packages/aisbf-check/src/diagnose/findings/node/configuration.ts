@@ -181,7 +181,7 @@ export const nodeOfAnotherEnvironment = {
     'token-from-proxy': {
       when: getsTokenFromProxy,
       title: '{suspect} reports an unknown token even for requests without one',
-      firstCheck: 'Look for a proxy in front of {suspect} that sets the Authorization header (nginx: `proxy_set_header`).',
+      firstCheck: 'Look for a proxy in front of {suspect} that sets the Authorization header (`proxy_set_header` in nginx).',
       facts: (match) => [rejectedIdentitiesFact(match), 'other nodes report a missing token for such requests'],
     },
     'declared-neighbour': {

@@ -245,7 +245,8 @@ export const nodeProxyReturnsErrors = {
         several: 'Proxies in front of {suspects} replace their error responses',
       },
       adviceFits: 'any',
-      firstCheck: "Switch the proxy's own error pages off for the API (nginx: `proxy_intercept_errors off`): clients need the node's JSON.",
+      firstCheck:
+        "Switch the proxy's own error pages off for the API (`proxy_intercept_errors off` in nginx): clients need the node's JSON.",
     },
     'closes-paths': {
       title: 'Proxies in front of the nodes block paths that checks need',

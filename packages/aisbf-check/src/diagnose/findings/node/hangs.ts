@@ -16,7 +16,7 @@ export const nodeRequestsHang = {
   likely: [
     { cause: '{suspect} cannot reach Redis', check: '`redis-cli PING` from its machine hangs' },
     {
-      cause: '{suspect} cannot reach any provider: DNS, outbound proxy, firewall',
+      cause: '{suspect} cannot reach any provider (DNS, outbound proxy, firewall)',
       check: "a request from its machine to a provider's endpoint hangs",
     },
   ],

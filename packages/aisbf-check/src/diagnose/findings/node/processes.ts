@@ -219,7 +219,7 @@ export const nodeWorkersDiffer = {
       firstCheck: 'Read the log of {suspects} for one of these errors.',
       likely: [
         {
-          cause: 'the node runs short of something: file descriptors, memory, database connections',
+          cause: 'the node runs short of file descriptors, memory or database connections',
           check: 'its log has the same exception for each error',
         },
         { cause: 'one of several workers is broken', check: 'all errors in the log come from one process id' },

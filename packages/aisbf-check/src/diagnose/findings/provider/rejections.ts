@@ -98,6 +98,13 @@ export const providerUnavailable = {
   layer: 'provider',
   symptom: null,
   fix: 'route-policy',
+  likely: [
+    {
+      cause: 'calls that {suspect} rejected or failed have started a cooldown',
+      check: "a node's log has its error, and which requests got it",
+    },
+    { cause: '{suspect} is switched off, or over a usage limit', check: 'the dashboard says so' },
+  ],
   firstCheck: 'Open the providers page of the dashboard: is {suspect} switched off, over a usage limit, or in cooldown?',
   variants: {
     hand: {

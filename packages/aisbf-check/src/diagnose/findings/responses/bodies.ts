@@ -105,7 +105,7 @@ export const requestSizeLimited = {
     'no-buffer': {
       refinesWhen: isRefusedWith(500),
       firstCheck:
-        'Read the error log of the proxy: can it write to its temporary folder for request bodies (nginx: `client_body_temp_path`)? A configured limit would return 413.',
+        'Read the error log of the proxy: can it write to its temporary folder for request bodies (`client_body_temp_path` in nginx)? A configured limit would return 413.',
     },
     firewall: {
       refinesWhen: isRefusedWith(403),
@@ -168,7 +168,8 @@ export const responsesCorrupted = {
       ],
       layer: 'balancer',
       symptom: null,
-      firstCheck: "Read the balancer's error log: can it write to its temporary folder (nginx: `proxy_temp_path`), and is that disk full?",
+      firstCheck:
+        "Read the balancer's error log: can it write to its temporary folder (`proxy_temp_path` in nginx), and is that disk full?",
       detect: {
         component: 'balancer',
         codes: ['truncated'],

@@ -37,7 +37,7 @@ const MIN_ERROR_DELAY_MS = 1000;
 
 const SLOW_NODE_CAUSES: Wording['likely'] = [
   { cause: "{suspect}'s machine is overloaded", check: "GET / is slow on the node's own machine too" },
-  { cause: 'the link to {suspect} is slow: a VPN, a proxy, another region', check: "GET / is fast on the node's own machine" },
+  { cause: 'the link to {suspect} is slow (a VPN, a proxy, another region)', check: "GET / is fast on the node's own machine" },
 ];
 
 const isLongDelay = (testCase: JudgedCase): boolean => dataNumber(testCase, 'ms') >= MIN_ERROR_DELAY_MS;
@@ -186,7 +186,7 @@ export const nodePauses = {
   title: '{suspect} is intermittently slow',
   likely: [
     {
-      cause: 'the process of {suspect} pauses: a busy machine, swapping, a blocking call',
+      cause: 'the process of {suspect} pauses (a busy machine, swapping, a blocking call)',
       check: "GET / is sometimes slow on the node's own machine too",
     },
     { cause: 'the link to {suspect} loses or delays packets', check: "GET / is never slow on the node's own machine" },

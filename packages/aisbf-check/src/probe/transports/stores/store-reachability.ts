@@ -13,7 +13,7 @@ export class StoreReachability {
   /** Records a failed connection. Only a time-out is remembered, because a refusal costs no time. */
   failed(error: unknown): void {
     if (this.#reached || classifyStoreError(error) !== 'store-timeout') return;
-    this.#timeout ??= new StoreTimeout(`known unreachable, not probed again: ${describeThrown(error)}`, { cause: error });
+    this.#timeout ??= new StoreTimeout(`${describeThrown(error)} (known unreachable, not probed again)`, { cause: error });
   }
 
   /** @throws {StoreTimeout} if connecting has timed out and has never succeeded */
