@@ -4,6 +4,7 @@ import { failureList } from '../../model/failure-text.js';
 import { routesReachingProviders } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
 import type { NamedFinding } from '../claims/named-finding.js';
+import { ambiguousUnlessCalled } from '../claims/unproven-call.js';
 import type { ProviderStatus } from '../facts/controls.js';
 import { commonPermanentCause, commonStatusOf, failedCallsTo, isUsersProvider, modelsOf } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
@@ -114,7 +115,7 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
   // If the failure was seen through only one node, that node's link to the provider may be the cause.
   const isSeenOnOneNode = node !== undefined && otherNodes.length === 0 && (nodesInCooldown.length > 0 || probedNodesOf(view).length === 1);
   const suspects = providers.map(providerSuspect);
-  return makeClaim('provider', {
+  const claim = makeClaim('provider', {
     finding: findingFor(kind, rotationsHaveSubstitute || routesSurvive, directRoutes.length > 0),
     isHarmless: routesSurvive,
     suspects,
@@ -131,6 +132,7 @@ export function failingProvidersClaim(view: RunView, group: readonly ProviderSta
     explains,
     ...(isSeenOnOneNode ? { attribution: 'aliased' as const, rivals: [[nodeSuspect(node), ...suspects]] } : {}),
   });
+  return kind.id === 'provider-down' ? ambiguousUnlessCalled(view, claim, calls) : claim;
 }
 
 /**

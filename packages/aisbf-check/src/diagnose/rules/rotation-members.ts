@@ -3,6 +3,7 @@ import { casesOfCheck, dataString, dataStrings, directChats, failedWith, plural,
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import type { Suspect } from '../../model/finding.js';
 import { makeClaim } from '../claims/make-claim.js';
+import { ambiguousUnlessCalled } from '../claims/unproven-call.js';
 import { isBlockedByOtherFailure } from '../facts/consequences.js';
 import { providerControlsOf } from '../facts/controls.js';
 import { errorResponsesOf } from '../facts/error-responses.js';
@@ -96,6 +97,6 @@ export const rotationMembers: Rule = {
     const passedCases = view.cells.filter(({ verdict }) => verdict.status === 'pass');
     const workingProviders = new Set(passedCases.map((testCase) => dataString(testCase, 'servedProvider')));
     const isAnySuspectWorking = suspectsOf(cases).some((provider) => workingProviders.has(provider));
-    return isAnySuspectWorking ? [] : [claimFor(view, cases)];
+    return isAnySuspectWorking ? [] : [ambiguousUnlessCalled(view, claimFor(view, cases), errorResponsesOf(view, cases))];
   },
 };

@@ -25,6 +25,20 @@ export const providerDown = {
   variants: {
     'with-error': NAMED_ERROR_VARIANT,
     'not-called': { ...CLUE_ADVICE['not-called'], title: 'Rotations fail without a call to {suspects}', fix: null },
+    'no-response-quoted': {
+      title: 'A spec fails before or during the call to {suspects}',
+      layer: null,
+      fix: null,
+      adviceFits: 'any',
+      likely: [
+        {
+          cause: 'this request and a setting of its route make the node fail before the call',
+          check: '`aisbf-check reproduce --config` shows that no chat reaches a provider',
+        },
+        { cause: 'the provider or the link to it fails', check: "a request from a node's machine to its endpoint fails too" },
+      ],
+      firstCheck: CLUE_ADVICE.exception.firstCheck,
+    },
     // In the next 2 variants, only the responses of rotations name the failing provider. They come from several nodes, or from one.
     'named-by-rotations': {
       title: { one: 'Provider {suspect} fails on {count} nodes', several: 'Providers {suspects} fail on {count} nodes' },

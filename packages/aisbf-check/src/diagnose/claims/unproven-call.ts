@@ -1,0 +1,37 @@
+import type { ExchangeWithResponse } from '../../contracts/exchange.js';
+import { casesWithIds, isFailedCase, unique } from '../../judge/result-queries.js';
+import type { RunView } from '../../judge/run-view.js';
+import type { Suspect } from '../../model/finding.js';
+import { errorTextOf, majorityErrorClass, quotedStatusIn } from '../facts/stated-error.js';
+import { quoteResponses } from '../phrases/quote-responses.js';
+import type { Claim } from '../rule.js';
+import { makeClaim } from './make-claim.js';
+
+function mayPrecedeCall(errors: readonly ExchangeWithResponse[]): boolean {
+  const errorClass = majorityErrorClass(errors)?.id;
+  if (errorClass !== 'software' && errorClass !== 'unknown') return false;
+  return errors.every(
+    (error) => error.request.step !== undefined && error.reading.author === 'provider' && quotedStatusIn(errorTextOf(error)) === 0,
+  );
+}
+
+/**
+ * A node reports its own exception like a failure of the provider that it was about to call, and the request of a spec may cause one.
+ * So a claim against a provider becomes ambiguous if only specs got its errors, and those quote no response.
+ */
+export function ambiguousUnlessCalled(view: RunView, claim: Claim, errors: readonly ExchangeWithResponse[]): Claim {
+  if (!mayPrecedeCall(errors)) return claim;
+  const { culprits, rivals, severity } = claim.finding;
+  const explains = casesWithIds(view, claim.explains);
+  const routes = unique(explains.filter(isFailedCase).flatMap(({ cell }) => cell.route ?? []));
+  const ambiguous = makeClaim(claim.rule, {
+    finding: { id: 'provider-down', variant: 'no-response-quoted' },
+    isHarmless: severity === 'warning',
+    suspects: culprits,
+    facts: [`responses: ${quoteResponses(errors)}`, 'only specs got this error, and it quotes no response of a provider'],
+    explains,
+    attribution: 'ambiguous',
+    rivals: [...routes.map((level): readonly Suspect[] => [{ factor: 'route', level }]), ...rivals],
+  });
+  return { ...ambiguous, replaced: [claim] };
+}
