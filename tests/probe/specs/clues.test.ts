@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { recordedResults } from '../../../packages/lab/src/reproduce/recorded-findings.js';
 import { completion, type Received, type Reply, runSpecs } from './scripted-cluster.js';
 
 const allow = ['spends'] as const;
@@ -82,4 +83,55 @@ test('a limit that rejects the first request is not blamed on the run', async ()
   expect(document.findings).toMatchObject([
     { title: 'Every node rate-limits the token of "ops" (HTTP 429)', fix: null, firstCheck: expect.stringContaining('already used up') },
   ]);
+});
+
+/** The first chat fails with this error, and starts a cooldown that leaves no control. */
+function coolingDownAfter(lastError: string) {
+  let isCooling = false;
+  const failed = (summary: string, details: readonly string[], more: object): Reply => ({
+    status: 429,
+    ...completion(
+      { content: `All providers in rotation 'r' ${summary}. Details:\n\n${details.join('\n')}` },
+      {
+        id: 'error-r-1',
+        object: 'chat.completion',
+        model: 'r',
+        created: 1,
+        aisbf_error: true,
+        rotation_id: 'r',
+        error_details: details,
+        ...more,
+      },
+    ),
+  });
+  const status = '• alpha: Rate limited (cooldown: 299s remaining, failures: 3)';
+  return ({ method, url, body }: Received): Reply => {
+    const rotations = { r: { model_name: 'r', models: [{ name: 'large', provider_id: 'alpha' }] } };
+    if (method === 'GET') return { json: url.startsWith('/api/rotations') ? rotations : { status: 'ok', providers } };
+    if (!body.includes('which bird?')) return { status: 503, json: { detail: 'Provider temporarily unavailable' } };
+    if (isCooling) return failed('failed', ['**Skipped providers:**', status], {});
+    isCooling = true;
+    return failed('failed after 5 attempts', ['**Last error:**', lastError, '**Provider status:**', status], { attempted_count: 0 });
+  };
+}
+
+test.each([
+  ['chunk_size must be > 0, got -100', /^A spec fails before or during the call to alpha/],
+  ["'int' object is not callable", /^A spec fails before or during the call to alpha/],
+  ['Error code: 500 - overloaded', /provider alpha fail/i],
+  ['Connection error.', /provider alpha fail/i],
+])('without a control, the error "%s" gives %s', async (lastError, title) => {
+  const { findings } = await runSpecs(spec('rotation:r'), coolingDownAfter(lastError), { allow });
+  const direct = await runSpecs(
+    spec('alpha/large'),
+    nodes(() => error(lastError)),
+    { allow },
+  );
+  expect([...findings, ...direct.findings].map((finding) => finding.title)).toEqual(Array(2).fill(expect.stringMatching(title)));
+});
+
+test('a reproduction must show the error that started a cooldown, and any failure for the chats after it', async () => {
+  const run = await runSpecs(spec('rotation:r'), coolingDownAfter("'int' object is not callable"), { allow });
+  const [finding] = recordedResults(run, [], true).findings;
+  expect(finding?.failures.map(({ matchesAnyFailure }) => matchesAnyFailure)).toEqual([false, true, true]);
 });

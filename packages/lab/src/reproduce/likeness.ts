@@ -15,7 +15,7 @@ export interface Failure {
 export interface RecordedFailure extends Failure {
   /** Whether chance decided that this test case failed and not its neighbour. */
   readonly varies: boolean;
-  /** The spec was not sent because its route had failed, so any failure of it in the lab counts. */
+  /** The spec was not sent, or met a cooldown, because its route had failed, so any failure of it in the lab counts. */
   readonly matchesAnyFailure?: boolean;
 }
 

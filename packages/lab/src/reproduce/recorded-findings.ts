@@ -2,7 +2,8 @@ import type { Assessment, CaseId, Finding, RunView } from 'aisbf-check';
 import { checksThatShow } from 'aisbf-check/runs';
 import { intersection, uniq } from 'es-toolkit';
 import { failureOf, type RecordedFailure } from './likeness.js';
-import { isFailedChat, isSpecCase, isUnsent, type JudgedCase } from './spec-failures.js';
+import { readingOf } from './recorded-response.js';
+import { decisiveObservation, isFailedChat, isSpecCase, isUnsent, type JudgedCase } from './spec-failures.js';
 
 export interface RecordedFinding {
   readonly finding: Finding;
@@ -27,6 +28,13 @@ export const isSteadyPattern = (pattern: Finding['pattern']): boolean =>
 
 const withStatus = (cases: readonly JudgedCase[], status: string): readonly JudgedCase[] =>
   cases.filter(({ verdict }) => verdict.status === status);
+
+function metCooldown(view: RunView, testCase: JudgedCase): boolean {
+  const observation = decisiveObservation(view, testCase);
+  if (observation === undefined) return false;
+  const { code, reachedProvider, skippedProviders = [] } = readingOf(observation).meaning;
+  return code === 'in-cooldown' || (!reachedProvider && skippedProviders.length > 0);
+}
 
 /** Returns the specs that failed nowhere, but were held back on a node where one of these test cases had a failed chat. */
 function heldBackBy(view: RunView, cases: readonly JudgedCase[]): readonly JudgedCase[] {
@@ -72,10 +80,13 @@ export function recordedResults(
       !isSteadyPattern(finding.pattern) ||
       verdict.flaky === true ||
       (cell.entry === 'balancer' && finding.pattern === undefined && finding.symptom === 'every-other-request-fails');
+    // The lab's cooldown begins at another moment, so there such a test may get the error that started it.
+    const hasFirstError = cases.some((testCase) => testCase.verdict.status === 'fail' && !metCooldown(view, testCase));
+    const followsCooldown = (testCase: JudgedCase): boolean => hasFirstError && metCooldown(view, testCase);
     const failures = cases.map((testCase) => ({
       ...failureOf(view, testCase),
       varies: varies(testCase),
-      matchesAnyFailure: sendsAllSpecs && isUnsent(testCase),
+      matchesAnyFailure: sendsAllSpecs && (isUnsent(testCase) || followsCooldown(testCase)),
     }));
     return { finding, isMain: isError(finding) || !document.findings.some(isError), cases, failures };
   });

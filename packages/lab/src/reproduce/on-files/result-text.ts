@@ -27,10 +27,14 @@ function failureRows({ best, missing }: SearchOnFiles): readonly string[] {
 function notes({ best, otherNodes, unscripted, spec, nodeKind }: SearchOnFiles): readonly string[] {
   if (best === undefined) return [];
   const ofOtherNodes = otherNodes.map((node) => `"${node}" ran other rotations than these files have. Please add --config ${node}=DIR`);
+  const mayDiffer = best.trial.likeness.more > 0 && otherNodes.length === 0;
+  const ofPassingNodes = mayDiffer
+    ? ['tests that passed in the record fail here. If nodes have other files, please add --config NODE=DIR']
+    : [];
   return [
     ...ignoredSettingLines(spec, nodeKind),
     ...unscripted.map((name) => `the lab cannot make up a right answer for "${name}". Please add one under "script" in regression.json`),
-    ...(best.trial.outcome === 'not-reproduced' ? [...ofOtherNodes, WHAT_A_LAB_LACKS] : []),
+    ...(best.trial.outcome === 'not-reproduced' ? [...ofOtherNodes, ...ofPassingNodes, WHAT_A_LAB_LACKS] : []),
   ];
 }
 
