@@ -46,7 +46,7 @@ test.each([
 });
 
 test.each([
-  [`${NODES}entry: { url: "https://ai/gateway/api/v1/" }`, ['2 remove /api/v1:']],
+  [`${NODES}entry: { url: "https://ai/gateway/api/v1/" }`, ['2 remove /api/v1;']],
   [`${NODES}entry: { url: "https://ai/gateway" }`, []],
   ['nodes:\n- http://a:17765\n- http://b:17756', ['3 is port 17756 a typo?']],
   ['nodes:\n- http://a:17765\n- http://a:17766', []],

@@ -95,7 +95,7 @@ describe('single problems', () => {
     [
       'a release that YAML reads as a number',
       `name: x\nrelease: 0.99\n${NODES}`,
-      ['2:10 release must be a string, not a number: put it in quotes'],
+      ['2:10 release must be a string, not a number; put it in quotes'],
     ],
     [
       'an address with a query',

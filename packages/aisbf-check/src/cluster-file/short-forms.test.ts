@@ -75,7 +75,7 @@ describe('nodes with the same address', () => {
   ])('are accepted with a warning: %s', (_case, first, second) => {
     const warn = vi.fn();
     expect(parse(`nodes: ["${first}", "${second}"]\n`, warn).nodes).toHaveLength(2);
-    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ message: 'same address as node-1: list each node once' }));
+    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ message: 'same address as node-1; list each node once' }));
   });
 
   it('cause no warning if the Host header or another part differs', () => {

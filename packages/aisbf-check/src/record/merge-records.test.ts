@@ -84,7 +84,7 @@ describe('three shards', () => {
   it('a single shard says that it is partial', () => {
     const { view, document } = assessed(second);
     expect(document).toMatchObject({ exitCode: 0, findings: [], shard: { index: 2, of: 3 } });
-    expect(renderShort(view, document)).toMatch(/^PART Shard 2 of 3 only: /);
+    expect(renderShort(view, document)).toMatch(/^PART Shard 2 of 3 only\. /);
   });
 
   it('a single shard with failures names no cause', () => {

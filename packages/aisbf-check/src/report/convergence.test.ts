@@ -22,7 +22,7 @@ const document = buildDocument(view, diagnosis, options);
 describe('the convergence time of each change on each node', () => {
   test('is a table in the terminal and in Markdown', () => {
     const terminal = renderTerminal(view, document, { color: false, all: true });
-    expect(terminal).toContain('revocation: time until each node showed each change (declared: 5 s)');
+    expect(terminal).toContain('revocation: time until each node showed each change (5 s are allowed)');
     expect(terminal).toMatch(/^ {11}n1 {5}n2\n {2}added {4}12 ms {2}40 ms\n {2}deleted {2}8 ms {3}–$/m);
     expect(renderMarkdown(view, document)).toContain(
       '| change | n1 | n2 |\n| --- | --- | --- |\n| added | 12 ms | 40 ms |\n| deleted | 8 ms | – |',

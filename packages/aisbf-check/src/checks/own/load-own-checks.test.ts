@@ -26,8 +26,8 @@ test('ignores hidden files and helpers next to a check', async () => {
 });
 
 test.each([
-  ['judge: missing', 'a.ts', CHECK.replace('*judge() {},', '')],
-  ['id: missing', 'a.ts', CHECK.replace("id: 'mine',", '')],
+  ['"judge" is missing', 'a.ts', CHECK.replace('*judge() {},', '')],
+  ['"id" is missing', 'a.ts', CHECK.replace("id: 'mine',", '')],
   ['exports no check', 'a.ts', `${CHECK.replace('export ', '')}\nexport const other = 1;`],
   ['saved as UTF-16', 'a.ts', Buffer.from(CHECK, 'utf16le')],
   ['line 3 is not UTF-8', 'a.ts', Buffer.from(CHECK, 'latin1')],

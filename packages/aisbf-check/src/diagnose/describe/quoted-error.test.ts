@@ -106,5 +106,5 @@ it('a login of the balancer is shown with its challenge, beside the response of 
       evidence: { quote: expect.stringContaining('WWW-Authenticate: Basic realm="staff"') },
     },
   ]);
-  expect(findings[0]?.evidence.facts.join()).toMatch(/HTTP 401 \S+ from the balancer or a proxy; on aisbf-\d: HTTP 200/);
+  expect(findings[0]?.evidence.facts.join()).toMatch(/HTTP 401 \S+ from the balancer or a proxy; on aisbf-\d it got HTTP 200/);
 });
