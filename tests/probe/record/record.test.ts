@@ -86,9 +86,9 @@ test('the record of a killed run can be read up to its last event', async () => 
 test.each([
   ['is not there', undefined, /Failed to read the run record .*ENOENT.* Please/],
   ['is empty', '', /holds no complete event/],
-  ['is no JSON', 'hello\nworld\n', /line 1: .*JSON/],
+  ['is no JSON', 'hello\nworld\n', /line 1 is invalid.*JSON/],
   ['is of another version', '{"type":"run-started","record":99}\n', /version 99, and this program reads version 1/],
-  ['is something else', '{"a":1}\n', /line 1: /],
+  ['is something else', '{"a":1}\n', /line 1 is invalid/],
 ])('a file that %s is refused, saying why', async (_name, text, message) => {
   const path = join(folder, `bad-${nth++}`);
   if (text !== undefined) writeFileSync(path, text);
@@ -98,7 +98,7 @@ test.each([
 test('a broken line in the middle is refused with its number', async () => {
   const path = written((await someEvents()).slice(0, 2));
   appendFileSync(path, '{"type":"observed","observation":{}}\n{"type":"planned"');
-  await expect(readRecord(path)).rejects.toThrow(/line 3: /);
+  await expect(readRecord(path)).rejects.toThrow(/line 3 is invalid/);
 });
 
 test('an unwritable folder gives a clear error', () => {

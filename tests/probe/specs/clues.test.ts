@@ -48,8 +48,8 @@ test('a prompt that arrived shorter is a fact, and its causes are only likely', 
 });
 
 test.each([
-  ['Spec "a" fails after a failover from alpha', 1, {}, 'alpha/large answered other chats of this run, but not this request'],
-  ['Spec "a" fails after an error with alpha', 1, { disambiguate: true }, 'Error code: 400 - No birds.'],
+  ['Spec "a" fails after a failover from "alpha"', 1, {}, 'alpha/large answered other chats of this run, but not this request'],
+  ['Spec "a" fails after an error with "alpha"', 1, { disambiguate: true }, 'Error code: 400 - No birds.'],
   ['Spec "a" fails', 10, {}, 'answered by'],
 ])('an answer of the second member gives: %s', async (title, weightOfBeta, options, fact) => {
   const answer = (model: string): Reply =>
@@ -116,8 +116,8 @@ function coolingDownAfter(lastError: string) {
 }
 
 test.each([
-  ['chunk_size must be > 0, got -100', /^A spec fails before or during the call to alpha/],
-  ["'int' object is not callable", /^A spec fails before or during the call to alpha/],
+  ['chunk_size must be > 0, got -100', /^A spec fails before or during the call to "alpha"/],
+  ["'int' object is not callable", /^A spec fails before or during the call to "alpha"/],
   ['Error code: 500 - overloaded', /provider alpha fail/i],
   ['Connection error.', /provider alpha fail/i],
 ])('without a control, the error "%s" gives %s', async (lastError, title) => {

@@ -26,7 +26,7 @@ test('a spec that fails for one of its identities names that identity', async ()
   const { findings } = await runSpecs(read('a', ', as: [ops, alice]'), ({ headers }) => ({
     json: { ok: headers.authorization?.includes('ops') },
   }));
-  expect(findings).toMatchObject([{ title: 'Spec "a" fails as alice', suspects: ['alice'] }]);
+  expect(findings).toMatchObject([{ title: 'Spec "a" fails as "alice"', suspects: ['alice'] }]);
 });
 
 test('a failure that correlates with the provider names it, with the node as an alternative', async () => {

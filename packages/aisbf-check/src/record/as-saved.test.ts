@@ -38,8 +38,8 @@ test.each([
   ['packed with ZIP', 'PK\x03\x04'],
   ['neither UTF-8 nor UTF-16', Buffer.from(text.replace('alice', 'jürgen'), 'latin1')],
   ['unexpected end of file', gzipSync(text).subarray(0, 500)],
-  ['line 23: ', `${text}{"type":NaN}\n`],
-  ['line 3: ', `# remark\n${lines[0]}\n{"type":"obs\n${lines[1]}\n`],
+  ['line 23 is invalid', `${text}{"type":NaN}\n`],
+  ['line 3 is invalid', `# remark\n${lines[0]}\n{"type":"obs\n${lines[1]}\n`],
 ])('a damaged record is rejected: %s', async (message, bytes) => {
   await expect(readRecord(await saved('record', bytes))).rejects.toThrow(message);
 });

@@ -105,7 +105,7 @@ function addJsonValue(runs: CollectedRun[], json: JsonValue, path: string): void
   try {
     for (const event of eventsIn(json)) addEvent(runs, event);
   } catch (cause) {
-    throw notARecord(path, `line ${json.line}: ${describeError(cause)}`, cause);
+    throw notARecord(path, `line ${json.line} is invalid (${describeError(cause)})`, cause);
   }
 }
 

@@ -6,7 +6,13 @@ import { SYMPTOM_WORDS } from '../../report/words.js';
 import { firstSentence, NO_SYMPTOM, type Page } from './page.js';
 
 /** The words that a page shows for placeholders. `{suspect}` is the component at fault, and `{rival}` is another possible explanation. */
-const PLACEHOLDER_NAMES: Readonly<Record<string, string>> = { suspect: 'NAME', suspects: 'NAMES', rival: 'OTHER', rivals: 'OTHERS' };
+const PLACEHOLDER_NAMES: Readonly<Record<string, string>> = {
+  suspect: 'NAME',
+  suspects: 'NAMES',
+  quotedSuspects: '"NAME"',
+  rival: 'OTHER',
+  rivals: 'OTHERS',
+};
 
 /** Matches `{name}`, but not `${name}` or `%{name}`. */
 const PLACEHOLDER = /(?<![$%])\{(\w+)\}/g;

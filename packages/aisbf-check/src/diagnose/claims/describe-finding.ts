@@ -53,11 +53,12 @@ export function describeFinding(named: NamedFinding | ChosenWording, suspects: r
   const { likely } = variants.findLast((variant) => variant?.title !== undefined || variant?.likely !== undefined) ?? definition;
   const names = suspectNames(suspects);
   const [shortList, fullList] = [joinNamesShort(names), joinAllNames(names)];
+  const quotedSuspects = joinNamesShort(names.map((name) => `"${name}"`));
   const fillInFull = (text: string): string => fill(text, { ...values, suspect: fullList, suspects: fullList });
   const causes = compact(likely ?? []).map(({ cause, check }) => ({ cause: fillInFull(cause), check: fillInFull(check) }));
   return {
     id,
-    title: fill(formFor(title, suspects), { ...values, suspect: shortList, suspects: shortList }),
+    title: fill(formFor(title, suspects), { ...values, suspect: shortList, suspects: shortList, quotedSuspects }),
     severity,
     symptom,
     layer,

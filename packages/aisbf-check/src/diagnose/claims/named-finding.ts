@@ -17,8 +17,10 @@ type TextsOf<Definition extends KnownDefinition, Variant> =
   | LikelyTextsOf<Variant extends { readonly title: unknown } | { readonly likely: unknown } ? Variant : Definition>
   | (Variant extends { readonly firstCheck: infer FirstCheck } ? FirstCheck : Definition['firstCheck']);
 
-/** Requires `values` if the texts have placeholders. `{suspect}` and `{suspects}` need no value, because they are filled in automatically. */
-type ValuesFor<Texts, Names extends string = Exclude<PlaceholdersIn<FormsOf<Texts>>, 'suspect' | 'suspects'>> = [Names] extends [never]
+/** Requires `values` if the texts have placeholders. Those for the suspects need no value, because they are filled in automatically. */
+type ValuesFor<Texts, Names extends string = Exclude<PlaceholdersIn<FormsOf<Texts>>, 'suspect' | 'suspects' | 'quotedSuspects'>> = [
+  Names,
+] extends [never]
   ? { readonly values?: undefined }
   : { readonly values: Readonly<Record<Names, string | number>> };
 

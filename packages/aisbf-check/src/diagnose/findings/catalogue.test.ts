@@ -29,7 +29,9 @@ it('a definition that detects its finding has a value for each placeholder', () 
       [title, firstCheck].flatMap(formsOf),
     );
     const names = [...texts.join().matchAll(PLACEHOLDER)].map(([, name = '']) => name);
-    return names.filter((name) => !['suspect', 'suspects', ...Object.keys(values)].includes(name)).map((name) => `${id}: {${name}}`);
+    return names
+      .filter((name) => !['suspect', 'suspects', 'quotedSuspects', ...Object.keys(values)].includes(name))
+      .map((name) => `${id}: {${name}}`);
   });
   expect(missing).toEqual([]);
 });

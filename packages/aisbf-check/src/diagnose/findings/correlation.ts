@@ -63,7 +63,7 @@ export const failuresCorrelateWithIdentity = {
   fix: null,
   firstCheck: compareWithAnother('identity'),
   variants: {
-    'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error on requests from {suspect}' },
+    'server-error': { ...SERVER_ERROR, title: 'Nodes fail with an internal error on requests from {quotedSuspects}' },
     tied: tiedWithRival('identity', 'identities'),
   },
   adviceFits: ['server-error'],

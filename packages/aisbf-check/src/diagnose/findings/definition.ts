@@ -6,7 +6,8 @@ import type { Layer, Severity } from '../../model/test-case.js';
 import type { Claim } from '../rule.js';
 
 /**
- * A text with placeholders in braces. `{suspect}` and `{suspects}` are the names of the suspects; every other placeholder needs a value.
+ * A text with placeholders in braces. `{suspect}` and `{suspects}` are the names of the suspects. A title takes `{quotedSuspects}`
+ * where a name such as `admin` would read as a word of the sentence. Every other placeholder needs a value.
  * If the grammar depends on the number of suspects, the text has the forms `one` and `several`. `all` is used if the whole cluster is blamed.
  */
 export type Text = string | { readonly one: string; readonly several?: string; readonly all?: string };

@@ -23,8 +23,8 @@ export const specFails = {
     'cut-off': { ...CLUE_ADVICE['cut-off'], title: failsWith('with a cut-off reply') },
     'cut-off-with-limit': { ...CLUE_ADVICE['cut-off-with-limit'], title: failsWith('with a cut-off reply') },
     filtered: { ...CLUE_ADVICE.filtered, title: failsWith('with a filtered reply') },
-    spare: { ...CLUE_ADVICE.spare, title: failsWith('after a failover from {provider}') },
-    'spare-after-error': { ...CLUE_ADVICE['spare-after-error'], title: failsWith('after an error with {provider}') },
+    spare: { ...CLUE_ADVICE.spare, title: failsWith('after a failover from "{provider}"') },
+    'spare-after-error': { ...CLUE_ADVICE['spare-after-error'], title: failsWith('after an error with "{provider}"') },
     'dropped-field': {
       ...CLUE_ADVICE['dropped-field'],
       title: { one: 'Spec "{name}" fails', several: 'Several specs that send {fields} fail' },
@@ -112,7 +112,7 @@ export const specFailsOnComponent = {
         "Send the request through the balancer and to a node, several times. Compare the responses and the balancer's rules for that path.",
     },
     identity: {
-      title: '{specsFail} as {suspects}',
+      title: '{specsFail} as {quotedSuspects}',
       layer: 'auth',
       fix: null,
       firstCheck: 'Compare the role, scope and own configuration of {suspects} with an identity for which the spec passes.',

@@ -111,7 +111,7 @@ function claimFor(view: RunView, failures: readonly JudgedCase[], scope: Failure
   const finding = {
     id: 'spec-fails-on-component',
     variants: [kind, answerVariantOf(view, failures, kind), ...clueVariants],
-    values: { ...clueValues, specsFail: titleStart, answerers, anySuspect: suspects.map(({ level }) => level).join(' or ') },
+    values: { ...clueValues, specsFail: titleStart, answerers, anySuspect: suspects.map(({ level }) => `"${level}"`).join(' or ') },
   } as const;
   const claim = makeClaim(RULE, { ...commonFields, finding, suspects, rivals, attribution: rivals.length > 0 ? 'aliased' : 'attributed' });
   // Without its repeats, the finding would have named the spec.

@@ -57,7 +57,7 @@ export const nodeLacksGlobalToken = {
 
 export const tokenUnknownEverywhere = {
   id: 'token-unknown-everywhere',
-  title: { one: "No node recognises {suspect}'s token", several: 'No node recognises the tokens of {suspects}' },
+  title: { one: 'No node recognises the token of {quotedSuspects}', several: 'No node recognises the tokens of {quotedSuspects}' },
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
@@ -67,7 +67,10 @@ export const tokenUnknownEverywhere = {
   values: { owner: listFromFailures('owner') },
   variants: {
     global: {
-      title: { one: "No node recognises {suspect}'s token", several: 'No node recognises the global tokens of {suspects}' },
+      title: {
+        one: 'No node recognises the token of {quotedSuspects}',
+        several: 'No node recognises the global tokens of {quotedSuspects}',
+      },
       likely: [
         { cause: 'The nodes were deployed with other tokens, or a placeholder', check: 'applications are rejected too' },
         { cause: "This run has an outdated token, or another environment's", check: 'applications still work' },
@@ -114,7 +117,7 @@ export const tokenUnknownEverywhere = {
 
 export const identityDiffersFromDatabase = {
   id: 'identity-differs-from-database',
-  title: '{suspect} has {property} {found} in the database but is declared as {declared}',
+  title: '{quotedSuspects} has {property} {found} in the database but is declared as {declared}',
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
@@ -139,7 +142,7 @@ export const identityDiffersFromDatabase = {
 
 export const tierBlocksUser = {
   id: 'tier-blocks-user',
-  title: "{suspect}'s account tier blocks every chat",
+  title: 'The account tier of {quotedSuspects} blocks every chat',
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
@@ -157,7 +160,7 @@ export const tierBlocksUser = {
 
 export const tokenLacksScope = {
   id: 'token-lacks-scope',
-  title: { one: "{suspect}'s token lacks the API scope", several: 'The tokens of {suspects} lack the API scope' },
+  title: { one: 'The token of {quotedSuspects} lacks the API scope', several: 'The tokens of {quotedSuspects} lack the API scope' },
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
@@ -172,7 +175,7 @@ export const tokenLacksScope = {
 
 export const tokensExchanged = {
   id: 'tokens-exchanged',
-  title: 'The tokens of {suspects} are swapped',
+  title: 'The tokens of {quotedSuspects} are swapped',
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
@@ -182,7 +185,7 @@ export const tokensExchanged = {
 
 export const usernameDiffers = {
   id: 'username-differs',
-  title: "{suspect}'s token does not belong to the user in the request path",
+  title: 'The token of {quotedSuspects} does not belong to the user in the path',
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
@@ -191,7 +194,7 @@ export const usernameDiffers = {
   outranks: ['identity-differs-from-database'],
   variants: {
     'as-declared': {
-      title: "The nodes reject {suspect}'s token on that user's own path",
+      title: "The nodes reject the token of {quotedSuspects} on that user's own path",
       fix: null,
       likely: [
         { cause: 'A proxy rewrites the username in the path', check: "a node's access log shows a different path from the one sent" },
@@ -204,7 +207,7 @@ export const usernameDiffers = {
 
 export const wrongRoutePrefix = {
   id: 'wrong-route-prefix',
-  title: "{suspect}'s token is used on the wrong kind of path",
+  title: 'The token of {quotedSuspects} is used on the wrong kind of path',
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
@@ -213,7 +216,7 @@ export const wrongRoutePrefix = {
   outranks: ['identity-differs-from-database'],
   variants: {
     'as-declared': {
-      title: "The nodes treat {suspect}'s user token as a global token",
+      title: 'The nodes treat the user token of {quotedSuspects} as a global token',
       likely: [
         { cause: 'The token is also listed as a global token', check: "it is in auth.tokens of the nodes' aisbf.json" },
         { cause: 'A proxy replaces it with a global token', check: "the request succeeds at the node's own port" },
@@ -225,7 +228,7 @@ export const wrongRoutePrefix = {
 
 export const routeNeedsAdmin = {
   id: 'route-needs-admin',
-  title: '{suspect} cannot call {models}: global routes need the role admin',
+  title: '{quotedSuspects} cannot call {models}: global routes need the role admin',
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',

@@ -93,7 +93,7 @@ export const strayKeys = {
 
 export const tenantsShareResponses = {
   id: 'tenants-share-responses',
-  title: '{users} gets cached responses from {suspect}, a route with the same id',
+  title: 'User {users} gets cached responses of another route named {quotedSuspects}',
   severity: 'critical',
   layer: 'cache',
   symptom: 'stale-or-cross-environment-cache',

@@ -24,9 +24,9 @@ export const providerDown = {
   firstCheck: ENDPOINT_CHECK,
   variants: {
     'with-error': NAMED_ERROR_VARIANT,
-    'not-called': { ...CLUE_ADVICE['not-called'], title: 'Rotations fail without a call to {suspects}', fix: null },
+    'not-called': { ...CLUE_ADVICE['not-called'], title: 'Rotations fail without a call to {quotedSuspects}', fix: null },
     'no-response-quoted': {
-      title: 'A spec fails before or during the call to {suspects}',
+      title: 'A spec fails before or during the call to {quotedSuspects}',
       layer: null,
       fix: null,
       adviceFits: 'any',
