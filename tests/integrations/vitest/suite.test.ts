@@ -155,3 +155,29 @@ test('the run and the requests of its tests share one budget', async () => {
   await expect(node?.request('/')).rejects.toThrow(`the budget of ${budget} requests is used up`);
   expect(countRequests()).toBe(budget);
 });
+
+test('a check that is passed as an object replaces the known one, and is alone in a run of its own', async () => {
+  const check = { ...(allChecks.find(({ id }) => id === 'identities') ?? expect.unreachable()), title: 'mine' };
+  const titlesWith = async (options: SuiteOptions) =>
+    (await planSuite({ cluster: join(folder, 'aisbf-check.yaml'), env: { TINY_TOKEN }, checks: [check], ...options })).subject.checks.map(
+      ({ title }) => title,
+    );
+  expect(await titlesWith({ run: 'shared' })).toEqual(allChecks.map(({ id, title }) => (id === check.id ? 'mine' : title)));
+  expect(await titlesWith({ nodes: ['n9'] })).toEqual(['mine']);
+  await expect(titlesWith({ nodes: ['n9'], run: 'own' })).rejects.toThrow('there is no such node');
+});
+
+test('a request of a test is recorded after the run, and its options are checked', async () => {
+  const record = join(folder, 'run.ndjson');
+  const { nodes, view } = await call('a', { record, checks: ['same-version'], run: 'own' });
+  const { request } = nodes[0] ?? expect.unreachable();
+  expect(await request('/health', { as: 'nobody' })).toMatchObject({ status: 401 });
+  const { started, observations, ended } = await readRecord(record);
+  const { at, atMs, round, durationMs } = observations.at(-1) ?? expect.unreachable();
+  expect(round).toBe(Number(view.record.observations.at(-1)?.round) + 1);
+  expect(atMs).toBe(Date.parse(at) - Date.parse(started.at));
+  expect(ended?.durationMs).toBe(atMs + durationMs);
+  const misspelt = { as: 'ops', header: {} };
+  await expect(request('/', misspelt)).rejects.toThrow('there is no option header');
+  await expect(request('/', { timeoutMs: -1 })).rejects.toThrow(/^Failed to send GET \/ to n1: timeoutMs: /);
+});

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { parseCluster } from '../../cluster-file/load.js';
 import { withCleanupOnInterrupt } from './worker-interrupt.js';
 
@@ -11,4 +11,16 @@ test('only a run that may write test data handles signals, and only while it las
   expect(await withCleanupOnInterrupt({ ...cluster, allow: ['spends'] }, listens)).toEqual([false, false, false]);
   expect(await withCleanupOnInterrupt({ ...cluster, allow: ['mutates'] }, listens)).toEqual([true, true, true]);
   expect(countListeners()).toEqual(before);
+});
+
+test('if Vitest exits, the run is aborted, and the worker ends only after its cleanup', async () => {
+  using kill = vi.spyOn(process, 'kill').mockReturnValue(true);
+  using stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  await withCleanupOnInterrupt({ ...cluster, allow: ['mutates'] }, async ({ signal }) => {
+    process.listeners('disconnect').at(-1)?.();
+    expect(signal?.reason).toBe('Vitest has exited');
+    expect(kill).not.toHaveBeenCalled();
+  });
+  expect(kill).toHaveBeenCalledExactlyOnceWith(process.pid, 'SIGKILL');
+  expect(stderr).not.toHaveBeenCalled();
 });

@@ -1,0 +1,97 @@
+import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { type CliOptions, createVitest } from 'vitest/node';
+import { aisbfCheck } from '../../../packages/aisbf-check/src/run/vitest/index.js';
+import { setup } from '../../../packages/aisbf-check/src/run/vitest/plugin/global-setup-entry.js';
+import { SelectedFiles } from '../../../packages/aisbf-check/src/run/vitest/plugin/selected-files.js';
+import { setupWarnings } from '../../../packages/aisbf-check/src/run/vitest/plugin/setup-mistakes.js';
+import { startTinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
+import { aProject } from './project.js';
+
+const plugin = (options = {}) => aisbfCheck({ cluster: 'aisbf-check.yaml', ...options });
+
+async function load(options: CliOptions, plugins = plugin(), projects?: (root: string) => NonNullable<CliOptions['projects']>) {
+  const node = await startTinyNode();
+  onTestFinished(async () => node[Symbol.asyncDispose]());
+  const { folder, read } = await aProject({
+    'aisbf-check.yaml': `${tinyClusterFile([node], false)}specs: [a.yaml, b.yaml]`,
+    'a.yaml': `- { name: good, tags: [smoke], request: GET / }
+- name: bad
+  tags: [smoke]
+  request: GET /
+  expect: { status: 418 }
+- { name: good but untagged, request: GET /untagged }
+- { name: other, tags: [smoke], request: GET /other }`,
+    'b.yaml': '- { name: b, tags: [smoke], request: GET /b }',
+  });
+  const { exitCode } = process;
+  vi.stubEnv('XDG_CACHE_HOME', folder);
+  const stderr = new PassThrough();
+  const vitest = await createVitest(
+    'test',
+    { root: folder, config: false, watch: false, server: { deps: { external: [/dist/] } }, ...options },
+    { plugins, test: projects === undefined ? {} : { projects: projects(folder) } },
+    { stdout: new PassThrough().resume(), stderr },
+  );
+  onTestFinished(async () => {
+    await vitest.close();
+    vi.unstubAllEnvs();
+    process.exitCode = exitCode;
+  });
+  return { vitest, project: vitest.getRootProject(), folder, read, node, printed: () => String(stderr.read() ?? '') };
+}
+
+test('a filtered run sends only the selected specs, and reports their finding and their lines', async () => {
+  const { vitest, read, node, printed } = await load({
+    testNamePattern: '^(good.*|bad) on n1',
+    tagsFilter: ['smoke'],
+    includeTaskLocation: true,
+    reporters: ['junit'],
+    outputFile: 'junit.xml',
+  });
+  const { testModules } = await vitest.start(['a.yaml']);
+  const tests = testModules.flatMap(({ children }) => [...children.allTests()]);
+  expect(tests.map((listed) => listed.result().state)).toEqual(['failed', 'passed', 'failed', 'skipped', 'skipped']);
+  expect(tests.slice(1).map(({ location }) => location?.line)).toEqual([1, 2, 6, 7]);
+  expect(node.requests.filter((request) => /\/(untagged|other|b)$/.test(request))).toEqual([]);
+  expect(printed()).toMatch(/^ERROR .*bad/);
+  const junit = await read('junit.xml');
+  expect(junit.match(/<testcase .*/g)?.map((element) => / line="(\d+)"/.exec(element)?.[1])).toEqual([undefined, '1', '5', '6', '7']);
+  expect(junit.match(/<skipped/g)).toHaveLength(2);
+});
+
+test('a shard tells its own spec files from those of other shards, and from other test files', async () => {
+  const { vitest, project, folder } = await load({ shard: '1/2' }, []);
+  const files = ['a.yaml', 'b.yaml', 'c.yaml'].map((name) => join(folder, name));
+  const context = { vitest, project, injectTestProjects: async () => [], experimental_defineCacheKeyGenerator: vi.fn() };
+  const selected = new SelectedFiles(context, new Set(files));
+  selected.announced = [...files, join(folder, 'own.test.js')].map((file) => project.createSpecification(file));
+  const inShard = (await new vitest.config.sequence.sequencer(vitest).shard([...selected.announced])).map(({ moduleId }) => moduleId);
+  expect(selected.current()).toEqual({
+    files: files.filter((file) => inShard.includes(file)).map((file) => ({ file })),
+    filesOfOtherShards: files.filter((file) => !inShard.includes(file)).map((file) => ({ file })),
+  });
+});
+
+test('an excluded spec file is a warning, and a second plugin in one project is an error', async () => {
+  const { project, printed } = await load({ exclude: ['b.yaml'] });
+  expect(printed()).toBe("Warning: the tests in b.yaml are not run, because Vitest's option exclude matches them.\n");
+  expect(project.config.tags).toEqual([]);
+  expect(() => setupWarnings(project, '', new Set())).toThrow('a project has it twice');
+});
+
+test('two projects with the same settings get a warning, and a project without the plugin is fine', async () => {
+  const { project, printed } = await load({}, [], (root) =>
+    Object.entries({ a: plugin(), b: plugin(), own: [] }).map(([name, plugins]) => ({ root, plugins, test: { name } })),
+  );
+  expect(printed()).toMatch(/^Warning: the projects "[ab]" and "[ab]" both send all specs\..*\n$/);
+  expect(() => setup(project)).not.toThrow();
+});
+
+test('a run fails if no project has the plugin, unless a filter selects projects', async () => {
+  const { vitest, project } = await load({}, []);
+  expect(() => setup(project)).toThrow('aisbfCheck is beside test.projects');
+  vitest.config.project = ['own'];
+  expect(() => setup(project)).not.toThrow();
+});
