@@ -144,6 +144,7 @@ test.each<[Filter, string[], RegExp]>([
   [{ files: [CLUSTER], lines: [8] }, ['skipped', 'skipped'], /The filter excludes 2 checks/],
   [{ deselectedTags: [[], ['smoke']] }, ['skipped', 'skipped'], /^3 specs skipped: --tags-filter selects none/],
   [{ files: ['a.yaml'], otherShard: [CLUSTER, 'b.yaml'] }, ['skipped', 'skipped'], /^Another shard has "route chat" and 2 checks\.$/],
+  [{ files: ['a.yaml'], otherShard: ['b.yaml'] }, ['skipped', 'skipped'], /^The filter excludes "route chat" and 2 checks/],
   [{ files: [] }, ['skipped', 'skipped'], /^$/],
 ])('with the filter %o, the checks are %j', async (filter, states, notice) => {
   const sentBefore = good.requests.length;
