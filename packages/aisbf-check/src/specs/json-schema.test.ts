@@ -23,3 +23,20 @@ it('says where a value violates its schema', () => {
     { path: '/id', message: 'must be of type number' },
   ]);
 });
+
+const numbers = (length: number) => Array.from({ length }, (_, index) => index);
+
+it.each<[JsonSchema, string]>([
+  [false, 'boolean schema is false'],
+  [{ $schema: 'https://json-schema.org/draft/2020-12/schema', const: 1 }, 'must be 1'],
+  [{ enum: numbers(10) }, 'must be one of 0, 1, 2, 3, 4, 5, 6, 7, 8, 9'],
+  [{ enum: numbers(11) }, 'must be equal to one of the allowed values'],
+  [{ format: 'date' }, 'must be a valid date'],
+])('a text that violates %j gets the message "%s"', (schema, message) => {
+  expect(compileJsonSchema(schema)('a')).toEqual([{ path: '', message }]);
+});
+
+it('rejects an unknown draft and a misspelt keyword', () => {
+  expect(() => compileJsonSchema({ $schema: 'http://json-schema.org/draft-04/schema#' })).toThrow('must name draft');
+  expect(() => compileJsonSchema({ requierd: [] })).toThrow('requierd');
+});

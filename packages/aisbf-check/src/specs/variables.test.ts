@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { bindStatement } from './send/bind-statement.js';
-import { fillExpression, fillJson, fillPath } from './variables.js';
+import { fillExpression, fillJson, fillMatcher, fillPath } from './variables.js';
 
 test.each([
   ['SELECT 1 FROM t WHERE id = {{id}}', 'SELECT 1 FROM t WHERE id = ?', [7]],
@@ -24,4 +24,13 @@ test('a value cannot leave its quotes in a JMESPath expression', () => {
 
 test('a value that looks like a variable is not filled in again', () => {
   expect(fillJson({ text: 'of {{a}}', whole: '{{a}}' }, { a: '{{b}}', b: 1 })).toEqual({ text: 'of {{b}}', whole: '{{b}}' });
+});
+
+test('a value right after a closing quote is outside the quotes', () => {
+  expect(fillExpression("'x'{{a}}", { a: 'b' })).toBe(`'x'"b"`);
+});
+
+test('every condition of a matcher gets its values', () => {
+  const matcher = { oneOf: ['{{a}}'], length: { equals: '{{a}}' }, not: { contains: '{{a}}' } };
+  expect(fillMatcher(matcher, { a: 1 })).toEqual({ oneOf: [1], length: { equals: 1 }, not: { contains: 1 } });
 });
