@@ -186,7 +186,7 @@ it.each([
   ],
   ['body: { ignoreCase: true }', 'needs one of the conditions equals, matches, contains, oneOf, min, max, length, type, not, exists'],
   ['json: { a: { min: 2, max: 1 }, b: { min: 1, max: 1 } }', 'is greater than max, so no value can pass'],
-  ['contentSchema: order', 'unknown schema; write a JSON Schema, the path of a file'],
+  ['contentSchema: order', 'unknown schema; write a JSON Schema or the path of a file'],
   ['schema: models', 'ok'],
   ['maxtokens: 5', 'unknown key (did you mean maxTokens?)'],
 ])('checks the expectation %s', (keys, problems) => {

@@ -95,7 +95,7 @@ export function readJsonSchema(field: Field, written: string | JsonSchema, built
   // A path must have a dot or a slash. Any other text is taken for a misspelt name of a built-in schema.
   if (typeof written === 'string' && !/[./\\]/.test(written)) {
     const choices = builtInNames.length === 0 ? '' : `, or one of ${builtInNames.join(', ')}`;
-    return field.fail(`unknown schema${didYouMean(written, builtInNames)}; write a JSON Schema, the path of a file${choices}`);
+    return field.fail(`unknown schema${didYouMean(written, builtInNames)}; write a JSON Schema or the path of a file${choices}`);
   }
   const reference = typeof written === 'object' && typeof written['file'] === 'string' ? written['file'] : written;
   const schema = typeof reference === 'string' ? readSchemaFile(field, reference) : reference;
