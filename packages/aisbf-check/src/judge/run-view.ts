@@ -36,6 +36,8 @@ export interface RunView {
   readonly checks?: readonly Check[];
   /** If several machines probed the cluster, this has one view for each machine. `cells` then holds the test cases of all of them. */
   readonly vantages?: readonly VantageView[];
+  /** Set for the rules of the diagnosis. A spec may be slow by its content, so these tests count only as effects of a failing store. */
+  readonly slowSpecs?: readonly JudgedCase[];
 }
 
 /** A run as it was seen from one vantage point, which is a machine that probed the cluster. */

@@ -99,7 +99,7 @@ const nodesStoreMayAffect = memoizePerObject((view: RunView): ReadonlySet<string
 });
 
 const casesStoreMayAffect = (view: RunView): readonly JudgedCase[] =>
-  view.cells.filter(({ cell: { node } }) => node === undefined || nodesStoreMayAffect(view).has(node));
+  [...view.cells, ...(view.slowSpecs ?? [])].filter(({ cell: { node } }) => node === undefined || nodesStoreMayAffect(view).has(node));
 
 /**
  * Returns the test cases that were slow or got no response because nodes wait for an unresponsive store.

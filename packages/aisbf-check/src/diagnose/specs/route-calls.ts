@@ -6,7 +6,16 @@ import { isGeneralEvidence } from '../../contracts/spec-traffic.js';
 import { mayLackRole, rootListing } from '../../engine/chat/role.js';
 import { routeIdFor, routesOf, specRouteTo } from '../../engine/declared-routes.js';
 import { modelName } from '../../engine/probes/chat.js';
-import { groupedBy, hasCode, identityOf, isFailedCase, isPassedCase, probedNodesOf, unique } from '../../judge/result-queries.js';
+import {
+  failedWith,
+  groupedBy,
+  hasCode,
+  identityOf,
+  isFailedCase,
+  isPassedCase,
+  probedNodesOf,
+  unique,
+} from '../../judge/result-queries.js';
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { caseId } from '../../model/case-id.js';
 import { isJsonObject } from '../../model/json-value.js';
@@ -109,6 +118,11 @@ function callsOf(view: RunView, spec: Spec, route: Route, model: ModelRef): read
   });
 }
 
+const slowTestsOf = (view: RunView, spec: Spec, route: Route): readonly JudgedCase[] =>
+  (casesBySpec(view).get(spec.name) ?? [])
+    .filter((test) => failedWith(test, 'too-slow'))
+    .map((test) => ({ ...test, cell: { ...omit(test.cell, ['part']), check: 'latency', route: route.id } }));
+
 /**
  * Returns the run as the rules see it. The chat of a spec is a call of its route there, under the id of its test. Wrong content, expected
  * refusals and other requests are left out, because only the spec knows what they mean.
@@ -119,7 +133,7 @@ export function withSpecsAsRouteCalls<V extends RunView>(view: V): V {
   const called = (ctx.cluster.specs ?? []).flatMap((spec) => {
     const target = routeOf(view, spec);
     const calls = target === undefined ? [] : callsOf(view, spec, target.route, target.model);
-    return target === undefined || calls.every(({ verdict }) => verdict.evidence.length === 0) ? [] : { route: target.route, calls };
+    return target === undefined || calls.every(({ verdict }) => verdict.evidence.length === 0) ? [] : { spec, route: target.route, calls };
   });
   const calls = called.flatMap((one) => one.calls);
   const keys = new Set(calls.flatMap((call) => [call.verdict, ...(call.repeats ?? [])]).flatMap(({ evidence }) => evidence));
@@ -129,6 +143,7 @@ export function withSpecsAsRouteCalls<V extends RunView>(view: V): V {
     ...view,
     ctx: { ...ctx, specRoutes: [], cluster: { ...ctx.cluster, routes } },
     cells: [...view.cells.filter(({ cell }) => cell.check !== SPECS_CHECK), ...calls],
+    slowSpecs: called.flatMap(({ spec, route }) => slowTestsOf(view, spec, route)),
     seen: { get: (key: string) => seen.get(key), all: () => observations },
     ...(view.vantages && { vantages: view.vantages.map(withSpecsAsRouteCalls) }),
   };
