@@ -111,7 +111,7 @@ describe('one cause is one finding', () => {
     findingsWith(names.map(noScope), { checks: ['identities'], cluster: () => ({ waivers: waived.map(waiverFor) }) });
 
   it('for several users', () => {
-    expect(users(['alice', 'bob'])).toMatchObject([{ title: 'The tokens of alice and bob lack the API scope' }]);
+    expect(users(['alice', 'bob'])).toMatchObject([{ title: 'The tokens of "alice" and "bob" lack the API scope' }]);
   });
 
   it('which needs the waivers of all of them', () => {
