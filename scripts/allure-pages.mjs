@@ -89,7 +89,7 @@ export function makePages(reports) {
     .map(({ name }) => name);
   if (names.length === 0) {
     throw new ReportError(
-      'Failed to make a report: allure-results holds no results. Please run: npx --no-install aisbf-check gate --allure reports/allure-results/gate',
+      'Failed to make a report: allure-results holds no results. Please run npx --no-install aisbf-check gate --allure reports/allure-results/gate',
     );
   }
   rmSync(join(reports, 'allure-report'), { recursive: true, force: true });

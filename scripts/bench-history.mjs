@@ -64,7 +64,7 @@ try {
   });
   const command = median(() => {
     const { status, stderr } = spawnSync(process.execPath, [tool, 'history', folder], { encoding: 'utf8' });
-    if (status !== 0) throw new Error(`Failed to read the history: ${stderr}. Please build first: npm run build`);
+    if (status !== 0) throw new Error(`Failed to read the history: ${stderr}. Please run npm run build first.`);
   });
   const size = statSync(join(folder, 'history.sqlite')).size / 2 ** 20;
   process.stdout.write(

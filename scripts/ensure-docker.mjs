@@ -58,14 +58,14 @@ function install() {
   if (process.platform === 'darwin') throw new NoDocker('no engine responds. Please start Docker Desktop');
   const command = `apt-get install -y --no-install-recommends ${PACKAGES.join(' ')}`;
   if (process.getuid?.() !== 0 || !has('apt-get'))
-    throw new NoDocker(`there is no dockerd here. Please install Docker, or as root run: ${command}`);
+    throw new NoDocker(`there is no dockerd here. Please install Docker, or as root run ${command}`);
   talk(command);
   // The package's own service is not wanted: it is started below, where there is no service manager too.
   const options = { stdio: ['ignore', 'ignore', 2], env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive', RUNLEVEL: '1' } };
   const [program, ...args] = command.split(' ');
   if (spawnSync(program, args, options).status === 0) return;
   spawnSync('apt-get', ['update', '-qq'], options);
-  if (spawnSync(program, args, options).status !== 0) throw new NoDocker(`it could not be installed, see above. Please run: ${command}`);
+  if (spawnSync(program, args, options).status !== 0) throw new NoDocker(`it could not be installed, see above. Please run ${command}`);
 }
 
 /** After a SIGKILL of dockerd the pid file of its containerd makes the next start wait 15 s and give up. */
@@ -87,7 +87,7 @@ export async function ensureDocker() {
   }
   install();
   if (process.getuid?.() !== 0)
-    throw new NoDocker('the engine does not run, and only root may start it. Please run: sudo service docker start');
+    throw new NoDocker('the engine does not run, and only root may start it. Please run sudo service docker start');
   mkdirSync(STATE, { recursive: true });
   forgetDeadContainerd();
   rmSync(`${STATE}/dockerd.pid`, { force: true });

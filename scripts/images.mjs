@@ -40,7 +40,7 @@ function install(roles) {
   const command = `apt-get install -y --no-install-recommends ${missing.join(' ')}`;
   if (process.getuid?.() !== 0 || findProgram('apt-get') === undefined) {
     throw new ImagesError(
-      `Failed to make images: ${missing.join(' and ')} missing, and only root may install them. Please run: sudo ${command}`,
+      `Failed to make images: ${missing.join(' and ')} missing, and only root may install them. Please run sudo ${command}`,
     );
   }
   talk(command);
@@ -50,7 +50,7 @@ function install(roles) {
   if (spawnSync(program, args, options).status === 0) return;
   spawnSync('apt-get', ['update', '-qq'], options);
   if (spawnSync(program, args, options).status !== 0)
-    throw new ImagesError(`Failed to install ${missing.join(' and ')}. Please run: ${command}`);
+    throw new ImagesError(`Failed to install ${missing.join(' and ')}. Please run ${command}`);
 }
 
 function versionOf({ role, version: [program, args, pattern] }) {

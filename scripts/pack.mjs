@@ -96,7 +96,7 @@ export function pack(name, destination) {
     }
     const options = ['pack', '--ignore-scripts', '--json', '--pack-destination', destination];
     const { status, stdout, stderr } = spawnNpm(options, { cwd: folder, encoding: 'utf8' });
-    if (status !== 0) throw new Error(`Failed to pack ${name}: ${stderr.trim()}. Please build it first: npm run build`);
+    if (status !== 0) throw new Error(`Failed to pack ${name}: ${stderr.trim()}. Please run npm run build first.`);
     const [{ filename, files }] = JSON.parse(stdout);
     return { tarball: join(destination, filename), files: files.map(({ path }) => path) };
   } finally {

@@ -42,7 +42,7 @@ async function lackOf(needs, can) {
 export async function chooseProjects({ named = [], all = false, isCi = false }, can = CAN) {
   const unknown = named.filter((name) => !(name in PROJECTS));
   if (unknown.length > 0) {
-    throw new Error(`Failed to choose tests: there is no ${unknown.join(', ')}. Please take some of: ${Object.keys(PROJECTS).join(', ')}.`);
+    throw new Error(`Failed to choose tests: there is no ${unknown.join(', ')}. Please take some of ${Object.keys(PROJECTS).join(', ')}.`);
   }
   const always = ['unit', 'labs'].map((name) => ({ name, run: true }));
   const others = Object.entries(PROJECTS).map(async ([name, { needs, isNightly }]) => {

@@ -76,7 +76,7 @@ function build(name) {
     talk(`building ${name} (${go})`);
     if (ran(programPath('go') ?? 'go', ['install', go], { GOBIN: join(TOOLS, 'bin'), CGO_ENABLED: '0' })) return;
   }
-  throw new SetupError(`Failed to install ${name}: neither conda-forge nor Go gives it here. Please install it: ${HOMES[name]}`);
+  throw new SetupError(`Failed to install ${name}: neither conda-forge nor Go gives it here. Please install it from ${HOMES[name]}`);
 }
 
 function installValidator() {

@@ -81,11 +81,11 @@ export function programs(platform = process.platform, isInstalled = onPath) {
     .map(({ debian, brew }) => (platform === 'darwin' ? brew : debian));
   if (missing.length === 0) return;
   if (platform === 'darwin')
-    throw new SetupError(`Failed to set up: ${missing.join(' and ')} missing. Please run: brew install ${missing.join(' ')}`);
+    throw new SetupError(`Failed to set up: ${missing.join(' and ')} missing. Please run brew install ${missing.join(' ')}`);
   const command = `apt-get install -y --no-install-recommends ${missing.join(' ')}`;
   const may = process.getuid?.() === 0 && onPath('apt-get');
   if (!may) {
-    throw new SetupError(`Failed to set up: ${missing.join(' and ')} missing, and only root may install them. Please run: sudo ${command}`);
+    throw new SetupError(`Failed to set up: ${missing.join(' and ')} missing, and only root may install them. Please run sudo ${command}`);
   }
   talk(`setup: ${command}`);
   // The lab starts servers of its own on loopback; the packages' own services are not wanted (RUNLEVEL=1 keeps them from starting).
@@ -93,7 +93,7 @@ export function programs(platform = process.platform, isInstalled = onPath) {
   const quiet = { env, stdio: ['ignore', 'ignore', 2] };
   if (!run('apt-get', ['update', '-qq'], quiet)) talk('setup: apt-get update ended with an error; going on with the lists that are there');
   if (!run('apt-get', ['install', '-y', '-qq', '--no-install-recommends', ...missing], quiet)) {
-    throw new SetupError(`Failed to install ${missing.join(' and ')}: apt-get ended with an error, see above. Please run: ${command}`);
+    throw new SetupError(`Failed to install ${missing.join(' and ')}: apt-get ended with an error, see above. Please run ${command}`);
   }
 }
 

@@ -62,7 +62,7 @@ async function diagnose(nodes: readonly FakeAisbf[], file: object) {
 const route = (model: string, more: object = {}) => ({ id: 'app', model, identities: ['ops'], ...more });
 
 describe('a user without the role admin', () => {
-  const title = '"alice" cannot call rotation chat: global routes need the role admin';
+  const title = '"alice" cannot call rotation chat without the role admin';
 
   test.each([
     ['is listed for a global route', { routes: [route('rotation:chat', { identities: ['ops', 'alice'] })] }],

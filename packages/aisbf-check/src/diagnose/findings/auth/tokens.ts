@@ -228,7 +228,7 @@ export const wrongRoutePrefix = {
 
 export const routeNeedsAdmin = {
   id: 'route-needs-admin',
-  title: '{quotedSuspects} cannot call {models}: global routes need the role admin',
+  title: '{quotedSuspects} cannot call {models} without the role admin',
   severity: 'error',
   layer: 'auth',
   symptom: 'token-works-here-not-there',
