@@ -1,6 +1,9 @@
 import { fileURLToPath } from 'node:url';
+import { range } from 'es-toolkit';
 import { execaNode } from 'execa';
 import { expect, test } from 'vitest';
+import { drawSample } from '../support/sample.js';
+import { scenarioSeed } from '../support/scenario-seed.js';
 
 const SIMULATOR = fileURLToPath(new URL('../../tools/sim/run.mjs', import.meta.url));
 
@@ -12,7 +15,8 @@ const ONCE_WRONG = [
 ];
 
 test('simulated gates pass on healthy clusters, and name only the broken component of others', async () => {
-  const { all, exitCode } = await execaNode(SIMULATOR, [...ONCE_WRONG.map(String), '800-855'], { all: true, reject: false });
+  const seeds = drawSample([...ONCE_WRONG, ...range(800, 856)], 35, scenarioSeed());
+  const { all, exitCode } = await execaNode(SIMULATOR, seeds.map(String), { all: true, reject: false });
   expect(exitCode, all).toBe(0);
   expect(all).toMatch(/^\d+ healthy: all right.*^\d+ with a fault: all right/ms);
 });

@@ -27,6 +27,19 @@ export const HEAVY_FILES: Readonly<Record<string, Group>> = {
       'diagnosis/faults/variations': 75,
     },
   },
+  shortCatalogues: {
+    budgetSeconds: 70,
+    files: {
+      'contract/fake-node/quirks': 40,
+      'contract/fake-node/stores': 40,
+      'diagnosis/clusters/database-causes': 45,
+      'diagnosis/clusters/repeated-chats': 45,
+      'diagnosis/clusters/silent-models': 25,
+      'diagnosis/faults/healthy': 65,
+      'docs/mutants/mutants': 55,
+      'lab/drill-cells': 35,
+    },
+  },
   others: {
     budgetSeconds: 270,
     files: {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
+import { diagnoseBriefly, diagnoseLab } from '../../diagnosis/clusters/diagnose-lab.js';
 import { oneAtATime } from './machine-lock.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 
@@ -32,8 +32,7 @@ describe('released nodes in containers, with MariaDB', { timeout: REAL_TIMEOUT_M
   it('a killed node is detected', async () => {
     const [, second] = lab.nodes;
     await second?.kill();
-    const { findings } = await diagnoseLab(lab);
-    await second?.start();
+    const { findings } = await diagnoseBriefly(lab);
     expect(findings.map(({ culprits }) => culprits)).toEqual([[{ factor: 'node', level: 'aisbf-2' }]]);
   });
 });

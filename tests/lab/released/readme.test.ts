@@ -5,8 +5,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { aWorkspace } from '../../cli/command-line.js';
-import { repositoryIn } from '../../support/repository.js';
-import { npmEnv } from '../../support/tarballs.js';
+import { install, packInto } from '../../support/tarballs.js';
 import { oneAtATime } from './machine-lock.js';
 
 const readme = await readFile(join(import.meta.dirname, '../../../README.md'), 'utf8');
@@ -17,12 +16,12 @@ const shownAfter = (start: string): string =>
 
 oneAtATime();
 
-test("README's path from a fresh clone: the spec is sent, passes, and fails on a broken node", async () => {
+test("README's path on released nodes: the spec is sent, passes, and fails on a broken node", async () => {
   await using place = await aWorkspace();
-  const clone = join(place.folder, 'aisbf-check');
-  await repositoryIn(clone);
-  await execa('sh', ['-ec', shownAfter('into a new project:\n\n```sh')], { cwd: clone, env: npmEnv() });
-  const project = join(place.folder, 'cluster-tests');
+  // demo.test.ts runs README's commands for this install, in a fresh clone.
+  const project = place.folder;
+  await place.write('package.json', '{ "type": "module" }');
+  await install(project, ...Object.values(await packInto(project)), 'vitest@4');
   const read = (path: string) => readFile(join(project, path), 'utf8');
   await mkdir(join(project, 'specs'));
   await writeFile(join(project, 'specs/support-bot.yaml'), shownAfter('# specs/support-bot.yaml'));

@@ -6,6 +6,8 @@ import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { takesAllCases } from '../../support/sample.js';
+import { scenarioSeed } from '../../support/scenario-seed.js';
 import { install, packInto } from '../../support/tarballs.js';
 import { ENTRY_POINTS, type Place, VITEST_FILES } from './entry-points.js';
 
@@ -28,7 +30,13 @@ const COLUMNS = [
   { column: 'a waived failure', fault: FAULT, keys: { waivers: [WAIVER] }, notPassedOn: ['node-2'], exitCode: 0 },
 ];
 
-const ROWS_IN_LAB = ENTRY_POINTS.filter(({ name }) => name !== 'the action');
+const SEED = scenarioSeed();
+
+/** Every entry point meets every column directly. Inside each kind of lab it meets one, which the seed chooses. */
+function rowsInLab(column: string) {
+  const rows = ENTRY_POINTS.filter(({ name }) => name !== 'the action');
+  return takesAllCases() ? rows : rows.filter((_, index) => COLUMNS[(index + SEED) % COLUMNS.length]?.column === column);
+}
 
 let cwd: string;
 const plainEnv = { PATH: process.env['PATH'], HOME: process.env['HOME'], NO_COLOR: '1' };
@@ -57,7 +65,7 @@ async function openLab(options: readonly string[]) {
   return { env: JSON.parse(line), close };
 }
 
-describe.for(COLUMNS)('$column', ({ fault, keys, notPassedOn, exitCode }) => {
+describe.for(COLUMNS)('$column', ({ column, fault, keys, notPassedOn, exitCode }) => {
   const tests = Object.fromEntries(
     NODES.flatMap((node) => [
       [`inline > on ${node}`, true],
@@ -79,7 +87,7 @@ describe.for(COLUMNS)('$column', ({ fault, keys, notPassedOn, exitCode }) => {
       return lab.close;
     });
 
-    test.for(ROWS_IN_LAB)('$name inside it', (row) => expectVerdict(row, lab.env));
+    test.for(rowsInLab(column))('$name inside it', (row) => expectVerdict(row, lab.env));
 
     if (kind === '--config') return;
     test.for(ENTRY_POINTS)('$name directly on its nodes', async (row) => {

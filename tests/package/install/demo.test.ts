@@ -7,9 +7,10 @@ import { expect, onTestFinished, test } from 'vitest';
 import { repositoryIn } from '../../support/repository.js';
 import { npmEnv } from '../../support/tarballs.js';
 
-test('the demo runs in a fresh clone without development packages, and a later pack still has its declarations', async () => {
-  const clone = await mkdtemp(join(tmpdir(), 'aisbf-check-demo-'));
-  onTestFinished(() => rm(clone, { recursive: true, force: true }));
+test("the demo runs in a fresh clone without development packages, and README's install then gives a command and its types", async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-demo-'));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const clone = join(folder, 'aisbf-check');
   await repositoryIn(clone);
   const run = execa({ cwd: clone, env: { ...npmEnv(), NO_COLOR: '1', npm_config_prefer_offline: 'true' } });
 
@@ -22,6 +23,8 @@ test('the demo runs in a fresh clone without development packages, and a later p
   const tools = ['knip', '@biomejs/biome', '@aws-sdk/client-s3'].map((name) => `node_modules/${name}`);
   expect([...tools, 'tools/test-deps/node_modules'].filter((path) => existsSync(join(clone, path)))).toEqual([]);
 
-  await run`npm run pack`;
-  expect(existsSync(join(clone, 'packages/aisbf-check/dist/public/index.d.ts'))).toBe(true);
+  await run`sh -ec ${/into a new project:\n\n```sh\n(.*?)\n```/s.exec(readme)?.[1] ?? expect.unreachable('README shows no install')}`;
+  const project = join(folder, 'cluster-tests');
+  expect((await run({ cwd: project })`npx --no-install aisbf-check --help`).stdout).toContain('gate');
+  expect(existsSync(join(project, 'node_modules/aisbf-check/dist/public/index.d.ts'))).toBe(true);
 }, 1_800_000);
