@@ -1,8 +1,10 @@
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 
 const root = join(import.meta.dirname, '../..');
+const folder = join(root, 'fixtures/scenarios');
 const NAMESPACE = process.getuid?.() === 0 ? ['--net'] : ['--net', '--map-root-user'];
 const ONE_ADDRESS = 'ip link set lo up && ip addr del 127.0.0.1/8 dev lo && ip addr add 127.0.0.1/32 dev lo && exec "$@"';
 
@@ -19,6 +21,6 @@ const canRun = process.env['CI'] === 'true' || !(await withOneAddress('true')).f
 test.runIf(canRun)('the symptoms are found where loopback has only one address, as on macOS', async () => {
   const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--project', 'labs', '--reporter', 'verbose'];
   const { exitCode, all } = await withOneAddress(process.execPath, ...vitest, 'tests/symptoms/symptoms.test.ts');
-  expect(all).toMatch(/Tests {2}(\d+) passed \(\1\)/);
+  expect(all).toContain(`Tests  ${readdirSync(folder).filter((file) => file.endsWith('.yaml')).length} passed`);
   expect(exitCode).toBe(0);
 });

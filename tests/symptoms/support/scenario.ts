@@ -19,8 +19,9 @@ const mayUseDocker = nodeKind === 'fake' && process.env['AISBF_CHECK_SYMPTOMS_EN
 /** CI fails without Docker, so there the symptoms always run in containers. */
 export const engine = mayUseDocker && (await dockerEngine.available()) === true ? 'docker' : 'native';
 
-/** The symptoms all run once. Their repeats, on released nodes and with a forced engine, draw two of them. */
-export const inThisRun = <T>(symptoms: readonly T[]): readonly T[] => (mayUseDocker ? symptoms : drawSample(symptoms, 2, scenarioSeed()));
+/** Released nodes need the machine to themselves, so all four symptoms would take too much of CI's time. */
+export const sampleOnReleasedNodes = <T>(symptoms: readonly T[]): readonly T[] =>
+  nodeKind === 'fake' ? symptoms : drawSample(symptoms, 2, scenarioSeed());
 
 /** Only fake nodes can be made to throw in every chat. A released node gets a proxy that rejects them. */
 function forNodeKind(scenario: Scenario): Scenario {
