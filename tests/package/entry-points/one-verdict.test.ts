@@ -87,7 +87,7 @@ describe.for(COLUMNS)('$column', ({ column, fault, keys, notPassedOn, exitCode }
       return lab.close;
     });
 
-    test.for(rowsInLab(column))('$name inside it', (row) => expectVerdict(row, lab.env));
+    test.for(rowsInLab(column))(`$name inside it (AISBF_CHECK_SEED=${SEED})`, (row) => expectVerdict(row, lab.env));
 
     if (kind === '--config') return;
     test.for(ENTRY_POINTS)('$name directly on its nodes', async (row) => {

@@ -23,7 +23,8 @@ test("the demo runs in a fresh clone without development packages, and README's 
   const tools = ['knip', '@biomejs/biome', '@aws-sdk/client-s3'].map((name) => `node_modules/${name}`);
   expect([...tools, 'tools/test-deps/node_modules'].filter((path) => existsSync(join(clone, path)))).toEqual([]);
 
-  await run`sh -ec ${/into a new project:\n\n```sh\n(.*?)\n```/s.exec(readme)?.[1] ?? expect.unreachable('README shows no install')}`;
+  const installCommands = /into a new project:\n\n```sh\n(.*?)\n```/s.exec(readme)?.[1] ?? expect.unreachable('README shows no install');
+  await run`sh -ec ${installCommands}`;
   const project = join(folder, 'cluster-tests');
   expect((await run({ cwd: project })`npx --no-install aisbf-check --help`).stdout).toContain('gate');
   expect(existsSync(join(project, 'node_modules/aisbf-check/dist/public/index.d.ts'))).toBe(true);
