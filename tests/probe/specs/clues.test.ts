@@ -61,6 +61,28 @@ test.each([
   expect(document.findings[0]?.evidence.facts.join()).toContain(fact);
 });
 
+const TOOLS = ', tools: [{ type: function, function: { name: find } }]';
+const UNAVAILABLE = 'Provider temporarily unavailable';
+const IN_COOLDOWN = "Provider 'alpha' is in failure cooldown for another 299s";
+const READ_LOG = /^Read in the log of n\d why alpha did not serve/;
+
+test.each([
+  ['Provider alpha did not serve a request with tools', UNAVAILABLE, TOOLS, 1, READ_LOG],
+  ['Provider alpha did not serve a request with tools', IN_COOLDOWN, TOOLS, 1, READ_LOG],
+  ['Every node refuses to call provider alpha', UNAVAILABLE, '', 1, READ_LOG],
+  ['Provider alpha has reached its usage limit', "Provider 'alpha' is disabled by a usage limit for 9s", TOOLS, 1, /^Raise the quota/],
+  // The route prefers beta here, so the spec never reached alpha.
+  ['Every node refuses to call provider alpha', UNAVAILABLE, TOOLS, 20, /^Open the providers page/],
+])('refusals that follow a spec give "%s" (%s)', async (title, detail, fields, weightOfBeta, firstCheck) => {
+  const others = nodes(() => completion({ content: 'no' }, { model: 'small-v2' }), weightOfBeta);
+  const respond = (request: Received): Reply =>
+    request.body.includes('alpha/large') ? { status: 503, json: { detail } } : others(request);
+  const { document } = await runSpecs(spec('rotation:r', fields), respond, { allow, quick: true });
+  expect(document.findings.filter(({ id }) => id === 'provider-unavailable')).toMatchObject([
+    { title, firstCheck: expect.stringMatching(firstCheck) },
+  ]);
+});
+
 test.each([
   ['', /^The error names max_tokens, which the request does not contain/],
   [', max_tokens: 99999', /^Compare the request/],

@@ -1,3 +1,6 @@
+import { minBy } from 'es-toolkit';
+import type { Exchange } from '../../contracts/exchange.js';
+import { optionalPartsOf } from '../../contracts/release-limits.js';
 import { saysDisabled, whyDisabled } from '../../engine/chat/disabled-providers.js';
 import {
   dataString,
@@ -12,13 +15,37 @@ import {
 import type { JudgedCase, RunView } from '../../judge/run-view.js';
 import { asWarningIfSpareServes } from '../claims/declared-routes.js';
 import { makeClaim } from '../claims/make-claim.js';
+import { answerersOf, chatsOf, nodeOfChat } from '../facts/answerers.js';
+import { passedOverMembers } from '../facts/chat-members.js';
 import { type ProviderStatus, providerControlsOf, providerStatuses } from '../facts/controls.js';
-import { directCallsToProvider } from '../facts/provider-calls.js';
+import { directCallsToProvider, isCompleted } from '../facts/provider-calls.js';
 import { casesExplainedByProvider } from '../facts/provider-effects.js';
 import { routesCallingDirectly, routesSurviveWithout } from '../facts/rotations.js';
 import { uncachedChatCommand } from '../phrases/follow-up.js';
 import { quoteResponses } from '../phrases/quote-responses.js';
+import { joinAllNames } from '../phrases/suspect-names.js';
 import type { Claim, Rule } from '../rule.js';
+
+/**
+ * A spec is sent before the control chats. If its failover is the first sign of trouble, the refusals may be its cause or its effect.
+ * @returns undefined if a built-in chat or a refusal came first
+ */
+function specBeforeRefusals(view: RunView, provider: string, refusals: readonly Exchange[]) {
+  const isFailover = (chat: Exchange): boolean =>
+    isCompleted(chat) &&
+    passedOverMembers(view, chat, (member) => answerersOf(view, chat).includes(member.provider)).some(
+      (member) => member.provider === provider,
+    );
+  const first = minBy([...refusals, ...chatsOf(view).filter(isFailover)], ({ fromMs }) => fromMs);
+  if (first?.request.step === undefined || refusals.includes(first)) return undefined;
+  const parts = joinAllNames(optionalPartsOf(first.request.body));
+  const values = { request: parts === '' ? "the spec's request" : `a request with ${parts}`, node: nodeOfChat(first) ?? 'a node' };
+  return {
+    variant: parts === '' ? 'after-spec' : 'after-optional-parts',
+    values,
+    fact: `${values.node} failed over from ${provider} for ${values.request}, before any refusal was seen`,
+  };
+}
 
 /** @param broken all providers that complete no chat through any node */
 function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: ReadonlySet<string>): readonly Claim[] {
@@ -31,11 +58,13 @@ function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: 
   const wasSkippedForOtherProvider = (testCase: JudgedCase): boolean =>
     dataString(testCase, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, testCase).some(isPassedCase);
   const affectedCases = casesExplainedByProvider(view, provider).filter((testCase) => !wasSkippedForOtherProvider(testCase));
+  const spec = by === undefined || by === 'cooldown' ? specBeforeRefusals(view, provider, refusals) : undefined;
   const claim = makeClaim('provider-unavailable', {
-    finding: { id: 'provider-unavailable', variant: by },
+    finding: { id: 'provider-unavailable', variants: [by, spec?.variant], values: spec?.values ?? {} },
     isHarmless: routesSurviveWithout(view, provider, broken),
     suspects: [{ factor: 'provider', level: provider }],
     facts: [
+      ...(spec === undefined ? [] : [spec.fact]),
       `${plural(cooling.length, 'node')} refused ${provider} without calling it: ${quoteResponses(refusals)}`,
       ...facts,
       ...(routes.length > 0 ? [`declared routes that call it directly: ${routes.join(', ')}`] : []),

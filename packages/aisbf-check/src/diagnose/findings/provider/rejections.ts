@@ -91,6 +91,18 @@ export const providerRejectsCalls = {
   },
 } as const satisfies FindingDefinition;
 
+const AFTER_SPEC = {
+  likely: [
+    { cause: '{suspect} rejects {request}, which started a cooldown', check: 'the log of {node} has its error' },
+    { cause: '{suspect} fails every call', check: 'a plain chat fails at its own endpoint too' },
+    {
+      cause: 'The nodes refused {suspect} before this run',
+      check: "that log has no call to it, and the dashboard's providers page says why",
+    },
+  ],
+  firstCheck: 'Read in the log of {node} why {suspect} did not serve {request}, or send that request to the endpoint of {suspect} itself.',
+} as const;
+
 export const providerUnavailable = {
   id: 'provider-unavailable',
   title: 'Every node refuses to call provider {suspect}',
@@ -127,5 +139,7 @@ export const providerUnavailable = {
       title: 'Provider {suspect} is in cooldown on every node',
       firstCheck: "Search the nodes' logs for what began the cooldown of {suspect}, such as failed calls or a token limit.",
     },
+    'after-spec': AFTER_SPEC,
+    'after-optional-parts': { ...AFTER_SPEC, title: 'Provider {suspect} did not serve {request}' },
   },
 } as const satisfies FindingDefinition;
