@@ -1,14 +1,12 @@
-import type { Observation, RunView } from 'aisbf-check';
-import { parseModel } from 'aisbf-check/runs';
+import type { RunView } from 'aisbf-check';
 import { difference, groupBy, isEqual, omit, pick, uniqWith } from 'es-toolkit';
 import { readCompletion } from 'fake-aisbf/upstreams';
 import type { ReplayedResponse } from '../../replay/replay.js';
 import type { AnsweredCall } from '../../replay/replayer.js';
 import { dependsOnRequest, responseHolds } from '../../replay/response-holds.js';
-import { type LabSpec, routesOfNode } from '../../spec/spec.js';
-import { listingsOfNode } from '../recorded-listings.js';
-import { kindOf, specPrompts } from '../recorded-replay.js';
-import { createAddressRemover, httpResponseOf, readingOf, responseOfProvider } from '../recorded-response.js';
+import type { LabSpec } from '../../spec/spec.js';
+import { specPrompts } from '../recorded-replay.js';
+import { createAddressRemover, readingOf, responseOfProvider } from '../recorded-response.js';
 import {
   decisiveObservation,
   failsOnData,
@@ -19,17 +17,8 @@ import {
   lostItsTools,
   specFailureOf,
 } from '../spec-failures.js';
-import { endpointDigest, type RecordedProvider } from './lab-on-files.js';
-
-type Member = Pick<RecordedProvider, 'provider' | 'model' | 'endpoint'>;
-
-interface RecordedChat {
-  readonly observation: Observation;
-  readonly node: string;
-  readonly condition: Pick<RecordedProvider, 'contains' | 'stream'>;
-  /** The members that the node could have called, in tiers of equal weight, the highest first. */
-  readonly tiers: readonly (readonly Member[])[];
-}
+import type { RecordedProvider } from './lab-on-files.js';
+import { type Member, namedMember, type RecordedChat, recordedChats } from './recorded-chats.js';
 
 /** The outcome of a chat at one member. Without a response, the member answered. */
 interface MemberCall extends Pick<RecordedProvider, 'isInferred'> {
@@ -40,47 +29,6 @@ interface MemberCall extends Pick<RecordedProvider, 'isInferred'> {
 
 /** With this status, a node moves on to the next member at once. */
 const PASSED_OVER: ReplayedResponse = { status: 400 };
-
-/** The record's listings count, because the files may be repaired already. Only a run without a global token lacks them. */
-function tiersOf(view: RunView, files: LabSpec, node: string, model: string): RecordedChat['tiers'] {
-  const route = parseModel(model);
-  if (route === undefined || route.kind.startsWith('user-')) return [];
-  const listed = listingsOfNode(view, node);
-  const memberOf = (member: Member): Member => {
-    const endpoint = listed.providers.get(member.provider)?.endpoint;
-    return { provider: member.provider, model: member.model, endpoint: endpoint && endpointDigest(endpoint) };
-  };
-  if (route.kind === 'provider') return [[memberOf({ provider: route.id, model: route.model })]];
-  const { rotations, autoselects } = routesOfNode(files, node);
-  const choices = listed.autoselects.get(route.id)?.rotations ?? autoselects.find(({ id }) => id === route.id)?.choices ?? [];
-  const [rotation = ''] = route.kind === 'rotation' ? [route.id] : choices;
-  const members = listed.rotations.get(rotation) ?? rotations.find(({ id }) => id === rotation)?.members ?? [];
-  const weights = [...new Set(members.map(({ weight = 1 }) => weight))].toSorted((left, right) => right - left);
-  return weights.map((tier) => members.filter(({ weight = 1 }) => weight === tier).map(memberOf));
-}
-
-function recordedChats(view: RunView, files: LabSpec): readonly RecordedChat[] {
-  const prompts = specPrompts(view.ctx.cluster.specs ?? []);
-  const tiers = new Map<string, RecordedChat['tiers']>();
-  return view.record.observations.flatMap((observation) => {
-    const kind = kindOf(observation, prompts);
-    // Without the balancer's header, a chat can be placed only if all nodes have the same files.
-    const node = kind?.node ?? httpResponseOf(observation)?.servedBy?.node ?? (files.nodeRoutes?.length ? undefined : files.nodes[0]?.id);
-    if (node === undefined || kind?.model === undefined || readingOf(observation).author !== 'provider') return [];
-    const key = `${node} ${kind.model}`;
-    if (!tiers.has(key)) tiers.set(key, tiersOf(view, files, node, kind.model));
-    return [{ observation, node, condition: { contains: kind.contains, stream: kind.stream === true }, tiers: tiers.get(key) ?? [] }];
-  });
-}
-
-/** Returns the member that a response names, by its provider or its model. */
-function namedMember({ observation, tiers }: RecordedChat): Member | undefined {
-  const { servedBy } = readingOf(observation).meaning;
-  if (servedBy !== undefined) return tiers.flat().find(({ provider }) => provider === servedBy);
-  const model = /"model": ?"([^"]+)"/.exec(httpResponseOf(observation)?.body ?? '')?.[1];
-  const named = tiers.flat().filter((member) => member.model === model);
-  return named.length === 1 ? named[0] : undefined;
-}
 
 function callsOf(chat: RecordedChat): readonly MemberCall[] {
   const { observation, condition, tiers } = chat;
