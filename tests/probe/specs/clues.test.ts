@@ -98,6 +98,24 @@ test('a route whose member is not found is not called missing', async () => {
   expect(findings).toMatchObject([{ title: 'Route "r" refers to "old", which nodes do not find' }]);
 });
 
+test('a rotation that neither calls nor skips its only member blames no provider', async () => {
+  const details = ['**Total providers in rotation:** 1', '**Providers skipped (rate limited):** 0'];
+  const fields = {
+    id: 'error-r-1',
+    object: 'chat.completion',
+    model: 'r',
+    created: 1,
+    aisbf_error: true,
+    rotation_id: 'r',
+    error_details: details,
+  };
+  const others = nodes(() => ({ status: 429, ...completion({ content: "All providers in rotation 'r' failed. Details:" }, fields) }));
+  const rotations = { r: { model_name: 'r', models: [{ name: 'large', provider_id: 'alpha' }] } };
+  const respond = (request: Received): Reply => (request.url.startsWith('/api/rotations') ? { json: rotations } : others(request));
+  const { document } = await runSpecs(spec('rotation:r'), respond, { allow });
+  expect(document.findings).toMatchObject([{ title: 'Spec "a" fails without a call to a provider', culprits: [{ factor: 'spec' }] }]);
+});
+
 test('a limit that rejects the first request is not blamed on the run', async () => {
   const limited = { status: 429, headers: { 'retry-after': '3000' }, json: { error: 'Too many requests', retry_after: 3000 } };
   const respond = ({ url }: Received): Reply => (url.startsWith('/api') ? limited : { json: { status: 'ok' } });

@@ -18,6 +18,7 @@ export const specFails = {
   variants: {
     ...CLUE_ADVICE,
     'own-error': { ...CLUE_ADVICE['own-error'], title: failsWith('with an error of the nodes') },
+    'not-called': { ...CLUE_ADVICE['not-called'], title: failsWith('without a call to a provider') },
     exception: { ...CLUE_ADVICE.exception, title: failsWith('with an exception in the nodes') },
     split: { ...CLUE_ADVICE.split, title: failsWith('after nodes split its request') },
     'cut-off': { ...CLUE_ADVICE['cut-off'], title: failsWith('with a cut-off reply') },

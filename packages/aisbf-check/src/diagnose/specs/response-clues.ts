@@ -71,9 +71,17 @@ const isAmong = (kinds: readonly Expected['kind'][], missed: FailedChat['missed'
 const isAboutAnswer = ({ missed }: FailedChat): boolean => isAmong([...TEXT, ...CALLS], missed);
 
 const rejectionByNode: ClueReader = ({ chat: { reading } }) => {
-  const { code, reachedProvider } = reading.meaning;
+  const { code, reachedProvider, skippedProviders = [] } = reading.meaning;
   const calledNobody = !reachedProvider && (code === 'all-providers-failed' || code === 'upstream-failed' || code === 'in-cooldown');
-  if (calledNobody) return { variant: 'not-called', facts: ['the node wrote this error itself, and reports no call to a provider'] };
+  if (calledNobody) {
+    // A rotation names each member that it skips for that provider's state. If it names none, no provider has a part in the failure.
+    const isOfNode = code === 'all-providers-failed' && skippedProviders.length === 0;
+    return {
+      variant: 'not-called',
+      ...(isOfNode && { isOfNode }),
+      facts: ['the node wrote this error itself, and reports no call to a provider'],
+    };
+  }
   return isOwnRejection(reading.meaning)
     ? { variant: 'own-error', isOfNode: true, facts: ['the node wrote this error itself'] }
     : undefined;
