@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
@@ -99,6 +99,47 @@ test('writes a test for a large logged request that was held back because its ro
   await using written = await startLab(labOnFiles({ config, from: workspace.folder, recorded, engine: 'native' }));
   expect(await runSpec(written, 'logged')).toEqual({ status: 'failed', report: expect.stringMatching(/401.*dropped cache/s) });
   expect(JSON.stringify((await written.upstreams.requests('beta')).map(({ body }) => body))).toContain('{{name}} a');
+});
+
+test('follows an autoselect to the rotation that gave the recorded response', async () => {
+  await using place = await aWorkspace();
+  const config = [join(place.folder, 'aisbf')];
+  const rotation = (provider: string) => ({
+    model_name: provider,
+    providers: [{ provider_id: provider, models: [{ name: 'chat-model', weight: 1 }] }],
+  });
+  const node = lab.node('aisbf-3');
+  node.setup.put('split', (setup) => ({
+    ...setup,
+    rotations: { ...setup.rotations, 'chat-quick': rotation('beta'), 'chat-thorough': rotation('gamma') },
+  }));
+  await node.restart();
+  await cp(join(node.home, '.aisbf'), join(place.folder, 'aisbf'), { recursive: true });
+  await lab.upstreams.select('alpha', 'chat-thorough');
+  const { nodes, identities } = parse(lab.clusterFile);
+  const specs = [
+    { name: 'bird', as: 'ops', chat: { model: 'autoselect:chat-default', prompt: 'Which bird?' }, expect: { content: 'heron' } },
+  ];
+  await place.write('aisbf-check.yaml', stringify({ nodes: nodes.slice(2), identities, specs, allow: ['spends'] }));
+  await place.runWith(lab.env, 'gate', '--spec', 'bird', '--record', 'run.ndjson');
+  node.setup.drop('split');
+  await node.restart();
+  await lab.reset();
+
+  const { stdout, stderr } = await place.run('reproduce', 'run.ndjson', '--engine', 'native', '--out', 'repro', '--config', 'aisbf');
+  expect(stdout, stderr).toMatch(/"gamma\/chat-model" returns the recorded answer.*takes "chat-thorough"/s);
+
+  const recorded: unknown = JSON.parse(await readFile(join(place.folder, 'repro/regression.json'), 'utf8'));
+  const { rotations } = JSON.parse(await readFile(join(place.folder, 'aisbf/rotations.json'), 'utf8'));
+  await place.write('aisbf/aisbf.json', JSON.stringify({ classify_nsfw: true }));
+  for (const [changed, status] of [
+    ['chat-quick', 'failed'],
+    ['chat-thorough', 'passed'],
+  ] as const) {
+    await place.write('aisbf/rotations.json', JSON.stringify({ rotations: { ...rotations, [changed]: rotation('alpha') } }));
+    await using written = await startLab(labOnFiles({ config, from: place.folder, recorded, engine: 'native', nodeKind: 'fake' }));
+    expect(await runSpec(written, 'bird')).toEqual({ status, report: expect.stringContaining('no local model for classify_nsfw') });
+  }
 });
 
 test('searches for a fault if the routes do not explain the failure, and says if the time ran out', async () => {

@@ -35,6 +35,9 @@ function scriptedText(script: readonly ScriptRule[], { sent, provider, model }: 
 export const cutAnswerFor = ({ cutAnswers }: Assumptions, sent: object) =>
   cutAnswers.find(({ contains }) => readCompletion(sent).text.includes(contains));
 
+export const choiceFor = ({ choices }: Assumptions, sent: object): string | undefined =>
+  choices?.find(({ contains }) => readCompletion(sent).text.includes(contains))?.rotation;
+
 /** Decides what a provider returns where the record has no response. */
 export function assumedAnswer(call: ProviderCall, assumptions: Assumptions, script: readonly ScriptRule[]): AssumedAnswer {
   const { sent, provider, model, limit, changes } = call;

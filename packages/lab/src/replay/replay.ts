@@ -50,6 +50,8 @@ export const assumptionsSchema = z.strictObject({
   models: z.array(z.string()).optional(),
   /** The answer to a prompt with `contains` needs this many `tokens`. Under a lower limit, a model returns `text`. */
   cutAnswers: z.array(z.strictObject({ contains: z.string(), tokens: z.number(), text: z.string() })),
+  /** For a prompt with `contains`, a selection model takes this rotation if the autoselect offers it. Otherwise it takes the first. */
+  choices: z.array(z.strictObject({ contains: z.string(), rotation: z.string() })).optional(),
 });
 
 export const replaySchema = z.strictObject({

@@ -8,7 +8,7 @@ import {
   type ScriptRule,
 } from 'fake-aisbf/upstreams';
 import type { SpecProvider } from '../spec/spec.js';
-import { type AssumedAnswer, assumedAnswer, cutAnswerFor, type ProviderCall } from './assumed-answer.js';
+import { type AssumedAnswer, assumedAnswer, choiceFor, cutAnswerFor, type ProviderCall } from './assumed-answer.js';
 import type { ProviderRule, Replay, ReplayedResponse, RequestKind } from './replay.js';
 import type { ProxiedRequest } from './replay-proxy.js';
 import { isChat, requestChanges, tokenLimitOf } from './request-changes.js';
@@ -26,6 +26,8 @@ interface OpenChat {
 export interface AnsweredCall extends ProviderCall {
   readonly rule: ProviderRule | undefined;
   readonly assumed: AssumedAnswer | undefined;
+  /** The rotation that a selection model is assumed to take for the client's chat. */
+  readonly choice?: string | undefined;
 }
 
 /** A record has completions in OpenAI's format. For any other protocol, a fake provider formats the recorded text. */
@@ -33,6 +35,8 @@ async function inProtocolOf({ url, json }: ProxiedRequest, response: ReplayedRes
   if (response.text === undefined || (response.body !== undefined && url.endsWith('/chat/completions'))) return response;
   const state = new ProviderState('replayed');
   state.behave({ kind: 'same-text', text: response.text });
+  // For the prompt of an autoselect, the text is the rotation to take.
+  state.select = response.text;
   const request = new Request(new URL(url, 'http://provider.invalid'), { method: 'POST', body: JSON.stringify(json) });
   const formatted = await createProviderFetchHandler(state)(request);
   const whole = await formatted.text();
@@ -82,8 +86,15 @@ export class Replayer {
   async toNode(request: ProxiedRequest, node: string, providers: readonly SpecProvider[]): Promise<ReplayedResponse | undefined> {
     const path = request.url.replace(/\?.*/s, '');
     const { model, stream, text } = readCompletionAt(path, request.json);
+    if (request.method !== 'POST') return undefined;
+    const { assumptions } = this.#replay;
+    const sent = [...this.#sentChats].at(-1);
+    const choice = assumptions && sent && choiceFor(assumptions, sent);
     // An autoselect quotes the client's prompt when it has a model choose the route.
-    if (request.method !== 'POST' || firstModelOfferedInPrompt(text) !== undefined) return undefined;
+    if (firstModelOfferedInPrompt(text) !== undefined) {
+      const isOffered = choice !== undefined && text.includes(`<model_id>${choice}</model_id>`);
+      return isOffered ? inProtocolOf(request, { status: 200, text: choice }) : undefined;
+    }
     const open = [...this.#openChats].find(
       (chat) => (chat.node ?? node) === node && chat.lines.every((line) => text.includes(line.trim())),
     );
@@ -95,8 +106,6 @@ export class Replayer {
         (rule.stream ?? stream) === stream &&
         text.includes(rule.contains ?? ''),
     );
-    const { assumptions } = this.#replay;
-    const sent = [...this.#sentChats].at(-1);
     const candidates = providers.filter(({ model: first, otherModels = [] }) => [first, ...otherModels].includes(model));
     const known = providers.filter(({ id }) => assumptions?.models?.includes(`${id}/${model}`));
     const provider = [...candidates, ...known, ...providers][0]?.id;
@@ -108,7 +117,7 @@ export class Replayer {
     const isCut = cutAnswerFor(assumptions, sent) !== undefined;
     const rule = rules.find(({ response, changes }) => changes === undefined || responseHolds(response, changes, call.changes, isCut));
     const assumed = rule === undefined ? assumedAnswer(call, assumptions, this.#script()) : undefined;
-    this.calls.push({ ...call, provider: rule?.provider ?? provider, rule, assumed });
+    this.calls.push({ ...call, provider: rule?.provider ?? provider, rule, assumed, choice });
     const response = (rule ?? assumed)?.response;
     return response && inProtocolOf(request, response);
   }

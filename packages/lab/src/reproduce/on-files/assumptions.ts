@@ -30,6 +30,10 @@ export function modelsInUse(files: LabSpec, calls: readonly ProviderCall[]): str
   );
 }
 
+/** The first entry that fits a chat decides, and one prompt may contain another. */
+export const longestPromptFirst = <Entry extends { readonly contains: string }>(entries: readonly Entry[]): Entry[] =>
+  uniqBy(orderBy(entries, [({ contains }) => contains.length], ['desc']), ({ contains }) => contains);
+
 /** Returns the failed answers that ended at a token limit. Nobody knows their whole length, so it is taken to be twice the recorded one. */
 export function cutAnswersIn(view: RunView, failed: readonly JudgedCase[], calls: readonly ProviderCall[]): Assumptions['cutAnswers'] {
   const prompts = specPrompts(view.ctx.cluster.specs ?? []);
@@ -46,5 +50,5 @@ export function cutAnswersIn(view: RunView, failed: readonly JudgedCase[], calls
     const isCut = /"finish_reason": ?"length"/.test(body) || limits.includes(counted);
     return isCut ? [{ contains, text, tokens: 2 * (counted || Math.ceil(text.length / CHARACTERS_PER_TOKEN)) }] : [];
   });
-  return uniqBy(orderBy(answers, [({ contains }) => contains.length, 'tokens'], ['desc', 'desc']), ({ contains }) => contains);
+  return longestPromptFirst(orderBy(answers, ['tokens'], ['desc']));
 }

@@ -71,9 +71,12 @@ const describeReplay = ({ rule }: AnsweredCall) => (rule === undefined || !isQuo
 export function callRows(calls: readonly AnsweredCall[]): readonly string[] {
   const linesOf = (describe: (call: AnsweredCall) => string | undefined) =>
     uniq(calls.filter(describe).map((call) => `${nameOf(call)} ${describe(call)}`));
+  const choices = uniq(calls.flatMap(({ choice }) => choice ?? [])).map(
+    (rotation) => `a selection model takes "${rotation}" if it is offered, because the recorded response fits that rotation`,
+  );
   return [
     ...rows('received', receivedLines(calls)),
     ...rows('replays', linesOf(describeReplay)),
-    ...rows('assumes', linesOf(describeAssumption)),
+    ...rows('assumes', [...choices, ...linesOf(describeAssumption)]),
   ];
 }

@@ -24,7 +24,15 @@ export const nodeKindFor = (spec: LabSpec): NodeKindName =>
 
 export function ignoredSettingLines(spec: LabSpec, nodeKind: NodeKindName): readonly string[] {
   const settings = settingsThatFakesIgnore(spec);
-  if (nodeKind === 'real' || settings.length === 0) return [];
+  const classifiers = settings.filter((setting) => setting.startsWith('classify_'));
+  const ofClassifiers =
+    classifiers.length === 0
+      ? []
+      : [`the lab has no local model for ${classifiers.join(', ')}, so your nodes may route this chat differently. Please read their log`];
+  if (nodeKind === 'real' || settings.length === classifiers.length) return ofClassifiers;
   const install = installed(spec.release) === true ? '' : 'run `aisbf-check lab --install`, and then ';
-  return [`fake nodes do not apply ${settings.join(', ')} as AISBF does. Please ${install}reproduce with --node-kind real`];
+  return [
+    `fake nodes do not apply ${settings.join(', ')} as AISBF does. Please ${install}reproduce with --node-kind real`,
+    ...ofClassifiers,
+  ];
 }

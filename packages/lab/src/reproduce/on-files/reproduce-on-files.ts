@@ -16,6 +16,7 @@ import { type Attempt, type Outcome, runTrial } from '../trial.js';
 import { cutAnswersIn, modelsInUse } from './assumptions.js';
 import { createEndpointFinder, labOnFiles, type RecordedCluster, type RecordedProvider } from './lab-on-files.js';
 import { settingsThatFakesIgnore } from './node-kind.js';
+import { choicesIn } from './recorded-chats.js';
 import { failsOnResponse, forRequestsAsReceived, recordedProviders } from './recorded-providers.js';
 import { writeRegressionTest } from './write-regression-test.js';
 
@@ -131,11 +132,7 @@ export async function reproduceOnFiles(
     },
   });
   const labWith = (data: RecordedCluster) => labOnFiles({ ...options, from: process.cwd(), recorded: data });
-  const {
-    replay: assumedOnly = {},
-    nodeKind = 'fake',
-    ...labOptions
-  } = labWith(clusterWith([], { cutAnswers: cutAnswersIn(view, failed, []) }));
+  const { replay: _replay, nodeKind = 'fake', ...labOptions } = labWith(clusterWith([], { cutAnswers: [] }));
   const files = labOptions.shape?.spec ?? spec;
   const result = { spec: files, nodeKind, untried: 0, otherNodes: nodesWithOtherRotations(view, files) };
   if (failed.length === 0) return { ...result, best: undefined, trials: [], missing: [], unscripted: [], test: undefined };
@@ -146,6 +143,8 @@ export async function reproduceOnFiles(
   await using lab = await startLab({ ...labOptions, nodeKind, log });
   const unscripted = unscriptedExpectations(cluster, script).map((expectation) => expectation.spec);
   const setup = { faults: [], scriptedSpecs: difference(specNamesOf(failed), unscripted) };
+  const choices = choicesIn(view, files, failed);
+  const assumedOnly = { assumptions: { cutAnswers: cutAnswersIn(view, failed, []), choices } };
   const plain = await runTrial(lab, { ...setup, replay: assumedOnly }, recorded);
 
   const { calls = [] } = plain;
@@ -153,14 +152,14 @@ export async function reproduceOnFiles(
   const cutAnswers = cutAnswersIn(view, failed, calls);
   const rules = open.length === 0 ? [] : withoutUnknownEndpoints(recordedProviders(view, files, open, calls), view, options.config, spec);
   const replayed = recorded.findings.filter(({ cases }) => intersection(cases, open).length > 0);
-  const replay = rules.length === 0 ? undefined : labWith(clusterWith(rules, { cutAnswers })).replay;
+  const replay = rules.length === 0 ? undefined : labWith(clusterWith(rules, { cutAnswers, choices })).replay;
   const best = replay === undefined ? plain : judgeFiles(view, recorded, await runTrial(lab, { ...setup, replay, replayed }, recorded));
 
   const missing = missingIn(recorded, best);
   const failedInLab = (best.view?.cells ?? []).filter(({ verdict }) => verdict.status === 'fail');
   const shown = intersection(specNamesOf(difference(failed, missing)), specNamesOf(failedInLab));
   const models = modelsInUse(files, [...calls, ...(best.calls ?? [])]);
-  const data = clusterWith(forRequestsAsReceived(rules, best.calls ?? []), { models, cutAnswers }, shown);
+  const data = clusterWith(forRequestsAsReceived(rules, best.calls ?? []), { models, cutAnswers, choices }, shown);
   // A test that needs released nodes must not pass on a machine that has only fake ones.
   const needed = nodeKind === 'real' && { nodeKind };
   const test = shown.length === 0 ? undefined : await writeRegressionTest(folder, { ...options, ...needed, recorded: data });
