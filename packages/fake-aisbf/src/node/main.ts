@@ -1,5 +1,6 @@
 import { homedir } from 'node:os';
 import process from 'node:process';
+import { skipOptimizing } from '../skip-optimizing.js';
 import { openLogFiles } from './log-file.js';
 import { readOptions } from './options.js';
 import { activeQuirks } from './quirks.js';
@@ -40,4 +41,5 @@ async function main(): Promise<void> {
   }
 }
 
+skipOptimizing();
 await main();

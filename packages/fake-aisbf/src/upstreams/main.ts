@@ -7,10 +7,13 @@ import { createServer } from 'node:http';
 import { getRequestListener } from '@hono/node-server';
 import { LOOPBACK } from '../net/loopback.js';
 import { portOf } from '../net/port-hold.js';
+import { skipOptimizing } from '../skip-optimizing.js';
 import type { Ports } from './behaviour.js';
 import { controlApp, type HostedProvider } from './control.js';
 import { startProvider } from './provider-server.js';
 import { ProviderState } from './provider-state.js';
+
+skipOptimizing();
 
 const [portsFile, ...names] = process.argv.slice(2);
 if (portsFile === undefined)
