@@ -44,7 +44,7 @@ export default defineConfig({
     env: { GITHUB_STEP_SUMMARY: '', NODE_EXTRA_CA_CERTS: '', AISBF_CHECK_NPM_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '' },
     exclude: [...configDefaults.exclude, ...NOT_DRAWN],
     outputFile: { json: 'reports/tests.json' },
-    globalSetup: ['scripts/generate.mjs'],
+    globalSetup: ['scripts/generate.mjs', 'tests/support/run-folder.ts'],
     pool: 'forks',
     // What was compiled for one run is there for the next: a quarter of the unit tests' time. It is kept in node_modules.
     experimental: { fsModuleCache: true },

@@ -6,6 +6,7 @@ import { startLab } from 'aisbf-check-lab';
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
+import { observedBriefly } from '../support/observed-briefly.js';
 import { aHeadlessService, HAS_MANY_ADDRESSES } from './headless-service.js';
 
 /** tests/README.md has the command that runs this file on released nodes, with the resolver of the system. */
@@ -28,7 +29,10 @@ test.runIf(HAS_MANY_ADDRESSES)('three nodes behind one name are replaced one by 
   using webhook = await aWebhook();
   await using service = await aHeadlessService({ ...lab.env, WEBHOOK: webhook.url });
   const nodes = [{ id: 'pod', dns: service.url, count: 3 }];
-  await service.write('aisbf-check.yaml', stringify({ ...parse(lab.clusterFile), nodes, notify: { webhook: `\${WEBHOOK}` } }));
+  await service.write(
+    'aisbf-check.yaml',
+    stringify({ ...parse(observedBriefly(lab.clusterFile)), nodes, notify: { webhook: `\${WEBHOOK}` } }),
+  );
 
   const addresses = new Map<string, string>();
   let nextHost = 250;

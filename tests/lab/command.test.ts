@@ -88,7 +88,7 @@ describe('aisbf-check lab -- COMMAND', () => {
   it('runs an aisbf-check subcommand by its bare name', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'lab-command-'));
     const record = join(folder, 'run.ndjson');
-    const { code, stdout } = await run('--nodes', '1', '--', 'diagnose', '--check', 'node-health', '-o', 'short', '--record', record);
+    const { code, stdout } = await run('--nodes', '1', '--', 'diagnose', '--check', 'node-models', '-o', 'short', '--record', record);
     expect(existsSync(record)).toBe(true);
     await rm(folder, { recursive: true });
     expect(stdout).toMatch(/^PASS/);

@@ -27,8 +27,8 @@ export const HEAVY_FILES: Readonly<Record<string, Group>> = {
       'diagnosis/faults/variations': 75,
     },
   },
-  shortCatalogues: {
-    budgetSeconds: 70,
+  others: {
+    budgetSeconds: 270,
     files: {
       'contract/fake-node/quirks': 40,
       'contract/fake-node/stores': 40,
@@ -38,18 +38,14 @@ export const HEAVY_FILES: Readonly<Record<string, Group>> = {
       'diagnosis/faults/healthy': 65,
       'docs/mutants/mutants': 55,
       'lab/drill-cells': 35,
-    },
-  },
-  others: {
-    budgetSeconds: 270,
-    files: {
       'lab/containers/choices': 70,
       'lab/containers/faults': 160,
       'probe/bad-targets/every-check': 155,
       'diagnosis/corpus/first-finding': 270,
       'lab/init-files': 100,
       'package/install/peer-versions': 90,
-      // Released nodes have the machine to themselves, so each of these takes the whole budget.
+      // Released nodes have the machine to themselves, so a second of theirs counts three times.
+      'lab/released/config-files': 135,
       'lab/released/faults': 270,
       'lab/released/upgrade': 270,
     },

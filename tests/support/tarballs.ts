@@ -1,7 +1,8 @@
-import { mkdir, readdir } from 'node:fs/promises';
+import { cp, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
+import { builtOnce } from './run-folder.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const OFFLINE_FRIENDLY = ['--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund'];
@@ -14,8 +15,8 @@ export type PackageName = 'aisbf-check' | 'aisbf-check-lab' | 'aisbf-check-night
  */
 export async function packInto(folder: string): Promise<Readonly<Record<PackageName, string>>> {
   const tarballs = join(folder, 'tarballs');
-  await mkdir(tarballs, { recursive: true });
-  await execa(process.execPath, [join(root, 'scripts', 'pack.mjs'), '--as-built', tarballs]);
+  const packed = await builtOnce('tarballs', (to) => execa(process.execPath, [join(root, 'scripts', 'pack.mjs'), '--as-built', to]));
+  await cp(packed, tarballs, { recursive: true });
   const names = await readdir(tarballs);
   const pathOf = (name: PackageName): string => {
     const file = names.find((one) => one.startsWith(`${name}-0`));
@@ -40,3 +41,12 @@ export async function install(project: string, ...packages: readonly string[]): 
 
 /** The packages that a project needs in addition to aisbf-check for its own Vitest suite with Allure. */
 export const VITEST = ['vitest@4', 'allure-vitest@3', 'allure-js-commons@3'] as const;
+
+/** Gives a project all our packages and `VITEST`, for tests whose subject is not the install. */
+export async function copyInstalledPackages(project: string): Promise<void> {
+  const installed = await builtOnce('installed', async (folder) => {
+    await writeFile(join(folder, 'package.json'), '{}');
+    await install(folder, ...Object.values(await packInto(folder)), ...VITEST);
+  });
+  await execa('cp', ['-RP', join(installed, 'node_modules'), project]);
+}

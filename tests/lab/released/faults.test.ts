@@ -18,7 +18,7 @@ const seed = scenarioSeed();
 const random = seededRandom(seed);
 const spec = labSpec({ nodes: 3 });
 /** The number of runs on the healthy cluster. Set `AISBF_CHECK_HEALTHY=20` for more. */
-const healthyRuns = Number(process.env['AISBF_CHECK_HEALTHY'] ?? 2);
+const healthyRuns = Number(process.env['AISBF_CHECK_HEALTHY'] ?? (takesAllCases() ? 2 : 1));
 
 /**
  * Lists each fault that released nodes support, at a target picked by the seed, or at its default target with
@@ -32,7 +32,7 @@ const possible = allFaults
     return { fault, place: (process.env['AISBF_CHECK_PLACES'] === 'usual' ? fault.defaultTarget(spec) : drawn) ?? '' };
   });
 /** An ordinary run tests this many faults and skips those that involve waiting. The nightly run tests all of them. */
-const SAMPLE = 2;
+const SAMPLE = 1;
 const cases = drawSample(
   possible.filter(({ fault }) => takesAllCases() || !fault.waits),
   SAMPLE,

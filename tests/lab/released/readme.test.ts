@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { aWorkspace } from '../../cli/command-line.js';
-import { install, packInto } from '../../support/tarballs.js';
+import { copyInstalledPackages } from '../../support/tarballs.js';
 import { oneAtATime } from './machine-lock.js';
 
 const readme = await readFile(join(import.meta.dirname, '../../../README.md'), 'utf8');
@@ -21,7 +21,7 @@ test("README's path on released nodes: the spec is sent, passes, and fails on a 
   // demo.test.ts runs README's commands for this install, in a fresh clone.
   const project = place.folder;
   await place.write('package.json', '{ "type": "module" }');
-  await install(project, ...Object.values(await packInto(project)), 'vitest@4');
+  await copyInstalledPackages(project);
   const read = (path: string) => readFile(join(project, path), 'utf8');
   await mkdir(join(project, 'specs'));
   await writeFile(join(project, 'specs/support-bot.yaml'), shownAfter('# specs/support-bot.yaml'));

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { takesAllCases } from '../../support/sample.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
-import { install, packInto } from '../../support/tarballs.js';
+import { copyInstalledPackages } from '../../support/tarballs.js';
 import { ENTRY_POINTS, type Place, VITEST_FILES } from './entry-points.js';
 
 const CONFIG = join(import.meta.dirname, '../../../examples/pull-request/aisbf');
@@ -48,7 +48,7 @@ beforeAll(async () => {
   const spec = '- { name: chat, as: admin, chat: { model: "rotation:support", prompt: Hello } }';
   for (const [name, text] of Object.entries({ ...VITEST_FILES, 'package.json': '{}', 'specs/bot.yaml': spec }))
     await writeFile(join(cwd, name), text);
-  await install(cwd, ...Object.values(await packInto(cwd)), 'vitest@4');
+  await copyInstalledPackages(cwd);
 });
 afterAll(() => rm(cwd, { recursive: true, force: true }));
 

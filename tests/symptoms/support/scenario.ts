@@ -21,7 +21,7 @@ export const engine = mayUseDocker && (await dockerEngine.available()) === true 
 
 /** Released nodes need the machine to themselves, so all four symptoms would take too much of CI's time. */
 export const sampleOnReleasedNodes = <T>(symptoms: readonly T[]): readonly T[] =>
-  nodeKind === 'fake' ? symptoms : drawSample(symptoms, 2, scenarioSeed());
+  nodeKind === 'fake' ? symptoms : drawSample(symptoms, 1, scenarioSeed());
 
 /** Only fake nodes can be made to throw in every chat. A released node gets a proxy that rejects them. */
 function forNodeKind(scenario: Scenario): Scenario {

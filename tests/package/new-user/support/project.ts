@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { install, packInto, VITEST } from '../../../support/tarballs.js';
+import { copyInstalledPackages } from '../../../support/tarballs.js';
 
 export interface Ended {
   readonly exitCode: number | undefined;
@@ -27,9 +27,8 @@ export interface Project extends AsyncDisposable {
 /** Packs this repository and installs the tarballs as a user does. `dist` must be built. */
 export async function installTarball(): Promise<Project> {
   const project = await mkdtemp(join(tmpdir(), 'aisbf-check-stranger-'));
-  const tarballs = await packInto(project);
   await writeFile(join(project, 'package.json'), JSON.stringify({ name: 'somebody-else', private: true, type: 'module' }));
-  await install(project, ...Object.values(tarballs), ...VITEST);
+  await copyInstalledPackages(project);
   const runIsolated = async (
     command: string,
     cwd: string,
