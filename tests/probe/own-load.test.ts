@@ -1,7 +1,8 @@
 import type { ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { once } from 'es-toolkit';
 import { expect, test } from 'vitest';
-import { observe, observeAll } from '../../packages/aisbf-check/src/engine/judging.js';
+import { observe, together } from '../../packages/aisbf-check/src/engine/judging.js';
 import { confirmationRequest } from '../../packages/aisbf-check/src/engine/probes/confirmation-request.js';
 import { checkSending, clusterOf, eventsOf, LIMITS, observationsOf } from '../../packages/aisbf-check/testing/probe/clusters.js';
 import { chat, completion, get, lookedAtTwice, node } from '../../packages/aisbf-check/testing/probe/requests.js';
@@ -44,7 +45,7 @@ test.each([
     if (request.method === 'GET') {
       // The side probes show that both chats have become slow. A blocked node serves neither.
       if (++sideProbes > 2) return void response.end('{}');
-      if (sideProbes === 2) for (const isAhead of [true, false]) respond(crowd.get(isAhead), isAhead ? 200 : 504);
+      if (sideProbes === 2) respond(crowd.get(true), 200);
       return;
     }
     const body = await text(request);
@@ -53,9 +54,16 @@ test.each([
     crowd.set(body.includes('ahead'), response);
   });
   const queued = chat(node('n1'), 'direct', [provider], 'queued');
+  // Responses on two connections may be read in either order, so the gateway gives up only when the chat ahead has ended.
+  const giveUp = once(() => respond(crowd.get(false), 504));
+  function* chatAhead() {
+    const observation = yield* observe(chat(node('n1'), 'direct', ['ahead']));
+    giveUp();
+    return observation;
+  }
   const check = checkSending('chats', function* () {
     yield* observe(chat(node('n1'), 'direct', ['proven']));
-    yield* observeAll([chat(node('n1'), 'direct', ['ahead']), queued]);
+    yield* together([chatAhead(), observe(queued)]);
   });
   const cluster = clusterOf([server.url], { allow: ['spends'], limits: { ...LIMITS, perNode: 8 } });
   const observations = observationsOf(await eventsOf(cluster, [check]));
