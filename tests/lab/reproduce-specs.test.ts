@@ -138,7 +138,10 @@ test('follows an autoselect to the rotation that gave the recorded response', as
   ] as const) {
     await place.write('aisbf/rotations.json', JSON.stringify({ rotations: { ...rotations, [changed]: rotation('alpha') } }));
     await using written = await startLab(labOnFiles({ config, from: place.folder, recorded, engine: 'native', nodeKind: 'fake' }));
-    expect(await runSpec(written, 'bird')).toEqual({ status, report: expect.stringContaining('no local model for classify_nsfw') });
+    expect(await runSpec(written, 'bird')).toEqual({
+      status,
+      report: expect.stringMatching(/--node-kind real.*no local model for classify_nsfw/s),
+    });
   }
 });
 

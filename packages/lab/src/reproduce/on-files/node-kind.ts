@@ -29,7 +29,7 @@ export function ignoredSettingLines(spec: LabSpec, nodeKind: NodeKindName): read
     classifiers.length === 0
       ? []
       : [`the lab has no local model for ${classifiers.join(', ')}, so your nodes may route this chat differently. Please read their log`];
-  if (nodeKind === 'real' || settings.length === classifiers.length) return ofClassifiers;
+  if (nodeKind === 'real' || settings.length === 0) return ofClassifiers;
   const install = installed(spec.release) === true ? '' : 'run `aisbf-check lab --install`, and then ';
   return [
     `fake nodes do not apply ${settings.join(', ')} as AISBF does. Please ${install}reproduce with --node-kind real`,
