@@ -30,7 +30,7 @@ import type { Claim, Rule } from '../rule.js';
  * A spec is sent before the control chats. If its failover is the first sign of trouble, the refusals may be its cause or its effect.
  * @returns undefined if a built-in chat or a refusal came first
  */
-function specBeforeRefusals(view: RunView, provider: string, refusals: readonly Exchange[]) {
+function failoverBeforeRefusals(view: RunView, provider: string, refusals: readonly Exchange[]) {
   const isFailover = (chat: Exchange): boolean =>
     isCompleted(chat) &&
     passedOverMembers(view, chat, (member) => answerersOf(view, chat).includes(member.provider)).some(
@@ -58,13 +58,13 @@ function claimFor(view: RunView, { provider, cooling }: ProviderStatus, broken: 
   const wasSkippedForOtherProvider = (testCase: JudgedCase): boolean =>
     dataString(testCase, 'because') === 'would-trip-cooldown' && sameChatOnEachNode(view, testCase).some(isPassedCase);
   const affectedCases = casesExplainedByProvider(view, provider).filter((testCase) => !wasSkippedForOtherProvider(testCase));
-  const spec = by === undefined || by === 'cooldown' ? specBeforeRefusals(view, provider, refusals) : undefined;
+  const failover = by === undefined || by === 'cooldown' ? failoverBeforeRefusals(view, provider, refusals) : undefined;
   const claim = makeClaim('provider-unavailable', {
-    finding: { id: 'provider-unavailable', variants: [by, spec?.variant], values: spec?.values ?? {} },
+    finding: { id: 'provider-unavailable', variants: [by, failover?.variant], values: failover?.values ?? {} },
     isHarmless: routesSurviveWithout(view, provider, broken),
     suspects: [{ factor: 'provider', level: provider }],
     facts: [
-      ...(spec === undefined ? [] : [spec.fact]),
+      ...(failover === undefined ? [] : [failover.fact]),
       `${plural(cooling.length, 'node')} refused ${provider} without calling it: ${quoteResponses(refusals)}`,
       ...facts,
       ...(routes.length > 0 ? [`declared routes that call it directly: ${routes.join(', ')}`] : []),
