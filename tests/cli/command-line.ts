@@ -1,8 +1,11 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { limitAsync } from 'es-toolkit';
 import { execa } from 'execa';
+import type * as cli from '../../packages/aisbf-check/src/cli/main.js';
 import { TINY_TOKEN } from './tiny-node.js';
 
 const tool = fileURLToPath(new URL('../../packages/aisbf-check/bin/aisbf-check.js', import.meta.url));
@@ -13,24 +16,48 @@ export interface CommandOutput {
   readonly stderr: string;
 }
 
+type Env = Readonly<Record<string, string>>;
+type Runner = (words: readonly string[], cwd: string, env: Env) => Promise<CommandOutput>;
+
+/** Starts the program. Use it for the lab's commands, and for what a process reads at its start, such as certificates and `OTEL_*`. */
+export const inChildProcess: Runner = async (words, cwd, env) => {
+  const { exitCode, stdout, stderr } = await execa(process.execPath, [tool, ...words], { cwd, env, extendEnv: false, reject: false });
+  return { exitCode, stdout, stderr };
+};
+
+function aStream() {
+  const chunks: string[] = [];
+  // execa removes the final newline too.
+  return { write: (text: string) => chunks.push(text), text: () => chunks.join('').replace(/\n$/, '') };
+}
+
+/** Calls the built program, which saves the second that it takes to start. Commands take turns, because a process has one working directory. */
+const inThisProcess: Runner = limitAsync(async (words: readonly string[], cwd: string, env: Env) => {
+  // Node loads the bundle directly, because Vitest would transform it first.
+  const { runCommandLine }: typeof cli = createRequire(import.meta.url)('../../packages/aisbf-check/dist/cli/main.js');
+  const [stdout, stderr, before] = [aStream(), aStream(), process.cwd()];
+  process.chdir(cwd);
+  try {
+    const exitCode = await runCommandLine(words, { stdout, stderr, env, cwd: process.cwd(), now: () => new Date() });
+    return { exitCode, stdout: stdout.text(), stderr: stderr.text() };
+  } finally {
+    process.chdir(before);
+  }
+}, 1);
+
 /** A temporary folder to run commands in. Disposing of it deletes the folder. */
 export interface Workspace extends AsyncDisposable {
   readonly folder: string;
   write(name: string, text: string): Promise<string>;
-  /** Runs the built command line as a child process. */
   run(...words: readonly string[]): Promise<CommandOutput>;
   /** Runs the command line with additional environment variables. */
-  runWith(env: Readonly<Record<string, string>>, ...words: readonly string[]): Promise<CommandOutput>;
+  runWith(env: Env, ...words: readonly string[]): Promise<CommandOutput>;
 }
 
-export async function aWorkspace(): Promise<Workspace> {
+export async function aWorkspace(runner = inThisProcess): Promise<Workspace> {
   const folder = await mkdtemp(join(tmpdir(), 'aisbf-check-cli-'));
   const env = { PATH: process.env['PATH'] ?? '', HOME: folder, TINY_TOKEN };
-  const runWith: Workspace['runWith'] = async (extraEnv, ...words) => {
-    const options = { cwd: folder, env: { ...env, ...extraEnv }, extendEnv: false, reject: false };
-    const { exitCode, stdout, stderr } = await execa(process.execPath, [tool, ...words], options);
-    return { exitCode, stdout: String(stdout), stderr: String(stderr) };
-  };
+  const runWith: Workspace['runWith'] = (extraEnv, ...words) => runner(words, folder, { ...env, ...extraEnv });
   return {
     folder,
     async write(name, text) {

@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { aWorkspace } from './command-line.js';
+import { aWorkspace, inChildProcess } from './command-line.js';
 import { TINY_TOKEN } from './tiny-node.js';
 
 export const NAME = 'pods.test';
@@ -22,7 +22,7 @@ const tool = fileURLToPath(new URL('../../packages/aisbf-check/bin/aisbf-check.j
 
 /** A name with one address for each node, all on one port, and a folder in which commands see that name. */
 export async function aHeadlessService(variables: Readonly<Record<string, string>> = {}) {
-  const place = await aWorkspace();
+  const place = await aWorkspace(inChildProcess);
   // This server only reserves the port.
   const reservation = createServer().listen(0, '127.0.0.1');
   await once(reservation, 'listening');

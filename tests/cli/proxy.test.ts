@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
 import { CLOSED_URL } from '../support/closed-url.js';
 import { ownAddress, startForwardProxy } from '../support/forward-proxy.js';
-import { aWorkspace } from './command-line.js';
+import { aWorkspace, inChildProcess } from './command-line.js';
 import { startTinyNode, TINY_TOKEN } from './tiny-node.js';
 
 const PASSWORD = 'proxy-password-canary';
@@ -36,7 +36,7 @@ const DIAGNOSE = ['diagnose', '--check', 'node-health', '--record', 'run.ndjson'
 
 describe('a declared proxy', () => {
   it('is named by doctor, the run, the record and judge, and its password is never printed', async () => {
-    await using place = await aWorkspace();
+    await using place = await aWorkspace(inChildProcess);
     await using behind = await behindProxy(`me:${PASSWORD}`);
     const { proxy } = behind;
     await place.write('aisbf-check.yaml', fileOf(NODES, `proxy: "http://me:\${PW}@127.0.0.1:${proxy.port}"`));
@@ -73,7 +73,7 @@ describe('a declared proxy', () => {
   });
 
   it('is named as the cause by doctor and the run if it fails, and no node is suspected', async () => {
-    await using place = await aWorkspace();
+    await using place = await aWorkspace(inChildProcess);
     await place.write('aisbf-check.yaml', fileOf(NODES, `proxy: "${CLOSED_URL}"`));
     const doctor = await place.run('doctor');
     expect(doctor.exitCode).toBe(1);
@@ -87,7 +87,7 @@ describe('a declared proxy', () => {
   });
 
   it('is overridden by --proxy with env, an address or none', async () => {
-    await using place = await aWorkspace();
+    await using place = await aWorkspace(inChildProcess);
     await using behind = await behindProxy();
     const { proxy } = behind;
     await place.write('aisbf-check.yaml', fileOf(NODES, `proxy: "${CLOSED_URL}"`));
@@ -104,7 +104,7 @@ describe('a declared proxy', () => {
   });
 
   it('tunnels https in the built command, and is named if it opens no tunnel', async () => {
-    await using place = await aWorkspace();
+    await using place = await aWorkspace(inChildProcess);
     await using behind = await behindProxy();
     await place.write(
       'aisbf-check.yaml',
@@ -124,7 +124,7 @@ describe('a declared proxy', () => {
   });
 
   it('is a usage error if --proxy contains a password, which is not printed', async () => {
-    await using place = await aWorkspace();
+    await using place = await aWorkspace(inChildProcess);
     await place.write('aisbf-check.yaml', fileOf(NODES));
     for (const command of ['diagnose', 'gate', 'doctor']) {
       const ran = await place.run(command, '--proxy', `http://me:${PASSWORD}@proxy:3128`);
@@ -135,7 +135,7 @@ describe('a declared proxy', () => {
   });
 
   it('is used by init for discovery, and written into the file', async () => {
-    await using place = await aWorkspace();
+    await using place = await aWorkspace(inChildProcess);
     await using behind = await behindProxy();
     const ran = await place.runWith(
       { http_proxy: behind.proxy.url },
@@ -153,7 +153,7 @@ describe('a declared proxy', () => {
   });
 
   it('carries contract verify through a tunnel', async () => {
-    await using place = await aWorkspace();
+    await using place = await aWorkspace(inChildProcess);
     await using behind = await behindProxy();
     const [url = ''] = NODES;
     const verify = (...more: readonly string[]) => place.run('contract', 'verify', '--url', url, '--token', TINY_TOKEN, ...more);
@@ -173,7 +173,7 @@ describe.skipIf(own === undefined)('proxy environment variables, for a node that
     const node = await startTinyNode({ address: own ?? '' });
     const { host, port } = new URL(node.url);
     const proxy = await startForwardProxy({ hosts: { [host]: Number(port) } });
-    const place = await aWorkspace();
+    const place = await aWorkspace(inChildProcess);
     await place.write('aisbf-check.yaml', fileOf([node.url]));
     const all = ['HTTP_PROXY', 'http_proxy', 'HTTPS_PROXY', 'https_proxy', 'ALL_PROXY', 'all_proxy'];
     const env = { ...Object.fromEntries(all.map((name) => [name, proxy.url])), NODE_USE_ENV_PROXY: '1' };

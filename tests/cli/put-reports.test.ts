@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { CLOSED_URL } from '../support/closed-url.js';
-import { aWorkspace, type Workspace } from './command-line.js';
+import { aWorkspace, inChildProcess, type Workspace } from './command-line.js';
 import { startTinyNode, type TinyNode, tinyClusterFile } from './tiny-node.js';
 
 interface Received {
@@ -37,7 +37,7 @@ async function startReceiver() {
 let place: Workspace;
 let node: TinyNode;
 beforeAll(async () => {
-  place = await aWorkspace();
+  place = await aWorkspace(inChildProcess);
   node = await startTinyNode({ models: false });
   await place.write('aisbf-check.yaml', tinyClusterFile([node]));
 });

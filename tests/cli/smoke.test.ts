@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { documentSchema } from '../../packages/aisbf-check/src/report/document-schema.js';
-import { aWorkspace, type CommandOutput, type Workspace } from './command-line.js';
+import { aWorkspace, type CommandOutput, inChildProcess, type Workspace } from './command-line.js';
 import { startTinyNode, type TinyNode, tinyClusterFile } from './tiny-node.js';
 
 let workspace: Workspace;
@@ -19,7 +19,7 @@ const naming = (text: string) => expect.stringContaining(text);
 const NODE_3 = { factor: 'node', level: 'n3' };
 
 beforeAll(async () => {
-  workspace = await aWorkspace();
+  workspace = await aWorkspace(inChildProcess);
   healthyNodes = [await startTinyNode(), await startTinyNode(), await startTinyNode()];
   brokenNode = await startTinyNode({ models: false });
   await workspace.write('healthy.yaml', tinyClusterFile(healthyNodes));

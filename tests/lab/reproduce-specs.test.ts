@@ -5,7 +5,7 @@ import { parse, stringify } from 'yaml';
 import type { Lab } from '../../packages/lab/src/lab.js';
 import { labFrom, labOnFiles, runSpec } from '../../packages/lab/src/reproduce/index.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
-import { aWorkspace } from '../cli/command-line.js';
+import { aWorkspace, inChildProcess } from '../cli/command-line.js';
 
 const chatSpec = (name: string, rotation: string, expected: object) => ({
   name,
@@ -25,7 +25,7 @@ let lab: Lab;
 let workspace: Awaited<ReturnType<typeof aWorkspace>>;
 
 beforeAll(async () => {
-  [lab, workspace] = await Promise.all([startLab({ nodes: 3, engine: 'native' }), aWorkspace()]);
+  [lab, workspace] = await Promise.all([startLab({ nodes: 3, engine: 'native' }), aWorkspace(inChildProcess)]);
   await workspace.write('aisbf-check.yaml', lab.clusterFile + stringify({ specs: SPECS }));
 });
 afterAll(() => Promise.all([lab?.stop(), workspace?.[Symbol.asyncDispose]()]));
@@ -102,7 +102,7 @@ test('writes a test for a large logged request that was held back because its ro
 });
 
 test('follows an autoselect to the rotation that gave the recorded response', async () => {
-  await using place = await aWorkspace();
+  await using place = await aWorkspace(inChildProcess);
   const config = [join(place.folder, 'aisbf')];
   const rotation = (provider: string) => ({
     model_name: provider,

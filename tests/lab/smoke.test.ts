@@ -1,13 +1,13 @@
 // These tests run each command that starts a lab once. tests/cli/smoke.test.ts covers the other commands.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { aWorkspace } from '../cli/command-line.js';
+import { aWorkspace, inChildProcess } from '../cli/command-line.js';
 
 const BIN = join(import.meta.dirname, '../../packages/aisbf-check/bin/aisbf-check.js');
 const FAULT = 'node-lacks-rotation:aisbf-2';
 
 test('lab runs a diagnosis against a fault, and reproduce finds that fault from the record', async () => {
-  await using workspace = await aWorkspace();
+  await using workspace = await aWorkspace(inChildProcess);
   const diagnose = [process.execPath, BIN, 'diagnose', '--check', 'same-inventory', '--record', 'run.ndjson'];
   const diagnosed = await workspace.run('lab', '--nodes', '2', '--engine', 'native', '--fault', FAULT, '--', ...diagnose);
   expect(diagnosed.exitCode, diagnosed.stderr).toBe(1);
@@ -18,14 +18,14 @@ test('lab runs a diagnosis against a fault, and reproduce finds that fault from 
 });
 
 test('score injects a fault and counts its diagnosis as correct', async () => {
-  await using workspace = await aWorkspace();
+  await using workspace = await aWorkspace(inChildProcess);
   const { exitCode, stdout, stderr } = await workspace.run('score', '--engine', 'native', '--fault', FAULT, '--seed', '5', '--json');
   expect(exitCode, stderr).toBe(0);
   expect(JSON.parse(stdout)).toMatchObject({ totals: { faults: 1, right: 1 } });
 });
 
 test('lab runs a command of another package, which takes the cluster file as its argument', async () => {
-  await using workspace = await aWorkspace();
+  await using workspace = await aWorkspace(inChildProcess);
   const lab = ['lab', '--nodes', '1', '--engine', 'native', '--write-cluster', 'lab.yaml'];
   const { exitCode, stderr } = await workspace.run(...lab, '--', 'nightly', 'lab.yaml', '--check', 'same-version,node-models');
   expect(exitCode, stderr).toBe(0);

@@ -9,7 +9,7 @@ import { PLANTED } from '../../../packages/aisbf-check/testing/record/planted-se
 import { defineFault } from '../../../packages/lab/src/faults/define-fault.js';
 import { nodeOtherUpstream } from '../../../packages/lab/src/faults/node-other-upstream.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { aWorkspace } from '../../cli/command-line.js';
+import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 import { observedBriefly } from '../../support/observed-briefly.js';
 
 const ODD_NODE = 'aisbf-3';
@@ -38,7 +38,7 @@ const withPassword = (password: string, nodes: readonly string[]) =>
 
 it('merged shards hold no password, name the node whose password differs, and find the entries of the response cache', async () => {
   await using lab = await startLab({ nodes: 3, engine: 'native' });
-  await using workspace = await aWorkspace();
+  await using workspace = await aWorkspace(inChildProcess);
   await withPassword(`${PLANTED}-new`, ['aisbf-1', 'aisbf-2']).on(lab, 'aisbf-1').inject();
   await withPassword(`${PLANTED}-old`, [ODD_NODE]).on(lab, ODD_NODE).inject();
   const cluster = await workspace.write('cluster.yaml', observedBriefly(lab.clusterFile));

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import type { Lab } from '../../../packages/lab/src/lab.js';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
 import { plainManifest } from '../../../scripts/plain-manifest.mjs';
-import { aWorkspace } from '../../cli/command-line.js';
+import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 import { chart, MIN, podOf, resourcesIn, root, template } from './support/chart.js';
 import { runProgram } from './support/programs.js';
 import { runPod } from './support/run-pod.js';
@@ -84,7 +84,7 @@ describe('files', () => {
 
   /** Prints the release as the JSON that Helm would store. */
   async function install(values: object, name: string, content: Buffer) {
-    await using workspace = await aWorkspace();
+    await using workspace = await aWorkspace(inChildProcess);
     const file = join(workspace.folder, name);
     writeFileSync(file, content);
     const options = ['--dry-run=client', '--output=json', '--values=-', `--set-file=files.${name}=${file}`];
@@ -173,7 +173,7 @@ describe('the pod command, against a lab', () => {
   ])(
     '$job exits with $exitCode if a spec requires $field and the release is $release',
     async ({ job, field, release, exitCode, says, writes }) => {
-      await using workspace = await aWorkspace();
+      await using workspace = await aWorkspace(inChildProcess);
       const paths = [
         await workspace.write(
           'specs/my team/root.v2.yaml',

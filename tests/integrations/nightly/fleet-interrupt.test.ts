@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { aWorkspace } from '../../cli/command-line.js';
+import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
 
 const tool = join(import.meta.dirname, '../../../packages/aisbf-check/bin/aisbf-check.js');
 
 it('Ctrl-C stops the running cluster, starts no other, and still prints the table', async () => {
-  await using workspace = await aWorkspace();
+  await using workspace = await aWorkspace(inChildProcess);
   await using silent = await startTinyNode({ silentOn: '/api/models' });
   for (const name of ['first', 'second'])
     await workspace.write(`${name}.yaml`, tinyClusterFile([silent]).replace('name: tiny', `name: ${name}`));
@@ -26,7 +26,7 @@ it('Ctrl-C stops the running cluster, starts no other, and still prints the tabl
 });
 
 it('reports a killed process as a row of the table', async () => {
-  await using workspace = await aWorkspace();
+  await using workspace = await aWorkspace(inChildProcess);
   await using node = await startTinyNode();
   await workspace.write('well/aisbf-check.yaml', tinyClusterFile([node]));
   await workspace.write('killed/aisbf-check.yaml', tinyClusterFile([node]).replace('name: tiny', 'name: killed'));

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { fleetDocumentSchema } from '../../../packages/nightly/src/fleet/fleet-document-schema.js';
-import { aWorkspace, type Workspace } from '../../cli/command-line.js';
+import { aWorkspace, inChildProcess, type Workspace } from '../../cli/command-line.js';
 import { startTinyNode, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { type Receivers, startReceivers } from './receivers.js';
 
@@ -18,7 +18,7 @@ const clusterFile = (name: string, isHealthy: boolean): string =>
     .replaceAll(/id: n(\d)/g, `id: ${name}-$1`);
 
 beforeAll(async () => {
-  workspace = await aWorkspace();
+  workspace = await aWorkspace(inChildProcess);
   healthy = [await startTinyNode(), await startTinyNode(), await startTinyNode()];
   failing = await startTinyNode({ models: false });
   receivers = await startReceivers();

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { reportFormats } from '../../../packages/aisbf-check/src/report/registry.js';
-import { aWorkspace } from '../../cli/command-line.js';
+import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 import { httpServer } from '../../probe/support/servers.js';
 import { startReceivers } from './receivers.js';
 
@@ -36,7 +36,7 @@ const completion = (content: string) => ({ id: 'c', choices: [{ message: { role:
 test("a key reaches no output, and a customer's name no other service", async () => {
   const bodies: string[] = [];
   let isBroken = true;
-  await using workspace = await aWorkspace();
+  await using workspace = await aWorkspace(inChildProcess);
   await using receivers = await startReceivers();
   await using node = await httpServer(async (request, response) => {
     const body = await text(request);

@@ -2,7 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { GetObjectCommand, ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { aWorkspace, type CommandOutput, type Workspace } from '../../cli/command-line.js';
+import { aWorkspace, type CommandOutput, inChildProcess, type Workspace } from '../../cli/command-line.js';
 import { startTinyNode, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { type S3Server, startS3Server } from './s3-server.js';
 
@@ -13,7 +13,7 @@ let server: S3Server;
 let client: S3Client;
 
 beforeAll(async () => {
-  workspace = await aWorkspace();
+  workspace = await aWorkspace(inChildProcess);
   node = await startTinyNode();
   server = await startS3Server(BUCKET);
   const {

@@ -2,14 +2,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { watch } from '../../../packages/nightly/src/commands/watch-run.js';
-import { aWorkspace } from '../../cli/command-line.js';
+import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 import { inTerminal } from '../../cli/terminal.js';
 import { startTinyNode, TINY_TOKEN, tinyClusterFile } from '../../cli/tiny-node.js';
 
 const CTRL_C = '\x03';
 
 test('watch shows the state, prints each change, and writes a record on exit', async () => {
-  await using workspace = await aWorkspace();
+  await using workspace = await aWorkspace(inChildProcess);
   await using one = await startTinyNode();
   const two = await startTinyNode();
   await workspace.write('aisbf-check.yaml', tinyClusterFile([one, two]));
@@ -38,7 +38,7 @@ test('watch shows the state, prints each change, and writes a record on exit', a
 });
 
 test('watch keeps 3 of 7 records: the last healthy run, the run with the change and the last run', async () => {
-  await using workspace = await aWorkspace();
+  await using workspace = await aWorkspace(inChildProcess);
   await using one = await startTinyNode();
   await using two = await startTinyNode();
   const cluster = await workspace.write('aisbf-check.yaml', tinyClusterFile([one, two]));
@@ -63,7 +63,7 @@ test('watch keeps 3 of 7 records: the last healthy run, the run with the change 
 });
 
 test('watch stops when the budget of the cluster file or its time limit is used up', async () => {
-  await using workspace = await aWorkspace();
+  await using workspace = await aWorkspace(inChildProcess);
   await using node = await startTinyNode();
   const file = tinyClusterFile([node]);
   await workspace.write('aisbf-check.yaml', `${file}budget: { requests: 5 }\n`);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { aWorkspace, type Workspace } from '../../cli/command-line.js';
+import { aWorkspace, inChildProcess, type Workspace } from '../../cli/command-line.js';
 import { startTinyNode, TINY_TOKEN, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { CLOSED_URL } from '../../support/closed-url.js';
 import { startCollector, startGrpcCollector } from './otlp-collector.js';
@@ -14,7 +14,7 @@ let workspace: Workspace;
 let nodes: readonly TinyNode[];
 
 beforeAll(async () => {
-  workspace = await aWorkspace();
+  workspace = await aWorkspace(inChildProcess);
   nodes = [await startTinyNode(), await startTinyNode(), await startTinyNode({ models: false })];
   await workspace.write('aisbf-check.yaml', tinyClusterFile(nodes));
 });

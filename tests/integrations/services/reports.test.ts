@@ -4,7 +4,7 @@ import { createServer } from 'node:https';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
-import { aWorkspace, type Workspace } from '../../cli/command-line.js';
+import { aWorkspace, inChildProcess, type Workspace } from '../../cli/command-line.js';
 import { startTinyNode, type TinyNode, tinyClusterFile } from '../../cli/tiny-node.js';
 import { certificateFor } from '../../support/certificates.js';
 import { startForwardProxy } from '../../support/forward-proxy.js';
@@ -12,7 +12,7 @@ import { startForwardProxy } from '../../support/forward-proxy.js';
 let workspace: Workspace;
 let node: TinyNode;
 beforeAll(async () => {
-  workspace = await aWorkspace();
+  workspace = await aWorkspace(inChildProcess);
   node = await startTinyNode();
 });
 afterAll(async () => {

@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { aWorkspace } from '../../cli/command-line.js';
+import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 import { copyInstalledPackages } from '../../support/tarballs.js';
 import { oneAtATime } from './machine-lock.js';
 
@@ -17,7 +17,7 @@ const shownAfter = (start: string): string =>
 oneAtATime();
 
 test("README's path on released nodes: the spec is sent, passes, and fails on a broken node", async () => {
-  await using place = await aWorkspace();
+  await using place = await aWorkspace(inChildProcess);
   // demo.test.ts runs README's commands for this install, in a fresh clone.
   const project = place.folder;
   await place.write('package.json', '{ "type": "module" }');

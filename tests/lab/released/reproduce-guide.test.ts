@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { startLab } from '../../../packages/lab/src/start-lab.js';
-import { aWorkspace, type Workspace } from '../../cli/command-line.js';
+import { aWorkspace, inChildProcess, type Workspace } from '../../cli/command-line.js';
 import { oneAtATime } from './machine-lock.js';
 import { REAL_TIMEOUT_MS } from './released.js';
 
@@ -75,7 +75,7 @@ oneAtATime();
 test("the guide's test is red and then green: a wrong weight, one node's file, and a spare that loses tools", {
   timeout: 3 * REAL_TIMEOUT_MS,
 }, async () => {
-  await using project = await aWorkspace();
+  await using project = await aWorkspace(inChildProcess);
   const path = (name: string): string => join(project.folder, name);
   const run = ([program = '', ...words]: readonly string[], env = {}) =>
     execa(path(`node_modules/.bin/${program}`), words, { cwd: project.folder, env: { NO_COLOR: '1', ...env }, reject: false, all: true });

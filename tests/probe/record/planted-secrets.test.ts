@@ -22,7 +22,7 @@ import {
   urlWithSecret,
 } from '../../../packages/aisbf-check/testing/record/planted-secrets.js';
 import { seededRandom } from '../../../packages/lab/src/spec/seeded-random.js';
-import { aWorkspace } from '../../cli/command-line.js';
+import { aWorkspace, inChildProcess } from '../../cli/command-line.js';
 import { scenarioSeed } from '../../support/scenario-seed.js';
 import { httpServer } from '../support/servers.js';
 
@@ -100,7 +100,7 @@ test(`no output repeats a secret that nodes return, in a run or from an earlier 
   const sent = new Map<string, PlantedResponse>();
   await using first = await plantingProxy(fake.url, sent);
   await using second = await plantingProxy(fake.url, sent, true);
-  await using workspace = await aWorkspace();
+  await using workspace = await aWorkspace(inChildProcess);
   const { name: username, token } = fake.user;
   const cluster: Cluster = clusterOf([first.url, second.url], {
     environment: 'test',
@@ -131,7 +131,7 @@ test(`no output repeats a secret that nodes return, in a run or from an earlier 
   const allure = result.view.cells.map((judged) => [allureCase(judged, allureInput), allureAttachments(judged, allureInput)]);
   expect(linesWithSecrets(JSON.stringify(allure))).toEqual([]);
 
-  await using earlier = await aWorkspace();
+  await using earlier = await aWorkspace(inChildProcess);
   const [fromHome = '', fromOffice = ''] = ['home', 'office'].map((vantage) => {
     const path = join(earlier.folder, `${vantage}.ndjson`);
     writeFileSync(path, earlierRecord(result, sent, vantage));

@@ -93,34 +93,40 @@ async function buildProgram(argv: readonly string[], io: Io): Promise<Command> {
 
 /**
  * Runs one command line. Results go to stdout, logs and progress to stderr. With the exit codes 64 (usage), 70 (crash) and 78 (bad
- * configuration), stdout is empty. The code 73 means that output could not be written.
+ * configuration), stdout is empty.
  * @param argv the arguments after the program name
+ * @param wasOutputLost waits until stdout is written. If it could not be, the exit code is 73
  * @returns the exit code
  */
-export async function main(argv: readonly string[]): Promise<number> {
+export async function runCommandLine(argv: readonly string[], io: Omit<Io, 'end'>, wasOutputLost = async () => false): Promise<number> {
   const ended: { code: number | undefined } = { code: undefined };
-  const io: Io = {
-    stdout: withRunnableCommands(process.stdout),
-    stderr: withRunnableCommands(process.stderr),
-    env: process.env,
-    cwd: process.cwd(),
-    now: () => new Date(),
-    end: (code) => {
-      ended.code = code;
-    },
+  const end = (code: number): void => {
+    ended.code = code;
   };
-  surviveClosedTerminal();
-  const wasOutputLost = watchOutput(process.stdout, (text) => void process.stderr.write(text));
   try {
-    const program = await buildProgram(argv, io);
+    const program = await buildProgram(argv, { ...io, end });
     await program.parseAsync([...argv], { from: 'user' });
     // The commands of the lab package set `process.exitCode` instead of calling `io.end`.
     const code = ended.code ?? (typeof process.exitCode === 'number' ? process.exitCode : EXIT.ok);
     return (await wasOutputLost()) ? EXIT.output : code;
   } catch (error) {
     const failure = failureOf(error, argv.includes('--debug'));
-    process.stderr.write(runnable(failure.text));
+    io.stderr.write(failure.text);
     await wasOutputLost();
     return failure.exitCode;
   }
+}
+
+/** Runs one command line with the streams, environment and folder of this process. */
+export function main(argv: readonly string[]): Promise<number> {
+  const io = {
+    stdout: withRunnableCommands(process.stdout),
+    stderr: withRunnableCommands(process.stderr),
+    env: process.env,
+    cwd: process.cwd(),
+    now: () => new Date(),
+  };
+  surviveClosedTerminal();
+  const wasOutputLost = watchOutput(process.stdout, (text) => void process.stderr.write(text));
+  return runCommandLine(argv, io, wasOutputLost);
 }
