@@ -8,7 +8,7 @@ import { packagesOf } from './surface/checkout.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const released = join(root, 'fixtures', 'released');
-const commits = readdirSync(released).filter((commit) => existsSync(join(released, commit, 'program')));
+const commitsWith = (part: string) => readdirSync(released).filter((commit) => existsSync(join(released, commit, part)));
 const packages = packagesOf(root);
 
 /** Returns the names of the exported values of each entry point. The declarations have one namespace per entry point. */
@@ -33,21 +33,21 @@ const entriesOf = (commit: string) =>
     ),
   );
 
-describe.each(commits)('programs written for %s', (commit) => {
-  test('compile and run', () => {
-    const run = (...words: readonly string[]): string => execFileSync(process.execPath, words, { cwd: root, encoding: 'utf8' });
-    // The output goes inside the repository, where the packages resolve by name.
-    mkdirSync(join(root, 'reports'), { recursive: true });
-    const folder = mkdtempSync(join(root, 'reports', 'program-'));
-    try {
-      run(join(root, 'node_modules/typescript/bin/tsc'), '-p', join(released, commit, 'program'), '--outDir', folder);
-      // The program checks one node, then re-evaluates its own record.
-      expect(run(join(folder, 'program', 'program.js'))).toMatch(/no-server-banner\/n1\/-\/-\/-\/-.* (\w+) \1 \d+\n$/);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
-  });
+test.each(commitsWith('program'))('the program written for %s compiles and runs', (commit) => {
+  const run = (...words: readonly string[]): string => execFileSync(process.execPath, words, { cwd: root, encoding: 'utf8' });
+  // The output goes inside the repository, where the packages resolve by name.
+  mkdirSync(join(root, 'reports'), { recursive: true });
+  const folder = mkdtempSync(join(root, 'reports', 'program-'));
+  try {
+    run(join(root, 'node_modules/typescript/bin/tsc'), '-p', join(released, commit, 'program'), '--outDir', folder);
+    // The program checks one node, then re-evaluates its own record.
+    expect(run(join(folder, 'program', 'program.js'))).toMatch(/no-server-banner\/n1\/-\/-\/-\/-.* (\w+) \1 \d+\n$/);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
 
+describe.each(commitsWith('surface'))('programs written for %s', (commit) => {
   test.each(entriesOf(commit))('find every value of %s, entry %s', (name, entry, names) => {
     const code = packages.find((one) => one.name === name)?.entries.find((one) => one.name === entry)?.code ?? '';
     // Node loads the bundle directly, because Vitest would transform it first.

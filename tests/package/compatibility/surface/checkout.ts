@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** An entry point of a package. For aisbf-check, `checks` is `aisbf-check/checks` and `index` is the package itself. */
@@ -38,10 +38,9 @@ function packageIn(folder: string): Package {
   return { name, folder, entries, programs };
 }
 
-/** Returns the packages of a built checkout. Early commits have a single package at the root. */
+/** Returns the packages of a built checkout. */
 export function packagesOf(checkout: string): readonly Package[] {
   const folder = join(checkout, 'packages');
-  if (!existsSync(folder)) return [packageIn(checkout)];
   return readdirSync(folder)
     .map((name) => packageIn(join(folder, name)))
     .sort((a, b) => (a.name < b.name ? -1 : 1));

@@ -1,6 +1,7 @@
-import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { stringify } from 'yaml';
+import { mergeWith, union } from 'es-toolkit';
+import { parse, stringify } from 'yaml';
 import { actionsOf } from './actions.js';
 import { packagesOf, programOf } from './checkout.js';
 import { commandsOf } from './commands.js';
@@ -10,8 +11,12 @@ import { typesOf } from './types.js';
 
 const yaml = (value: unknown): string => stringify(value, { lineWidth: 140, flowCollectionPadding: false, aliasDuplicateObjects: false });
 
+/** Hidden options and renamed ids still work, but nothing lists them, so they are taken over from the previous surface. */
+const withUnlisted = (today: object, previousFile: string): object =>
+  mergeWith(parse(readFileSync(previousFile, 'utf8')), today, (before, now) => (Array.isArray(before) ? union(before, now) : undefined));
+
 /** Writes the public interface of a built checkout as text files that are readable in a diff. */
-export function writeSurface(checkout: string, folder: string): void {
+export function writeSurface(checkout: string, folder: string, predecessor: string): void {
   rmSync(folder, { recursive: true, force: true });
   const write = (name: string, text: string): void => {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
@@ -23,11 +28,9 @@ export function writeSurface(checkout: string, folder: string): void {
     const schemas = join(pkg.folder, 'schema');
     if (existsSync(schemas)) for (const name of readdirSync(schemas)) cpSync(join(schemas, name), join(folder, 'schemas', name));
   }
-  write(
-    'commands.yaml',
-    yaml(Object.assign({}, ...packages.flatMap(({ programs }) => Object.values(programs)).map((program) => commandsOf(program)))),
-  );
-  write('ids.yaml', yaml(idsOf(checkout)));
+  const commands = packages.flatMap(({ programs }) => Object.values(programs)).map((program) => commandsOf(program));
+  write('commands.yaml', yaml(withUnlisted(Object.assign({}, ...commands), join(predecessor, 'commands.yaml'))));
+  write('ids.yaml', yaml(withUnlisted(idsOf(checkout), join(predecessor, 'ids.yaml'))));
   write('actions.yaml', yaml(actionsOf(checkout)));
   write('exit-codes.yaml', yaml(exitCodesOf(programOf(checkout))));
 }
