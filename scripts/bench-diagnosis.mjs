@@ -2,7 +2,7 @@
 // Prints how many are right against what is demanded, and how long it takes.
 import { cpus } from 'node:os';
 import { parseArgs } from 'node:util';
-import { loadSource } from './load-source.mjs';
+import { importSources } from './build/import-sources.mjs';
 
 const { values } = parseArgs({
   options: {
@@ -16,9 +16,9 @@ const [count, seed] = [Number(values.worlds), Number(values.seed)];
 const table = (heads, rows) => [heads, heads.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 const share = (part, all) => (all === 0 ? '-' : `${((100 * part) / all).toFixed(1)} %`);
 
-const { countPathsFound, demands, measureSpeed, onlyNoise, spreadRows, tallyOf, worldsOf } = await loadSource(
-  'tests/diagnosis/simulated/index.ts',
-);
+const { countPathsFound, demands, measureSpeed, onlyNoise, spreadRows, tallyOf, worldsOf } = await importSources([
+  'tests/diagnosis/simulated/index',
+]);
 
 function rowOf(demand) {
   const tally = tallyOf(worldsOf(demand, count, seed));

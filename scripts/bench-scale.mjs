@@ -1,7 +1,7 @@
 // `npm run bench -- scale [--nodes 250 --routes 50 --shards 20]`: judges and merges a run of a large cluster from synthetic responses: test cases, size of the
 // record, processor time, memory. Only the checks of routes: they are nearly all test cases of a large cluster.
 import { parseArgs } from 'node:util';
-import { loadSource } from './load-source.mjs';
+import { importSources } from './build/import-sources.mjs';
 
 const { values } = parseArgs({
   options: {
@@ -12,7 +12,7 @@ const { values } = parseArgs({
 });
 const [nodes, routes, shards] = [values.nodes, values.routes, values.shards].map(Number);
 
-const { assess, mergeRecords, playedRecord, routeMatrix, runEvents } = await loadSource('packages/aisbf-check/testing/record/scale.ts');
+const { assess, mergeRecords, playedRecord, routeMatrix, runEvents } = await importSources(['packages/aisbf-check/testing/record/scale']);
 
 const cluster = {
   nodes: Array.from({ length: nodes }, (_, at) => ({ id: `n${at}`, url: `http://n${at}` })),

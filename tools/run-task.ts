@@ -13,6 +13,9 @@ export type Tasks = Readonly<Record<string, Task>>;
 /** This step builds the packages if a source has changed since the last build. */
 export const BUILD_STEP = ['scripts/prepare.mjs'];
 
+/** Returns the step that runs tools/NAME/cli.ts. */
+export const toolStep = (name: string, ...args: readonly string[]): readonly string[] => ['tools/run.mjs', name, ...args];
+
 const USAGE_EXIT_CODE = 64;
 
 function helpText(script: string, tasks: Tasks): string {

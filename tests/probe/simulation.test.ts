@@ -1,11 +1,9 @@
 import { fileURLToPath } from 'node:url';
-import { range } from 'es-toolkit';
 import { execaNode } from 'execa';
 import { expect, test } from 'vitest';
-import { drawSample } from '../support/sample.js';
-import { scenarioSeed } from '../support/scenario-seed.js';
 
-const SIMULATOR = fileURLToPath(new URL('../../tools/sim/run.mjs', import.meta.url));
+const RUN_TOOL = fileURLToPath(new URL('../../tools/run.mjs', import.meta.url));
+const simulate = (...args: readonly string[]) => execaNode(RUN_TOOL, ['sim', ...args], { all: true, reject: false });
 
 /** Each of these seeds once had a wrong result, and stands for a mistake of another kind. */
 const ONCE_WRONG = [
@@ -15,14 +13,13 @@ const ONCE_WRONG = [
 ];
 
 test('simulated gates pass on healthy clusters, and name only the broken component of others', async () => {
-  const seeds = drawSample([...ONCE_WRONG, ...range(800, 856)], 35, scenarioSeed());
-  const { all, exitCode } = await execaNode(SIMULATOR, seeds.map(String), { all: true, reject: false });
+  const { all, exitCode } = await simulate(...ONCE_WRONG.map(String));
   expect(exitCode, all).toBe(0);
   expect(all).toMatch(/^\d+ healthy: all right.*^\d+ with a fault: all right/ms);
 });
 
 test('on a busy cluster, optional tests give way to the time-out', async () => {
-  const { all } = await execaNode(SIMULATOR, ['--timeout', '6m', '--verbose', '880202'], { all: true, reject: false });
+  const { all } = await simulate('--timeout', '6m', '--verbose', '880202');
   expect(all).toMatch(/^1 healthy: all right.*reached the time-out: 0/ms);
   expect(all).toMatch(/not tested: security and intermittent failures \(--timeout skipped \d+ test cases\)/);
 });

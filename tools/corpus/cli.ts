@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { addRecords } from './add-records.js';
-import { type Choice, chooseRecords } from './choose.js';
+import { chooseRecords } from './choose.js';
 import { type Difference, differenceOf, differenceText } from './difference.js';
 import { judgeAll } from './judge-all.js';
 import { plantedBlameText } from './planted-blame.js';
@@ -65,7 +65,6 @@ diagnose stored run records, and compare the findings with the expected ones
                     that name
 
 Options:
-  --fifth           one record in five, always the same ones
   --accept          store the current findings as expected, unless they became
                     worse
   --accept-worse    store them even if they became worse
@@ -83,9 +82,9 @@ interface Acceptance {
 
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
-async function compare(corpus: string, packs: readonly Pack[], choice: Choice, accepting: Acceptance): Promise<number> {
+async function compare(corpus: string, packs: readonly Pack[], patterns: readonly string[], accepting: Acceptance): Promise<number> {
   const started = performance.now();
-  const judged = await judgeAll(chooseRecords(packs, choice));
+  const judged = await judgeAll(chooseRecords(packs, patterns));
   const expected = new Map(packs.flatMap((pack) => [...pack.expected]));
   const differences = [...judged].flatMap(
     ([name, now]) => differenceOf(name, expected.get(name) ?? { ...now, says: [], wrong: [], snapshot: [] }, now) ?? [],
@@ -110,7 +109,6 @@ export async function main(args: readonly string[], root: string): Promise<numbe
     args: [...args],
     allowPositionals: true,
     options: {
-      fifth: { type: 'boolean', default: false },
       accept: { type: 'boolean', default: false },
       'accept-worse': { type: 'boolean', default: false },
       show: { type: 'string' },
@@ -121,7 +119,7 @@ export async function main(args: readonly string[], root: string): Promise<numbe
       help: { type: 'boolean', short: 'h', default: false },
     },
   });
-  const { corpus, fifth, show, trace, add, pack } = values;
+  const { corpus, show, trace, add, pack } = values;
   if (values.help) {
     print(HELP);
     return 0;
@@ -140,5 +138,5 @@ export async function main(args: readonly string[], root: string): Promise<numbe
     print(summaryText(await addRecords({ corpus, packs, from: add, pack })));
     return 0;
   }
-  return await compare(corpus, packs, { patterns, fifth }, { better: values.accept, worse: values['accept-worse'] });
+  return await compare(corpus, packs, patterns, { better: values.accept, worse: values['accept-worse'] });
 }

@@ -68,7 +68,7 @@ async function screenshot(url: string, size: string, file: string): Promise<void
 }
 
 /** Makes the pictures in docs/images. It needs Chromium. */
-async function makePictures(root: string): Promise<void> {
+export async function main(_args: readonly string[], root: string): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'aisbf-check-pictures-'));
   process.chdir(folder);
   try {
@@ -77,10 +77,9 @@ async function makePictures(root: string): Promise<void> {
     await execa(process.execPath, [join(root, 'scripts/allure-pages.mjs'), join(folder, 'reports')]);
     const page = `${pathToFileURL('reports/allure-report/shop/index.html')}#${anchorOfFailedSpec('reports/allure-results/shop')}`;
     await screenshot(page, '1160,900', join(root, 'docs/images/allure.png'));
+    return 0;
   } finally {
     process.chdir(root);
     rmSync(folder, { recursive: true, force: true });
   }
 }
-
-await makePictures(join(import.meta.dirname, '../..'));

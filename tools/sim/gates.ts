@@ -7,7 +7,7 @@ import { MECHANISMS, switches } from './mechanisms.js';
 import { OPTIONS } from './options.js';
 import { harmOf, mistakesOf } from './oracle.js';
 import { print, printGate, printRequest, printSummary, type Result, resultOf } from './print.js';
-import { BUSY_SHAPE, drawShape } from './world/draw.js';
+import { drawShape } from './world/draw.js';
 
 const { values, positionals } = parseArgs({ options: OPTIONS, allowPositionals: true });
 
@@ -16,11 +16,7 @@ const timeout = values.timeout === undefined ? {} : { timeoutMs: parseDuration(v
 async function simulate(seed: number, without?: string): Promise<Gate> {
   switches.off = without;
   try {
-    return await gateOfSeed(
-      seed,
-      { ...(values.busy ? BUSY_SHAPE : drawShape(seed)), ...timeout },
-      values.requests ? printRequest : undefined,
-    );
+    return await gateOfSeed(seed, { ...drawShape(seed), ...timeout }, values.requests ? printRequest : undefined);
   } catch (cause) {
     throw new Error(`Failed to simulate seed ${seed}. Please run it alone with --requests.`, { cause });
   }
@@ -56,7 +52,8 @@ async function runSeeds(seeds: readonly number[]): Promise<boolean> {
   }
   printSummary(results);
   if (unproven.size > 0) print(`No seed needs ${[...unproven].join(', ')}.`);
-  return unproven.size === 0 && results.every(({ mistakes }) => mistakes.length === 0);
+  const misses = results.filter(({ mistakes }) => mistakes.length > 0);
+  return unproven.size === 0 && misses.length <= Number(values['allow-misses']);
 }
 
 const seeds = (positionals.length > 0 ? positionals : ['0-199']).flatMap((text) => {

@@ -6,7 +6,7 @@ The default is 0-199.
 
   --verbose     print every gate with its findings
   --requests    also print every request, and every test case that did not pass
-  --busy        simulate the cluster of bench steadiness --busy
+  --allow-misses N  exit 0 if at most N results are wrong
   --timeout 5m  give each gate this time-out instead of its default
   --mechanisms  show that the seed of each mechanism of the runner is worse without it
   --needs NAME  find such a seed for a mechanism; can be repeated
@@ -15,7 +15,7 @@ The default is 0-199.
 export const OPTIONS = {
   verbose: { type: 'boolean' },
   requests: { type: 'boolean' },
-  busy: { type: 'boolean' },
+  'allow-misses': { type: 'string', default: '0' },
   timeout: { type: 'string' },
   mechanisms: { type: 'boolean' },
   needs: { type: 'string', multiple: true },

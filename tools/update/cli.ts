@@ -1,4 +1,4 @@
-import { BUILD_STEP, runTask, type Tasks } from '../run-task.js';
+import { BUILD_STEP, runTask, type Tasks, toolStep } from '../run-task.js';
 
 const VITEST = ['node_modules/vitest/vitest.mjs', 'run'];
 
@@ -6,10 +6,7 @@ const VITEST = ['node_modules/vitest/vitest.mjs', 'run'];
 const UPDATES: Tasks = {
   snapshots: {
     description: 'the expected findings of the corpus and of the unit scenarios',
-    steps: [
-      ['tools/corpus/run.mjs', '--accept'],
-      [...VITEST, '--project', 'unit', 'diagnose/rules.test.ts', '-t', 'snapshot', '-u'],
-    ],
+    steps: [toolStep('corpus', '--accept'), [...VITEST, '--project', 'unit', 'diagnose/rules.test.ts', '-t', 'snapshot', '-u']],
   },
   outputs: {
     description: 'the command outputs that README.md and docs/reference/playbook.md show',
@@ -18,11 +15,11 @@ const UPDATES: Tasks = {
   },
   picture: {
     description: 'the pictures of the nightly page and of Allure',
-    steps: [BUILD_STEP, ['node_modules/jiti/lib/jiti-cli.mjs', 'tools/pictures/cli.ts']],
+    steps: [BUILD_STEP, toolStep('pictures')],
   },
   'healthy-record': {
     description: 'the record of a healthy lab that unit tests replay',
-    steps: [BUILD_STEP, ['tools/record-healthy/run.mjs']],
+    steps: [BUILD_STEP, toolStep('record-healthy')],
   },
   recordings: { description: 'the responses of a released node in fixtures/recordings', steps: [BUILD_STEP, ['scripts/record.mjs']] },
   contracts: {
@@ -31,9 +28,12 @@ const UPDATES: Tasks = {
   },
   'config-schemas': {
     description: "the JSON Schemas of AISBF's files in releases/, from the models of the installed releases",
-    steps: [['tools/config-schemas/run.mjs']],
+    steps: [toolStep('config-schemas')],
   },
-  surface: { description: 'the public surface of this commit in fixtures/released', steps: [BUILD_STEP, ['scripts/surface.mjs']] },
+  surface: {
+    description: 'the newest public surface in fixtures/released, if this commit contains it',
+    steps: [BUILD_STEP, [...VITEST, 'tests/package/compatibility/compatibility.test.ts'], toolStep('surface')],
+  },
 };
 
 /** Runs `npm run update -- NAME`, and returns its exit code. */

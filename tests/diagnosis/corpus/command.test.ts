@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const root = join(import.meta.dirname, '../../..');
-const corpus = (...args: readonly string[]) => execa('node', [join(root, 'tools/corpus/run.mjs'), ...args], { reject: false });
+const corpus = (...args: readonly string[]) => execa('node', [join(root, 'tools/run.mjs'), 'corpus', ...args], { reject: false });
 
 describe('npm run corpus', () => {
   let folder: string;

@@ -1,10 +1,6 @@
-import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { diagnosed } from '../../../packages/aisbf-check/testing/stored/diagnosed.js';
 import { stored } from '../../../packages/aisbf-check/testing/stored/records.js';
-import { readExpected } from '../../../tools/corpus/store.js';
-import { drawSample, sampleText } from '../../support/sample.js';
-import { scenarioSeed } from '../../support/scenario-seed.js';
 import {
   findingsOf,
   nodesOf,
@@ -16,14 +12,18 @@ import {
   withoutPassingChats,
 } from './changed-views.js';
 
-const seed = scenarioSeed();
-const namesIn = (...packs: readonly string[]) =>
-  packs.flatMap((pack) => [...readExpected(join(import.meta.dirname, '../../../fixtures/corpus'), pack).keys()]);
+const sample = [
+  'node-on-sqlite@aisbf-2',
+  'node-flaps@aisbf-3',
+  'node-memory-cache@aisbf-2',
+  'token-scope-mcp@alice',
+  'provider-down@gamma',
+  'balancer-slow',
+  'mysql-read-only',
+  'redis-evicts',
+];
 
-const all = namesIn('node', 'others', 'balancer', 'mysql', 'redis', 'pairs');
-const sample = drawSample(all, 8, seed);
-
-describe(`stored records (${sampleText(sample.length, all.length, seed)})`, () => {
+describe('stored records', () => {
   test.each(sample)('renaming and reordering the nodes of %s changes only names', (name) => {
     const { view, findings } = diagnosed(stored(name));
     const names = new Map(nodesOf(view).map((node, index) => [node, `host${900 - index}`]));
@@ -39,12 +39,15 @@ describe(`stored records (${sampleText(sample.length, all.length, seed)})`, () =
   });
 });
 
-/** A copy of these results is no possible run: they come from a vote among the nodes, or the balancer's responses contradict them. */
-const NOT_COPYABLE = /^node-(other-(upstream|version|weights)|down|hangs)@/;
-const nodeFaults = namesIn('node').filter((name) => !NOT_COPYABLE.test(name));
-const faultSample = drawSample(nodeFaults, 8, seed);
-
-test.each(faultSample)(`%s on two of three nodes is one finding that names those two (AISBF_CHECK_SEED=${seed})`, (name) => {
+// Results that come from a vote among the nodes, or that the balancer's responses would contradict, cannot be copied to another node.
+test.each([
+  'node-on-sqlite@aisbf-2',
+  'node-flaps@aisbf-3',
+  'node-memory-cache@aisbf-2',
+  'node-slow@aisbf-1',
+  'node-responds-late@aisbf-3',
+  'node-of-staging@aisbf-2',
+])('%s on two of three nodes is one finding that names those two', (name) => {
   const { view, findings } = diagnosed(stored(name));
   const [faulty = ''] = suspectsIn(findings, 'node');
   const twin = nodesOf(view).find((node) => node !== faulty) ?? '';

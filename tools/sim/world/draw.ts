@@ -32,26 +32,6 @@ export interface Shape {
   readonly timeoutMs?: number;
 }
 
-/** The cluster that `bench steadiness --busy` builds from released nodes, to compare simulated and real timings. */
-export const BUSY_SHAPE: Shape = {
-  nodes: 3,
-  chatMs: 12_000,
-  blocks: true,
-  listingMs: 50,
-  appMs: 12_000,
-  appShare: 0.6,
-  balancer: true,
-  stores: false,
-  storeMs: 20,
-  specs: false,
-  limitMs: undefined,
-  freezeMs: 0,
-  quick: false,
-  serialModels: false,
-  perNode: undefined,
-  firstMember: 'plain',
-};
-
 export type FaultKind =
   | 'node-hangs'
   | 'node-down'

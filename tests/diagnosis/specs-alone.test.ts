@@ -7,8 +7,8 @@ import { headlineOf } from '../../packages/aisbf-check/src/report/headline.js';
 import type { RunChecksOptions } from '../../packages/aisbf-check/src/run/run-checks.js';
 import { runSpecs } from '../../packages/aisbf-check/src/run/vitest/plugin/spec-run.js';
 import { startLab } from '../../packages/lab/src/start-lab.js';
-import { SPELLINGS, spelledWith, suspectsIn } from '../../tools/specs-alone/spellings.js';
 import { runAndReplay } from '../support/live-and-replay.js';
+import { SPELLINGS, spelledWith, suspectsIn } from './spellings.js';
 
 const lab = await startLab({ engine: 'native', identities: ['ops', 'admin', 'probe'], routes: ['support-private', 'direct-beta'] });
 afterAll(() => lab.stop());
@@ -101,7 +101,6 @@ test('a direct chat finds a node with a cache of its own, even without a global 
   expect(document.findings).toMatchObject([{ layer: 'cache', culprits: [{ level: 'node-2' }] }]);
 });
 
-// `npm run bench -- specs-alone` compares the whole catalogue.
 test('a node with another Redis prefix is the suspect with routes and with specs', async () => {
   await lab.inject('node-other-prefix', { on: 'aisbf-2' });
   for (const spelling of SPELLINGS) {

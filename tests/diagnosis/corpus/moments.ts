@@ -1,17 +1,17 @@
-import type { Check } from '../../packages/aisbf-check/src/engine/check.js';
-import { CheckDriver } from '../../packages/aisbf-check/src/engine/check-driver.js';
-import { judgeCase } from '../../packages/aisbf-check/src/engine/judge-case.js';
-import type { Judging, Responses } from '../../packages/aisbf-check/src/engine/judging.js';
-import { notSentPlaceholder } from '../../packages/aisbf-check/src/engine/not-sent.js';
-import type { RunView } from '../../packages/aisbf-check/src/judge/run-view.js';
-import { type CaseId, caseId } from '../../packages/aisbf-check/src/model/case-id.js';
-import type { Observation } from '../../packages/aisbf-check/src/model/observation.js';
-import type { TestCase } from '../../packages/aisbf-check/src/model/test-case.js';
-import type { TestResult } from '../../packages/aisbf-check/src/model/test-result.js';
-import type { RunSnapshot } from '../../packages/aisbf-check/src/probe/interim.js';
-import { safeToPauseAfterMs, waitingOf } from '../../packages/aisbf-check/src/probe/targets/in-flight.js';
-import { Ledgers } from '../../packages/aisbf-check/src/probe/targets/ledger.js';
-import type { RunRecord } from '../../packages/aisbf-check/src/record/events.js';
+import type { Check } from '../../../packages/aisbf-check/src/engine/check.js';
+import { CheckDriver } from '../../../packages/aisbf-check/src/engine/check-driver.js';
+import { judgeCase } from '../../../packages/aisbf-check/src/engine/judge-case.js';
+import type { Judging, Responses } from '../../../packages/aisbf-check/src/engine/judging.js';
+import { notSentPlaceholder } from '../../../packages/aisbf-check/src/engine/not-sent.js';
+import type { RunView } from '../../../packages/aisbf-check/src/judge/run-view.js';
+import { type CaseId, caseId } from '../../../packages/aisbf-check/src/model/case-id.js';
+import type { Observation } from '../../../packages/aisbf-check/src/model/observation.js';
+import type { TestCase } from '../../../packages/aisbf-check/src/model/test-case.js';
+import type { TestResult } from '../../../packages/aisbf-check/src/model/test-result.js';
+import type { RunSnapshot } from '../../../packages/aisbf-check/src/probe/interim.js';
+import { safeToPauseAfterMs, waitingOf } from '../../../packages/aisbf-check/src/probe/targets/in-flight.js';
+import { Ledgers } from '../../../packages/aisbf-check/src/probe/targets/ledger.js';
+import type { RunRecord } from '../../../packages/aisbf-check/src/record/events.js';
 
 /** The state of a run at a quiet moment: no request was in flight, or only slow ones. It is valid until the next moment is generated. */
 export interface Moment extends RunSnapshot {

@@ -1,0 +1,36 @@
+// `node tools/run.mjs TOOL [options]` runs `main` of tools/TOOL/cli.ts. It bundles the sources first, so the result never comes from an old build.
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { rolldown } from 'rolldown';
+import { generate } from '../scripts/generate.mjs';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+const [tool, ...args] = process.argv.slice(2);
+const entry = (name) => join(root, 'tools', tool, `${name}.ts`);
+
+generate();
+// A lab finds its package's files from the folder of its code.
+const cache = join(root, 'packages/lab/node_modules/.cache');
+mkdirSync(cache, { recursive: true });
+const folder = mkdtempSync(join(cache, `${tool}-`));
+try {
+  const bundle = await rolldown({
+    input: { cli: entry('cli'), ...(existsSync(entry('worker')) && { worker: entry('worker') }) },
+    platform: 'node',
+    tsconfig: join(root, 'tsconfig.json'),
+    transform: { target: 'node20' },
+    // These packages load files of their own at run time.
+    external: ['testcontainers', 'jsonc-parser', 'rolldown', 'node-sqlite3-wasm', '@microsoft/api-extractor'],
+    checks: { ineffectiveDynamicImport: false },
+  });
+  await bundle.write({ dir: folder, format: 'esm', entryFileNames: '[name].js' });
+  await bundle.close();
+  const { main } = await import(pathToFileURL(join(folder, 'cli.js')).href);
+  process.exitCode = await main(args, root);
+} finally {
+  rmSync(folder, { recursive: true, force: true });
+}
+// Node 20 may spin for ever while it takes down what a lab in this process left behind.
+await Promise.all([process.stdout, process.stderr].map((stream) => new Promise((resolve) => stream.write('', resolve))));
+process.exit();
