@@ -54,8 +54,7 @@ async function searchAndWrite(plan: ReproductionPlan, folder: string, options: R
   const { trial, setup, labFindings: findings, observeMs } = search.best;
   const shape = { ...plan.shape, spec: search.spec };
   const injected = omitUndefined({ faults: trial.faults, replay: setup.replay });
-  const logReduction = (line: string): void => log(`still fails with ${line}`);
-  const minimal = minimise && (await minimiseReproduction(shape, injected, findings, trial.checks ?? [], searchOptions, logReduction));
+  const minimal = minimise && (await minimiseReproduction(shape, injected, findings, trial.checks ?? [], searchOptions, log));
   const tested = minimal
     ? { shape: { ...shape, spec: minimal.spec }, trial: { ...trial, checks: minimal.checks } }
     : { shape, trial, observeMs };

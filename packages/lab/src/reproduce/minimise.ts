@@ -1,4 +1,6 @@
 import { type Finding, fingerprintOf } from 'aisbf-check';
+import { LabNotStarted, LabUsageError } from '../errors.js';
+import type { Lab } from '../lab.js';
 import type { LabOptions } from '../lab-options.js';
 import { narrowLabSpec } from '../spec/narrow.js';
 import type { LabSpec } from '../spec/spec.js';
@@ -18,31 +20,53 @@ const idsOf = (items: readonly { readonly id: string }[]): readonly string[] => 
 const filterByIds = <T extends { readonly id: string }>(items: readonly T[], ids: readonly string[]): readonly T[] =>
   items.filter(({ id }) => ids.includes(id));
 
-/** Each attempt starts a new lab. At the time limit, the smallest result so far is returned. */
+/**
+ * Returns undefined if a fault does not take effect in so small a cluster.
+ * @throws LabUsageError if the cluster lacks the target of a fault
+ * @throws if the lab does not start without the faults either
+ */
+async function startIfLargeEnough(options: LabOptions): Promise<Lab | undefined> {
+  try {
+    return await startLab(options);
+  } catch (error) {
+    if (!(error instanceof LabNotStarted)) throw error;
+    // The same lab without faults is the control.
+    const { faults: _faults, replay: _replay, ...healthy } = options;
+    await (await startLab(healthy)).stop();
+    return undefined;
+  }
+}
+
+/** Each attempt starts a new lab. At the time limit, or if a lab fails, the smallest result so far is returned. */
 export async function minimiseReproduction(
   { spec, undeclared, upstreamHeader, script = [] }: RecordedShape,
   injected: Pick<LabOptions, 'faults' | 'replay'>,
   wanted: readonly Finding[],
   sufficientChecks: readonly string[],
   { engine, nodeKind, withinMs }: SearchOptions,
-  onStep: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<Minimised> {
   const endsAt = performance.now() + withinMs;
-  // `buildSpec` is a function because it throws for a cluster that is too small, and that must count as "does not reproduce".
+  let hasFailed = false;
+  // `buildSpec` is a function because it throws for a cluster that is too small.
   const reproduces = async (buildSpec: () => LabSpec, checks: readonly string[]): Promise<boolean> => {
-    if (performance.now() > endsAt || checks.length === 0) return false;
+    if (hasFailed || performance.now() > endsAt || checks.length === 0) return false;
     try {
-      await using lab = await startLab({ shape: { spec: buildSpec(), undeclared }, upstreamHeader, script, engine, nodeKind, ...injected });
+      const shape = { spec: buildSpec(), undeclared };
+      await using lab = await startIfLargeEnough({ shape, upstreamHeader, script, engine, nodeKind, ...injected });
+      if (lab === undefined) return false;
       const findings = await findingsOf(lab, checks);
       return wanted.every((finding) => findings.map(fingerprintOf).includes(fingerprintOf(finding)));
-    } catch {
-      // The lab is too small: the fault's target is gone, or no route is left.
+    } catch (error) {
+      if (error instanceof LabUsageError) return false;
+      hasFailed = true;
+      log(`stopped minimising, so the test may be larger than it needs to be. ${error instanceof Error ? error.message : String(error)}`);
       return false;
     }
   };
   const reduce = async (label: string, ids: readonly string[], isEnough: (subset: readonly string[]) => Promise<boolean>) => {
     const needed = await minimalSubset(ids, isEnough);
-    if (needed.length < ids.length) onStep(`${needed.length} of ${ids.length} ${label}`);
+    if (needed.length < ids.length) log(`still fails with ${needed.length} of ${ids.length} ${label}`);
     return needed;
   };
 
