@@ -49,6 +49,11 @@ describe('aisbf-check score', () => {
     expect({ exitCode, stderr }).toMatchObject({ exitCode: 1 });
   });
 
+  it('exits 0 if the misses stay within the allowance, and still prints them', async () => {
+    const { stdout, exitCode } = await score('--fault', 'token-scope-mcp:bob', '--release', '0.99.92', '--allow-misses', '1');
+    expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: expect.stringContaining('faults: 0 of 1 right') });
+  });
+
   it('exits 64 with empty stdout for an unknown fault', async () => {
     expect(await score('--fault', 'node-dwn')).toMatchObject({
       exitCode: 64,

@@ -32,6 +32,7 @@ export interface ScoreCommandOptions {
   /** The budget of chat completions for each run. */
   readonly completions?: number;
   readonly jobs?: number;
+  readonly allowMisses: number;
   readonly records?: string;
   /** A folder of stored runs. See {@link scoreStoredRuns}. */
   readonly withoutSignature?: string;
@@ -89,7 +90,7 @@ async function scoreStoredRuns(folder: string, { json }: ScoreCommandOptions, { 
   return totals.every(({ isEnough }) => isEnough) ? 0 : 1;
 }
 
-/** @returns 0 if every fault was diagnosed correctly and no healthy lab had a finding, otherwise 1 */
+/** @returns 1 if more cases were missed than allowed. A miss is a fault that was diagnosed wrongly, or a healthy lab with a finding */
 export async function score(options: ScoreCommandOptions, io: Io): Promise<number> {
   if (options.withoutSignature !== undefined) return await scoreStoredRuns(options.withoutSignature, options, io);
   const seed = options.seed ?? randomInt(2 ** 31);
@@ -119,6 +120,6 @@ export async function score(options: ScoreCommandOptions, io: Io): Promise<numbe
   const document = { version: 1, seed, engine, nodeKind, release: options.release ?? null, totals: scoreTotals(result), ...result };
   io.stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : scoreText(result, takesColor(io.stdout, io.env)));
   const finished = interrupt.signal.aborted === false;
-  const allPassed = finished && result.faults.every(isFaultCasePassed) && result.healthy.every(isHealthyCasePassed);
-  return allPassed ? 0 : 1;
+  const misses = [...result.faults.map(isFaultCasePassed), ...result.healthy.map(isHealthyCasePassed)].filter((passed) => !passed);
+  return finished && misses.length <= options.allowMisses ? 0 : 1;
 }

@@ -46,7 +46,7 @@ function buildPlan(options: ScoreCommandOptions, storedPlan: VariationPlan | und
 
 /**
  * Implements `score --variations`. A case whose run is already stored is evaluated from that record, and the others run in labs.
- * @returns 0 if every planned case is diagnosed correctly, otherwise 1
+ * @returns 0 if every planned case has ended, and no more were missed than allowed, otherwise 1
  */
 export async function scoreVariations(options: ScoreCommandOptions, { stdout, stderr }: Io): Promise<number> {
   const storedCases = options.records === undefined ? undefined : new StoredCases(options.records);
@@ -76,5 +76,6 @@ export async function scoreVariations(options: ScoreCommandOptions, { stdout, st
   }
   const document = { version: 1, seed, nodeKind, planned: cases.length, totals: variationTotals(outcomes), variations: outcomes };
   stdout.write(options.json ? `${JSON.stringify(document, null, 2)}\n` : variationsText(outcomes));
-  return outcomes.length === cases.length && outcomes.every(({ result }) => result === 'right') ? 0 : 1;
+  const misses = outcomes.filter(({ result }) => result !== 'right');
+  return outcomes.length === cases.length && misses.length <= options.allowMisses ? 0 : 1;
 }

@@ -42,6 +42,7 @@ export function scoreCommand({ Command, InvalidArgumentError, io, Option }: Comm
     .option('--other-clients <n>', 'background traffic to each cluster, in requests per second (default: none)', toCount)
     .option('--completions <n>', 'the budget of completions of each run: a small one lets fewer identities call each route', toCount)
     .option('--jobs <n>', 'labs at once (default: by cores, memory and kind of node)', toCount)
+    .option('--allow-misses <n>', 'exit with 0 if at most n cases are judged wrongly', toCount, 0)
     .option('--records <dir>', 'keep the run records in this folder')
     .option(
       '--without-signature <dir>',
